@@ -77,11 +77,11 @@ const LESSONS: &[&str] = &[
     "drill-quorum",
 ];
 
-/// The file of definitions that any lesson can reuse.
+/// The path of the definitions that any lesson can reuse, such as coach notes and situations.
 const SHARED_FILE: &str = "static/courses/shared.toml";
 
-/// Everything that can affect how an attempt replays, which leaves out the front ends. A test
-/// checks that every file that these sources include is listed too.
+/// The files and directories that can affect how an attempt replays. The front ends can't, so they
+/// aren't listed. A test checks that this list also covers every file embedded by these sources.
 const SOURCES: [&str; 12] = [
     "Cargo.lock",
     "Cargo.toml",
@@ -132,7 +132,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         writeln!(listing, "{summary}")?;
     }
 
-    // This matches the output of `hsm-dojo --list --json`, so `make scorm` needs no native build.
+    // The listing matches the output of `hsm-dojo --list --json`, so `make scorm` can read it
+    // instead of building the native command.
     fs::write(lessons_dir.join("lessons.jsonl"), listing)?;
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;

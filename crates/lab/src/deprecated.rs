@@ -1,6 +1,6 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each module here is re-exported by the module that had those names.
+//! Each submodule's contents are re-exported from the module where those names used to be defined.
 
 use std::rc::Rc;
 

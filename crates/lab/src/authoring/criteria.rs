@@ -22,7 +22,7 @@ use crate::{
 pub struct TaskCriterion {
     /// The ID of an entry in [`CRITERION_KINDS`].
     pub kind: String,
-    /// The instructor's input for each of the kind's fields. [`TaskCriterion::goal`] validates it.
+    /// The instructor's input, with one value per form field. [`TaskCriterion::goal`] validates it.
     pub values: Vec<String>,
 }
 
@@ -31,9 +31,10 @@ type Field = (&'static str, &'static [&'static str]);
 
 /// A kind of goal condition, including the form fields that the task editor shows for it.
 pub struct CriterionKind {
-    /// The ID that drafts are saved with, such as `no-user`.
+    /// The stable ID that identifies this kind in saved drafts, such as `no-user`.
     pub id: &'static str,
-    /// Describes the condition. The placeholders `{0}` and `{1}` must appear in that order.
+    /// A template that describes the condition. `{0}` and `{1}` stand for the field values and must
+    /// appear in that order.
     pub sentence: &'static str,
     /// Each form field's label and allowed values. An empty list allows any text.
     pub fields: &'static [Field],
@@ -309,7 +310,7 @@ fn split_names(list: &str) -> impl Iterator<Item = &str> {
 }
 
 impl CriterionKind {
-    /// Returns the sentence as plain text for a menu, with an ellipsis for each value.
+    /// Returns a plain-text menu label: the kind's sentence with an ellipsis for each value.
     pub fn label(&self) -> String {
         self.format_sentence(self.fields.iter().map(|_| "…"))
             .replace('`', "")
@@ -341,7 +342,8 @@ impl TaskCriterion {
         }
     }
 
-    /// Returns `None` if the kind is unknown or the number of values is wrong for it.
+    /// Looks up this condition's kind. Returns `None` if the kind is unknown or expects a different
+    /// number of values.
     fn find_kind(&self) -> Option<&'static CriterionKind> {
         CRITERION_KINDS
             .iter()

@@ -27,7 +27,7 @@ const FORMAT: u32 = 1;
 pub struct Handout {
     /// The exercise that learners will work on.
     pub custom_lesson: Rc<CustomLesson>,
-    /// The time limit in minutes if this is an exam, or `None` for practice.
+    /// The time limit in minutes if this is an exam, or `None` if it's a practice exercise.
     pub exam_minutes: Option<u32>,
 }
 

@@ -18,7 +18,8 @@ pub const TEMPLATE: &str = include_str!("../../../../static/lesson-template.toml
 /// The JSON Schema for lesson files. A test generates it from the loader's types.
 pub const SCHEMA: &str = include_str!("../../../../static/lesson.schema.json");
 
-/// The name and contents of the file of coach notes and situations that any lesson can use by ID.
+/// The name and contents of `shared.toml`, which defines coach notes and situations that any lesson
+/// can refer to by ID.
 const SHARED: (&str, &str) = (
     "shared.toml",
     include_str!("../../../../static/courses/shared.toml"),
@@ -30,13 +31,14 @@ const MAX_FILE_BYTES: usize = 500_000;
 /// A custom lesson that has been parsed and validated.
 #[derive(Clone, Debug)]
 pub struct LessonFile {
-    /// The lesson in the form that a lab runs.
+    /// The runnable lesson, ready to start in a lab.
     pub custom_lesson: Rc<CustomLesson>,
     /// The lesson with its test cases and source line numbers.
     pub authored: LoadedLesson,
 }
 
-/// Loads a lesson for the host named in its `host` field. See [`load_all`].
+/// Loads a lesson file and returns only the version for its `host` field (`linux` or `windows`).
+/// Use [`load_all`] to get every version.
 ///
 /// # Errors
 /// Fails if any version of the lesson is invalid, even one for another host.
@@ -44,8 +46,8 @@ pub fn load(file: &str, text: &str) -> Result<LessonFile, LessonError> {
     load_all(file, text).map(|mut versions| versions.remove(0))
 }
 
-/// Loads one version of a lesson for each host that `text` describes, and checks that each version
-/// can start. `file` is used only in error messages.
+/// Loads a lesson file and returns one version of the lesson for each host (`linux` or `windows`)
+/// that it supports, after checking that each one can start. `file` is used only in error messages.
 ///
 /// # Errors
 /// Returns the first error found, with its line number and field.
@@ -81,11 +83,13 @@ fn error_at(file: &str, line: usize, message: &str) -> LessonError {
     }
 }
 
-/// Checks a lesson against the scenario that it starts in, by applying its initial changes once.
+/// Validates one version of a lesson by building its starting world, applying its initial changes,
+/// and checking its goals against the result.
 fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, LessonError> {
     let LoadedLesson { lesson, lines, .. } = &authored;
     let custom = CustomLesson::from_lesson(lesson.clone()).map_err(|message| {
-        // The message starts with the name of the field that it's about.
+        // The error message starts with the name of the invalid field, which determines the line
+        // number to report.
         let line = if message.starts_with("world") {
             None
         } else if message.starts_with("changes") {

@@ -26,16 +26,17 @@ use crate::{
 /// A function that runs a cryptographic job to completion.
 pub type RunJob = fn(&Job) -> JobOutput;
 
-/// A program gets Ctrl-C once it has yielded this many times without waiting for a delay or a job.
+/// How many times a program can yield without waiting for a delay or a job before the test assumes
+/// that it's looping and sends Ctrl-C.
 const BUSY_TURNS_BEFORE_INTERRUPT: usize = 20;
 
-/// A program that's still running after this many turns is abandoned.
+/// The maximum number of times that a test runs or resumes a program for one input.
 const MAX_TURNS: usize = 1_000;
 
-/// The number of lines of terminal output that a failure includes.
+/// How many lines of terminal output to include in a [`TestFailure`].
 const SCREEN_LINES: usize = 8;
 
-/// The amount of recent terminal output that's kept in case a test fails.
+/// How many bytes of recent terminal output to keep for failure reports.
 const SCREEN_BYTES: usize = 4_000;
 
 /// A failed lesson test, with the details that an author needs to fix it.
@@ -200,7 +201,8 @@ impl<'a> LessonTests<'a> {
         }
     }
 
-    /// Tests that each situation's example leads to it, and that its `way` script recovers from it.
+    /// Tests that each situation's `example` script puts the lab in that situation, and that its
+    /// recovery script (the `way` field) gets the lab out again.
     pub fn run_situations(&mut self) {
         let authored = &self.loaded.authored;
         for (index, situation) in authored.lesson.situations.iter().enumerate() {
@@ -250,8 +252,8 @@ impl<'a> LessonTests<'a> {
                 if change.after.as_ref() != Some(&step.id) {
                     continue;
                 }
-                // The lab applied the change when the step was completed, and applying it twice can
-                // fail. In that case, check it against the state before the step.
+                // The lab already applied the change when the step was completed, so applying it
+                // again can fail. If it does, retry on the state from before the step.
                 self.test(solved.clone(), *line, "changes:", |lab| {
                     lab.check_change(change)
                         .or_else(|error| before.check_change(change).map_err(|_| error))
@@ -310,8 +312,9 @@ impl<'a> LessonTests<'a> {
         None
     }
 
-    /// Returns the lab to run a script in, and the lines that remain to be run. A leading `^before`
-    /// shortcut is replaced by that step's checkpoint, which saves rerunning earlier solutions.
+    /// Returns the lab to run a script in and the script's remaining lines. If the script starts
+    /// with `^before STEP`, the lab is that step's checkpoint, which avoids rerunning earlier
+    /// solutions.
     fn starting_point<'b>(&self, lines: &'b [String]) -> (TestLab, &'b [String]) {
         let steps = &self.loaded.authored.lesson.steps;
         if let [first, rest @ ..] = lines
@@ -325,8 +328,8 @@ impl<'a> LessonTests<'a> {
         (self.checkpoints[0].clone(), lines)
     }
 
-    /// Returns the line number for failures of a coach note or situation, or `None` to skip it.
-    /// `line` is `None` for one that's defined in the shared file.
+    /// Returns the line number to report if a coach note or situation fails its test, or `None` if
+    /// it shouldn't be tested. Pass `None` as `line` for one that's defined in `shared.toml`.
     fn line_to_report(&self, line: Option<usize>) -> Option<usize> {
         line.or(self.include_shared.then_some(0))
     }
@@ -434,7 +437,8 @@ impl TestLab {
             .map(|situation| situation.id.as_str())
     }
 
-    /// Returns `true` if every `states` condition for the step, note, or situation `id` is met.
+    /// Returns `true` if the step, note, or situation `id` has no unmet `states` conditions. Those
+    /// conditions record what its text claims about the lab.
     fn claims_are_true(&self, claims: &[(String, Goal)], id: &str) -> bool {
         claims
             .iter()
@@ -442,8 +446,8 @@ impl TestLab {
             .all(|(_, claim)| claim.is_met(&script::scene(&self.lab), &|_| false))
     }
 
-    /// Checks the `states` conditions of a note or situation after its example has run. The error
-    /// message refers to it as `name`.
+    /// Checks the `states` conditions of a note or situation after its example has run. `name`
+    /// identifies the note or situation in the error message.
     fn check_claims(&self, claims: &[(String, Goal)], id: &str, name: &str) -> TestResult {
         if !self.claims_are_true(claims, id) {
             return Err(format!(
@@ -453,8 +457,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Fails unless `step` is complete. The message blames `subject`, such as "the solution", and
-    /// lists what's missing if it's the current step.
+    /// Fails unless `step` is complete. `subject` names what should have completed it, such as "the
+    /// solution". If `step` is the current step, the error also lists its unmet goals.
     fn expect_complete(&self, subject: &str, step: &str) -> TestResult {
         if self.has_completed(step) {
             return Ok(());
@@ -499,8 +503,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Checks that the current step's `states` conditions are met, and that every placeholder with
-    /// an IP address in its instructions and hints can be expanded.
+    /// Checks that the step's `states` conditions are met, and that its instructions and hints
+    /// contain no unexpandable placeholders of the form `{server 10.0.3.11}`.
     fn check_text(&self, step: &Step, claims: &[(String, Goal)]) -> TestResult {
         if !self.claims_are_true(claims, &step.id) {
             return Err("the `states` condition is false when the step begins.".to_owned());
@@ -523,8 +527,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Runs the solution for the step at `index`, and checks that it completes that step, completes
-    /// no later one, and isn't flagged as a mistake.
+    /// Runs the solution for the step at `index`. Fails unless it completes that step without
+    /// completing a later one or triggering a coach note about a mistake.
     fn check_solution(&mut self, lesson: &Lesson, index: usize) -> TestResult {
         let step = &lesson.steps[index];
         let is_test_only = |line: &&String| line.starts_with('^') && *line != "^D";
@@ -596,7 +600,8 @@ impl TestLab {
         }
         self.check_claims(claims, &situation.id, &name)?;
 
-        // In this step, the learner kept the placeholder's angle brackets as part of the password.
+        // Situations in the `change-password` step assume that the learner typed the placeholder's
+        // angle brackets as part of the password, so the recovery has to type them too.
         let kept_brackets = self
             .lab
             .current_step()
@@ -621,8 +626,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Runs `lines`, which is the part of the route that follows its starting checkpoint, and
-    /// checks the route's expectations.
+    /// Runs a route's script and checks the resulting steps and coach notes. `lines` is the script
+    /// without any leading `^before` shortcut that a checkpoint has already replaced.
     fn check_route(&mut self, lesson: &Lesson, route: &Route, lines: &[String]) -> TestResult {
         for id in route.reaches.iter().chain(&route.misses) {
             if lesson.step(id).is_none() {
@@ -661,7 +666,8 @@ impl TestLab {
     }
 }
 
-/// Splits a script before its last line. Both halves are empty if the script is.
+/// Splits a script into its earlier lines and its last line. An empty script gives two empty
+/// slices.
 fn split_last_line(lines: &[String]) -> (&[String], &[String]) {
     lines.split_at(lines.len().saturating_sub(1))
 }

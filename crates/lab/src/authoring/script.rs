@@ -29,13 +29,13 @@ const START_CLI: [&str; 2] = [
     r#""C:\Program Files\Amazon\CloudHSM\bin\cloudhsm-cli.exe" interactive"#,
 ];
 
-/// The most lines that a script can run, including those that its shortcuts expand to.
+/// The maximum number of lines that a script can run, including lines from expanded shortcuts.
 const MAX_LINES: usize = 5_000;
 
 /// How deeply shortcuts can be nested.
 const MAX_DEPTH: usize = 10;
 
-/// The shortcuts that an error message suggests.
+/// The list of valid shortcuts to show in the error message for an unknown one.
 const SHORTCUTS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, \
                          ^elsewhere, ^C, ^D, ^done";
 
@@ -62,7 +62,8 @@ pub fn run(driver: &mut impl ScriptDriver, lines: &[impl AsRef<str>]) -> Result<
     Interpreter::new(driver).run(lines)
 }
 
-/// Runs a script, then chooses **I'm done** if that's all that the current step still needs.
+/// Runs a script, then clicks **I'm done** if the current step is waiting only for that
+/// confirmation.
 ///
 /// # Errors
 /// Fails for the same reasons as [`run`].
@@ -138,7 +139,7 @@ impl<'a> Interpreter<'a> {
         Ok(())
     }
 
-    /// Runs a shortcut, given without its leading `^`. An unrecognized one is treated as a step ID.
+    /// Runs a shortcut, given without its leading `^`. An unknown name is treated as a step ID.
     fn run_shortcut(&mut self, shortcut: &str) -> Result<(), String> {
         match shortcut.split_once(' ').unwrap_or((shortcut, "")) {
             ("C", "") => self.driver.enter(FIRST_TERMINAL, Input::Interrupt),

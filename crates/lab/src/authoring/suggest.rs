@@ -11,13 +11,13 @@ use crate::{
     host::World,
 };
 
-/// Limits how many users and keys get their own suggestions, to keep the list readable.
+/// The maximum number of users or keys to suggest conditions for, which keeps the list readable.
 const MAX_LISTED: usize = 40;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
-/// If there are any, the list also gets conditions that pin down the final set of users, so that
-/// learners can't add or delete others along the way.
+/// If it finds any, it also suggests conditions that require exactly the users in `solved`, so that
+/// learners can't add or delete other users along the way.
 pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
     for criterion in [start, solved].into_iter().flat_map(candidates) {
@@ -26,7 +26,8 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         }
     }
 
-    // For a user who wasn't locked out, "unlocked" only repeats the "user" condition.
+    // An `unlocked` condition also becomes true when a user is created, which the `user` condition
+    // already covers. Keep it only for users who started out locked out.
     criteria.retain(|criterion| {
         criterion.kind != "unlocked" || is_locked_out(start, &criterion.values[0])
     });
@@ -59,8 +60,8 @@ fn is_locked_out(world: &World, name: &str) -> bool {
 
 /// Returns the users on each HSM, except for the appliance user.
 ///
-/// It takes two more than [`MAX_LISTED`] from each HSM: one to allow for the appliance user, and
-/// one so that the caller can tell when the limit is exceeded.
+/// Reads at most [`MAX_LISTED`] + 2 users from each HSM. One extra allows for the appliance user,
+/// and the other lets the caller detect that the limit was exceeded.
 fn users(world: &World) -> impl Iterator<Item = &User> {
     world
         .cluster

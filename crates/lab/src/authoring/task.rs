@@ -18,8 +18,8 @@ pub const HIDEABLE: [(&str, &str); 5] = [
     ("picture", "Cluster diagram"),
 ];
 
-/// The number of entries at the start of [`HIDEABLE`] that a new draft hides. These belong to the
-/// task's [`TaskOptions`], and the remaining entries belong to its step.
+/// A new draft hides this many entries from the start of [`HIDEABLE`]. These entries are stored in
+/// the task's [`TaskOptions`], while the rest are stored in its step's `hidden_views`.
 const HIDDEN_BY_DEFAULT: usize = 2;
 
 const MAX_TITLE_CHARS: usize = 100;

@@ -101,7 +101,7 @@ fn check_fault(fault: &str) -> Result<(), String> {
     }
 }
 
-/// Rejects a tool's abbreviation where the name of its executable is required.
+/// Rejects a tool's abbreviation, such as `cmu`, because lessons must use the executable's name.
 fn check_program(name: &str) -> Result<(), String> {
     if matches!(name.to_lowercase().as_str(), "cmu" | "cli" | "kmu") {
         return Err(format!(

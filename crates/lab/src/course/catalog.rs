@@ -50,7 +50,8 @@ impl Entry {
         self.world == "active-cluster"
     }
 
-    /// Returns `true` for a repair drill, which has one fixed problem instead of generated ones.
+    /// Returns `true` for a repair drill, a built-in lesson whose problem is always the same
+    /// instead of randomly generated.
     pub fn is_repair_drill(&self) -> bool {
         self.id.starts_with("repair-")
     }
@@ -75,7 +76,7 @@ static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
 #[cfg(not(in_parts))]
 pub static LESSON_FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/texts.rs"));
 
-/// Returns the built-in lessons in the order that they're offered to learners.
+/// Returns the catalog entries for the built-in lessons, in display order.
 pub fn catalog() -> &'static [Entry] {
     CATALOG
 }

@@ -1,11 +1,11 @@
-//! Chooses the input that **Show me** types to complete a step from wherever the learner is.
+//! Chooses the input that **Show me** types to complete a step, given the lab's current state.
 
 use dojo_base::program::InputKind;
 
 use super::{Lesson, Scene, Step, placeholders};
 
-/// The most situations that a guide tries to recover from, in case they lead to each other in a
-/// loop.
+/// The maximum number of recovery scripts that a guide types before the solution. The limit
+/// prevents an endless loop if recovering from one situation leads to another.
 const MAX_RECOVERIES: usize = 8;
 
 /// Produces the input that completes a step, one line at a time.
@@ -16,7 +16,8 @@ pub struct Guide {
     lines: Vec<String>,
     /// The index in `lines` of the next line to type.
     position: usize,
-    /// Whether `lines` is the solution, which is always the last script.
+    /// Whether `lines` holds the step's solution instead of a recovery script. Nothing is typed
+    /// after the solution.
     solving: bool,
     recoveries: usize,
 }

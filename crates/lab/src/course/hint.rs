@@ -8,7 +8,8 @@ use super::{Document, Lesson, Scene, Situation, Step};
 /// The hints that currently apply to a step, as seen from one terminal.
 #[derive(Clone, Debug, Default)]
 pub struct Hints<'a> {
-    /// `None` if the step's usual solution will work from here.
+    /// The situation that the learner must recover from first, or `None` if the step's usual
+    /// solution will work.
     situation: Option<&'a Situation>,
     /// The applicable hints, each with its index in [`Step::hints`].
     step: Vec<(usize, &'a Document)>,
@@ -39,7 +40,8 @@ impl<'a> Hints<'a> {
 /// the current step changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HintLadder {
-    /// Hints before this index in [`Step::hints`] have been revealed or passed over.
+    /// An index into [`Step::hints`]. Earlier hints have been revealed, or were skipped because
+    /// they didn't apply.
     next_index: usize,
     /// The ID of the most recently explained situation.
     situation: Option<String>,

@@ -12,7 +12,10 @@
 //! | `{cluster}`, `{group}` | The ID of the current cluster or its security group |
 //! | `{address}` | The IP address of the cluster's first HSM |
 //! | `{store}` | The ID of the AWS KMS custom key store |
-//! | `{spare:label=a,sign=true}` | The check value of a key `a` that can't sign, else the newest |
+//! | `{spare:label=a,sign=true}` | The check value of an unwanted duplicate key labeled `a` |
+//!
+//! For `spare`, the first condition selects the duplicates, and the rest describe the key to keep.
+//! The example picks a key that can't sign, or the newest key if they all can.
 
 use std::borrow::Cow;
 
@@ -91,8 +94,9 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
     event.user.as_ref()
 }
 
-/// Returns how many more failures would lock out the user with the most recent failed login. HSMs
-/// where that user is already locked out are ignored, and the result is 0 if no others remain.
+/// Finds the user with the most recent failed login and returns how many more failures would lock
+/// them out of an HSM. HSMs that have already locked the user out are ignored, and the result is 0
+/// if all of them have.
 fn tries_left(scene: &Scene) -> Option<u32> {
     let (name, user_type) = last_failed_login(scene)?;
     let per_hsm = scene.world.cluster.nodes().iter().filter_map(|node| {
@@ -109,9 +113,9 @@ fn tries_left(scene: &Scene) -> Option<u32> {
     Some(per_hsm.min().unwrap_or(0))
 }
 
-/// Returns the first candidate that's the user's password on every HSM that has the user, or
-/// [`PASSWORD_PLACEHOLDER`] if there's no match. If the user doesn't exist yet, the first candidate
-/// is used.
+/// Picks the first of `candidates` that matches the user's password on every HSM where the user
+/// exists. Returns [`PASSWORD_PLACEHOLDER`] if none matches, or the first candidate if the user
+/// doesn't exist yet.
 fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'a str {
     let nodes = scene.world.cluster.nodes();
     candidates

@@ -16,11 +16,12 @@ pub struct Progress {
     /// The IDs of steps that were completed while an earlier step was current.
     #[serde(rename = "ahead", default, skip_serializing_if = "BTreeSet::is_empty")]
     done_early: BTreeSet<String>,
-    /// For each incomplete step's ID, the indexes of the event patterns in its goal that have
-    /// matched so far.
+    /// The event patterns that have matched so far, as indexes into each step's goal. Keyed by step
+    /// ID, for incomplete steps only.
     #[serde(rename = "happened")]
     matched_events: BTreeMap<String, Vec<usize>>,
-    /// The value of [`Lesson::goals_digest`] that the indexes in `matched_events` are valid for.
+    /// The [`Lesson::goals_digest`] from when `matched_events` was recorded. If the lesson's digest
+    /// changes, those indexes are no longer valid.
     #[serde(rename = "goals", default)]
     goals_digest: String,
     /// The number of audit events that have already been processed, by HSM ID.
@@ -92,8 +93,8 @@ impl Progress {
 
     /// Returns a sentence for each unmet part of the current step's goal.
     ///
-    /// Unless the learner `requested` the list, it's empty until they've attempted the step. For an
-    /// optional step or one that ends with **I'm done**, it's available only on request.
+    /// If `requested` is `false`, the list is empty until the learner has attempted the step, and
+    /// it's always empty for an optional step or one that ends with **I'm done**.
     pub fn missing<'a>(
         &self,
         lesson: &'a Lesson,
@@ -118,10 +119,11 @@ impl Progress {
             .unmet_messages(scene, &|index| matched.contains(&index))
     }
 
-    /// Checks the lesson's goals after an input, and returns the completed steps and coach notes.
+    /// Checks the lesson's goals after an input. Returns the newly completed steps and the
+    /// triggered coach notes.
     ///
-    /// A step counts as attempted once a line is entered while it's current and an event follows.
-    /// Events from a command that was entered during an earlier step don't count as an attempt.
+    /// The current step is marked as attempted when a line entered during that step produces a tool
+    /// or audit event. Events from a command that was entered during an earlier step don't count.
     pub fn observe(
         &mut self,
         lesson: &Lesson,
@@ -223,8 +225,8 @@ impl Progress {
             .map(|(step, _)| step)
     }
 
-    /// Returns the steps immediately before the current one that were completed early. The learner
-    /// hasn't seen their instructions.
+    /// Returns the steps that the lesson jumped over to reach the current step because they were
+    /// already complete. The learner hasn't seen their instructions.
     pub fn completed_early<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
         let mut done: Vec<&Step> = self
             .states(lesson)

@@ -23,7 +23,7 @@ pub enum Counter<'a> {
     FailedChecks,
     /// Commands that the learner rolled back with undo.
     Undone,
-    /// Passphrases that the learner entered that don't appear in any of the lesson's solutions.
+    /// Passphrases that the learner chose instead of using one from the lesson's solutions.
     CustomPassphrases,
     /// Lines that **Show me** typed for the step with this ID.
     ShowMeLines(&'a str),

@@ -18,7 +18,7 @@ use super::{
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NodeChange {
-    /// Sets these faults in order. The list can also return the HSM to a healthy state.
+    /// Applies these fault settings in order. A setting can clear a fault as well as inject one.
     Faults(Vec<Fault>),
     /// Logs a user in from another session, as if someone else were using the HSM.
     LogIn {

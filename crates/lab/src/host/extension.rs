@@ -75,8 +75,9 @@ impl dojo_machine::World for World {
         daemon::log_line(self, machine)
     }
 
-    /// Mirrors CloudHSM CLI's variables into `derived`. The tool reads them from there because some
-    /// saved labs have only the digest of its password.
+    /// Copies CloudHSM CLI's environment variables into `derived` as they're set. The tool reads
+    /// that copy instead of the shell's variables, because some saved labs contain only a digest of
+    /// the password variable.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
         if Environment::is_known_variable(name) {
             let mut environment = tools::decode_environment(derived);

@@ -20,8 +20,8 @@ use super::{
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Preset {
-    /// An initialized cluster with one HSM, configured as `server1`. AWS's activation guide starts
-    /// here.
+    /// An initialized cluster with one HSM, configured as `server1`. This is the starting point for
+    /// AWS's activation guide.
     #[default]
     Activation,
     /// An active cluster with one HSM and the CO `admin` (password `co12345`).
@@ -32,8 +32,8 @@ pub enum Preset {
     /// is missing from the second HSM, and the CO has a different password on the third.
     OutOfSync,
     /// An active cluster with two HSMs, the PCO `admin` (password `co12345`), and the COs
-    /// `officer1` to `officer5` (passwords `password1` to `password5`). AWS's quorum guide starts
-    /// here.
+    /// `officer1` to `officer5` (passwords `password1` to `password5`). This is the starting point
+    /// for AWS's quorum guide.
     Quorum,
     /// An active cluster from before February 2018, with one HSM and the PCO `admin` (password
     /// `co12345`). Users are locked out after 20 failed logins.
@@ -68,7 +68,7 @@ struct ClusterSpec {
     server_name: Option<&'static str>,
     /// The user type and password of `admin`.
     admin: (UserType, &'static str),
-    /// Returns the additional users on the HSM at an index.
+    /// Given an HSM's index, returns the users to create on it in addition to `admin`.
     users: fn(usize) -> &'static [UserSpec],
     /// How many crypto users to generate on each HSM.
     generated_users: u32,

@@ -1,9 +1,9 @@
 //! Looks up a program's code by its ID.
 //!
-//! Every build has all programs from the start, except for the release build of the web app, which
-//! downloads them in groups. A lab that looks up a missing program ends up in a state that no other
-//! build could reach, so the web app tries each input on a copy of the lab, inside [`if_loaded`],
-//! and keeps the copy only if nothing was missing.
+//! The release build of the web app downloads programs in groups, while every other build includes
+//! them all. Running an input before its program has loaded would give a different result than in
+//! other builds. To prevent that, the web app tries each input on a copy of the lab, inside
+//! [`if_loaded`], and keeps the copy only if every program it needed was available.
 
 use dojo_machine::ProgramCode;
 
@@ -31,7 +31,7 @@ mod lookup {
         ProgramCode::find(&GROUPS, id)
     }
 
-    /// Makes a group of programs available. This build already has all of them.
+    /// Does nothing, because this build includes every group of programs.
     pub fn register(_group: &'static [ProgramCode]) {}
 
     /// Returns how many groups of programs are available.
@@ -39,7 +39,8 @@ mod lookup {
         GROUPS.len()
     }
 
-    /// Runs `simulate` and returns its result, or `None` if it needed a program that hasn't loaded.
+    /// Runs `simulate` and returns its result. This build includes every program, so the result is
+    /// always `Some`.
     pub fn if_loaded<T>(simulate: impl FnOnce() -> T) -> Option<T> {
         Some(simulate())
     }

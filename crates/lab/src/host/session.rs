@@ -1,4 +1,4 @@
-//! A terminal session that can answer questions about the HSM tool running in it.
+//! A terminal session, extended with accessors for the state of the HSM tool running in it.
 
 use std::ops::{Deref, DerefMut};
 
@@ -50,8 +50,8 @@ impl Session {
         Self(dojo_machine::Session::shell(client.0, machine, world))
     }
 
-    /// Starts a session that runs one tool without a shell. The front end serves the tool's file
-    /// requests. `configure` and `configure-cli` have already exited by the time this returns.
+    /// Starts a session that runs one tool without a shell. The front end handles the tool's file
+    /// requests. `configure` and `configure-cli` run to completion before this returns.
     pub fn standalone(
         tool: Tool,
         client: Client,
@@ -71,8 +71,8 @@ impl Session {
         ))
     }
 
-    /// Returns a fresh session like the one that this terminal opened with, or `None` if the
-    /// terminal has no shell.
+    /// Returns a new shell session on the machine that this terminal first opened on, or `None` if
+    /// the terminal has no shell.
     pub fn reopened(&self, world: &World) -> Option<Self> {
         self.0.reopened(world).map(Self)
     }
@@ -89,8 +89,8 @@ impl Session {
             .map_or("", |CloudhsmMgmtUtil { cmu }| cmu.mode(&world.cluster))
     }
 
-    /// Returns the IP address of each of the foreground tool's servers, with the user who's logged
-    /// in there. The list is empty if no HSM tool is in the foreground.
+    /// Returns the IP address and logged-in user, if any, for each of the foreground tool's
+    /// servers. The list is empty if no HSM tool is in the foreground.
     pub fn logins<'a>(&'a self, world: &'a World) -> Vec<(&'a str, Option<&'a User>)> {
         if let Some(CloudhsmMgmtUtil { cmu }) = self.foreground() {
             cmu.logins(&world.cluster)

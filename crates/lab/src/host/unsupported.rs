@@ -1,4 +1,4 @@
-//! The record of unsupported calls: everything in a world that got a "not simulated" notice.
+//! Records unsupported calls, meaning commands that triggered a "not simulated" notice.
 //!
 //! Scripts often discard stderr and exit statuses, so the world keeps the notices for
 //! `hsm-dojo check`. A notice can quote what the user typed, so only a [summary](summarize) is
@@ -17,10 +17,11 @@ const SUMMARY_BYTES_MAX: usize = 160;
 /// The length of the shortest password that an HSM accepts.
 const PASSWORD_LENGTH_MIN: usize = 7;
 
-/// An option with one of these in its name may be followed by a secret.
+/// If an option's name contains one of these strings, the next word is treated as a secret.
 const SECRET_OPTIONS: [&str; 5] = ["pass", "pwd", "pin", "secret", "token"];
 
-/// Names that would otherwise be taken for passwords, because they're long and contain a digit.
+/// Command names that would otherwise be mistaken for passwords, because they're long and contain a
+/// digit.
 const KNOWN_NAMES: [&str; 2] = ["cloudhsmv2", "asn1parse"];
 
 /// A bounded log of the calls in a world that got a "not simulated" notice.
@@ -32,17 +33,17 @@ pub struct UnsupportedCalls {
     unlisted: u32,
 }
 
-/// One kind of unsupported call.
+/// The summary and count for unsupported calls that triggered the same notice.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnsupportedCall {
-    /// The start of the notice, up to anything that could be a password.
+    /// The first sentence of the notice, truncated before any word that could be a password.
     pub summary: String,
     /// How many times the call was made.
     pub count: u32,
 }
 
 impl UnsupportedCalls {
-    /// Returns `true` if every call so far was simulated.
+    /// Returns `true` if no unsupported calls have been recorded.
     pub fn is_empty(&self) -> bool {
         self.listed.is_empty() && self.unlisted == 0
     }
@@ -52,7 +53,7 @@ impl UnsupportedCalls {
         &self.listed
     }
 
-    /// Returns how many calls were made besides the listed ones.
+    /// Returns how many calls were left out of the list because it was full.
     pub fn unlisted(&self) -> u32 {
         self.unlisted
     }
@@ -87,9 +88,9 @@ impl World {
 
 /// Returns the first sentence of a notice, which names what isn't simulated.
 ///
-/// The summary ends with `...` at the first word that could be a secret: a user's password, the
-/// value of an option such as `--password`, or anything that doesn't look like a word or a command
-/// name, such as a URL.
+/// The summary is truncated with `...` before the first word that could be a secret. That includes
+/// a user's password, the value of an option such as `--password`, and anything that doesn't look
+/// like a plain word or a command name, such as a URL.
 fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
     let mut summary = String::new();
     let mut follows_secret_option = false;
@@ -112,8 +113,8 @@ fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
     summary.trim_end().to_owned()
 }
 
-/// Returns `true` for what looks like a word, a command, or an option. Only short names like `ec2`
-/// may have digits.
+/// Returns `true` if `word` looks like a plain word, a command, or an option, and so is safe to
+/// save. Only short names like `ec2` may contain digits.
 fn is_name(word: &str) -> bool {
     let has_digit = word.contains(|c: char| c.is_ascii_digit());
     let is_plain = word

@@ -29,15 +29,15 @@ pub struct World {
     pub laptop: Machine,
     /// The EC2 client instance, where the HSM tools run.
     pub instance: Machine,
-    /// Whether files were saved verbatim. This is `false` for a world from an earlier release that
-    /// masked anything that looked like a password.
+    /// Whether the machines' files are intact. This is `false` for a world saved by an earlier
+    /// release, which masked anything in a file that looked like a password.
     pub whole: bool,
     /// The calls that got a "not simulated" notice.
     pub unsupported: UnsupportedCalls,
     /// The HSMs' certificates. The lab sets them only while programs run, and they aren't saved.
     pub certificates: Option<Rc<Certificates>>,
-    /// The Unix time from [`Lab::set_real_time`](crate::lab::Lab::set_real_time). Like the
-    /// certificates, it's only set while programs run.
+    /// The real Unix time from [`Lab::set_real_time`](crate::lab::Lab::set_real_time). The lab sets
+    /// this field only while programs run, and it isn't saved.
     pub real_time: Option<u64>,
 }
 
@@ -86,7 +86,7 @@ impl From<SavedWorld> for World {
             unsupported,
         } = saved;
 
-        // A machine saves only the names of its built-in certificates and keys.
+        // Built-in certificates and keys are saved by name only, so restore their contents.
         laptop.files.attach_assets(assets::installed);
         instance.files.attach_assets(assets::installed);
 
@@ -207,8 +207,8 @@ impl World {
     }
 
     /// Returns `true` if the file `name` in the learner's home directory on the client instance
-    /// contains `text`. If `not_older_than` names an existing file, that file must not have been
-    /// modified more recently.
+    /// contains `text`. If `not_older_than` names an existing file, `name` must also be at least as
+    /// new as that file.
     pub fn has_file(&self, name: &str, text: &str, not_older_than: Option<&str>) -> bool {
         let Machine {
             files, home, user, ..

@@ -29,8 +29,11 @@ use super::{
 };
 use crate::{course::Tally, exchange_file::PROGRAM, host::World};
 
-/// The saved form of a head. `T` is one state or an undo history, and each list has one entry per
-/// state. `O` is the custom lesson or task, which a reader can skip.
+/// The saved form of a head, the part of a lab that isn't stored in chunks.
+///
+/// `T` is either a single state or an undo history. `sealed`, `keys`, and `accounts` have one entry
+/// per state. `O` is the type of the custom lesson or task, which is generic so that a reader can
+/// skip parsing it.
 #[derive(Serialize, Deserialize)]
 struct Head<S, T, O = Rc<CustomLesson>> {
     program: String,
@@ -39,12 +42,13 @@ struct Head<S, T, O = Rc<CustomLesson>> {
     state: T,
     #[serde(default)]
     tally: Tally,
-    /// The last sealed log chunk of each HSM.
+    /// For each state, the newest sealed audit log chunk of each HSM.
     sealed: Vec<Vec<Option<ChunkKey>>>,
-    /// The key pages of each HSM. Omitted if no state has any keys.
+    /// For each state, the key pages of each HSM. Omitted if no state has any keys.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     keys: Vec<Vec<Vec<ChunkKey>>>,
-    /// The backups of each state whose backups are bulky. Omitted if there are no such states.
+    /// For each state, references to its backups, or `None` if they're small enough to stay inline.
+    /// Omitted if every entry would be `None`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     accounts: Vec<Option<AccountChunks>>,
     #[serde(rename = "own", skip_serializing_if = "Option::is_none")]
@@ -84,7 +88,7 @@ impl<S, T> Head<S, T> {
         ChunkedSave { head, chunks }
     }
 
-    /// Separates the references from the rest of the head.
+    /// Moves the chunk references out of the head.
     fn take_detached(&mut self) -> Detached {
         Detached {
             sealed: std::mem::take(&mut self.sealed),
@@ -103,7 +107,8 @@ struct Detached {
 }
 
 impl Detached {
-    /// Moves a state's audit logs, keys, and bulky backups into chunks.
+    /// Moves a state's audit logs and keys into chunks, along with its backups if they're too large
+    /// to stay inline.
     fn add(&mut self, state: &mut State, writer: &mut ChunkWriter) {
         let mut sealed = Vec::new();
         let mut keys = Vec::new();
@@ -129,7 +134,8 @@ impl Detached {
         self.accounts.push(account_chunks);
     }
 
-    /// Builds the head for what remains of the states, in the oldest format that can express it.
+    /// Builds a head from these references and `state`, whose chunked data has been detached. Uses
+    /// the oldest format version that can represent the result.
     fn into_head<'a, T>(
         self,
         start: &'a Start,
@@ -234,7 +240,8 @@ fn lab_head<'a>(
     detached.into_head(start, state, tally, custom_lesson)
 }
 
-/// Returns `true` if writing everything inline would repeat a lot of data.
+/// Returns `true` if the world has enough keys or backups that it should be saved as a bundle.
+/// Saving it inline would repeat that data for every HSM and backup.
 pub(super) fn needs_bundle(world: &World) -> bool {
     let mut nodes = world.cluster.all().flat_map(Cluster::nodes);
     world.account().is_some_and(Account::has_bulky_backups)
@@ -315,7 +322,8 @@ impl Lab {
         head.finish(chunk_writer, || self.save())
     }
 
-    /// Saves up to `steps_max` undo steps and as many redo steps as a head and chunks.
+    /// Saves the undo history as a head and chunks, keeping up to `steps_max` steps each for undo
+    /// and redo.
     pub fn save_undo_chunked(
         &self,
         steps_max: usize,
@@ -357,7 +365,7 @@ impl Lab {
     }
 }
 
-/// Returns `true` for a head whose chunks are stored separately.
+/// Returns `true` if `head` is the head of a chunked save whose chunks are stored separately.
 pub fn is_chunked(head: &str) -> bool {
     saved::parse(head).is_ok_and(|tree| {
         has_external_chunks(&tree) && read_head::<IgnoredAny, Rc<CustomLesson>>(&tree).is_ok()
@@ -370,7 +378,7 @@ fn is_head(tree: &Value) -> bool {
     })
 }
 
-/// Returns `true` for a head with its chunks embedded.
+/// Returns `true` if `tree` is a bundle, which is a head with its chunks embedded.
 pub(super) fn is_bundle(tree: &Value) -> bool {
     is_head(tree) && tree.get("chunks").is_some()
 }

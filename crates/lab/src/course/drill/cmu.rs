@@ -23,7 +23,8 @@ const OFFICER_NAMES: [&str; 4] = ["officer_2", "ines", "marek", "olga"];
 const START_CMU: &str =
     "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
-/// The kinds to draw from above the easy level. `Missing` is listed twice to make it more likely.
+/// The problem kinds for every drill except easy ones. `Missing` is listed twice to make it more
+/// likely.
 const ALL_KINDS: &[ProblemKind] = &[
     ProblemKind::Missing,
     ProblemKind::Missing,
@@ -35,7 +36,7 @@ const ALL_KINDS: &[ProblemKind] = &[
     ProblemKind::Certificate,
 ];
 
-/// The kinds of problem that are visible in the output of `listUsers`.
+/// The problem kinds for easy drills, all of which are visible in the output of `listUsers`.
 const EASY_KINDS: &[ProblemKind] = &[
     ProblemKind::Missing,
     ProblemKind::LockedOut,
@@ -91,7 +92,7 @@ impl Problem {
         }
     }
 
-    /// Returns a sort key that puts problems in an order in which they can be fixed.
+    /// Returns a sort key that orders problems so that each fix comes after its prerequisites.
     ///
     /// `configure` needs the certificate, and fixing users needs a connection to every HSM.
     /// Leftover users are deleted last: if one is already gone, CMU asks a question that would
@@ -119,11 +120,11 @@ impl Problem {
 
 pub(super) struct CmuDrill {
     admin: User,
-    /// A second crypto officer, who can still log in everywhere if the admin password is wrong.
+    /// A second crypto officer, who can log in to every HSM even if `admin`'s password is wrong.
     officer: User,
     /// The crypto users on the handoff sheet.
     users: Vec<User>,
-    /// At most one problem of each kind, in the order that they were drawn.
+    /// The drill's problems, in the order that they were picked. No two are of the same kind.
     problems: Vec<Problem>,
 }
 
@@ -158,8 +159,7 @@ impl CmuDrill {
             }
             Some(Level::Easy) => drill.add_problems(1, EASY_KINDS, &mut prng),
             Some(Level::Medium) => drill.add_problems(2, ALL_KINDS, &mut prng),
-            // Coverage and quorum drills have their own generators, so they don't normally get
-            // here.
+            // `Coverage` and `Quorum` have their own generators and don't normally reach this arm.
             Some(Level::Hard | Level::Coverage | Level::Quorum) => {
                 let count = 3 + prng.roll(2);
                 drill.add_problems(count, ALL_KINDS, &mut prng);
@@ -168,16 +168,16 @@ impl CmuDrill {
         drill
     }
 
-    /// Draws problems until the drill has `count` of them.
+    /// Adds random problems until the drill has `count` of them.
     fn add_problems(&mut self, count: usize, kinds: &[ProblemKind], prng: &mut Prng) {
         while self.problems.len() < count {
             self.draw_problem(kinds, prng);
         }
     }
 
-    /// Draws a problem and adds it, unless the drill already has one of the same kind.
+    /// Picks a random problem and adds it, unless the drill already has one of the same kind.
     ///
-    /// Each problem gets a different crypto user, so that one can't hide or fix another.
+    /// Each problem affects a different crypto user, so problems can't mask or fix each other.
     fn draw_problem(&mut self, kinds: &[ProblemKind], prng: &mut Prng) {
         let server = prng.roll(SERVERS.len());
         let user = self.problems.len();

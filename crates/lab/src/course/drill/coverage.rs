@@ -1,6 +1,6 @@
-//! Drills about `cluster-coverage`, in which an HSM joined a cluster that was in use and the users
-//! are now out of sync. The learner diagnoses and repairs them with CloudHSM CLI
-//! (`docs/reference/cloudhsm-cli.md` 14).
+//! Drills about the `cluster-coverage` field. In each one, an HSM was added while the cluster was
+//! in use, which left the users out of sync. The learner diagnoses and repairs them with CloudHSM
+//! CLI (`docs/reference/cloudhsm-cli.md` 14).
 
 use dojo_lesson::{Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserState};
 

@@ -1,4 +1,4 @@
-//! Drill IDs, such as `drill-easy-4711`, and the levels that they name.
+//! Drill IDs, such as `drill-easy-4711`, and drill levels.
 
 use std::fmt;
 
@@ -24,7 +24,7 @@ pub enum Level {
 }
 
 impl Level {
-    /// Every level, with the three difficulties before the two topics.
+    /// Every level: the three difficulty levels, followed by the two topic levels.
     pub const ALL: [Self; 5] = [
         Self::Easy,
         Self::Medium,
@@ -92,8 +92,8 @@ impl DrillId {
         }
     }
 
-    /// Appends the drill's number to the template's title, and the level if the template has
-    /// several.
+    /// Builds the drill's title by appending its number to `template_title`. Easy, medium, and hard
+    /// drills share a template, so their titles also include the level.
     pub(in crate::course) fn title(self, template_title: &str) -> String {
         let mut title = format!("{template_title} {}", self.number);
         if let Some(level) = self.level

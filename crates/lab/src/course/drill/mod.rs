@@ -36,14 +36,15 @@ pub fn is_template(id: &str) -> bool {
     [TEMPLATE, COVERAGE, QUORUM].contains(&id)
 }
 
-/// Generates a drill that's repaired with CMU. `template` must be the [`TEMPLATE`] lesson.
+/// Generates an easy, medium, or hard drill, which the learner solves with CMU. `template` must be
+/// the [`TEMPLATE`] lesson.
 ///
 /// To load a drill of any level, use [`Exercise::read`](super::Exercise::read).
 pub fn lesson(template: Lesson, id: DrillId) -> Lesson {
     template::fill(template, id, &cmu::CmuDrill::generate(id))
 }
 
-/// Generates a drill of any level from the template that [`DrillId::template`] names.
+/// Generates a drill of any level. `template` must be the lesson for [`DrillId::template`].
 pub(super) fn generate(template: Lesson, id: DrillId) -> Lesson {
     match id.level {
         Some(Level::Coverage) => coverage::lesson(template, id),

@@ -1,4 +1,4 @@
-//! The pseudorandom number generator that drills are generated with.
+//! The seeded pseudorandom number generator for drills.
 
 const PASSWORD_WORDS: [&str; 6] = ["Harbor", "Lantern", "Meadow", "Copper", "Willow", "Anchor"];
 

@@ -1,5 +1,5 @@
-//! Quorum drills, in which a colleague has prepared the approval to create a user, but the HSMs
-//! reject it (`docs/reference/hsm-model.md` 7).
+//! Quorum drills, in which a colleague has prepared a quorum approval for creating a user, but the
+//! HSMs reject it (`docs/reference/hsm-model.md` 7).
 
 use dojo_lesson::{
     Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserKind, WorldChange,
@@ -20,8 +20,8 @@ const GET_TOKEN: &str = "getToken 3 officer1 officer1.token";
 /// The ID of the template step in which the learner gets a token.
 const TOKEN_STEP: &str = "look";
 
-/// Generates a quorum drill. Unlike other drills, it keeps the template's changes and applies its
-/// own after them.
+/// Generates a quorum drill. Other drills replace the template's world changes, but this one keeps
+/// them and appends its own.
 pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
     let template_changes = template.changes.clone();
     let mut lesson = template::fill(template, id, &QuorumDrill::generate(id));
@@ -31,9 +31,9 @@ pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Problem {
-    /// The files name `officer4` as an approver, but that officer has left the team.
+    /// The approval file and the signing script list `officer4`, who has left the team.
     ApproverLeft,
-    /// The script signs an old token file.
+    /// The signing script signs an old token file instead of the current one.
     WrongTokenFile,
     /// The token expires before it's approved.
     TokenExpired,
@@ -61,7 +61,7 @@ impl QuorumDrill {
         };
         let approver = prng.choose(&["officer2", "officer3"]);
 
-        // Both draws can pick the same problem, so a drill has either one or two.
+        // Pick two problems at random. If they're the same, the drill has only one.
         let first = prng.choose(&Problem::ALL);
         let second = prng.choose(&Problem::ALL);
         let problems = Problem::ALL

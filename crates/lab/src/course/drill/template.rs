@@ -15,7 +15,7 @@ const SAMPLE_PREFIX: &str = "sample-";
 
 /// The generated parts of a drill, which replace the corresponding parts of its template.
 pub(super) trait Drill {
-    /// Returns the changes to the preset that create the users and the problems.
+    /// Returns the world changes that create the drill's users and introduce its problems.
     fn changes(&self) -> Vec<Change>;
 
     /// Returns the handoff sheet, which lists the users that the cluster should have.
@@ -71,7 +71,8 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
     template
 }
 
-/// Replaces the first listing in `text` with `sheet`, or appends `sheet` if there's no listing.
+/// Replaces the first code listing in `text` with the handoff sheet, or appends the sheet if
+/// there's no listing.
 fn set_sheet(text: &mut Document, sheet: Block) {
     let blocks = &mut text.0;
     match blocks

@@ -63,9 +63,13 @@ impl MatchableEvent {
 
 /// Compares an event's field with the value in a pattern.
 ///
-/// Usernames are case-insensitive, as they are on an HSM. For printed output, `line` requires some
-/// line to contain all of the expected words, `lines` requires every line to, and `result` checks
-/// the last word. Other fields must match exactly.
+/// The comparison depends on the field:
+///
+/// - `user` and `by`: case-insensitive, like usernames on an HSM
+/// - `line`: at least one line of output contains all of the expected words
+/// - `lines`: every line of output contains all of the expected words
+/// - `result`: the last word of the output equals the expected value
+/// - any other field: an exact match
 fn field_matches(field: &str, actual: &str, expected: &str) -> bool {
     let has_all_words = |line: &str| expected.split(' ').all(|word| contains_word(line, word));
     match field {

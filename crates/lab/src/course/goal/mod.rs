@@ -22,12 +22,13 @@ pub use event::MatchableEvent;
 /// The permission bits that give a file's group and other users access to it.
 const GROUP_AND_OTHER_BITS: u16 = 0o077;
 
-/// The read-only view of a lab that a lesson's facts and placeholders are evaluated against.
+/// A read-only view of the world and one terminal, used to evaluate a lesson's facts and
+/// placeholders.
 pub struct Scene<'a> {
     /// The source of facts about the cluster, the AWS account, and the machines.
     pub world: &'a World,
-    /// The terminal that facts about prompts and logins refer to. Those facts are false if this is
-    /// `None`, such as right after the terminal closes.
+    /// The terminal session for facts about prompts and logins. If this is `None`, such as right
+    /// after the terminal closes, those facts are false.
     pub session: Option<&'a Session>,
 }
 
@@ -186,9 +187,9 @@ impl Scene<'_> {
     /// Resolves a username as it's written in a lesson.
     ///
     /// A name that starts with `@`, such as `@deputy`, refers to the second crypto officer,
-    /// whatever the learner named it. It resolves to `deputy` if that officer exists or if `admin`
-    /// is the only officer, and to the last other officer otherwise. Other names are returned
-    /// unchanged.
+    /// whatever the learner named it. `@deputy` resolves to `deputy` if that officer exists or if
+    /// `admin` is the only officer. Otherwise, it resolves to the last officer other than `admin`.
+    /// Names without `@` are returned unchanged.
     pub fn resolve_username<'a>(&'a self, name: &'a str) -> &'a str {
         let Some(suggested) = name.strip_prefix('@') else {
             return name;
@@ -229,7 +230,8 @@ impl Scene<'_> {
         self.session.is_some_and(predicate)
     }
 
-    /// Returns `true` if `predicate` is true for the HSMs that `on` requires.
+    /// Tests `predicate` on each HSM and combines the results according to `on`, such as "on every
+    /// HSM" or "on at least one."
     fn check_hsms(&self, on: &Quantifier, predicate: &dyn Fn(&Hsm) -> bool) -> bool {
         let nodes = self.world.cluster.nodes();
         let results: Vec<_> = nodes
@@ -239,8 +241,8 @@ impl Scene<'_> {
         on.is_met(&results)
     }
 
-    /// Returns `true` if the HSMs that `on` requires have a user with this name, of any type, that
-    /// satisfies `predicate`.
+    /// Checks each HSM for a user named `name`, of any type, that satisfies `predicate`. The
+    /// results are combined according to the quantifier `on`.
     fn check_user(
         &self,
         on: &Quantifier,
@@ -255,8 +257,8 @@ impl Scene<'_> {
         })
     }
 
-    /// Returns `true` if the terminal's tool is logged in to the servers that `on` requires, as a
-    /// user that satisfies `predicate`.
+    /// Checks whether the terminal's tool is logged in to each of its servers as a user that
+    /// satisfies `predicate`. The results are combined according to the quantifier `on`.
     fn check_logins(&self, on: &Quantifier, predicate: &dyn Fn(&User) -> bool) -> bool {
         self.check_session(|session| {
             let results: Vec<_> = session
@@ -268,7 +270,8 @@ impl Scene<'_> {
         })
     }
 
-    /// Returns `true` if the tool in `session` is connected to the HSMs that `on` requires.
+    /// Checks whether the tool in `session` is connected to each HSM in the cluster. The results
+    /// are combined according to the quantifier `on`.
     fn is_connected(&self, session: &Session, on: &Quantifier) -> bool {
         let servers = session.logins(self.world);
         let mut results = Vec::new();
@@ -296,7 +299,7 @@ impl Scene<'_> {
         })
     }
 
-    /// Returns `true` if anyone other than its owner can access the SSH key on the laptop.
+    /// Returns `true` if the SSH key on the laptop is accessible to anyone but the file's owner.
     fn is_ssh_key_unprotected(&self) -> bool {
         let laptop = &self.world.laptop;
         laptop

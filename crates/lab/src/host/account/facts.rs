@@ -116,8 +116,7 @@ fn home_file<'w>(world: &'w World, name: &str) -> Option<&'w Entry> {
         .ok()
 }
 
-/// Returns `true` if both files exist and `file` is at least as new as the `source` it was made
-/// from.
+/// Returns `true` if both files exist and `file` is at least as new as `source`.
 fn is_up_to_date(file: Option<&Entry>, source: Option<&Entry>) -> bool {
     file.zip(source)
         .is_some_and(|(file, source)| file.modified >= source.modified)
@@ -153,8 +152,8 @@ fn is_customer_ca(der: &[u8]) -> bool {
     is_ca && !contains_bytes(der, b"(SIMULATED)")
 }
 
-/// Returns `true` if `file` holds a certificate for the HSM's public key, other than the HSM
-/// certificate that the hardware issued.
+/// Returns `true` if `file` is a certificate for the HSM's public key. The hardware-issued HSM
+/// certificate has the same key but doesn't count.
 fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
     // The DER header and leading zero byte of a 2,048-bit RSA modulus.
     const MODULUS_PREFIX: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];

@@ -74,8 +74,8 @@ impl World {
         }
     }
 
-    /// Iterates over the HSMs of all clusters, so that saving and loading can detach and attach
-    /// their chunks.
+    /// Iterates over the HSMs in every cluster. Chunked saving and loading use this to detach and
+    /// reattach each HSM's data.
     pub fn hsms_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.cluster.all_mut().flat_map(Cluster::hsms_mut)
     }

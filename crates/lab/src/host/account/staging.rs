@@ -1,4 +1,4 @@
-//! Completes [`Stage`]s of cluster setup for a lesson that starts partway through.
+//! Completes [`Stage`]s of cluster setup in advance, so that a lesson can start partway through.
 
 use dojo_base::{replay::Need, saved::Value};
 use dojo_cluster::service::{

@@ -79,8 +79,10 @@ pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
     connected_cluster(world, id).map(|_| "libevmulti_init: Ready !")
 }
 
-/// Selects the cluster that a running KMU already has `servers` in, or else the one that the daemon
-/// is configured for, and returns the daemon's state. With `assume_running`, the daemon counts as
+/// Selects the cluster for KMU to use and returns the daemon's state.
+///
+/// If a running KMU is already connected to `servers`, their cluster is selected. Otherwise, the
+/// daemon's configuration determines the cluster. If `assume_running` is set, the daemon counts as
 /// running even if its service was never started.
 pub fn select_cluster(world: &mut World, assume_running: bool, servers: &[Server]) -> DaemonState {
     let machine = &world.instance;

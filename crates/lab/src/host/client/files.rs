@@ -39,9 +39,9 @@ pub trait ClientFiles {
     /// correct certificate is left in the home directory as `name`.
     fn break_issuing_certificate(&mut self, replace: bool, name: &str);
 
-    /// Generates the path and contents of a configuration file for each of CMU and CloudHSM CLI
-    /// that already has one. If `addresses` is empty, CloudHSM CLI's file gets the placeholder that
-    /// it ships with.
+    /// Generates the path and new contents of the CMU and CloudHSM CLI configuration files,
+    /// skipping any that don't exist on this machine. If `addresses` is empty, CloudHSM CLI's file
+    /// gets the placeholder address from a fresh installation.
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)>;
 
     /// Generates CMU's configuration file as `configure` would write it for these IP addresses.

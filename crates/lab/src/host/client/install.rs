@@ -158,7 +158,8 @@ pub fn unconfigured_instance(flavour: Flavour, era: Era, software: Software) -> 
     machine
 }
 
-/// Returns `true` for a URL in AWS's CloudHSM software bucket that can't be a real package.
+/// Returns `true` if downloading `url` should fail because it points into AWS's CloudHSM software
+/// bucket but its file name doesn't look like a CloudHSM package.
 pub fn is_missing_download(url: &str) -> bool {
     let name = url.rsplit('/').next().unwrap_or_default();
     let looks_like_package = name.to_ascii_lowercase().contains("cloudhsm")

@@ -24,8 +24,8 @@ pub fn has_key(hsm: &Hsm, conditions: &str) -> bool {
     has_key_with(hsm, &split_conditions(conditions))
 }
 
-/// Like [`has_key`], for conditions that are already separated, so their values can contain spaces
-/// and commas.
+/// Like [`has_key`], but takes the conditions as a list, which allows values that contain spaces or
+/// commas.
 pub fn has_key_with(hsm: &Hsm, conditions: &[&str]) -> bool {
     let count = conditions
         .iter()
@@ -96,7 +96,7 @@ fn parse_condition(condition: &str, hsm_type: HsmType) -> Result<KeyPredicate<'_
     Ok(match condition.split_once('=').unwrap_or_default() {
         ("owner", name) => Box::new(move |key| key.is_owned_by(name)),
         ("shared", name) => Box::new(move |key| key.is_shared_with(name)),
-        // The count applies to the whole result, so it doesn't exclude any key.
+        // `count` applies to the whole set of matches, so every individual key passes it.
         ("count", count) if count.parse::<usize>().is_ok() => Box::new(|_| true),
         ("quorum", value) => Box::new(move |key| value.parse() == Ok(key.quorum.usage)),
         _ => {

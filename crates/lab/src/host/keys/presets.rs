@@ -1,4 +1,4 @@
-//! The extra setup for the `keys` and `active-cluster` presets, beyond their HSMs and users.
+//! Setup for the `keys` and `active-cluster` presets that runs after their HSMs and users exist.
 
 use dojo_base::clock::Era;
 use dojo_cluster::{assets::CUSTOMER_CA, cloud::Cluster, hsm::HsmType, service::Account};

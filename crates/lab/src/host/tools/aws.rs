@@ -24,8 +24,8 @@ use super::{lab_world, lab_world_mut};
 #[serde(transparent)]
 pub struct Aws {
     cli: AwsCli,
-    /// The caller's environment variables when `aws` runs without a shell. They aren't saved, so
-    /// they last only as long as that process.
+    /// The real environment variables of the calling script, when `aws` runs without an emulated
+    /// shell. They're never saved.
     #[serde(skip)]
     caller_variables: Vec<(String, String)>,
 }
@@ -69,7 +69,8 @@ impl Run for Aws {
         let mut home = original_home.clone();
         let mut console = Console::default();
 
-        // A standalone cluster joins an account only once a request succeeds.
+        // If the cluster has no AWS account yet, run the command against a new account and keep
+        // that account only if a request succeeds.
         let world = lab_world_mut(context.world);
         let mut new_account = None;
         let account = if let Some(account) = world.cluster.account_mut() {
@@ -178,8 +179,8 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
     }
 }
 
-/// Writes back the files that `aws configure` changed. A script's access keys could be real, so
-/// credentials are only stored in a lab shell.
+/// Writes back the files that `aws configure` changed. The credentials file is written only in an
+/// emulated shell, because a script that runs `aws` directly could pass real access keys.
 fn write_home(home: &Home, context: &mut ProgramContext) {
     write_aws_file("config", &home.config, context);
     if home.in_lab_shell {

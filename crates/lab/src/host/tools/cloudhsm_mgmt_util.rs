@@ -28,7 +28,8 @@ impl Run for CloudhsmMgmtUtil {
             .handle(event, &mut tool_context(context, &mut console));
         context.forward_output(console);
 
-        // CMU has no servers if it failed to start, and lessons shouldn't see that as an exit.
+        // Report the exit to lessons only if CMU started successfully. After a failed start, it has
+        // no servers.
         if let Outcome::Exited(status) = outcome
             && !self.cmu.servers().is_empty()
         {
@@ -53,8 +54,8 @@ impl Interactive for CloudhsmMgmtUtil {
     fn password_ranges(&self, line: &str, view: View) -> Vec<Range<usize>> {
         let cluster = &lab_world(view.world).cluster;
         let passwords = cmu::passwords(line, cluster);
-        // Learners also type CloudHSM CLI commands here by mistake. Its `login` needs a special
-        // case, because CMU reads that as an abbreviation of `loginHSM`.
+        // Learners sometimes type CloudHSM CLI commands here by mistake, so mask those passwords
+        // too. `login` needs a special case because CMU treats it as short for `loginHSM`.
         if line.starts_with("login --") || (passwords.is_empty() && line.contains("--")) {
             cloudhsm_cli::line::password_ranges(line)
         } else {

@@ -185,8 +185,9 @@ impl SimpleProgram for ConfigureCli {
         }
 
         if let Some(cause) = diagnose_config(context) {
-            // In a lab shell, this is how a learner repairs the file. But a script's file could be
-            // the only copy of its settings, so don't overwrite that.
+            // In an emulated shell, rerunning this tool is how a learner repairs an invalid file.
+            // When a script runs the tool directly, the file could be the only copy of the script's
+            // settings, so leave it alone.
             if context.is_standalone() {
                 context.console.notice(format!(
                     "{cause} Nothing was changed. Fix or delete the file, then try again."
@@ -266,7 +267,7 @@ fn resolve_addresses(matches: &Matches, context: &mut ProgramContext) -> Result<
         };
     };
 
-    // An HSM in an uninitialized cluster isn't a node yet, but it already has an IP address.
+    // An HSM in an uninitialized cluster isn't in `nodes()` yet, but it already has an IP address.
     if let Some(record) = account.selected_record() {
         let unclaimed = record
             .pending_hsms

@@ -73,7 +73,8 @@ impl Interactive for KeyMgmtUtil {
             return passwords;
         }
 
-        // Learners also type CloudHSM CLI and CMU login commands here by mistake.
+        // Learners sometimes type CloudHSM CLI or CMU login commands here by mistake, so mask those
+        // passwords too.
         if line.contains("--") {
             dojo_cluster::cloudhsm_cli::line::password_ranges(line)
         } else if line.contains(" -") {

@@ -40,7 +40,7 @@ const AWS: InstalledProgram = InstalledProgram::linux("aws", &[aws_cli::PROGRAM]
 const AWS_ON_WINDOWS: InstalledProgram =
     InstalledProgram::windows("windows-aws", &[aws_cli::PROGRAM]);
 
-/// The names that a shell can run the tools by, with their program IDs.
+/// Each tool's command name in a shell, along with its program ID.
 pub const INSTALLED: &[InstalledProgram] =
     &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, KMU, AWS, AWS_ON_WINDOWS];
 
@@ -147,7 +147,7 @@ fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramC
         return false;
     }
     match context.machine().era.versions().client_sdk {
-        // The tool's own command table reports this version.
+        // The 2023 release handles `--version` through its own command table.
         ClientSdk::V5_8 => return false,
         ClientSdk::V5_17 => context.print_line(&format!("{program} 5.17.2")),
     }

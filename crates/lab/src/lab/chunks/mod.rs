@@ -1,16 +1,17 @@
 //! Content-addressed storage for the data in a world that keeps growing: audit logs, users, keys,
 //! and backups.
 //!
-//! This data is saved as *chunks*, which are JSON documents named by their own digest. Equal data
-//! has the same name, so HSMs, backups, clusters, and undo snapshots share it, and a save writes
-//! only the chunks that are new. Browser storage and state files use the same chunks.
+//! This data is saved as *chunks*, which are JSON documents identified by their own digest (a
+//! [`ChunkKey`]). Identical data has the same digest, so HSMs, backups, clusters, and undo
+//! snapshots share it, and a save writes only new chunks. Browser storage and state files use the
+//! same chunks.
 //!
 //! | Chunk | Holds | Refers to |
 //! | --- | --- | --- |
 //! | log | 64 audit records | the log chunk before it |
 //! | user page | up to 64 users with neighboring IDs | nothing |
 //! | key page | up to 64 keys with neighboring IDs | nothing |
-//! | key index | nothing else | one HSM's key pages |
+//! | key index | only references | one HSM's key pages |
 //! | backup | a cluster's certificates and settings | its user pages and key index |
 //! | backup list | the ID, dates, and tags of every backup | the backups |
 //!
@@ -20,8 +21,8 @@
 //! which embeds its chunks.
 //!
 //! A [`ChunkWriter`] detaches this data from a world and returns references to it. A
-//! [`ChunkSource`], such as a [`ChunkReader`], attaches it again. A chunk's digest covers the names
-//! that it refers to, so references can't form a cycle.
+//! [`ChunkSource`], such as a [`ChunkReader`], attaches it again. A chunk's digest covers its
+//! references to other chunks, so references can't form a cycle.
 
 mod reader;
 mod writer;
@@ -46,22 +47,22 @@ use super::LoadError;
 #[doc(hidden)]
 pub use crate::deprecated::lab_chunks::*;
 
-/// How many bytes of a chunk's SHA-256 digest are used as its name.
+/// How many bytes of a chunk's SHA-256 digest make up its [`ChunkKey`].
 const KEY_BYTES: usize = 16;
 
-/// The name of a chunk: a digest of its text, in hex.
+/// Identifies a chunk by a truncated SHA-256 digest of its text, in hex.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ChunkKey(String);
 
 impl ChunkKey {
-    /// Computes the name of the chunk with this text.
+    /// Computes the key for the chunk with this text.
     pub fn of(text: &str) -> Self {
         let digest = Sha256::digest(text.as_bytes());
         Self(to_hex(&digest[..KEY_BYTES]))
     }
 
-    /// Returns the name as a string of hex digits.
+    /// Returns the key as a string of hex digits.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -79,10 +80,12 @@ pub struct HsmChunks {
     /// The newest sealed chunk of the audit log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<ChunkKey>,
-    /// How many chunks the log has sealed, including old ones that a state file no longer keeps.
+    /// The number of sealed audit log chunks, including old ones that were dropped from a state
+    /// file.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub log_chunks: usize,
-    /// The user pages. Empty if the users fit on one page, in which case they stay in the HSM.
+    /// The chunks that hold the HSM's users. Empty if the users fit on one page, in which case
+    /// they're saved inline with the HSM.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub users: Vec<ChunkKey>,
     /// The key index and a summary of the keys, or `None` if the HSM has no keys.
@@ -91,7 +94,7 @@ pub struct HsmChunks {
 }
 
 impl HsmChunks {
-    /// Returns the names of the user pages and the key index.
+    /// Returns the chunk keys of the user pages and the key index.
     pub fn users_and_keys(&self) -> impl Iterator<Item = &ChunkKey> {
         self.users
             .iter()
@@ -116,7 +119,7 @@ pub struct AccountChunks {
 }
 
 impl AccountChunks {
-    /// Returns the name of the backup list, or `None` if there are no backups.
+    /// Returns the chunk key of the backup list, or `None` if there are no backups.
     pub fn backup_list(&self) -> Option<&ChunkKey> {
         self.backups.as_ref().map(|(list, _)| list)
     }
@@ -162,12 +165,12 @@ struct BackupChunk<C> {
 
 #[derive(Serialize, Deserialize)]
 struct BackupListChunk<D> {
-    /// The contents of each backup in `details`.
+    /// The chunk that holds each backup's contents, in the same order as `details`.
     backups: Vec<ChunkKey>,
     details: D,
 }
 
-/// A parsed audit log chunk, with the name of the chunk before it.
+/// A parsed audit log chunk, with the key of the previous chunk.
 #[derive(Clone, Debug)]
 struct LinkedLogChunk {
     previous: Option<ChunkKey>,
@@ -246,7 +249,7 @@ pub fn reachable<'a, E>(
     Ok(found)
 }
 
-/// Parses a chunk after checking that its text matches its name.
+/// Parses a chunk after checking that the digest of its text matches `key`.
 fn parse<T: DeserializeOwned>(key: &ChunkKey, text: &str) -> Result<T, LoadError> {
     if ChunkKey::of(text) != *key {
         return Err(corrupted());

@@ -28,13 +28,13 @@ pub trait ChunkSource {
         count: usize,
     ) -> Result<Vec<Rc<AuditChunk>>, LoadError>;
 
-    /// Returns the users on these pages.
+    /// Loads the users stored in these user page chunks.
     fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError>;
 
-    /// Returns the keys of a key index, which must match `counts`.
+    /// Loads an HSM's keys from its key index chunk. The keys must match the saved `counts`.
     fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError>;
 
-    /// Returns a backup list, which must match `summary`.
+    /// Loads an account's backups from a backup list chunk. They must match the saved `summary`.
     fn backup_list(
         &mut self,
         key: &ChunkKey,
@@ -81,7 +81,7 @@ pub trait ChunkSource {
     }
 }
 
-/// Pairs each item with its saved reference. Fails unless the two have the same length.
+/// Pairs each item with its saved reference. Fails if the number of items and references differs.
 fn pair_up<T, R>(
     items: impl Iterator<Item = T>,
     references: &[R],
@@ -133,7 +133,7 @@ impl<'a> ChunkReader<'a> {
         references(key, &self.fetch(key)?)
     }
 
-    /// Returns the keys on these pages.
+    /// Loads the HSM keys stored in these key page chunks.
     pub(in crate::lab) fn keys(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<Key>>, LoadError> {
         let mut keys = Vec::new();
         for name in pages {
@@ -146,7 +146,7 @@ impl<'a> ChunkReader<'a> {
         Ok(keys)
     }
 
-    /// Returns the backups in a backup list, getting the contents of each from `contents`.
+    /// Loads the backups in a backup list chunk, calling `contents` to load each one's cluster.
     ///
     /// # Errors
     /// Fails if the list is missing, corrupted, or doesn't match `summary`, or if `contents` fails.
@@ -206,8 +206,8 @@ impl<'a> ChunkReader<'a> {
     }
 }
 
-/// Appends a page of users or keys, whose IDs must be higher than those before it. Without this
-/// check, a crafted file could repeat one page until memory runs out.
+/// Appends a page of users or keys to `items`. Fails unless the page's IDs are higher than the
+/// existing ones, because a crafted file could otherwise repeat one page until memory runs out.
 fn append_page<T>(
     items: &mut Vec<Rc<T>>,
     page: &[Rc<T>],
