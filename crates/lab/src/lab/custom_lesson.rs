@@ -29,7 +29,8 @@ const BYTES_MAX: usize = 1_000_000;
 /// The nesting limit for a custom lesson's JSON. The records that embed it add a few more levels.
 const DEPTH_MAX: usize = 100;
 
-/// The maximum number of steps, and separately of changes. Each scripted line counts as a change.
+/// The limit on a custom lesson's steps, and also on its scripted changes. Each line of a scripted
+/// command sequence counts as one change.
 const ITEMS_MAX: usize = 200;
 
 /// A validated custom lesson or task. A task is a lesson that starts from a snapshot of its
@@ -132,8 +133,8 @@ fn depth(json: &Value) -> usize {
     }
 }
 
-/// Checks the assumptions that a lab makes about a lesson, and returns the lesson's preset and
-/// operating system.
+/// Checks that a lesson has a valid preset and operating system, unique step IDs, a required step,
+/// and no more than [`ITEMS_MAX`] steps or changes. Returns the preset and operating system.
 fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
     let presets = Preset::ALL
         .into_iter()

@@ -11,7 +11,7 @@ use crate::host::MachineId;
 pub const FILE_MAX: usize = 64 * 1024;
 
 impl Lab {
-    /// Handles [`Input::PutFile`] as an undoable change, and reports the outcome in a notice.
+    /// Handles [`Input::PutFile`] as an undoable change and reports the outcome in a notice.
     pub(super) fn put_file(
         &mut self,
         machine: MachineId,
@@ -41,7 +41,7 @@ impl Lab {
         }
     }
 
-    /// Handles [`Input::Fault`] or [`Input::AddHsm`] as an undoable change, and reports the outcome
+    /// Handles [`Input::Fault`] or [`Input::AddHsm`] as an undoable change and reports the outcome
     /// in a notice.
     pub(super) fn change_hsms(&mut self, input: Input, console: &mut Console) {
         let mut world = self.state.world.clone();

@@ -16,8 +16,8 @@ use crate::{
 /// The maximum number of characters in a line, as in a Linux terminal. Longer lines are rejected.
 pub const LINE_MAX: usize = 4095;
 
-/// The reason that a line was rejected. Lines are never truncated, because running part of one
-/// would be a different command.
+/// The reason that an input line was rejected. Lines are never truncated, because a partial line
+/// could run a different command than the learner intended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineError {
     /// The line has this many characters, which is more than [`LINE_MAX`].
@@ -69,7 +69,7 @@ pub enum Input {
     Interrupt,
     /// The learner pressed Ctrl-D, or piped input ran out.
     EndOfInput,
-    /// The wake-up time that an [`Effect::WakeAt`](super::Effect::WakeAt) requested has arrived.
+    /// The time requested by an [`Effect::WakeAt`](super::Effect::WakeAt) has arrived.
     Tick,
     /// Skips ahead to this lab time, to avoid waiting for an AWS operation to finish. The skipped
     /// time isn't added to the learner's elapsed time.
@@ -91,7 +91,7 @@ pub enum Input {
     /// The response to an effect that requested a file operation: the file's contents for a read,
     /// its hash for a digest, or no bytes for a write.
     File(Result<Vec<u8>, FileFailure>),
-    /// A cryptographic job that the front end ran, and its output. It's ignored unless the
+    /// Delivers the output of a cryptographic job that the front end ran. It's ignored unless the
     /// terminal's program is still waiting for that job.
     Job(Job, JobOutput),
     /// Makes an HSM fail or recover, logs a user in or out from another session, or removes the
@@ -102,7 +102,7 @@ pub enum Input {
         /// What to do to the HSM.
         change: NodeChange,
     },
-    /// Adds an HSM to the cluster, restored from a backup of the first one.
+    /// Adds an HSM to the cluster, restored from a backup of the cluster's first HSM.
     AddHsm,
     /// Restores the state from before the last command.
     Undo,
@@ -110,8 +110,8 @@ pub enum Input {
     Redo,
     /// Returns the lab to its starting state. This can be undone.
     Reset,
-    /// Opens a shell in a terminal that doesn't exist yet. The shell is on the client instance,
-    /// unless the first terminal of a lesson is still on the laptop.
+    /// Opens a new terminal with a shell. The shell runs on the client instance, except in a lesson
+    /// whose first terminal is still on the laptop.
     OpenTerminal,
     /// Closes a terminal other than the first. Its programs' HSM sessions end as if their process
     /// had been killed.

@@ -1,4 +1,4 @@
-//! The lesson side of a lab: queries about steps and hints, and updating progress after each input.
+//! The `Lab` methods that report a lesson's steps and hints and update progress after each input.
 
 use dojo_base::{
     console::{Console, Effect, PromptKind},
@@ -47,8 +47,8 @@ impl Lab {
         self.progress()?.current(self.lesson()?)
     }
 
-    /// Returns the situation that keeps the current step's normal solution from working in this
-    /// terminal, or `None` if the learner is on track.
+    /// Returns the lesson's [`Situation`] that currently applies to this terminal, meaning that the
+    /// step's normal solution won't work. Returns `None` if the learner is on track.
     pub fn situation(&self, terminal: TerminalId) -> Option<&Situation> {
         self.lesson()?
             .situation(self.current_step()?, &self.state.scene(terminal))
@@ -87,8 +87,8 @@ impl Lab {
             && self.step_feedback(terminal, true).is_empty()
     }
 
-    /// Returns the steps just before the current one that the learner completed early, and whose
-    /// instructions were therefore never displayed.
+    /// Returns the steps immediately before the current one that were completed ahead of time. The
+    /// learner never saw their instructions.
     pub fn steps_completed_early(&self) -> Vec<&Step> {
         match (self.lesson(), self.progress()) {
             (Some(lesson), Some(progress)) => progress.completed_early(lesson),
@@ -96,8 +96,8 @@ impl Lab {
         }
     }
 
-    /// Returns `true` if the terminal is prompting for an OpenSSL passphrase and the learner has
-    /// previously entered one that isn't in the lesson's solutions.
+    /// Returns `true` if the terminal is prompting for an OpenSSL passphrase and the learner
+    /// previously chose their own passphrase instead of the one in the lesson's solution.
     pub fn needs_learner_passphrase(&self, terminal: TerminalId) -> bool {
         self.is_at_passphrase_prompt(terminal) && self.tally.get(Counter::CustomPassphrases) > 0
     }
@@ -144,8 +144,8 @@ impl Lab {
         course::expand_document(document, &self.state.scene(terminal))
     }
 
-    /// Returns a step's instructions, followed by the asides whose conditions are currently met,
-    /// with all placeholders filled in.
+    /// Returns a step's instructions with all placeholders filled in, followed by any conditional
+    /// instructions (`Step::asides`) that currently apply.
     pub fn step_text(&self, step: &Step, terminal: TerminalId) -> Document {
         let scene = self.state.scene(terminal);
         let mut blocks = step.text.0.clone();
@@ -197,8 +197,8 @@ impl Lab {
         self.dead_end(terminal).is_some()
     }
 
-    /// Returns the coach note for the dead end that the lesson is in, if any. This depends only on
-    /// the current state, not on earlier events.
+    /// Returns the coach note that explains why the lesson can no longer be completed, if that's
+    /// the case. This depends only on the current state, not on earlier events.
     pub(super) fn dead_end(&self, id: TerminalId) -> Option<&Note> {
         let scene = self.state.scene(id);
         self.lesson()?
@@ -243,7 +243,7 @@ impl Lab {
         }
     }
 
-    /// Skips a step as an undoable change. Does nothing if the step is required or already done.
+    /// Skips a step as an undoable change. Does nothing if the step is required or complete.
     pub(super) fn skip(&mut self, step: &str, console: &mut Console) {
         let Some(lesson) = self.lesson() else { return };
         let Some(skipped) = lesson.step(step) else {
@@ -264,8 +264,8 @@ impl Lab {
     }
 
     /// Does the work that follows every input: updates lesson progress, adds coach notes, and
-    /// appends the effect for whatever the terminal is now waiting for. Mistakes in a demonstration
-    /// aren't counted against the learner.
+    /// appends the effect for whatever the terminal is now waiting for. Mistakes in lines typed by
+    /// **Show me** aren't counted against the learner.
     pub(super) fn finish_input(
         &mut self,
         id: TerminalId,
@@ -275,7 +275,8 @@ impl Lab {
         self.state.world.settle();
         let mut console = self.record_unsupported(console);
 
-        // The tools only report that the input is invalid. In a lesson, a coach note explains why.
+        // The tools don't say why a username is invalid. A coach note explains it in a lesson, but
+        // the sandbox needs a notice.
         let is_bad_username = |event: &_| {
             matches!(
                 event,

@@ -81,7 +81,8 @@ pub struct Lab {
     /// The HSMs' certificates, supplied by the front end. They aren't saved, and they survive undo
     /// and reset.
     certificates: Option<Rc<Certificates>>,
-    /// See [`Lab::set_real_time`]. It isn't saved.
+    /// The real Unix time in seconds, if the front end called [`Lab::set_real_time`]. It isn't
+    /// saved.
     real_time: Option<u64>,
     /// Runs cryptographic jobs for programs. If `None`, the front end runs them.
     run_job: Option<fn(&Job) -> JobOutput>,
@@ -131,9 +132,8 @@ impl Lab {
         }
     }
 
-    /// Sets the real Unix time, in seconds. A front end that serves real files calls this, because
-    /// the dates in real certificates come from the real clock, which can be months away from lab
-    /// time.
+    /// Sets the real Unix time, in seconds. Call this if the front end gives tools access to real
+    /// files. Real certificates are dated by the real clock, which can be months off from lab time.
     pub fn set_real_time(&mut self, unix_seconds: u64) {
         self.real_time = Some(unix_seconds);
     }
@@ -203,8 +203,8 @@ impl Lab {
         effects
     }
 
-    /// Replaces an invalid line, or a request for help during an exam, with an input that does
-    /// nothing, and prints a notice that explains why. Returns any other input unchanged.
+    /// Rejects an invalid line or, during an exam, a request for help. Prints a notice that
+    /// explains why and returns a no-op input instead. Any other input is returned unchanged.
     fn filter_input(&self, input: Input, console: &mut Console) -> Input {
         if let Input::Line(line) | Input::Show(line) = &input
             && let Some(error) = LineError::check(terminals::first_line(line))

@@ -1,7 +1,7 @@
 //! Recording and replaying attempts at a lesson.
 //!
-//! Replaying an attempt's inputs in a new lab with the same start reproduces its outcome. **Start
-//! over** begins a new attempt, and undoing that choice resumes the previous one.
+//! Replaying an attempt's inputs in a new lab with the same [`Start`] reproduces its outcome.
+//! **Start over** begins a new attempt, and undoing that choice resumes the previous one.
 
 use std::{collections::BTreeSet, rc::Rc};
 
@@ -27,7 +27,7 @@ use crate::{
 /// A recording of one try at a lesson, with everything that's needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Attempt {
-    /// The parameters for creating the lab that the inputs apply to.
+    /// The parameters for creating a fresh lab in which to replay the inputs.
     pub start: Start,
     /// The attempt's sequence number within its lab, starting at 1.
     pub number: u32,
@@ -60,7 +60,8 @@ pub struct RecordingEntry {
     pub terminal: TerminalId,
     /// The input to replay.
     pub input: RecordedInput,
-    /// How many more times the same input followed. Consecutive ticks are merged this way.
+    /// The number of times that the input was repeated after its first occurrence. Consecutive
+    /// ticks are merged into one entry this way.
     #[serde(rename = "again", default, skip_serializing_if = "is_default")]
     pub repeats: u32,
     /// Whether the input arrived before the front end had supplied the HSMs' certificates.
@@ -99,7 +100,8 @@ pub enum RecordedInput {
     Open(MachineId),
     /// The terminal was closed.
     Close,
-    /// The learner switched to another attempt by starting over, or by undoing or redoing that.
+    /// The learner switched to another attempt, either by choosing **Start over** or by undoing or
+    /// redoing that choice.
     Leave,
     /// Some inputs are missing from the recording here, so the attempt can't be replayed.
     Gap,
@@ -127,8 +129,8 @@ impl Attempt {
         })
     }
 
-    /// Returns `true` if this attempt has the same start as `other` and begins with all of its
-    /// inputs.
+    /// Returns `true` if this attempt is identical to `other` or extends it with more inputs. Only
+    /// the starting parameters and inputs are compared.
     pub fn continues(&self, other: &Self) -> bool {
         if self.start != other.start {
             return false;
@@ -140,7 +142,7 @@ impl Attempt {
             return false;
         };
 
-        // The last entry of `other` may have been repeated more times since.
+        // This attempt may have added repeats to the entry that `other` ends with.
         let with_same_repeats = RecordingEntry {
             repeats: last.repeats,
             ..RecordingEntry::clone(counterpart)
@@ -150,7 +152,7 @@ impl Attempt {
             && with_same_repeats == **last
     }
 
-    /// Appends an entry, or marks a gap if the recording is full.
+    /// Appends an entry, or records a [`RecordedInput::Gap`] if the recording is full.
     fn push(&mut self, entry: RecordingEntry) {
         let size: usize = self.inputs.iter().map(|entry| entry.estimated_size()).sum();
         let is_full = size + entry.estimated_size() > Self::BYTES_MAX
@@ -217,8 +219,8 @@ impl Lab {
     }
 
     /// Turns on recording for a reopened lab, resuming the attempt in `earlier` that led to its
-    /// current state. If none did, a new attempt begins with a gap. Attempts that belong to other
-    /// labs are ignored.
+    /// current state. If there's no such attempt, it begins a new one that's marked as having
+    /// missing inputs. Attempts that belong to other labs are ignored.
     pub fn resume_recording(&mut self, mut earlier: Vec<Rc<Attempt>>) {
         earlier.retain(|attempt| attempt.start == self.start);
         self.attempts = earlier;
@@ -239,8 +241,8 @@ impl Lab {
             .map(|progress| progress.done().clone())
             .unwrap_or_default();
 
-        // The end of an exam confirms the last step. Time can run out while the web app is closed,
-        // so a step that only needs confirmation already counts as complete.
+        // Ending an exam implies **I'm done**. Time can run out while the web app is closed, so
+        // count a step as complete as soon as it needs nothing but that confirmation.
         if let Some(step) = self.current_step()
             && self.is_exam()
             && self
@@ -275,7 +277,7 @@ impl Lab {
     }
 
     /// Resumes the attempt that led to the current state, searching only the first `count`
-    /// attempts. If there's no match, begins a new attempt with a gap.
+    /// attempts. If none matches, begins a new one that starts with a [`RecordedInput::Gap`].
     fn resume_attempt(&mut self, count: usize) {
         let outcome = self.outcome();
         let matching = self.attempts[..count]
@@ -302,7 +304,7 @@ impl Lab {
             self.resume_attempt(self.attempts.len() - 1);
         }
 
-        // Undo keeps the other attempt's terminals open, so replay has to open them too.
+        // Terminals opened in the attempt being left stay open, so replay has to open them too.
         for id in self.terminals().skip(1).collect::<Vec<_>>() {
             let is_connected = self
                 .session(id)

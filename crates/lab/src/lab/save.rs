@@ -23,7 +23,8 @@ use crate::{
 /// The format version of a lab that's saved as a single JSON document without chunks.
 pub const SAVE_FORMAT: u32 = 1;
 
-/// The format version of a head whose audit logs and keys are in chunks.
+/// The format version of a lab whose audit logs and keys are saved as separate chunks. The main
+/// document, called the head, refers to them by key.
 pub(super) const CHUNKED_FORMAT: u32 = 2;
 
 /// The latest format version. It extends [`CHUNKED_FORMAT`] with chunked backups and bundles.
@@ -65,7 +66,7 @@ pub enum LoadError {
     Unreadable(saved::Error),
     /// The text is valid JSON, but it isn't an HSM Dojo lab.
     NotALab,
-    /// The text is only the head of a chunked lab, and its chunks are stored elsewhere.
+    /// The text is only the main document (the head) of a lab whose chunks are stored separately.
     MissingChunks,
     /// The lab was saved by a newer release, in this format version.
     NewerFormat(u32),
@@ -74,8 +75,8 @@ pub enum LoadError {
 }
 
 impl LoadError {
-    /// Returns the error for loading a lab of this format version without its chunks, or `None` if
-    /// the format is self-contained.
+    /// Returns the error to report when a lab in this format version is loaded without its chunks,
+    /// or `None` if the format is self-contained.
     pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
             0..=SAVE_FORMAT => None,
@@ -194,7 +195,7 @@ impl SavedLab {
         self.custom_lesson.as_ref()
     }
 
-    /// Returns `true` if `client` is the process of one of the lab's terminals.
+    /// Returns `true` if one of the lab's terminals connects to the HSMs as `client`.
     pub fn has_client(&self, client: Client) -> bool {
         self.state
             .sessions
@@ -221,7 +222,7 @@ impl SavedLab {
     /// if any. An embedded custom lesson takes precedence over `lesson`.
     ///
     /// # Panics
-    /// Panics if the resulting lesson isn't the one that the start names.
+    /// Panics if the lesson doesn't match the ID in [`SavedLab::start`].
     pub fn open(self, lesson: Option<Rc<Lesson>>) -> Lab {
         let Self {
             start,
@@ -265,9 +266,9 @@ impl Lab {
         )
     }
 
-    /// Returns a warning if this lab was saved by an earlier release that masked anything that
-    /// looked like a password, which may have damaged its files or shell state. The lab is then
-    /// marked as intact, so the warning appears at most once.
+    /// Returns a one-time warning if an earlier release may have damaged this lab's files or shell
+    /// state. Those releases masked anything that looked like a password when saving. Later calls
+    /// return `None`.
     pub fn take_mask_notice(&mut self) -> Option<String> {
         for snapshot in self.history.snapshots_mut() {
             if !snapshot.state.world.whole {

@@ -34,7 +34,7 @@ const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 /// Applies the lesson's changes that are due.
 ///
 /// `is_due` receives the ID of the step that triggers a change, or `None` for a change at the start
-/// of the lesson. A fault that lasts until a certain step is skipped if that step `is_completed`.
+/// of the lesson. A change is skipped if `is_completed` returns `true` for its `until` step.
 pub(super) fn apply_due(
     lesson: &Lesson,
     is_due: impl Fn(Option<&str>) -> bool,
@@ -50,7 +50,7 @@ pub(super) fn apply_due(
     }
 }
 
-/// Clears any remaining faults that were meant to last only until a now-completed step.
+/// Clears any remaining scripted faults whose `until` step has been completed.
 pub(super) fn clear_step_faults(
     lesson: &Lesson,
     is_completed: impl Fn(&str) -> bool,
@@ -69,7 +69,7 @@ pub(super) fn clear_step_faults(
 /// The reason that a lesson's scripted change couldn't be applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StagingError {
-    /// The change is for every HSM, but the cluster has none.
+    /// The change targets every HSM, but the cluster has none.
     NoHsms,
     /// The cluster has no HSM at this IP address.
     NoHsmAt(String),

@@ -41,8 +41,8 @@ pub struct Start {
 }
 
 impl Start {
-    /// Creates the start of a lesson or drill, which opens on the laptop. Returns `None` if the
-    /// lesson names an unknown preset or operating system.
+    /// Creates the starting parameters for a lesson or drill, which opens on the laptop. Returns
+    /// `None` if the lesson names an unknown preset or operating system.
     pub fn lesson(exercise: Exercise, seed: u64) -> Option<Self> {
         let preset = Preset::find(exercise.entry.world)?;
         let flavour = Flavour::find(exercise.entry.host)?;
@@ -52,7 +52,8 @@ impl Start {
         })
     }
 
-    /// Creates the start of a sandbox, which has no lesson and opens on the client instance.
+    /// Creates the starting parameters for a sandbox, which has no lesson and opens on the client
+    /// instance.
     pub fn sandbox(preset: Preset, flavour: Flavour, seed: u64) -> Self {
         Self {
             lesson: None,
@@ -76,7 +77,7 @@ impl Start {
         Self { begins, ..self }
     }
 
-    /// Panics unless `lesson` is the one that this start names.
+    /// Panics unless the ID of `lesson` matches `self.lesson`.
     pub(super) fn assert_lesson_matches(&self, lesson: Option<&Lesson>) {
         let id = lesson.map(|lesson| lesson.id.as_str());
         assert!(
@@ -151,8 +152,9 @@ impl State {
         }
     }
 
-    /// Returns the effect that requests whatever a terminal is waiting for, such as a prompt or a
-    /// wake-up. Returns `None` if there's no such terminal or the front end can't unblock it.
+    /// Returns the effect that tells the front end what a terminal is waiting for, such as a line
+    /// of input or a timer. Returns `None` if there's no such terminal, or if it's waiting for
+    /// something that the front end can't supply.
     pub fn waiting_effect(&self, id: TerminalId) -> Option<Effect> {
         match self.sessions.get(&id)?.waiting(&self.world)? {
             Waiting::Line(prompt) => Some(Effect::Prompt(prompt)),
@@ -190,8 +192,8 @@ impl State {
         self.sessions.contains_key(&FIRST_TERMINAL) && self.sessions.keys().all(is_usable)
     }
 
-    /// Opens every terminal that exists in `other` but not here, so that undo never closes a
-    /// terminal. Each gets a fresh shell, because its programs belong to the other state.
+    /// Opens every terminal that exists in `other` but not in `self`, so that undo never closes a
+    /// terminal. Each gets a fresh shell, because its running programs are part of `other`.
     pub fn reopen_terminals(&mut self, other: &Self) {
         for (id, session) in &other.sessions {
             if let Some(reopened) = session.reopened(&self.world) {

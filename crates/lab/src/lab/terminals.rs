@@ -127,7 +127,7 @@ impl Lab {
         self.record(id, RecordedInput::Open(machine));
     }
 
-    /// Chooses the terminal for a line of a lesson's solution, and strips the line's prefix.
+    /// Chooses the terminal for a line of a lesson's solution and strips the line's prefix.
     ///
     /// `$ ` marks a command for a shell on the client instance, and `> ` marks an answer to a
     /// program that's running there. If `terminal` can't take the line, for example because it's
@@ -155,7 +155,8 @@ impl Lab {
             !runs_tool && is_idle != is_answer
         };
 
-        // If several programs are prompting, the one in the newest terminal started last.
+        // If several programs are prompting, prefer the newest terminal, which has the most
+        // recently started program.
         let open_terminals: Vec<_> = self.terminals().collect();
         let target = [terminal]
             .into_iter()
@@ -263,9 +264,9 @@ impl Lab {
         }
     }
 
-    /// Returns the effect that requests whatever a terminal is waiting for. If the lab runs jobs
-    /// itself, it defers a job to the next tick, so that the front end can first display pending
-    /// output and handle Ctrl-C.
+    /// Returns the effect that tells the front end what a terminal is waiting for. If the lab runs
+    /// cryptographic jobs itself, a pending job is deferred to the next tick, so that the front end
+    /// can first display output and handle Ctrl-C.
     pub(super) fn waiting_effect(&self, id: TerminalId) -> Option<Effect> {
         match self.state.waiting_effect(id) {
             Some(Effect::RunJob(_)) if self.run_job.is_some() => {

@@ -18,15 +18,15 @@ const UNDO_MAX: usize = 100;
 /// current state. The newest snapshot is always kept.
 const BYTES_MAX: usize = 16_000_000;
 
-/// A copy of the state on one side of a command, labeled with that command.
+/// The state before a command (for undo) or after it (for redo), labeled with that command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Snapshot {
     /// Unique within the lab, so a front end can use it as a key for its own data.
     number: u64,
     label: String,
     pub state: Rc<State>,
-    /// The tally to restore if this snapshot belongs to a different attempt, on the other side of a
-    /// reset. It's `None` within an attempt, because undo doesn't roll back the tally.
+    /// The tally to restore if this snapshot belongs to a different attempt, which happens when a
+    /// reset is undone or redone. It's `None` otherwise, because undo doesn't roll back the tally.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     tally: Option<Tally>,
 }
@@ -210,7 +210,8 @@ impl Lab {
         console.emit(Effect::Progress);
     }
 
-    /// Restores a snapshot and returns the state that it replaced, with the same label and number.
+    /// Restores `snapshot` and returns a snapshot of the replaced state. The returned snapshot has
+    /// the same label and number, so it can go on the opposite stack.
     fn restore(&mut self, snapshot: Snapshot, terminal: TerminalId) -> Snapshot {
         self.record_outcome();
         let replaced = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(snapshot.state));

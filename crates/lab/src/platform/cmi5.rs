@@ -263,13 +263,13 @@ impl Timestamps {
     }
 }
 
-/// Splits a session's final statements into those that get a request each, and a JSON array of the
-/// rest.
+/// Splits a session's final statements into two groups: statements to send in separate requests,
+/// and a JSON array of statements to send together.
 ///
-/// A page that's closing can't wait for one response before it sends the next request. `failed` and
+/// A closing page can't wait for one response before it sends the next request. `failed` and
 /// `terminated` therefore share a request, so the platform can't end the session before it has the
-/// result (cmi5 section 9.3.8). The others stay out of it because the platform may have them
-/// already, and one conflict would make it reject the whole array.
+/// result (cmi5 section 9.3.8). Other statements are sent separately because the platform may
+/// already have them, and one conflict would make it reject the whole array.
 pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
     let (batch, singles): (Vec<_>, Vec<_>) = statements
         .iter()
@@ -281,11 +281,12 @@ pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
     (singles, format!("[{}]", texts.join(",")))
 }
 
-/// The total number of bytes that a browser will send for a page that's closing.
+/// The total number of bytes that a browser will send while a page is closing.
 const MAX_CLOSING_BYTES: usize = 65_536;
 
-/// Returns the most complete version of the record that can be sent along with `statements` while
-/// the page closes, or `None` if even the one without the lab is too large.
+/// Returns the encoded record to send along with `statements` while the page closes. It includes
+/// the saved lab if that fits within the browser's limit. Returns `None` if the record is too large
+/// even without the lab.
 pub fn closing_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
     let (singles, batch) = closing_batch(statements);
     let singles_bytes: usize = singles.iter().map(|statement| statement.text.len()).sum();

@@ -72,8 +72,8 @@ impl Interaction {
         }
     }
 
-    /// Returns the key that marks this interaction as sent. A drill has a different key when it's
-    /// completed without **Show me**, so that a later unassisted attempt is also reported.
+    /// Returns the key used to track whether this interaction has been sent. A drill completed
+    /// without **Show me** gets a different key, so a later unassisted attempt is also reported.
     pub fn key(&self) -> String {
         if self.is_correct {
             format!("{} alone", self.id)

@@ -18,7 +18,7 @@ const FORMAT: u32 = 1;
 /// A learner's best progress in a lesson across all attempts. Undoing or starting over never
 /// reduces it.
 ///
-/// The browser and the platform each keep a copy, and [`Record::reconcile`] reconciles the two.
+/// The browser and the platform each keep a copy, and [`Record::reconcile`] combines the two.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     format: u32,
@@ -108,8 +108,8 @@ impl Record {
         self.score
     }
 
-    /// Returns the key that marks a failing result as sent. It changes each time that the learner
-    /// finishes the lesson, so that each failure is reported once.
+    /// Returns the key used to track whether a failing result has been sent. It changes each time
+    /// the learner finishes the lesson, so that each failure is reported once.
     pub fn failure_key(&self) -> String {
         format!("failed-{}", self.finishes)
     }
@@ -125,7 +125,7 @@ impl Record {
     }
 
     /// Records that the platform stored this record. If the platform later has no copy,
-    /// [`Record::reconcile`] assumes that the learner was reset.
+    /// [`Record::reconcile`] assumes that it reset the learner's progress.
     pub fn mark_stored(&mut self) {
         self.is_stored = true;
     }
@@ -216,7 +216,7 @@ pub fn write(record: &Record, lab: &str, max_chars: usize) -> String {
     }
 }
 
-/// Decodes what a platform stored, and returns the record and the saved lab if there is one.
+/// Decodes data retrieved from a platform into the record and, if present, the saved lab.
 ///
 /// # Errors
 /// Returns a message for the learner if the data is corrupted or was saved by a newer version.

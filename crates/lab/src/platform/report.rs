@@ -1,4 +1,4 @@
-//! A snapshot of what to send to a platform, in a form that works for every standard.
+//! A snapshot of what to send to a learning platform, whether it uses SCORM or cmi5.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ pub struct Report {
     pub record: String,
     /// The encoded [`Record`] alone, as a fallback for when there's less room.
     pub record_without_lab: String,
-    /// The key that marks a failing result as sent. See [`Record::failure_key`].
+    /// The key used to track whether a failing result has been sent. See [`Record::failure_key`].
     pub failure_key: String,
     /// The mistakes and drills that haven't been sent yet.
     pub interactions: Vec<Interaction>,

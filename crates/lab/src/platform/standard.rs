@@ -34,7 +34,7 @@ impl Standard {
         match self {
             Self::Scorm(Edition::Scorm12) => 4_096,
             Self::Scorm(Edition::Scorm2004) => 64_000,
-            // A browser sends at most 64 KiB for a page that's closing, including the statements.
+            // A browser sends at most 64 KiB while a page closes, and the statements need room too.
             Self::Cmi5 => 48_000,
         }
     }

@@ -38,7 +38,7 @@ pub fn with_checksum(mut tree: Value) -> String {
     saved::write_pretty(&tree) + "\n"
 }
 
-/// Names the first section that doesn't match the checksum, or returns `None` if the file is
+/// Returns the name of the first section that doesn't match the checksum, or `None` if the file is
 /// intact.
 pub(super) fn first_change(tree: &Value) -> Option<String> {
     let saved_overall = tree[CHECKSUM_FIELD]["all"].as_str().unwrap_or_default();
@@ -56,12 +56,13 @@ pub(super) fn first_change(tree: &Value) -> Option<String> {
         return None;
     }
 
-    // If the overall digest still matches, or no section does, the checksum itself was changed.
+    // Blame a section only if the overall digest is wrong and some other section is intact.
+    // Otherwise, it's the checksum itself that was edited.
     if let Some(index) = first_mismatch
         && !overall_matches
         && (0..sections.len()).any(is_intact)
     {
-        // Section names are hashed into the checksum, so this one can only be reworded for display.
+        // Section names are hashed into the checksum and can't change, so reword this one here.
         let (name, _) = &sections[index];
         return Some(name.replace("the end of its inputs", "the number of inputs"));
     }
@@ -72,7 +73,8 @@ fn overall_digest(sections: &[Section]) -> String {
     to_hex(&Sha256::digest(saved::write(sections)))
 }
 
-/// Hashes a section with the overall digest, so that it can't be copied in from another result.
+/// Hashes a section together with the overall digest, so that a section and its digest can't be
+/// copied in from another result.
 fn section_digest(overall: &str, section: &Section) -> String {
     to_hex(&Sha256::digest(saved::write(&(overall, section)))[..SECTION_DIGITS / 2])
 }

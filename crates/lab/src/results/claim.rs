@@ -38,21 +38,21 @@ pub struct Claim {
     pub checked_early: usize,
     /// The mistakes that the coach recognized, grouped by their takeaway.
     pub mistakes: Vec<Mistake>,
-    /// The IDs of the steps and coach notes that the other fields describe in words. Results from
-    /// the first release don't have them.
+    /// Stable IDs for the steps and coach notes in `stopped_at`, `shown`, and `mistakes`. Results
+    /// from the first release don't have them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ids: Option<ClaimIds>,
 }
 
-/// The steps and coach notes in a [`Claim`], identified in a way that survives rewording the
-/// lesson.
+/// The IDs of the steps and coach notes in a [`Claim`]. Unlike titles and takeaways, they stay the
+/// same when a lesson is reworded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClaimIds {
     /// The first required step that wasn't completed.
     pub stopped_at: Option<String>,
     /// The steps where the learner used **Show me**.
     pub shown: Vec<String>,
-    /// How often each coach note that counts as a mistake appeared.
+    /// The number of times that each mistake was made, keyed by coach note ID.
     pub mistakes: BTreeMap<String, usize>,
 }
 

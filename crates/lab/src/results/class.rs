@@ -46,7 +46,7 @@ pub struct LearnerRow {
 pub struct CommonMistake {
     /// The takeaway from the mistake, or a description of the unmet goal.
     pub text: String,
-    /// The names of the learners that it applies to, without duplicates.
+    /// The names of the learners who made the mistake or missed the goal, without duplicates.
     pub learners: Vec<String>,
     /// The total number of occurrences in all attempts.
     pub times: usize,
@@ -87,8 +87,8 @@ impl CheckedResult {
 
     /// Returns `true` if `other` is from the same learner and adds nothing to this result.
     ///
-    /// Only a verified result can supersede another. One that was edited or failed verification is
-    /// never superseded, so that the instructor still sees it.
+    /// Only a verified result can supersede another. A result that was edited or failed
+    /// verification is never superseded, so that the instructor still sees it.
     fn supersedes(&self, other: &Self) -> bool {
         let includes = |theirs: &AttemptEntry| {
             self.result.attempts.iter().any(|ours| {

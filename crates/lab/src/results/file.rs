@@ -22,7 +22,7 @@ pub const NAME_MAX: usize = 100;
 const KIND: &str = "result";
 const FORMAT: u32 = 1;
 
-/// An attempt as a front end stores it, with the real-world times that the lab doesn't know.
+/// An attempt as stored by a front end, which adds real-world timestamps and the build version.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DatedAttempt {
     /// When the attempt started, in ISO 8601 format and UTC.
@@ -207,8 +207,8 @@ impl AttemptEntry {
         self.start == other.start && self.number == other.number
     }
 
-    /// If a gap in the recording prevents a replay, explains it in a phrase that follows
-    /// "attempt 2".
+    /// Explains why the recording is missing inputs, or returns `None` if it's complete. The text
+    /// is written to follow a subject such as "attempt 2".
     pub fn gap_reason(&self) -> Option<&'static str> {
         let position = self
             .inputs

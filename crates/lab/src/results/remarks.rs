@@ -5,8 +5,8 @@ use time::Date;
 
 use super::{AttemptEntry, ResultFile, VERSION};
 
-/// How far past the time limit an exam's last input can be. The web app checks its clock only
-/// periodically.
+/// How long after an exam's time limit an input is still considered on time. This allows for the
+/// web app checking its clock only periodically.
 const GRACE_SECONDS: i64 = 30;
 
 /// Returns messages about things that an instructor should know but that don't affect the verdict.
@@ -46,7 +46,8 @@ pub fn remarks(result: &ResultFile) -> Vec<String> {
         .collect()
 }
 
-/// Describes what's notable about an ungraded attempt, as a phrase that follows "Attempt 2".
+/// Describes anything notable about an ungraded attempt. The text is written to follow a subject
+/// such as "Attempt 2".
 fn ungraded_remark(
     result: &ResultFile,
     attempt: &AttemptEntry,

@@ -22,11 +22,12 @@ pub const VERIFICATION_DISCLAIMER: &str = "\
     help, or what they tried in another browser. Dates come from the learner's computer. Someone \
     with programming skills could forge a result that passes verification.";
 
-/// The most inputs that are replayed for one result. Recorded inputs have repeat counts, so a small
-/// file could otherwise demand an almost unlimited amount of work.
+/// The maximum number of inputs to replay for one result. Recorded inputs have repeat counts, so a
+/// small file could otherwise demand an almost unlimited amount of work.
 const MAX_REPLAY_COST: usize = 30_000;
 
-/// The number of inputs that starting an attempt counts as, toward [`MAX_REPLAY_COST`].
+/// The cost of creating a lab for one attempt, measured in inputs. It counts toward
+/// [`MAX_REPLAY_COST`].
 const ATTEMPT_START_COST: usize = 50;
 
 /// The services that a front end provides during a replay.
@@ -121,8 +122,8 @@ impl fmt::Display for Verdict {
 
 /// Verifies a result. `lesson` is the built-in lesson for its exercise, if there is one.
 ///
-/// The verdict doesn't cover the titles and sentences in `parsed`. To display a result, use
-/// [`check`] instead.
+/// This doesn't check the free text in `parsed`, such as step titles and takeaways. To display a
+/// result, use [`check`] instead.
 pub async fn verify(
     parsed: &ParsedResult,
     lesson: Option<Rc<Lesson>>,
@@ -133,11 +134,11 @@ pub async fn verify(
         .verdict
 }
 
-/// Verifies the result that was read from `file`, and updates its wording to match the lesson.
+/// Verifies the result that was read from `file` and updates its wording to match the lesson.
 ///
-/// Verification ignores titles and sentences, so the ones in the file can't be trusted. Replacing
-/// them also lets a class report group the same mistake across results that were saved before and
-/// after a lesson was reworded.
+/// Verification ignores free text, such as step titles and takeaways, so the file's text can't be
+/// trusted. Replacing it also lets a class report group the same mistake across results that were
+/// saved before and after a lesson was reworded.
 pub async fn check(
     file: String,
     parsed: ParsedResult,
@@ -190,7 +191,7 @@ async fn replay_attempts(
         let is_graded = result.graded_index() == Some(index);
 
         let replayed = match entry.gap_reason() {
-            // A gap in an ungraded attempt only results in a remark.
+            // An ungraded attempt with missing inputs gets a remark but doesn't affect the verdict.
             Some(_) if !is_graded => continue,
             Some(reason) => Err(ReplayError::NotReplayed(reason)),
             None => replay(result, entry, &lesson, runner).await,
@@ -234,11 +235,12 @@ fn replay_cost(result: &ResultFile) -> usize {
 enum ReplayError {
     /// The replay contradicts the attempt. Contains the location and a description.
     Mismatch(String),
-    /// The replay couldn't finish. Contains a phrase that follows "attempt 2".
+    /// The replay couldn't finish. Contains the reason, written to follow a subject such as
+    /// "attempt 2".
     NotReplayed(&'static str),
 }
 
-/// Replays an attempt, and returns the final lab and the claim that the replay supports.
+/// Replays an attempt. Returns the final lab and a claim that describes the replay's outcome.
 async fn replay(
     result: &ResultFile,
     entry: &AttemptEntry,

@@ -63,7 +63,7 @@ impl AuditRow<'_> {
             sequence: format!("{sequence:#x}"),
             subject: match (user, keys) {
                 (Some((name, user_type)), _) => format!("{name} ({})", user_type_name(*user_type)),
-                // A key handle of 0 means that there's no such key.
+                // A handle of 0 is an unused slot, so the record is about a single key.
                 (_, Some((0, key) | (key, 0))) => format!("key {key}"),
                 (_, Some((private, public))) => format!("keys {public} and {private}"),
                 (None, None) => String::new(),
@@ -74,7 +74,8 @@ impl AuditRow<'_> {
 }
 
 impl AuditFilter<'_> {
-    /// Checks everything except the HSM index. `query` is the trimmed, lowercase search text.
+    /// Returns `true` if `event` passes the filter, ignoring which HSM logged it. `query` is the
+    /// trimmed, lowercase search text.
     fn matches(&self, event: &AuditEvent, query: &str) -> bool {
         if self.failed_only && event.response.code == 0 {
             return false;

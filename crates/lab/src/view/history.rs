@@ -56,8 +56,8 @@ impl History {
         lines.filter(|line| line.contains(text)).nth(skip)
     }
 
-    /// Moves to the next line and returns it, ending with the input that [`History::older`] saved.
-    /// Returns `None` if the user isn't browsing the history.
+    /// Moves to the next newer line and returns it. Moving past the newest line returns the input
+    /// that [`History::older`] saved. Returns `None` if the user isn't browsing the history.
     pub fn newer(&mut self) -> Option<String> {
         self.offset = self.offset.checked_sub(1)?;
         match self.offset {

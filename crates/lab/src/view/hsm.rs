@@ -72,7 +72,7 @@ pub fn important_users(hsm: &Hsm, limit: usize) -> Vec<&User> {
     users
 }
 
-/// Summarizes an HSM's quorum state, or returns `None` if it has none.
+/// Summarizes an HSM's quorum state, or returns `None` if it doesn't use quorum authentication.
 ///
 /// The summary shows the newest token's approvals if there's a token. Otherwise, it shows the
 /// highest quorum minimum if one is set, or else just the number of registered keys.
@@ -105,8 +105,7 @@ pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
     }
 }
 
-/// Returns `true` for a user that the diagram calls attention to: one who's locked out or logged
-/// in.
+/// Returns `true` if the diagram highlights `user` because they're locked out or logged in.
 pub(super) fn is_highlighted(hsm: &Hsm, user: &User) -> bool {
     hsm.is_locked(user) || is_logged_in(hsm, user)
 }

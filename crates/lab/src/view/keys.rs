@@ -37,7 +37,7 @@ pub struct KeyRow<'a> {
     pub extractability: &'static str,
     /// Describes which HSMs have the key, such as `on both HSMs`.
     pub location: String,
-    /// Whether the copies differ, or it's a token key that's missing from an HSM.
+    /// Whether the key's copies differ between HSMs, or a token key is missing from an HSM.
     pub is_out_of_sync: bool,
 }
 

@@ -8,7 +8,7 @@ use crate::{
 /// The heading for a hint that explains the learner's situation.
 pub const SITUATION_HEADING: &str = "Where things stand";
 
-/// The message that replaces information that the current step asks the learner to discover.
+/// The message shown in place of a view that would give away the current step's answer.
 pub const CONCEALED_MESSAGE: &str =
     "This information is hidden for now so that you can work it out yourself.";
 

@@ -13,8 +13,8 @@ pub struct FileRow<'a> {
     pub entry: &'a Entry,
 }
 
-/// Returns the files whose path contains `query`, ignoring case, grouped under the path of their
-/// directory. Directories and files are both sorted by name.
+/// Returns the files whose path contains `query`, ignoring case, grouped by directory path.
+/// Directories and files are both sorted by name.
 pub fn listing<'a>(machine: &'a Machine, query: &str) -> Vec<(String, Vec<FileRow<'a>>)> {
     let files = &machine.files;
     let query = query.trim().to_ascii_lowercase();

@@ -16,7 +16,7 @@ pub struct Pulse {
     pub label: &'static str,
 }
 
-/// The most recent batch of pulses.
+/// The most recent batch of HSM events for the cluster diagram to animate.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pulses {
     /// Increases with each batch, so that a front end can animate each one exactly once.
@@ -70,8 +70,8 @@ fn locked_user_count(hsm: &Hsm) -> usize {
         .count()
 }
 
-/// Finds the latest event between two snapshots of an HSM, and returns whether it succeeded and its
-/// label. A lockout takes precedence over the audit events.
+/// Finds the latest event between two snapshots of an HSM. Returns whether it succeeded, along with
+/// its label. A lockout takes precedence over the audit events.
 fn latest_event(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
     let old_log = old.audit_log();
     let new_log = new.audit_log();

@@ -16,18 +16,19 @@ use serde::{Deserialize, Serialize};
 /// always kept whole.
 pub const SCREEN_LINES: usize = 40_000;
 
-/// The number of lines of a screen that are saved, and that undo restores after it's cleared.
+/// The maximum number of lines to keep when saving a screen. Undo also restores at most this many
+/// lines of a cleared screen.
 pub const SAVED_LINES: usize = 2_000;
 
-/// The approximate limit on the text in a screen's scrollback.
+/// The approximate size limit for a screen's scrollback text, in bytes.
 const MAX_BYTES: usize = 4_000_000;
 
-/// The most blocks in a [`Page`]. A block belongs to page number `id / PAGE_BLOCKS`.
+/// The maximum number of blocks in a [`Page`]. A block belongs to page number `id / PAGE_BLOCKS`.
 pub const PAGE_BLOCKS: u64 = 64;
 
 /// Once a block has more lines than this, the next answer to a prompt starts a new block. Each
-/// answer renders its whole block again, which would get slow. A block this long also triggers a
-/// trim of the scrollback when the next block starts.
+/// answer causes its whole block to be rendered again, which is slow for a long block. A block this
+/// long also triggers a trim of the scrollback when the next block starts.
 const LONG_BLOCK_LINES: usize = 200;
 
 /// Consecutive blocks that are shared and rendered as a unit, so that a long scrollback doesn't
@@ -101,7 +102,7 @@ impl Block {
     }
 
     fn end_line(&mut self) {
-        // An empty block needs a line to end.
+        // Make sure that there's a line to end, even if the block is empty.
         self.current_line();
         self.lines.push(Text::default());
     }
@@ -256,8 +257,8 @@ impl Screen {
 
     /// Returns a copy that's rewound to a position from [`Screen::end`].
     ///
-    /// Output that has since been dropped isn't restored. If the last block has grown, any line
-    /// that was unfinished at that position is left empty.
+    /// Output that has since been dropped isn't restored. If the block at that position has gained
+    /// lines, it's cut back to its old length and its last line is cleared.
     #[must_use]
     pub fn up_to(&self, position: ScreenPosition) -> Self {
         let ScreenPosition {
@@ -318,7 +319,7 @@ impl Screen {
         self.pages = pages_of(&blocks);
     }
 
-    /// Moves the current prompt and the input that was entered at it into the scrollback.
+    /// Appends the current prompt to the scrollback, followed by the input typed at it.
     fn echo(&mut self, input: &Text, newline: bool) {
         let Some(prompt) = self.prompt.take() else {
             // Without a prompt, the input is a key such as Ctrl-C that interrupted a program.

@@ -1,5 +1,5 @@
-//! The web app's settings. One table drives the Settings dialog, the saved format, and the
-//! attributes that the style sheets select on.
+//! The web app's settings. One table drives the Settings dialog, the saved format, and the `data-*`
+//! attributes used in CSS selectors.
 //!
 //! Each setting has a fixed list of values. Unknown settings and values are ignored when loading.
 

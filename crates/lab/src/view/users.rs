@@ -5,7 +5,8 @@ use dojo_cluster::hsm::{Hsm, User, UserType};
 use super::hsm::is_logged_in;
 use crate::host::World;
 
-/// A difference that affects more HSMs than this is reported with a count instead of IP addresses.
+/// The maximum number of HSMs to list by IP address when describing a difference. Beyond this, only
+/// their count is shown.
 const MAX_LISTED_HSMS: usize = 3;
 
 /// A user's state on one HSM.
@@ -53,8 +54,9 @@ impl UserRow<'_> {
         names.join(", ")
     }
 
-    /// Describes how the HSMs differ from the first one that has the user, or returns an empty
-    /// string if they all agree. `addresses` has each HSM's IP address, in cluster order.
+    /// Describes how the user differs between HSMs, or returns an empty string if they all agree.
+    /// The baseline is the first HSM that has the user. `addresses` has each HSM's IP address, in
+    /// cluster order.
     pub fn differences(&self, addresses: &[&str]) -> String {
         let Some(first) = self.first_cell() else {
             return String::new();
@@ -108,8 +110,8 @@ impl UserRow<'_> {
         differences.join("; ")
     }
 
-    /// Returns `true` if `cell` is empty or differs from the first HSM that has the user. Logins
-    /// and failure counts aren't compared.
+    /// Returns `true` if the user is missing from `cell`'s HSM, or differs from their copy on the
+    /// first HSM that has one. Logins and failure counts aren't compared.
     pub fn is_out_of_sync(&self, cell: &Option<UserCell>) -> bool {
         let Some(cell) = cell else {
             return true;

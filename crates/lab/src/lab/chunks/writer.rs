@@ -1,4 +1,4 @@
-//! Splits a world into chunks.
+//! Splits a world's large data (audit logs, users, keys, and backups) into separately saved chunks.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -30,7 +30,7 @@ pub struct ChunkWriter {
     key_pages: Pages<Key>,
     /// Key indexes, backups, and backup lists.
     branches: BTreeMap<ChunkKey, Branch>,
-    /// Chunks that the storage already has, along with everything they refer to.
+    /// Chunks that are already in storage, along with every chunk that they refer to.
     stored: BTreeSet<ChunkKey>,
 }
 
@@ -67,8 +67,8 @@ impl ChunkWriter {
         self.stored.retain(|key| live.contains(key));
     }
 
-    /// Records that the storage has a chunk and everything it refers to. Data with that digest is
-    /// then saved by reference without being parsed.
+    /// Records that a chunk and everything it refers to are already in storage. Later saves can
+    /// then refer to the chunk by its key without parsing its data.
     pub fn mark_stored(&mut self, key: ChunkKey) {
         self.stored.insert(key);
     }
@@ -201,8 +201,8 @@ impl ChunkWriter {
         )
     }
 
-    /// Returns the name of the chunk that already holds `value`, if the value hasn't changed since
-    /// and the chunk is still cached or stored.
+    /// Returns the key of the chunk that already holds `value`. Returns `None` if the value has
+    /// changed since it was saved, or if the chunk is neither cached nor stored.
     fn existing_key<T>(&self, value: &Lazy<T>) -> Option<ChunkKey> {
         let key = ChunkKey::from(value.digest()?);
         (self.stored.contains(&key) || self.branches.contains_key(&key)).then_some(key)
@@ -215,7 +215,7 @@ impl ChunkWriter {
         key
     }
 
-    /// Caches the new chunks of an audit log and returns the name of the last one. Only the chunks
+    /// Caches the new chunks of an audit log and returns the last chunk's key. Only the chunks
     /// after the last cached one are read, so earlier ones don't have to be in memory.
     pub fn add_log(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
         let key_of = |chunk: &Rc<AuditChunk>| {
@@ -264,7 +264,7 @@ impl ChunkWriter {
             && log.len() < count
         {
             if !self.logs.contains_key(&key) {
-                // The placeholder keeps the name, so that the log can be continued.
+                // Cache the placeholder under the real key, so that new chunks can link to it.
                 self.cache_log(
                     &key,
                     LinkedLogChunk {
@@ -300,11 +300,12 @@ impl Numbered for Key {
     }
 }
 
-/// A cache of user or key pages, searchable by name and by contents.
+/// A cache of user or key pages, searchable by chunk key and by contents.
 #[derive(Debug)]
 struct Pages<T> {
     by_key: BTreeMap<ChunkKey, Rc<[Rc<T>]>>,
-    /// Narrows the search for an equal page to those with the same first number and length.
+    /// Chunk keys indexed by a page's first ID or handle and its length. This narrows the search
+    /// for an identical page.
     by_shape: BTreeMap<(u32, usize), Vec<ChunkKey>>,
 }
 
@@ -322,7 +323,8 @@ impl<T: Numbered> Pages<T> {
         (page.first().map_or(0, |first| first.number()), page.len())
     }
 
-    /// Returns the name of a page. `text` is only called for a page that hasn't been seen.
+    /// Returns a page's chunk key, caching the page if it's new. `text` serializes the page and is
+    /// called only for a new one.
     fn name(&mut self, page: &[Rc<T>], text: impl FnOnce() -> String) -> ChunkKey {
         let mut similar = self
             .by_shape
