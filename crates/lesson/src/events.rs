@@ -38,7 +38,8 @@ pub struct EventKind {
     pub name: &'static str,
     /// The fields that are specific to this event.
     pub fields: &'static [&'static str],
-    /// Whether the event is a change on an HSM, which adds fields for who made it and where.
+    /// Whether the event describes a change to an HSM. Such events have additional origin fields,
+    /// such as `by` and `address`, that identify who made the change and on which HSM.
     pub has_origin: bool,
 }
 

@@ -27,8 +27,8 @@ pub trait FactSource {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fact {
-    /// The cluster is in this state, as the API spells it. It isn't an enum because the loader
-    /// accepts any text here, and saved lessons must keep opening.
+    /// The cluster is in this state, such as `ACTIVE`. It's a string instead of an enum because the
+    /// loader accepts any text here, and saved lessons with other values must still load.
     ClusterState(String),
     /// Cluster setup has reached this milestone.
     #[serde(rename = "road")]
@@ -62,7 +62,7 @@ pub enum Fact {
         /// The HSMs to check. Each HSM counts failures separately.
         on: Quantifier,
     },
-    /// There are enough crypto officers who aren't locked out.
+    /// At least `min` crypto officers exist and aren't locked out.
     Officers {
         /// The minimum number of officers, which is at least 1.
         #[serde(rename = "least")]
@@ -100,23 +100,23 @@ pub enum Fact {
     },
     /// The client instance has a nonempty file in which every line contains this text.
     LinesSaved(String),
-    /// The client instance has a file that contains some text.
+    /// A file on the client instance contains the given text.
     FileWith {
         /// The file's name in the learner's home directory, or `None` to search every file.
         name: Option<String>,
         /// The text to search for. An empty string matches any contents.
         text: String,
-        /// Another file in the home directory. The named file must be at least as recent as it.
+        /// Another file in the home directory. If set, the file `name` must not be older than it.
         #[serde(rename = "newer")]
         not_older_than: Option<String>,
     },
     /// None of the cluster's HSMs has a fault.
     #[serde(rename = "each-healthy")]
     AllHealthy,
-    /// A fault that was planned for an HSM is still pending.
+    /// A simulated fault is scheduled on an HSM and hasn't been used up yet.
     #[serde(rename = "planned")]
     FaultPlanned {
-        /// The fault as a lesson's change spells it, such as `fails createUser 1 invalid-input`.
+        /// The fault in lesson file syntax, such as `fails createUser 1 invalid-input`.
         fault: String,
         /// The HSM's IP address.
         #[serde(rename = "at")]
@@ -212,7 +212,7 @@ pub enum Fact {
     },
     /// On every HSM, enough officers have registered keys to meet each service's quorum.
     EnoughApprovers,
-    /// No command or option has gotten a "not simulated" notice.
+    /// No command or option has triggered a "not simulated" notice.
     AllSimulated,
     /// A `.pub` file on the client instance contains a private key.
     PrivateKeyAsPublic,
@@ -494,7 +494,7 @@ impl Fact {
         }
     }
 
-    /// Returns the same fact about other HSMs. A fact without an `on` field is unchanged.
+    /// Returns this fact with its `on` field set to `hsms`. A fact without that field is unchanged.
     #[must_use]
     pub fn with_on(mut self, hsms: Quantifier) -> Self {
         match &mut self {

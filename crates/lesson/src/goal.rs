@@ -27,8 +27,8 @@ pub enum Goal {
 }
 
 impl Goal {
-    /// Returns the goal's event patterns in the order that they're written. A pattern's position in
-    /// this list is the index that [`Self::is_met`] uses for it.
+    /// Returns the goal's event patterns in source order. [`Self::is_met`] identifies each pattern
+    /// by its index in this list.
     pub fn event_patterns(&self) -> Vec<&EventPattern> {
         match self {
             Self::AllOf(goals) | Self::AnyOf(goals) | Self::NoneOf(goals) => {

@@ -25,8 +25,8 @@ pub struct Lesson {
     pub world: String,
     /// The software on the client instance: `sdk-3`, `sdk-5`, `both`, or `none`.
     pub client: String,
-    /// The username and password that the solutions set, if any. The learner needs them to continue
-    /// after using **Show me**.
+    /// The username and password that the steps' solutions set, if any. A learner who used **Show
+    /// me** needs them to continue.
     #[serde(rename = "chooses")]
     pub chosen_credentials: Option<(String, String)>,
     /// Changes to the preset, applied in order.
@@ -59,7 +59,7 @@ pub struct Lesson {
 pub struct Change {
     /// The ID of the step whose completion triggers the change, or `None` to apply it at the start.
     pub after: Option<String>,
-    /// For a planned fault, the ID of the step whose completion clears whatever remains of it.
+    /// For a fault, the ID of a step. Completing that step clears the fault if it's still pending.
     pub until: Option<String>,
     /// The IP address of the HSM to change, or `None` to change every HSM.
     pub server: Option<String>,
@@ -90,7 +90,7 @@ pub enum WorldChange {
         state: UserState,
     },
     /// Configures the tools on the client instance with exactly these IP addresses. An empty list
-    /// resets CloudHSM CLI to the configuration that it's installed with.
+    /// resets CloudHSM CLI to its default configuration.
     #[serde(rename = "lists")]
     SetConfiguredHsms(Vec<String>),
     /// Introduces a problem with the issuing certificate on the client instance.
@@ -107,8 +107,8 @@ pub enum WorldChange {
     /// Expires every quorum token and removes it, as an HSM does when it needs the space.
     #[serde(rename = "tokens-expired")]
     ExpireTokens,
-    /// Runs these lines in a shell on the client instance, as if someone else had entered one every
-    /// 20 seconds.
+    /// Runs these lines in a shell on the client instance as if someone else had typed them, 20
+    /// simulated seconds apart.
     #[serde(rename = "was-typed")]
     RunLines(Vec<String>),
     /// Completes these stages of cluster setup, in order.
@@ -149,7 +149,7 @@ pub struct Step {
     pub title: String,
     /// Whether the learner can skip the step.
     pub optional: bool,
-    /// A warning that explains why the step can't be undone on a real cluster, if it can't.
+    /// For a step that can't be undone on a real cluster, a warning that explains why.
     pub irreversible: Option<String>,
     /// The instructions that are always shown.
     pub text: Document,
@@ -212,9 +212,9 @@ pub struct Note {
     /// mistake.
     #[serde(rename = "teaches")]
     pub takeaway: Option<String>,
-    /// Whether no command can fix the mistake. If so, the learner is offered undo and reset.
+    /// Whether the mistake is unrecoverable, in which case the learner is offered undo and reset.
     pub dead_end: bool,
-    /// Whether the note explains the root cause, and so suppresses other notes about mistakes.
+    /// Whether the note explains a root cause and therefore suppresses other notes about mistakes.
     pub overrides: bool,
 }
 
@@ -259,8 +259,8 @@ impl Lesson {
         step.needs_confirmation && self.steps.last().is_some_and(|last| last.id == step.id)
     }
 
-    /// Returns `true` if any of the lesson's changes runs commands, which could require any
-    /// program's code to be loaded.
+    /// Returns `true` if any of the lesson's scripted changes runs shell commands. Those could use
+    /// any program, so the web app has to load every program's code first.
     pub fn has_typed_lines(&self) -> bool {
         self.changes
             .iter()
