@@ -72,11 +72,11 @@ async fn diagram_animates_once_per_event_and_has_description() {
 
     page.submit("loginHSM PRECO admin password").await;
     assert!(!pulse.is_connected());
-    assert!(page.find(".diagram .good .flash").is_some());
+    assert!(page.find(".diagram .pulse-succeeded .flash").is_some());
     assert!(page.find(".diagram .gate.not-activated").is_some());
     assert!(page.find(".diagram .keyhole.open").is_some());
     assert!(page.find(".diagram .activated").is_none());
-    assert_eq!(page.text(".diagram .good title"), "login");
+    assert_eq!(page.text(".diagram .pulse-succeeded title"), "login");
 
     page.submit_all(&["changePswd PRECO admin new-one-1", "y"])
         .await;

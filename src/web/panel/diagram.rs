@@ -139,7 +139,7 @@ fn event_pulses(handle: &LabHandle, cards: &[Card], frame: Area) -> Html {
             continue;
         };
         let class = if pulse.succeeded {
-            "good"
+            "pulse-succeeded"
         } else {
             "pulse-failed"
         };

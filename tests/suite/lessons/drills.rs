@@ -60,7 +60,7 @@ fn debug_text(document: &Document) -> String {
     format!("{document:?}")
 }
 
-fn first_listing(document: &Document) -> Option<&str> {
+fn first_code_block(document: &Document) -> Option<&str> {
     document.0.iter().find_map(|block| match block {
         Block::Code(code) => Some(code.as_str()),
         _ => None,
@@ -74,9 +74,10 @@ fn hint_texts(drill: &Terminal) -> Vec<String> {
 
 /// Counts a drill's problems. Each one has exactly one hint with a code block.
 fn problem_count(drill: &Terminal) -> usize {
-    hint_texts(drill)
+    repair_step(drill)
+        .hints
         .iter()
-        .filter(|hint| hint.contains("Listing"))
+        .filter(|hint| first_code_block(&hint.text).is_some())
         .count()
 }
 
@@ -220,7 +221,7 @@ fn commands_in_the_hints_solve_a_drill() {
                 panic!("{number}: {hint:?}")
             };
             let expanded = terminal.lab.fill_placeholders(text, FIRST_TERMINAL);
-            let Some(listing) = first_listing(&expanded) else {
+            let Some(listing) = first_code_block(&expanded) else {
                 continue;
             };
 
@@ -550,7 +551,7 @@ fn commands_in_the_hints_solve_a_coverage_drill() {
             let Hint::Step { text, .. } = hint else {
                 panic!("{number}: {hint:?}")
             };
-            if let Some(listing) = first_listing(text) {
+            if let Some(listing) = first_code_block(text) {
                 let line = listing.to_owned();
                 terminal.attempt(&[line]);
             }
@@ -616,7 +617,7 @@ fn commands_in_the_hints_solve_a_quorum_drill() {
             let Hint::Step { text, .. } = hint else {
                 panic!("{number}: {hint:?}")
             };
-            if let Some(listing) = first_listing(text) {
+            if let Some(listing) = first_code_block(text) {
                 // The `$ ` prefix sends a line to a shell instead of the HSM tool.
                 let prefix = if listing.starts_with("sed") { "$ " } else { "" };
                 let line = format!("{prefix}{listing}");

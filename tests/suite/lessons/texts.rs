@@ -1,6 +1,6 @@
 //! Checks that the text of the built-in lessons is consistent with their goals and scenarios.
 
-use hsm_dojo::course;
+use hsm_dojo::course::{self, WorldChange};
 
 use crate::support::{course_file, load_authored};
 
@@ -36,8 +36,7 @@ fn contains_phrase_matches_whole_words() {
 fn scheduled_faults_specify_a_command_server_and_step() {
     for entry in course::catalog() {
         for change in &load_authored(entry.id).unwrap().lesson.changes {
-            let debug = format!("{:?}", change.action);
-            let Some(fault) = debug.strip_prefix("HasFault(\"") else {
+            let WorldChange::SetFault(fault) = &change.action else {
                 continue;
             };
             if !fault.starts_with("fails") && !fault.starts_with("drops") {

@@ -8,14 +8,17 @@ use super::helpers::{files_under, read, root};
 /// Shorter pieces of a message are too generic to count as duplicates.
 const MIN_DUPLICATE_LEN: usize = 12;
 
-/// Returns the contents of every file in `src` and `crates`, concatenated, without `inferred.rs` or
-/// inline unit tests.
+/// Returns the contents of every file in `src` and `crates`, concatenated, without `inferred.rs`,
+/// comments, or inline unit tests.
 fn code_outside_inferred_rs() -> String {
     let mut code = String::new();
     for directory in ["src", "crates"] {
         for path in files_under(&root().join(directory)) {
             if !path.ends_with("inferred.rs") {
-                code += read(path).split("#[cfg(test)]\nmod tests").next().unwrap();
+                let source = read(path);
+                let without_tests = source.split("#[cfg(test)]\nmod tests").next().unwrap();
+                let lines = without_tests.split_inclusive('\n');
+                code.extend(lines.filter(|line| !line.trim_start().starts_with("//")));
             }
         }
     }

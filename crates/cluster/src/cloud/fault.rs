@@ -33,7 +33,7 @@ pub enum Fault {
     /// The HSM rejects the next few matching operations.
     Fails {
         /// How many more operations to reject.
-        parse_times: u32,
+        times: u32,
         /// The error that each rejected operation returns.
         error: HsmError,
         /// Selects the operations to reject.
@@ -224,7 +224,7 @@ impl Fault {
                 trigger: Trigger::parse(trigger)?,
             },
             ["fails", trigger @ .., times, error] => Self::Fails {
-                parse_times: Self::parse_times(times)?,
+                times: Self::parse_times(times)?,
                 error: HsmError::from_name(error)?,
                 trigger: Trigger::parse(trigger)?,
             },
@@ -249,7 +249,7 @@ impl Fault {
     /// Creates a fault that rejects the next `times` operations of any kind.
     pub const fn fails(times: u32, error: HsmError) -> Self {
         Self::Fails {
-            parse_times: times,
+            times,
             error,
             trigger: Trigger::ANY,
         }
@@ -275,11 +275,11 @@ impl Fault {
                 format!("{keyword}{}", trigger.to_spec())
             }
             Self::Fails {
-                parse_times,
+                times,
                 error,
                 trigger,
             } => {
-                format!("fails{} {parse_times} {}", trigger.to_spec(), error.id())
+                format!("fails{} {times} {}", trigger.to_spec(), error.id())
             }
         }
     }
@@ -348,11 +348,11 @@ impl fmt::Display for Fault {
                 )
             }
             Self::Fails {
-                parse_times,
+                times,
                 error,
                 trigger,
             } => {
-                let operations = trigger.describe(*parse_times);
+                let operations = trigger.describe(*times);
                 write!(f, "will reject its next {operations} ({})", error.id())
             }
         }

@@ -39,10 +39,10 @@ impl Faults {
         let existing = self.0.iter().position(|active| fault.replaces(active));
         match (&fault, existing) {
             (Fault::Healthy, _) => self.0.clear(),
-            (Fault::Fails { parse_times: 0, .. }, Some(index)) => {
+            (Fault::Fails { times: 0, .. }, Some(index)) => {
                 self.0.remove(index);
             }
-            (Fault::Fails { parse_times: 0, .. }, None) => {}
+            (Fault::Fails { times: 0, .. }, None) => {}
             (_, Some(index)) => self.0[index] = fault,
             (_, None) if fault.is_persistent() => self.0.insert(0, fault),
             (_, None) => self.0.push(fault),
@@ -125,12 +125,10 @@ impl Faults {
             return Delivery::Delivered;
         };
 
-        if let Fault::Fails {
-            parse_times, error, ..
-        } = &mut self.0[index]
-            && *parse_times > 1
+        if let Fault::Fails { times, error, .. } = &mut self.0[index]
+            && *times > 1
         {
-            *parse_times -= 1;
+            *times -= 1;
             return Delivery::Rejected(*error);
         }
         match self.0.remove(index) {

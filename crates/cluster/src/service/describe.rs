@@ -64,7 +64,7 @@ impl Backup {
 impl Call<'_> {
     /// Wraps the value of a response member that was added to the API after 2023. Returns `None` in
     /// a 2023 lab, so that the member is omitted.
-    pub(super) fn since_2024<T>(&self, value: T) -> Option<T> {
+    pub(super) fn after_2023<T>(&self, value: T) -> Option<T> {
         (self.account.era >= Era::Y2026).then_some(value)
     }
 
@@ -123,10 +123,10 @@ impl Call<'_> {
             "StateMessage": state_message,
             "SubnetMapping": subnet_mapping,
             "VpcId": VPC,
-            "NetworkType": self.since_2024(&record.network_type),
+            "NetworkType": self.after_2023(&record.network_type),
             "Certificates": certificates,
             "TagList": include_tags.then(|| tag_list(&record.tags)),
-            "Mode": self.since_2024(&record.mode),
+            "Mode": self.after_2023(&record.mode),
         }))
     }
 
@@ -154,7 +154,7 @@ impl Call<'_> {
             "EniId": has_address.then(|| derived_id("eni", id, self.salt)),
             "EniIp": has_address.then_some(address),
             "HsmId": id,
-            "HsmType": self.since_2024(&record.hsm_type),
+            "HsmType": self.after_2023(&record.hsm_type),
             "State": phase.state_name(),
             "StateMessage": state_message,
         }))
@@ -164,7 +164,7 @@ impl Call<'_> {
         let copied = backup.copied.as_ref();
         without_nulls(json!({
             "BackupId": backup.id,
-            "BackupArn": self.since_2024(backup.arn()),
+            "BackupArn": self.after_2023(backup.arn()),
             "BackupState": backup.state_name(),
             "ClusterId": copied.is_none().then(|| backup.cluster.id()),
             "CreateTimestamp": timestamp(backup.created),
@@ -175,8 +175,8 @@ impl Call<'_> {
             "SourceCluster": copied.map(|_| backup.cluster.id()),
             "DeleteTimestamp": backup.deletion_time.map(timestamp),
             "TagList": tag_list(&backup.tags),
-            "HsmType": self.since_2024(&backup.hsm_type),
-            "Mode": self.since_2024(&backup.mode),
+            "HsmType": self.after_2023(&backup.hsm_type),
+            "Mode": self.after_2023(&backup.mode),
         }))
     }
 }

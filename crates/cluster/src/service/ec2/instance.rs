@@ -46,7 +46,7 @@ pub(super) fn describe(call: &Call) -> Value {
         "LaunchTime": timestamp(account.era.start_time()),
         "Placement": without_nulls(json!({
             "AvailabilityZone": subnet.zone,
-            "AvailabilityZoneId": call.since_2024(zone_id(subnet.zone)),
+            "AvailabilityZoneId": call.after_2023(zone_id(subnet.zone)),
             "Tenancy": "default",
         })),
         "PrivateDnsName": dns_name,

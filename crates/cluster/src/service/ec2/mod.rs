@@ -250,7 +250,7 @@ fn describe_group(call: &Call, group: &SecurityGroup) -> Value {
         "GroupId": id,
         "IpPermissionsEgress": [describe_permission(&outbound)],
         "VpcId": VPC,
-        "SecurityGroupArn": call.since_2024(arn),
+        "SecurityGroupArn": call.after_2023(arn),
         "OwnerId": ACCOUNT,
         "GroupName": name,
         "IpPermissions": rules.iter().map(describe_permission).collect::<Vec<_>>(),

@@ -140,12 +140,12 @@ impl ChunkWriter {
 
     fn user_page(&mut self, users: &[Rc<User>]) -> ChunkKey {
         self.user_pages
-            .name(users, || saved::write(&UserPage { users }))
+            .key_for(users, || saved::write(&UserPage { users }))
     }
 
     pub(in crate::lab) fn key_page(&mut self, keys: &[Rc<Key>]) -> ChunkKey {
         self.key_pages
-            .name(keys, || saved::write(&KeyPage { keys }))
+            .key_for(keys, || saved::write(&KeyPage { keys }))
     }
 
     fn key_index(&mut self, keys: &KeyList) -> ChunkKey {
@@ -325,7 +325,7 @@ impl<T: Numbered> Pages<T> {
 
     /// Returns a page's chunk key, caching the page if it's new. `text` serializes the page and is
     /// called only for a new one.
-    fn name(&mut self, page: &[Rc<T>], text: impl FnOnce() -> String) -> ChunkKey {
+    fn key_for(&mut self, page: &[Rc<T>], text: impl FnOnce() -> String) -> ChunkKey {
         let mut similar = self
             .by_shape
             .get(&Self::shape(page))
