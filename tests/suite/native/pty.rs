@@ -1,7 +1,7 @@
 //! Tests `hsm-dojo` on a pseudoterminal: prompts, echo, line editing, and signals.
 //!
 //! The terminal starts with the default settings (`stty sane`) and 120 columns. After the process
-//! exits, [`Terminal::expect_exit`] checks that echo and canonical mode are back on.
+//! exits, [`PtyTerminal::expect_exit`] checks that echo and canonical mode are back on.
 
 use std::{
     io::Write,
@@ -12,7 +12,7 @@ use std::{
 
 use hsm_dojo::course;
 use rexpect::process::{PtyProcess, WaitStatus};
-use rustix::termios::{LocalModes, tcgetattr};
+use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 
 use super::helpers::run_dojo;
 use crate::support::{
@@ -290,6 +290,11 @@ fn blocked_output_can_be_interrupted() {
     wait_for_signals(false);
     (&terminal).write_all(b":audit full\r").unwrap();
     wait_for_signals(true);
+
+    // Ctrl-C normally discards unread output, which could unblock the process and let it finish.
+    let mut settings = tcgetattr(&terminal).unwrap();
+    settings.local_modes |= LocalModes::NOFLSH;
+    tcsetattr(&terminal, OptionalActions::Now, &settings).unwrap();
 
     let deadline = Instant::now() + Duration::from_millis(TIMEOUT_MILLIS);
     while process.status() == Some(WaitStatus::StillAlive) {
