@@ -79,8 +79,10 @@ enum Predicate {
     /// in the expression.
     ExecBatch(usize),
     Not(Box<Predicate>),
-    And(Box<Predicate>, Box<Predicate>),
-    Or(Box<Predicate>, Box<Predicate>),
+    /// Operands joined by `-a`. A list, unlike nested pairs, keeps a long expression from
+    /// overflowing the stack.
+    And(Vec<Predicate>),
+    Or(Vec<Predicate>),
 }
 
 enum ParseError {
@@ -247,13 +249,21 @@ impl Find {
             }),
             Predicate::MinDepth(min_depth) => file.depth >= *min_depth,
             Predicate::Not(inner) => !self.evaluate(inner, file, action_count, context)?,
-            Predicate::And(left, right) => {
-                self.evaluate(left, file, action_count, context)?
-                    && self.evaluate(right, file, action_count, context)?
+            Predicate::And(operands) => {
+                for operand in operands {
+                    if !self.evaluate(operand, file, action_count, context)? {
+                        return Some(false);
+                    }
+                }
+                true
             }
-            Predicate::Or(left, right) => {
-                self.evaluate(left, file, action_count, context)?
-                    || self.evaluate(right, file, action_count, context)?
+            Predicate::Or(operands) => {
+                for operand in operands {
+                    if self.evaluate(operand, file, action_count, context)? {
+                        return Some(true);
+                    }
+                }
+                false
             }
             Predicate::Print(_) | Predicate::Exec(_) | Predicate::ExecBatch(_) => {
                 *action_count += 1;
@@ -355,10 +365,7 @@ impl<'a> Parser<'a> {
                 "invalid expression; you have too many ')'".to_owned(),
             )),
             None if self.has_action => Ok(predicate),
-            None => Ok(Predicate::And(
-                Box::new(predicate),
-                Box::new(Predicate::Print('\n')),
-            )),
+            None => Ok(Predicate::And(vec![predicate, Predicate::Print('\n')])),
         }
     }
 
@@ -376,24 +383,24 @@ impl<'a> Parser<'a> {
     }
 
     fn or_expression(&mut self) -> Result<Predicate, ParseError> {
-        let mut predicate = self.and_expression()?;
+        let mut operands = vec![self.and_expression()?];
         while self.eat(&["-o", "-or"]) {
-            predicate = Predicate::Or(Box::new(predicate), Box::new(self.and_expression()?));
+            operands.push(self.and_expression()?);
         }
-        Ok(predicate)
+        Ok(Predicate::Or(operands))
     }
 
     fn and_expression(&mut self) -> Result<Predicate, ParseError> {
-        let mut predicate = self.primary()?;
+        let mut operands = vec![self.primary()?];
         // Adjacent predicates are joined by an implicit `-a`.
         while self.eat(&["-a", "-and"])
             || self
                 .peek()
                 .is_some_and(|word| !matches!(word, ")" | "-o" | "-or"))
         {
-            predicate = Predicate::And(Box::new(predicate), Box::new(self.primary()?));
+            operands.push(self.primary()?);
         }
-        Ok(predicate)
+        Ok(Predicate::And(operands))
     }
 
     /// Consumes the required argument of the predicate called `name`.

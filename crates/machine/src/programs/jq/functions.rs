@@ -55,7 +55,10 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     ("@text", 0, |input, _| Ok(to_text(&input).into())),
     ("@tsv", 0, |input, _| {
         format_row(&input, "\t", "tsv", |cell| {
-            cell.replace('\\', r"\\").replace('\t', r"\t")
+            cell.replace('\\', r"\\")
+                .replace('\t', r"\t")
+                .replace('\n', r"\n")
+                .replace('\r', r"\r")
         })
     }),
     ("@uri", 0, |input, _| {

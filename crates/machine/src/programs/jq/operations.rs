@@ -219,7 +219,9 @@ pub fn index(value: Value, key: &Value) -> Result<Value, String> {
         }
         (Value::Null, Value::String(_) | Value::Number(_) | Value::Null) => Ok(Value::Null),
         (value, Value::Object(bounds)) if bounds.contains_key("start") => {
-            slice(value, &bounds["start"], &bounds["end"])
+            // A missing bound is an error, like any other bound that isn't a number or `null`.
+            let end = bounds.get("end").unwrap_or(&Value::Bool(false));
+            slice(value, &bounds["start"], end)
         }
         (value, key) => Err(cannot_index(&value, key)),
     }

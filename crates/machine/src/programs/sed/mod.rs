@@ -358,8 +358,11 @@ impl Sed {
         };
 
         if let Some(last) = self.active_ranges.get(&self.command_index).copied() {
-            let is_last = self.line_number >= last
-                || matches!(end, RangeEnd::Regex(regex) if self.matches(regex));
+            let is_last = match end {
+                RangeEnd::Number(_) | RangeEnd::Offset(_) => self.line_number >= last,
+                RangeEnd::Regex(regex) => self.matches(regex),
+                RangeEnd::Last => self.matches_address(&Address::Last, is_eof)?,
+            };
             if is_last {
                 self.active_ranges.remove(&self.command_index);
             }
@@ -372,6 +375,7 @@ impl Sed {
         let last = match end {
             RangeEnd::Number(number) => *number,
             RangeEnd::Offset(count) => self.line_number.saturating_add(*count),
+            RangeEnd::Last if self.matches_address(&Address::Last, is_eof)? => self.line_number,
             RangeEnd::Last | RangeEnd::Regex(_) => usize::MAX,
         };
         if last > self.line_number {
