@@ -52,7 +52,7 @@ impl FileOperation for Mkdir {
 
     fn apply(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         if self.with_parents {
-            for (end, _) in file.match_indices('/') {
+            for (end, _) in file.trim_end_matches('/').match_indices('/') {
                 if end > 0 {
                     self.create(&file[..end], DEFAULT_MODE, context)?;
                 }

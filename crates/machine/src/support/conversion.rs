@@ -91,7 +91,7 @@ impl Conversion {
             'd' | 'i' => self.sign(number < 0),
             'x' if is_alternate && bits != 0 => "0x",
             'X' if is_alternate && bits != 0 => "0X",
-            'o' if is_alternate => "0",
+            'o' if is_alternate && bits != 0 => "0",
             _ => "",
         };
 

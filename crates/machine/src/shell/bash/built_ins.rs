@@ -329,9 +329,11 @@ impl Shell {
                     'r' | 'e' => {}
                     'p' => {
                         let attached = &flags[index + 1..];
-                        let next = arguments.next().map_or("", String::as_str);
-                        let prompt = if attached.is_empty() { next } else { attached };
-                        read.prompt = prompt.into();
+                        read.prompt = if attached.is_empty() {
+                            arguments.next().cloned().unwrap_or_default()
+                        } else {
+                            attached.to_owned()
+                        };
                         break;
                     }
                     'a' | 'd' | 'i' | 'n' | 'N' | 't' | 'u' => {
