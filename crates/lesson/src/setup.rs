@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, VariantNames};
 
-/// A point in the setup of the current cluster.
+/// A condition that marks progress in setting up the current cluster.
 ///
 /// A file is *saved* if it's anywhere in the learner's home directory on the client instance. It's
 /// *in place* if it also has the name that AWS's guide gives it.
@@ -18,7 +18,7 @@ pub enum Milestone {
     Cluster,
     /// A change to the cluster or one of its HSMs is in progress.
     Waiting,
-    /// An HSM is ready or being created.
+    /// The cluster has an HSM that's either `ACTIVE` or still being created.
     HsmOrdered,
     /// An HSM is `ACTIVE`.
     HsmReady,
@@ -26,25 +26,26 @@ pub enum Milestone {
     HsmDegraded,
     /// There are `ACTIVE` HSMs in two Availability Zones.
     TwoZones,
-    /// The current CSR is saved.
+    /// The cluster's current CSR is saved somewhere in the learner's home directory.
     RequestSaved,
-    /// The current CSR is in place.
+    /// The cluster's current CSR is saved under the file name that AWS's guide uses.
     RequestInPlace,
-    /// The HSM certificate and both hardware certificates are saved.
+    /// The HSM certificate and both hardware certificates are in the learner's home directory.
     IdentitySaved,
-    /// A private key is saved.
+    /// The learner's home directory contains a private key.
     KeySaved,
-    /// The learner's root certificate is saved.
+    /// The learner's home directory contains their CA's root certificate.
     RootSaved,
-    /// The root certificate is in place and no older than its key.
+    /// The root certificate has the file name that AWS's guide uses and is no older than its key.
     RootInPlace,
-    /// A cluster certificate that the learner signed is saved.
+    /// The learner has signed the cluster certificate and saved it in their home directory.
     Signed,
-    /// The signed cluster certificate is in place and no older than the root certificate.
+    /// The signed cluster certificate has the file name that AWS's guide uses and is no older than
+    /// the root certificate.
     SignedInPlace,
-    /// AWS CloudHSM has accepted the certificates.
+    /// AWS CloudHSM has accepted the signed certificate and trust anchor to initialize the cluster.
     Claimed,
-    /// The root certificate that's in place is the cluster's trust anchor.
+    /// The cluster's trust anchor is saved under the root certificate's file name in AWS's guide.
     AnchorInPlace,
     /// CloudHSM CLI is installed.
     ClientInstalled,
@@ -134,8 +135,8 @@ pub enum Stage {
     Request,
     /// Saves a CA's key and root certificate in the learner's home directory.
     Ca,
-    /// Saves a cluster certificate in the learner's home directory. The CA issues it for the first
-    /// CSR.
+    /// Saves a signed cluster certificate in the learner's home directory. It matches the CSR from
+    /// the cluster's first HSM.
     Signed,
     /// Initializes the cluster with the signed certificate and the CA's root certificate.
     Initialized,

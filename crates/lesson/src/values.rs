@@ -1,4 +1,4 @@
-//! The fixed sets of values that the fields of a [`Fact`](crate::Fact) take.
+//! Enums for the [`Fact`](crate::Fact) fields that accept only a fixed set of keywords.
 
 use std::str::FromStr;
 
@@ -91,7 +91,7 @@ pub enum CmuMode {
 pub enum PromptName {
     /// A new command.
     Command,
-    /// Anything that isn't echoed, such as a password.
+    /// Input that isn't echoed, such as a password.
     Hidden,
     /// A yes-or-no confirmation.
     Confirm,
@@ -99,7 +99,7 @@ pub enum PromptName {
     Retry,
     /// Whether to retry, roll back, or ignore.
     Rollback,
-    /// The answer to a command's own question.
+    /// A visible answer to any other prompt that a command shows.
     Answer,
     /// Whether to trust an SSH host key.
     HostKey,

@@ -32,7 +32,8 @@ struct Entries<'a> {
     notes: Vec<Entry<'a, RawNote>>,
 }
 
-/// The facts in each `states` field, paired with the ID of the step, situation, or note.
+/// The facts that a lesson's text assumes (its `states` fields), each paired with the ID of its
+/// step, situation, or note.
 #[derive(Default)]
 struct Assumptions {
     steps: Vec<(String, Goal)>,
@@ -71,8 +72,8 @@ impl Source<'_> {
             .map(|step| step.id.get_ref().as_str())
             .collect();
 
-        // Shared situations take priority, because they cover unanswered prompts and being in the
-        // wrong place, which the learner has to resolve before anything specific to the lesson.
+        // Shared situations come first because they cover problems such as an unanswered prompt or
+        // being on the wrong machine. The learner has to fix those before anything else.
         let entries = Entries {
             situations: shared_file
                 .entries(&shared.situations)
@@ -182,7 +183,7 @@ impl Source<'_> {
         Ok(shared)
     }
 
-    /// Tags each item as coming from this file.
+    /// Pairs each item with this file, so that errors in it can be traced to their source.
     fn entries<'a, T>(&'a self, items: &'a [T]) -> impl Iterator<Item = Entry<'a, T>> {
         items.iter().map(|raw| Entry { source: self, raw })
     }
@@ -379,7 +380,7 @@ impl Source<'_> {
 
     fn hint(&self, text: &Spanned<String>) -> Result<ConditionalText, LessonError> {
         Ok(ConditionalText {
-            // Hints in a lesson file are unconditional, and an empty list is always met.
+            // Hints in a lesson file are unconditional, and an empty `AllOf` is always met.
             when: Goal::AllOf(Vec::new()),
             text: self.document(text, "hints")?,
         })
@@ -433,7 +434,7 @@ impl Source<'_> {
         })
     }
 
-    /// Converts a goal with `convert`, and checks that each `after` field names an existing step.
+    /// Converts a goal with `convert` and checks that each `after` field names an existing step.
     fn goal(
         &self,
         raw: &Spanned<RawGoal>,
@@ -469,7 +470,7 @@ impl Source<'_> {
         Ok(goal)
     }
 
-    /// Trims `text`, and rejects it if it's empty or has control characters other than newlines.
+    /// Trims `text`. Fails if it's empty or has control characters other than newlines.
     fn required_text(&self, text: &Spanned<String>, field: &str) -> Result<String, LessonError> {
         let trimmed = text.get_ref().trim();
         if trimmed.is_empty() {

@@ -15,7 +15,8 @@ use crate::{
 };
 
 impl RawChange {
-    /// Converts the one kind of change that's set. `keys` lists the built-in key pairs.
+    /// Converts this entry to a `WorldChange`. Fails unless it sets exactly one kind of change.
+    /// `keys` lists the built-in key pairs that it can refer to.
     pub(super) fn to_world_change(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
         let mut changes = Vec::new();
         if let Some(fault) = &self.fault {
@@ -128,7 +129,7 @@ impl RawUser {
 
 impl RawGoal {
     /// Converts a step's goal, attaching the message that the learner sees for each unmet part.
-    /// That's the author's `because` if there is one, and a default message otherwise.
+    /// The message is the author's `because` text, or a default if there isn't any.
     pub(super) fn to_goal_with_messages(&self) -> Result<Goal, String> {
         if let Some(because) = &self.because {
             let message = markdown::parse_paragraph(because)?;
@@ -154,7 +155,7 @@ impl RawGoal {
         with_default_message(goal)
     }
 
-    /// Converts the goal without attaching any messages.
+    /// Converts the goal without attaching the messages that tell a learner what's missing.
     pub(super) fn to_goal(&self) -> Result<Goal, String> {
         let Self {
             all,

@@ -1,11 +1,11 @@
 //! Per-host overrides, which let one format 2 file describe a lesson for both Linux and Windows.
 //!
-//! [`resolve`] turns such a file into the plain lesson for one host. It works on the parsed TOML
-//! tree, so every value keeps its position in the file for error messages. There are three
-//! mechanisms:
+//! [`resolve`] turns such a file into a single-host lesson with no overrides. It works on the
+//! parsed TOML tree, so every value keeps its position in the file for error messages. A file can
+//! vary by host in three ways:
 //!
-//! - A `linux` or `windows` table replaces the fields next to it on that host.
-//! - `only = "windows"` leaves a list entry out on the other host.
+//! - A `linux` or `windows` table overrides its sibling fields on that host.
+//! - `only = "windows"` includes a list entry only on Windows, and likewise for `"linux"`.
 //! - `{{name}}` in a string expands to the host's value of `name` in the `vars` table.
 
 use std::{borrow::Cow, collections::BTreeMap, ops::Range};
@@ -18,21 +18,21 @@ use toml::{
 /// The operating systems that a lesson can run on.
 pub(super) const HOSTS: [&str; 2] = ["linux", "windows"];
 
-/// The lists whose entries can have overrides and `only`.
+/// The lesson's list fields whose entries can have per-host overrides or an `only` field.
 const LISTS: [&str; 5] = ["changes", "steps", "situations", "coach", "routes"];
 
-/// Fields that determine how overrides apply, and so can't be overridden themselves.
+/// Fields that can't be overridden per host, because they control how overrides are applied.
 pub(super) const FIXED_FIELDS: [&str; 4] = ["format", "host", "vars", "only"];
 
 /// The maximum number of bytes that variables can add to a lesson. Without a limit, a small file
 /// could expand to gigabytes.
 const EXPANSION_MAX: usize = 500_000;
 
-/// An error message and the part of the file that it's about.
+/// The byte range of a problem in the lesson file, and a message that describes it.
 pub(super) type Error = (Range<usize>, String);
 
-/// Lists the hosts that a file describes: its `host` first, then the other one if the file has a
-/// table for it.
+/// Lists the hosts that a lesson supports, starting with the one in its `host` field. The other
+/// host is included if the lesson has an override table for it.
 pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
     let field = lesson.get("host").ok_or((
         0..0,
@@ -45,7 +45,8 @@ pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
     Ok([default].into_iter().chain(others).collect())
 }
 
-/// Rewrites `lesson` as the plain lesson for `host`, which must be one of its [`described`] hosts.
+/// Applies the overrides and variables for `host` to `lesson`, leaving a single-host lesson. `host`
+/// must be one of the hosts that [`described`] returns.
 pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Error> {
     let hosts = described(lesson)?;
     let mut variables = Variables::take(lesson, host)?;
@@ -64,7 +65,7 @@ pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Er
     Ok(())
 }
 
-/// Drops the list entries that are only for another host, and applies the overrides in the rest.
+/// Removes the entries whose `only` field names another host and applies overrides to the rest.
 fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<(), Error> {
     for mut entry in std::mem::replace(entries, DeArray::new()) {
         if let DeValue::Table(table) = entry.get_mut() {
@@ -90,8 +91,8 @@ fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<
     Ok(())
 }
 
-/// Removes the host tables from `table` and copies the fields of the one for `host` over their
-/// defaults.
+/// Removes the `linux` and `windows` override tables from `table`, then copies the overrides for
+/// `host` into it.
 fn apply_overrides(table: &mut DeTable, host: &str, hosts: &[&str]) -> Result<(), Error> {
     let overrides = HOSTS.map(|name| table.remove(name).map(|value| (name, value)));
     for (name, value) in overrides.into_iter().flatten() {
@@ -133,8 +134,8 @@ fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Err
     })
 }
 
-/// Rejects content for a host that the lesson doesn't run on, which would otherwise be silently
-/// ignored.
+/// Fails if `host` isn't one of the lesson's `hosts`. Without this check, content for that host
+/// would be silently ignored.
 fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(), Error> {
     if hosts.contains(&host) {
         return Ok(());
@@ -151,8 +152,8 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
 /// The values of `vars` for one host.
 struct Variables {
     host: &'static str,
-    /// A value is `None` if the variable isn't defined for this host, which is an error only if
-    /// this host's version of the lesson uses it.
+    /// Each variable's value, or `None` if it isn't defined for this host. An undefined variable is
+    /// an error only if this host's version of the lesson uses it.
     values: BTreeMap<String, Option<String>>,
     expanded_bytes: usize,
 }

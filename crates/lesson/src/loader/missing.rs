@@ -305,7 +305,8 @@ fn display_name(program: &str) -> String {
     }
 }
 
-/// Returns the suffix that says which HSMs a negative sentence is about, such as " on every HSM".
+/// Returns the phrase that ends a message such as "the user doesn't exist", saying which HSMs it
+/// applies to. The phrase is empty for `Quantifier::Somewhere`.
 fn negative_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),
@@ -314,7 +315,8 @@ fn negative_scope(on: &Quantifier) -> String {
     }
 }
 
-/// Returns the suffix that says which HSMs a positive sentence is about, such as " on every HSM".
+/// Returns the phrase that ends a message such as "the user exists", saying which HSMs it applies
+/// to. An example is " on at least one HSM".
 fn positive_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),

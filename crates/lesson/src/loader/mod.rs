@@ -36,15 +36,15 @@ const FORMAT: u32 = 2;
 /// A compiled lesson, along with the tests and line numbers that authoring tools need.
 #[derive(Clone, Debug)]
 pub struct LoadedLesson {
-    /// The part that's needed to run the lesson.
+    /// The lesson itself, which is all that's needed at run time.
     pub lesson: Lesson,
     /// The tests for each step, in the same order as the steps.
     pub step_tests: Vec<StepTests>,
     /// For each coach note, input lines that trigger it when they're entered from the start of the
     /// lesson.
     pub note_examples: Vec<Vec<String>>,
-    /// For each coach note, any number of input sequences that must not trigger it on their last
-    /// line.
+    /// For each coach note, input sequences that test for false positives. The last line of a
+    /// sequence must not trigger the note.
     pub note_counterexamples: Vec<Vec<Vec<String>>>,
     /// For each situation, input lines that lead to it from the start of the lesson.
     pub situation_examples: Vec<Vec<String>>,
@@ -60,7 +60,8 @@ pub struct LoadedLesson {
     pub lines: LineNumbers,
 }
 
-/// The 1-based line numbers of a lesson's parts. Each list is in the same order as the parts.
+/// The 1-based line numbers of a lesson's steps, notes, and other parts. Each list is in the same
+/// order as the corresponding list in the loaded lesson.
 #[derive(Clone, Debug)]
 pub struct LineNumbers {
     /// The line of the `world` field.
@@ -100,7 +101,7 @@ pub struct LessonError {
 }
 
 impl LessonError {
-    /// Notes that the error occurs only in the version of the lesson for `host`.
+    /// Appends a remark to the message, saying that the error is in the lesson's `host` version.
     #[must_use]
     pub fn on_host(mut self, host: &str) -> Self {
         self.message = format!("{} (in the {host} version of the lesson)", self.message);
@@ -124,11 +125,11 @@ pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<LoadedLesson
     load_all(file, text, shared).map(|mut versions| versions.remove(0))
 }
 
-/// Loads one version of a lesson for each host that `text` describes, starting with the host in its
+/// Loads a version of the lesson for each host that it supports, starting with the one in its
 /// `host` field.
 ///
-/// `file` is the name to use in errors. `shared` is the name and content of the file of shared
-/// notes and situations.
+/// `file` is the name to use in errors. `shared` is a `(name, contents)` pair for the file that
+/// defines the shared notes and situations.
 ///
 /// # Errors
 /// Returns the first error found, such as invalid TOML, a missing, unknown, or mistyped field,

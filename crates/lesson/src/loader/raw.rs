@@ -95,7 +95,7 @@ fn default_client() -> Spanned<String> {
     Spanned(toml::Spanned::new(0..0, "sdk-3".to_owned()))
 }
 
-/// The file of what several lessons share.
+/// Situations, coach notes, and key pairs shared by several lessons.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]

@@ -209,7 +209,8 @@ pub fn schema() -> Schema {
     schema
 }
 
-/// Defines each field of a goal once, because many facts and events share the same fields.
+/// Adds a `Goal.<name>` definition for each goal field, so that the facts and events that share a
+/// field can all refer to one definition.
 fn add_goal_fields(schema: &mut Schema) {
     let definitions = schema
         .get_mut("definitions")
@@ -228,7 +229,8 @@ fn add_goal_fields(schema: &mut Schema) {
     }
 }
 
-/// Adds the per-host override tables and one extra field to the properties at `pointer`.
+/// Adds the `linux` and `windows` override tables, plus a field called `extra_name`, to the
+/// `properties` object at the JSON pointer `pointer`.
 ///
 /// The loader removes these fields before it deserializes a lesson, so they can't be derived from
 /// its types.

@@ -19,7 +19,8 @@ impl Source<'_> {
         DeTable::parse(self.text).map_err(|error| self.toml_error(&error))
     }
 
-    /// Deserializes `tree`, which must come from this file so that errors have the right lines.
+    /// Deserializes `tree`, which must have been parsed from this file for the line numbers in
+    /// errors to be correct.
     pub fn deserialize<T: DeserializeOwned>(
         &self,
         tree: toml::Spanned<DeTable>,
@@ -47,7 +48,8 @@ impl Source<'_> {
         let span = error.span().unwrap_or_default();
         let message = error.message();
         let prefix = match self.key_at(span.start) {
-            // The span of a missing field is its whole table, so the key there is unrelated.
+            // A "missing field" error spans the whole table, so the key on its first line isn't the
+            // one at fault.
             Some(key) if !message.starts_with("missing field") => format!("{key}: "),
             _ => String::new(),
         };
@@ -71,7 +73,7 @@ impl Source<'_> {
         }
     }
 
-    /// Returns the key that's assigned on the line containing the byte `offset`, if there is one.
+    /// Returns the TOML key on the line that contains byte `offset`, if that line assigns one.
     fn key_at(&self, offset: usize) -> Option<&str> {
         let before = self.text.get(..offset).unwrap_or_default();
         let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
