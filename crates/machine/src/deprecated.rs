@@ -1,6 +1,6 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each module here is re-exported by the module that had those names.
+//! Each submodule is re-exported from the module where its names were originally defined.
 
 use dojo_base::{
     clock::LabTime,

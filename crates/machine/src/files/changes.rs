@@ -118,8 +118,8 @@ impl Files {
             return Ok(());
         }
 
-        // On Windows, the paths may differ only in case. Then the destination is the source, so
-        // it must not be removed.
+        // On Windows, paths that differ only in case name the same entry, so removing the
+        // destination would delete the source.
         if self.style.key(from) != self.style.key(to) && self.find(to, user).is_ok() {
             self.remove_as(to, user)?;
         }

@@ -17,8 +17,8 @@ pub enum Contents {
     Directory,
     /// A regular file. Clones share the bytes.
     Bytes(Rc<[u8]>),
-    /// An unmodified file that's built into the simulator, as its name and text. Only the name is
-    /// saved, and [`Files::attach_assets`](super::Files::attach_assets) restores the text.
+    /// An unmodified built-in file, stored as its asset name and text. Only the name is saved, and
+    /// [`Files::attach_assets`](super::Files::attach_assets) restores the text.
     Asset(String, #[serde(skip)] &'static str),
     /// A placeholder for an executable or another binary file. Reading it returns only a short ELF
     /// header.
@@ -30,7 +30,7 @@ pub enum Contents {
     },
 }
 
-/// The bytes that reading any [`Contents::Program`] returns.
+/// The placeholder contents of every [`Contents::Program`] file.
 const ELF_HEADER: &[u8] = b"\x7fELF\x02\x01\x01\n";
 
 impl Contents {

@@ -92,7 +92,7 @@ pub enum FileError {
     Full,
 }
 
-/// An error from [`Files::copy`], which tells which side of the copy failed.
+/// An error from [`Files::copy`], identifying whether the source or the destination was at fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CopyError {
     /// The source couldn't be read.
@@ -106,7 +106,7 @@ pub enum CopyError {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Files {
     style: PathStyle,
-    /// Every entry except the Linux root, by [`PathStyle::key`].
+    /// Every entry except the Linux root, keyed by [`PathStyle::key`].
     entries: Rc<BTreeMap<String, Entry>>,
 }
 
@@ -134,8 +134,8 @@ impl Files {
         self.style
     }
 
-    /// Estimates how many bytes of memory this file system doesn't share with `other`, an earlier
-    /// or later snapshot of it.
+    /// Estimates the memory, in bytes, that this file system uses beyond what it shares with
+    /// `other`, which is an earlier or later snapshot.
     pub fn unshared_bytes(&self, other: &Self) -> usize {
         if Rc::ptr_eq(&self.entries, &other.entries) {
             return 0;
@@ -486,8 +486,8 @@ impl Files {
         Ok(())
     }
 
-    /// Returns `path` with each component in the case that the file system stores. Components that
-    /// don't exist are left unchanged.
+    /// Corrects the capitalization of `path` to match the stored file and directory names.
+    /// Components that don't exist are left unchanged.
     #[must_use]
     pub fn with_stored_case(&self, path: &Path) -> Path {
         let stored_name = |depth: usize| {
@@ -503,7 +503,7 @@ impl Files {
         self.with_stored_case(&Path(key.split('/').map(str::to_owned).collect()))
     }
 
-    /// Returns the prefix shared by the keys of everything under the directory at `path`.
+    /// Returns the common prefix of the `entries` keys for everything under the directory `path`.
     fn key_prefix(&self, path: &Path) -> String {
         if path.0.is_empty() {
             String::new()

@@ -64,7 +64,7 @@ impl PathStyle {
         }
     }
 
-    /// Returns the number of components in a root path: none on Linux, and the drive on Windows.
+    /// Returns the number of components in a root path: 0 on Linux, and 1 (the drive) on Windows.
     pub(super) fn root_len(self) -> usize {
         match self {
             PathStyle::Linux => 0,

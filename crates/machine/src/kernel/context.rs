@@ -76,14 +76,15 @@ pub struct ProgramContext<'a> {
     pub(crate) streams: Streams,
     /// All of the session's pipes, not only this program's.
     pub(crate) pipes: Pipes,
-    /// The pipes that a process may still write to.
+    /// The pipes that still have a writer, so they may receive more data.
     pub(crate) pipes_with_writers: Vec<PipeId>,
     /// The environment variables that were set explicitly. [`ProgramContext::variable`] also
     /// includes the operating system's defaults.
     pub(crate) variables: Variables,
     /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub(crate) clear_env: bool,
-    /// Data that the simulator derived from the environment in [`World::variable_set`].
+    /// Extra state that the simulator computes from environment variables in
+    /// [`World::variable_set`]. It's inherited and saved along with the variables.
     pub derived: Value,
     /// The program's pending request to start other programs.
     pub(crate) launch: Option<Launch>,
@@ -229,7 +230,7 @@ impl ProgramContext<'_> {
         installed::find(self.world.extension(), name, self.flavour(), machine, false).is_some()
     }
 
-    /// Returns `true` if the machine's shell implements the command itself, as it does `cd`.
+    /// Returns `true` if `name` is a shell built-in on this machine, such as `cd`.
     pub fn is_built_in(&self, name: &str) -> bool {
         installed::is_built_in(self.flavour(), name)
     }
@@ -296,8 +297,8 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Forwards everything that a tool wrote to its own console. Output goes through the program's
-    /// streams, and other effects and events are passed along unchanged.
+    /// Forwards the contents of a separate `console` that a tool wrote to. Printed text goes to
+    /// this program's standard output or error. Other effects and events are passed on unchanged.
     pub fn forward_output(&mut self, console: Console) {
         let (effects, events) = console.into_parts();
         for effect in effects {
@@ -340,7 +341,7 @@ impl ProgramContext<'_> {
             .collect::<Vec<_>>()
             .join(", ");
 
-        // On its own, a name like `help` or `tree` would read as an ordinary word.
+        // Write "the help command", because a bare `help` or `tree` would read as an ordinary word.
         let subject = if name.contains(' ') {
             name.to_owned()
         } else {
@@ -416,8 +417,8 @@ impl ProgramContext<'_> {
         }]));
     }
 
-    /// Shows text in `less -FRX` if standard output is a terminal running a Linux shell, and prints
-    /// it otherwise.
+    /// Displays `text` in the `less -FRX` pager if standard output is a terminal running a Linux
+    /// shell. Otherwise, prints it directly.
     ///
     /// The pager is an ordinary child process, so the program receives an event when it exits.
     pub fn page(&mut self, text: &str) {

@@ -17,7 +17,7 @@ enum Lookup {
         /// Whether this is a cmd built-in, which isn't recognized if its name is quoted.
         built_in: bool,
     },
-    /// Through an executable file that contains the program with this name.
+    /// By path, through an executable file whose `Contents::Program` has this name.
     File(&'static str),
 }
 
@@ -79,8 +79,8 @@ impl InstalledProgram {
         )
     }
 
-    /// Declares a program that runs from an executable file, on either operating system. `name`
-    /// must match the name in the file's [`Contents::Program`](crate::files::Contents::Program).
+    /// Declares a program that runs from an executable file on either operating system. `name` must
+    /// match the name in the file's [`Contents::Program`](crate::files::Contents::Program).
     pub const fn file(id: &'static str, name: &'static str) -> Self {
         Self::new(id, Lookup::File(name))
     }
@@ -160,7 +160,8 @@ const WINDOWS: Names = Names {
         wscript xcopy",
 };
 
-/// Real PowerShell commands that aren't in the table in `programs::windows::cmdlets`.
+/// Real PowerShell commands that aren't simulated. The simulated ones are listed in
+/// `programs::windows::cmdlets`.
 const MISSING_CMDLETS: &str = "add-type clc clear-content clear-variable compare compare-object \
     convertfrom-csv convertfrom-json convertto-csv convertto-json copy-itemproperty diff \
     enter-pssession epcsv export-csv fc find-module fl foreach foreach-object format-list \
@@ -250,7 +251,7 @@ pub fn completions(extension: &Extension, flavour: Flavour, prefix: &str) -> Vec
     candidates
 }
 
-/// Returns `true` if `name` is a command that a real machine has but that isn't simulated.
+/// Returns `true` if the command `name` exists on a real machine but isn't simulated.
 pub fn is_unsupported(flavour: Flavour, name: &str) -> bool {
     names(flavour)
         .missing

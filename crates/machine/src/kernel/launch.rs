@@ -1,4 +1,4 @@
-//! Resolves a Linux command to a program or script, and starts it.
+//! Resolves a Linux command to a program or script and starts it.
 
 use super::{
     context::{Launch, PipelineStage, ProgramContext},
@@ -51,7 +51,7 @@ impl LaunchError {
         }
     }
 
-    /// Returns the reason code for the rejection event that lessons can match.
+    /// Returns the code that identifies this error in a rejection event, which lessons can match.
     pub fn reason(self) -> &'static str {
         match self {
             Self::NotFound => "command-not-found",

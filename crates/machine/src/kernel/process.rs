@@ -113,7 +113,7 @@ impl Processes {
             .find_map(|process| process.program.as_shell())
     }
 
-    /// Removes a process and all its descendants, and returns the process.
+    /// Removes a process and all its descendants. Returns the removed process.
     pub fn remove(&mut self, id: ProcessId) -> Option<Process> {
         let children: Vec<_> = self.children(id).map(|child| child.id).collect();
         for child in children {
@@ -138,8 +138,8 @@ impl Processes {
 
 /// The saved form of a [`Process`], without its program.
 ///
-/// These records are omitted for a simple stack, in which each program was started by the previous
-/// one and every stream is connected to the terminal.
+/// These records aren't saved if the processes form a simple stack, meaning that each one was
+/// started by the previous one and every stream is connected to the terminal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedProcess {
     id: ProcessId,
@@ -166,7 +166,8 @@ pub struct SavedProcess {
 }
 
 impl SavedProcess {
-    /// Returns the implied record for the process at `index` in a simple stack.
+    /// Returns the default record for the process at `index`, which is a child of the previous
+    /// process and has all its streams connected to the terminal.
     fn simple(index: usize) -> Self {
         let id = ProcessId::try_from(index).map_or(ProcessId::MAX, |index| index + 1);
         Self {
@@ -224,7 +225,8 @@ impl SavedProcess {
 }
 
 impl Processes {
-    /// Returns the records to save along with the programs. The list is empty for a simple stack.
+    /// Returns the records to save along with the programs. The list is empty if every record has
+    /// its default value, as described in `SavedProcess`.
     pub fn to_saved(&self) -> Vec<SavedProcess> {
         let records: Vec<_> = self.iter().map(SavedProcess::from_process).collect();
         let is_simple = records

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{Extension, Flavour, shell::Shell};
 
-/// The name of every shell, and the ID that it's saved under.
+/// The program name that all shells report. It's also their ID in saved sessions.
 const SHELL: &str = "shell";
 
 /// A dyn-compatible interface for running, cloning, and saving any program's state.
@@ -86,7 +86,7 @@ impl ProgramCode {
         Self { id, kind }
     }
 
-    /// Registers the shell interpreter for an operating system, under that system's ID.
+    /// Registers the shell interpreter for `flavour`, using the flavor's ID as the program ID.
     pub(crate) const fn shell(flavour: Flavour, interpreter: Interpreter) -> Self {
         Self {
             id: flavour.id(),
@@ -128,7 +128,8 @@ impl Program {
         }
     }
 
-    /// Creates the program's initial state if it doesn't have one and its code has loaded.
+    /// Creates the program's initial state. Does nothing if the program already has a state or its
+    /// code hasn't loaded yet.
     pub fn load(&mut self, extension: &Extension) {
         if let Self::Other(installed, state @ None) = self
             && let Some(CodeKind::Other { new, .. }) = code_of(installed.id, extension)

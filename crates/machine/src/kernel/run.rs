@@ -2,8 +2,8 @@
 //!
 //! Every program is a value that implements [`Run`]: it handles an event, updates its state, and
 //! reports whether it has exited. Between events, the session queries that state through
-//! [`Interactive`], such as to find out what the program is waiting for. The traits are separate so
-//! that a shell can show its prompt before the code that runs it has loaded.
+//! [`Interactive`], for example to find out what the program is waiting for. The traits are
+//! separate so that a shell can show its prompt before its interpreter has loaded.
 
 use std::ops::Range;
 

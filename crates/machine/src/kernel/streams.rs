@@ -20,7 +20,7 @@ pub enum Source {
     /// The terminal, which supplies one line at a time.
     #[default]
     Terminal,
-    /// A pipe. Input that's redirected from a file is a prefilled pipe with no writer.
+    /// A pipe. Redirecting input from a file creates a prefilled pipe with no writer.
     Pipe(PipeId),
 }
 
@@ -219,8 +219,8 @@ impl Pipes {
         self.random.retain(|pipe, _| self.open.contains_key(pipe));
     }
 
-    /// Returns `true` if no pipe has ever been opened. After that, the last ID has to be saved even
-    /// if every pipe is closed, so that it isn't reused.
+    /// Returns `true` if no pipe has ever been opened, so there's nothing to save. Even if every
+    /// pipe has since been closed, the last ID must be saved to keep it from being reused.
     pub fn is_unused(&self) -> bool {
         self.last_id == 0
     }

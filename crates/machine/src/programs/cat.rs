@@ -22,7 +22,7 @@ pub struct Cat {
     shows_tabs: bool,
     #[serde(rename = "shows_controls")]
     shows_nonprinting: bool,
-    /// The last line number printed.
+    /// The most recently printed line number, when lines are being numbered.
     #[serde(rename = "number")]
     line_number: usize,
     /// Whether the input so far ends partway through a line.

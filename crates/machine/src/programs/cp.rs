@@ -23,8 +23,8 @@ const UNSUPPORTED_OPTIONS: &str = "\
 pub struct Cp {
     target: Target,
     recursive: bool,
-    /// Whether copies keep the original's mode and modification time, and its owner if root runs
-    /// the command (`-p`).
+    /// Whether to preserve each file's mode and modification time (`-p`). When root runs the
+    /// command, the owner is preserved too.
     preserves: bool,
     force: bool,
     verbose: bool,
@@ -43,7 +43,7 @@ impl Location {
         Self { name, path }
     }
 
-    /// Returns the location that's reached by following `components` from this directory.
+    /// Returns this location with `components` appended to both its path and its display name.
     fn join(&self, components: &[String]) -> Self {
         let mut name = self.name.trim_end_matches('/').to_owned();
         let mut path = self.path.clone();

@@ -174,7 +174,8 @@ impl Diff {
                 .trim_ascii_end()
                 .split(u8::is_ascii_whitespace)
                 .enumerate();
-            // Keep an empty first word, because it matters whether a line is indented at all.
+            // Indentation produces an empty first word. Keep it so that an indented line still
+            // differs from an unindented one.
             key = words
                 .filter(|(index, word)| *index == 0 || !word.is_empty())
                 .flat_map(|(_, word)| [word, b" "].concat())
@@ -186,8 +187,8 @@ impl Diff {
 
 /// Computes the edits that turn `old` into `new`.
 ///
-/// The running time grows with the product of the two lengths. If that product is too large even
-/// without the common prefix and suffix, everything between them is reported as one change.
+/// The running time grows with the product of the two lengths. If that product is still too large
+/// after trimming the common prefix and suffix, the remaining lines are reported as one change.
 fn compare(old: &[Vec<u8>], new: &[Vec<u8>]) -> Vec<DiffOp> {
     const MAX_PRODUCT: usize = 4_000_000;
 

@@ -84,7 +84,7 @@ impl Dnf {
             .iter()
             .map(|name| self.resolve_package(name, context))
             .collect::<Result<Vec<_>, _>>()?;
-        // The simulator offers only one package for this operating system.
+        // Taking the first package is enough, because the simulator has only one for this system.
         let Some(package) = packages.into_iter().flatten().next() else {
             context.print_line(NOTHING_TO_DO);
             return Err(0);
@@ -131,8 +131,8 @@ impl Dnf {
         )
     }
 
-    /// Finds the package that a name, URL, or file refers to. Returns `Ok(None)` if it's already
-    /// installed or removed, or the exit status if it can't be installed.
+    /// Finds the package that a name, URL, or file refers to. Returns `Ok(None)` if there's nothing
+    /// to do, as when it's already installed. Fails with the exit status if it can't be installed.
     fn resolve_package(
         &self,
         name: &str,

@@ -27,7 +27,7 @@ impl SimpleProgram for Env {
         } else {
             context.all_variables()
         };
-        // Only `-u` has a value, which is the name of a variable to unset.
+        // Remove the variables named by `-u`, which is the only option that takes a value.
         for (_, name) in &options.occurrences {
             variables.remove(name);
         }

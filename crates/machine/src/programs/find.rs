@@ -23,12 +23,13 @@ use crate::{
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Find {
-    /// The arguments that follow the starting paths. They're parsed again after each command.
+    /// The arguments that follow the starting paths. They're parsed again each time `find` resumes
+    /// after an `-exec` command.
     expression: Vec<String>,
     /// The files that haven't been fully processed. The first is the current file.
     #[serde(rename = "found")]
     pending: VecDeque<File>,
-    /// Whether each action that has already run for the current file succeeded.
+    /// The results (`true` for success) of the actions that have already run on the current file.
     #[serde(rename = "done")]
     action_results: Vec<bool>,
     /// The paths collected for `-exec ... {} +`, each with its command's index in `expression`.
@@ -75,8 +76,8 @@ enum Predicate {
     Print(char),
     /// `-exec command ;`, which runs the command for each file.
     Exec(Vec<String>),
-    /// `-exec command {} +`, which runs the command once at the end. This holds the command's index
-    /// in the expression.
+    /// `-exec command {} +`, which runs the command once at the end, on all the matching files. The
+    /// value is the index of the command's first word in the expression.
     ExecBatch(usize),
     Not(Box<Predicate>),
     /// Operands joined by `-a`. A list, unlike nested pairs, keeps a long expression from

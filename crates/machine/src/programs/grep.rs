@@ -56,7 +56,7 @@ pub struct Grep {
     /// Whether a line has been selected in any file, which determines the exit status.
     #[serde(rename = "has_found")]
     has_selected: bool,
-    /// Whether any line has been printed, so that the next group of context lines needs a `--`.
+    /// Whether any line has been printed yet. If so, a `--` goes before the next context group.
     #[serde(rename = "has_shown")]
     has_printed: bool,
     #[serde(rename = "input")]
@@ -88,7 +88,7 @@ enum OutputMode {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct FileState {
     name: String,
-    /// The 1-based number of the line that was read most recently.
+    /// The 1-based number of the most recently read line.
     #[serde(rename = "number")]
     line_number: usize,
     #[serde(rename = "found")]
@@ -99,7 +99,7 @@ struct FileState {
     /// How many more lines to print as context after the last selected line.
     #[serde(rename = "after")]
     trailing_remaining: usize,
-    /// The number of the line that was printed most recently, or 0 if none has been.
+    /// The number of the most recently printed line, or 0 if nothing has been printed.
     #[serde(rename = "shown")]
     last_printed_line: usize,
 }

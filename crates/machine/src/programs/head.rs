@@ -16,7 +16,7 @@ use crate::{
 pub struct Head {
     #[serde(rename = "extent")]
     range: HeadTailRange,
-    /// The number of lines or bytes still to print from the current input.
+    /// The number of lines or bytes left to print from the current input.
     #[serde(rename = "left")]
     remaining: usize,
     /// Holds the whole input if the count is negative, which means "all but the last N".

@@ -20,7 +20,7 @@ const UNSUPPORTED_OPTIONS: &str = "\
 
 const HEADER_TIME_FORMAT: &str = "%a %F %T UTC";
 
-/// With `-f`, this program keeps running until it's interrupted, but it never prints new entries.
+/// The `journalctl` program. With `-f`, it runs until it's interrupted but prints no new entries.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Journalctl;
 

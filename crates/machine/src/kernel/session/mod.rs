@@ -126,8 +126,8 @@ impl Session {
 
     /// Creates a session that runs a single program without a shell, and starts the program.
     ///
-    /// The front end serves the program's [file requests](Waiting::File). The real computer's
-    /// permissions already apply to those, so the program runs as root on the emulated instance.
+    /// The front end serves the program's [file requests](Waiting::File) from the real computer,
+    /// which enforces its own permissions. On the emulated instance, the program runs as root.
     pub fn standalone(
         number: u32,
         program: &'static InstalledProgram,
@@ -226,7 +226,8 @@ impl Session {
         self.run(world, console);
     }
 
-    /// Delivers the result of a file request that the front end served to the foreground process.
+    /// Delivers the result of a file request to the foreground process, after the front end has
+    /// carried out the request.
     pub fn deliver_file(
         &mut self,
         result: Result<Vec<u8>, FileFailure>,
@@ -259,8 +260,8 @@ impl Session {
 
     /// Serves a file request that was pending when the session was saved, discarding any output.
     ///
-    /// A session with a shell normally serves a request right after the event that causes it, so no
-    /// input would ever complete this one.
+    /// A session with a shell normally serves a file request as soon as a program makes it. A
+    /// restored session needs this call because no later input would trigger the pending request.
     pub fn serve_files(&mut self, world: &mut dyn World) {
         if matches!(self.waiting(world), Some(Waiting::File(_))) && !self.is_standalone() {
             self.run(world, &mut Console::default());

@@ -44,19 +44,19 @@ const BROKEN_PIPE: i32 = 141;
 /// The next thing that the scheduler can do for a process.
 #[derive(Clone, Copy)]
 pub(super) enum Action {
-    /// Deliver its [`PendingEvent`].
+    /// Deliver the process's [`PendingEvent`].
     DeliverPending,
-    /// Deliver one line from its input pipe.
+    /// Deliver one line from the process's input pipe.
     ReadLine,
-    /// Deliver everything in its input pipe.
+    /// Deliver all the unread bytes in the process's input pipe.
     ReadBytes,
-    /// Report that its input pipe is closed and empty.
+    /// Report that the process's input pipe is closed and empty.
     EndInput,
-    /// Carry out its file request and deliver the result.
+    /// Carry out the process's file request and deliver the result.
     ServeFile,
-    /// Let it continue a long-running task.
+    /// Let a busy program such as `yes` do its next batch of work.
     Turn,
-    /// Add more bytes to the random pipe that it's reading.
+    /// Add more random bytes to the input pipe of a process that's reading `/dev/urandom`.
     Refill,
 }
 
@@ -67,7 +67,8 @@ pub(super) struct Location {
     pub directory: Path,
 }
 
-/// The result of delivering an event, including what the program left in its context.
+/// The outcome of delivering an event, plus the launch request and flags that the program set in
+/// its context.
 struct StepResult {
     outcome: Outcome,
     launch: Option<Launch>,
@@ -76,7 +77,7 @@ struct StepResult {
 }
 
 impl Session {
-    /// Delivers an event to a process, then runs the session.
+    /// Delivers an event to a process, then runs all processes until they're idle or must yield.
     pub(super) fn handle(
         &mut self,
         id: ProcessId,
@@ -115,8 +116,8 @@ impl Session {
         }
     }
 
-    /// Returns `true` if any program's code hasn't loaded. The whole session pauses until it has,
-    /// so that pipes don't fill up.
+    /// Returns `true` if any program's code hasn't loaded. The whole session pauses until the code
+    /// loads, so that other programs don't fill up their pipes in the meantime.
     pub(super) fn lacks_code(&self, world: &dyn World) -> bool {
         self.processes
             .iter()
@@ -130,7 +131,7 @@ impl Session {
 
     /// Picks the next process to run and the action to take, or returns `None` if all are idle.
     ///
-    /// Processes that have an event or input ready go before those that only need a turn, which
+    /// Processes with an event or input ready take priority over busy programs such as `yes`, which
     /// keeps pipe buffers small.
     pub(super) fn next_action(&self, world: &dyn World) -> Option<(ProcessId, Action)> {
         if self.lacks_code(world) {
@@ -167,8 +168,8 @@ impl Session {
         }
     }
 
-    /// Returns the action for a process that wants to perform `read` on a pipe, or `None` if it has
-    /// to wait for the writer.
+    /// Returns the next action for a process that's reading `pipe`: `read` if the data is ready,
+    /// `EndInput` or `Refill` if it has run out, or `None` if it has to wait for the writer.
     fn pipe_action(&self, pipe: PipeId, read: Action) -> Option<Action> {
         let unread = self.pipes.unread(pipe);
         let is_random = self.pipes.is_random(pipe);
@@ -222,7 +223,7 @@ impl Session {
             Action::ReadBytes => Event::Bytes(self.pipes.take(pipe)),
             Action::EndInput => Event::EndOfInput,
             Action::ReadLine => {
-                // Piped input isn't echoed, so any output continues on the prompt's line.
+                // Print the prompt. Piped input isn't echoed, so later output stays on its line.
                 if let Some(Waiting::Line(prompt)) = self.waiting_of(id, world) {
                     self.with_context(id, world, console, |_, context| context.print(&prompt.text));
                 }

@@ -27,7 +27,8 @@ use crate::{
 impl Session {
     /// Returns what the session needs in order to continue, or `None` if it has no processes.
     ///
-    /// A session with unfinished work waits for the current time, so it's woken immediately.
+    /// If there's still work to do, this returns `Waiting::Time` with the current time, so that the
+    /// front end wakes the session immediately.
     pub fn waiting(&self, world: &dyn World) -> Option<Waiting> {
         let foreground = self.processes.foreground()?;
         if self.lacks_code(world) {

@@ -16,8 +16,8 @@ pub enum Pattern {
     /// An omitted pattern, which matches every record.
     Always,
     When(Expression),
-    /// `start, end`: matches from a record where `start` is true through the next one where `end`
-    /// is true.
+    /// A `start, end` pattern, which matches each run of records from one that matches `start`
+    /// through the next one that matches `end`.
     Range(Expression, Expression),
 }
 

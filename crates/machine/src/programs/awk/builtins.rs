@@ -83,8 +83,8 @@ impl Awk {
         })
     }
 
-    /// Replaces the contents of `array` with the `parts` that `split` produced from a string of
-    /// `text_len` bytes. Returns the number of parts.
+    /// Replaces the contents of `array` with the `parts` from a `split` call and returns how many
+    /// there are. `text_len`, the original string's size in bytes, counts toward the step limit.
     fn fill_array(
         &mut self,
         array: &str,
@@ -169,8 +169,8 @@ impl Awk {
     }
 }
 
-/// Implements `substr`. Positions start at 1, and any positions before that still count toward
-/// `length`.
+/// Implements `substr`, where `start` is 1-based. A smaller `start` shortens the result, so
+/// `substr("hello", 0, 3)` is `"he"`.
 fn substring(text: &str, start: f64, length: f64) -> String {
     let first = start.max(1.0);
     let end = start + length;
@@ -231,7 +231,7 @@ fn format_value(mut conversion: Conversion, value: &Value) -> String {
             .format_str(&char::from_u32(*code as u32).map_or_else(String::new, String::from)),
         ('c', value) => conversion.format_str(&value.to_text().chars().take(1).collect::<String>()),
         (letter @ ('e' | 'E' | 'g' | 'G'), value) => {
-            // Take the precision so that it doesn't also truncate the formatted string.
+            // Remove the precision from `conversion`, or it would also truncate the result below.
             let precision = conversion.precision.take().unwrap_or(DEFAULT_PRECISION);
             let notation = match letter {
                 'g' | 'G' => Notation::General,

@@ -11,13 +11,14 @@ use super::{
     value::Value,
 };
 
-/// The maximum amount of work for one batch of input. Loop iterations and stored values both count.
+/// The maximum number of steps for one batch of input. Each loop iteration is a step, and storing a
+/// value takes steps in proportion to its size.
 const MAX_STEPS: usize = 2_000_000;
 
 /// Storing this many bytes of a string counts as one step.
 pub const BYTES_PER_STEP: usize = 16;
 
-/// The most fields that an assignment can give a record.
+/// The maximum number of fields that a program can create by assigning to `NF` or a field.
 const MAX_FIELDS: usize = MAX_STRING_LEN / 1000;
 
 /// Control flow or an error that propagates out of the current statement.
@@ -45,13 +46,14 @@ pub enum Location {
     Field(usize),
 }
 
-/// Builds the entry in [`Awk::variables`] for an array element that holds input text.
+/// Builds the [`Awk::variables`] entry for `array[key] = text`. Like any input text, the value
+/// compares as a number if it looks like one.
 pub fn element_entry(array: &str, key: &str, text: String) -> (String, Value) {
     (format!("{array}\n{key}"), Value::StrNum(text))
 }
 
 impl Awk {
-    /// Adds `steps` to the work done so far, and fails if the total exceeds [`MAX_STEPS`].
+    /// Adds `steps` to the work done so far. Fails if the total exceeds [`MAX_STEPS`].
     pub(super) fn charge(&mut self, steps: usize) -> EvalResult {
         self.steps += steps;
         if self.steps > MAX_STEPS {

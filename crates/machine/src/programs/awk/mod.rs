@@ -69,7 +69,7 @@ pub struct Awk {
     /// buffered here first.
     #[serde(default, rename = "rest")]
     pending_input: String,
-    /// The work done since the last flush, which is limited to stop infinite loops.
+    /// The number of steps run since output was last flushed. It's capped to stop infinite loops.
     #[serde(default)]
     steps: usize,
 }

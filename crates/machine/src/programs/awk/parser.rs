@@ -14,7 +14,7 @@ use crate::support::{
 pub enum ParseError {
     /// A syntax error at this byte offset in the program.
     Syntax(usize),
-    /// The program uses a feature that the simulator lacks. The string describes it for the notice.
+    /// The program uses an unsupported feature. The string names it in the learner's notice.
     Unsupported(String),
 }
 
@@ -117,8 +117,8 @@ impl<'a> Parser<'a> {
         &self.source[self.position..]
     }
 
-    /// Fails at the current position. An unexpected `|` is reported as an unsupported feature,
-    /// because it's valid in `command | getline`.
+    /// Returns a syntax error for the current position. An unexpected `|` is reported as an
+    /// unsupported feature instead, because it's valid in `command | getline`.
     fn syntax_error<T>(&self) -> ParseResult<T> {
         if self.rest().starts_with('|') {
             return Err(ParseError::Unsupported(
@@ -589,7 +589,7 @@ impl<'a> Parser<'a> {
                 Ok(match operator {
                     '!' => Expression::Not(value),
                     '-' => Expression::Negate(value),
-                    // Unary `+` converts its operand to a number, which negating twice also does.
+                    // Unary `+` only converts its operand to a number, so treat `+x` as `-(-x)`.
                     _ => Expression::Negate(Box::new(Expression::Negate(value))),
                 })
             }
@@ -641,7 +641,7 @@ impl<'a> Parser<'a> {
                 self.in_print_arguments = was_in_print_arguments;
                 self.expect(")")?;
                 match values.len() {
-                    // Wrap it in `1 ? value : 0` so that `(x)` can't be assigned to.
+                    // Represent `(x)` as `1 ? x : 0` so that it can't be assigned to.
                     1 => Ok(Expression::Conditional(Box::new([
                         Expression::Number(1.0),
                         values.remove(0),

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 /// The precision that `%e` and `%g` use if none is specified.
 pub const DEFAULT_PRECISION: usize = 6;
 
-/// The most significant digits that are needed to identify an `f64`.
+/// The number of significant digits that's enough to represent any `f64` unambiguously.
 const MAX_SIGNIFICANT_DIGITS: usize = 17;
 
 /// Whole numbers below this magnitude are printed in full. They all fit in an `i128`.

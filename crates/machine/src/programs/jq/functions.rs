@@ -340,10 +340,10 @@ fn indices(haystack: &Value, needle: &Value) -> Result<Value, String> {
     }
 }
 
-/// Implements `_match`, on which the prelude builds `test`, `sub`, and the other regex functions.
+/// Implements `_match`, which the prelude uses to define `test`, `sub`, and other regex functions.
 ///
-/// Returns an object whose `found` array has each match, its groups, and the text before it, and
-/// whose `rest` is the text after the last match.
+/// Returns an object with two fields. `found` lists each match, along with its groups and the text
+/// before it. `rest` is the text after the last match.
 fn regex_matches(input: &Value, expression: &Value, flags: &Value) -> Result<Value, String> {
     let text = input.as_str().ok_or_else(|| {
         format!(

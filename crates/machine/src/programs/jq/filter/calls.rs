@@ -3,8 +3,8 @@
 use super::*;
 
 impl Interpreter<'_> {
-    /// Destructures `value` with a pattern such as `[$a, $b]`, and returns `scope` extended with
-    /// the pattern's variables.
+    /// Destructures `value` with a pattern such as `[$a, $b]` and returns `scope` extended with the
+    /// pattern's variables.
     pub(super) fn bind<'t>(
         &self,
         pattern: &'t Pattern<&'t str>,
@@ -70,7 +70,7 @@ impl Interpreter<'_> {
         let Item { mut value, path } = item;
         let count = keys.len();
         for (position, key) in keys.into_iter().enumerate() {
-            // Indexing consumes the container, so every key but the last needs its own copy.
+            // Indexing consumes the container, so copy it for every key except the last.
             let container = if position + 1 == count {
                 value.take()
             } else {
@@ -88,8 +88,8 @@ impl Interpreter<'_> {
         Ok(())
     }
 
-    /// Calls the innermost function or filter argument that has this name and number of arguments,
-    /// or a built-in function if there isn't one.
+    /// Calls the function or filter argument with this name and arity, searching from the innermost
+    /// scope outward. Falls back to the built-in functions.
     pub(super) fn call<'t>(
         &self,
         name: &'t str,
@@ -190,7 +190,8 @@ impl Interpreter<'_> {
                     }
                 })
             }
-            // These are loops because a recursive definition would use up `MAX_DEPTH`.
+            // `until` and `while` are Rust loops because defining them recursively in jq would soon
+            // exceed `MAX_DEPTH`.
             ("until" | "while", [condition, update]) => {
                 let mut state = Item::untracked(input.value);
                 loop {
@@ -229,8 +230,8 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Calls a function that's defined with `def`, binding one of the remaining `arguments` per
-    /// recursive call.
+    /// Calls a function defined with `def`. This method binds the first of `arguments` to its
+    /// parameter and recurses on the rest, then evaluates the function's body.
     ///
     /// The arguments are evaluated in `caller_scope`. `body_scope` has the function itself and the
     /// parameters that have been bound so far.
@@ -302,8 +303,8 @@ impl Interpreter<'_> {
     }
 }
 
-/// Builds the key for each combination of slice bounds. A slice's key is an object with `start` and
-/// `end`, as it is in jq's paths.
+/// Builds a `{"start": ..., "end": ...}` object for each combination of slice bounds. That's how jq
+/// represents a slice in a path.
 fn slice_keys(starts: &[Value], ends: &[Value]) -> Vec<Value> {
     let mut keys = Vec::new();
     for end in ends {

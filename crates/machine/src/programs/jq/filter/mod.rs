@@ -60,13 +60,14 @@ pub enum Unwind {
     Error(Value),
     /// The filter used a function or variable that isn't defined.
     Undefined(String),
-    /// The filter uses a feature that the simulator lacks. The string describes it for the notice.
+    /// The filter uses an unsupported feature. The string names it in the learner's notice.
     Unsupported(String),
     /// The filter exceeded a limit on size, steps, or depth.
     OutOfMemory,
     /// A `break` to the label with this number.
     Break(usize),
-    /// An [`Emit`] callback stopped the filter, after storing the real outcome elsewhere.
+    /// An [`Emit`] callback stopped the filter early, as `|=` does after the first result. The
+    /// callback stores the actual result or error in a variable for its caller to read.
     Aborted,
 }
 
@@ -91,7 +92,7 @@ enum Path {
     Untracked,
     /// The keys and indexes that lead from the input to the value.
     Keys(Vec<Value>),
-    /// Paths are being tracked, but the value was computed, so it doesn't have one.
+    /// The value has no path because it was computed, not selected from the input.
     Computed,
 }
 
@@ -103,7 +104,8 @@ impl Item {
         }
     }
 
-    /// Wraps a `value` that was computed from this item.
+    /// Creates an item for a `value` computed from this one. It has no path, but it records whether
+    /// paths are being tracked.
     fn derive(&self, value: Value) -> Self {
         let path = if matches!(self.path, Path::Untracked) {
             Path::Untracked
@@ -113,13 +115,14 @@ impl Item {
         Self { value, path }
     }
 
-    /// Returns a `null` item that can [`derive`](Self::derive) results after this one has moved.
+    /// Returns a cheap placeholder with a `null` value, so that [`derive`](Self::derive) can still
+    /// be called after this item has been moved.
     fn template(&self) -> Self {
         self.derive(Value::Null)
     }
 
-    /// Wraps the `value` that was found under `key` in the container at `parent`. Fails if paths
-    /// are being tracked and the container doesn't have one.
+    /// Creates an item for the `value` under `key` in the container whose path is `parent`. Fails
+    /// if `parent` is `Path::Computed`.
     fn child(parent: &Path, key: &Value, value: Value) -> Result<Self, Unwind> {
         let path = match parent {
             Path::Untracked => Path::Untracked,
@@ -146,9 +149,9 @@ struct Binding<'t> {
 enum BindingKind<'t> {
     /// A variable's value, or a label's number.
     Value(Value),
-    /// A filter that was passed to a function, with the caller's scope to evaluate it in.
+    /// A filter passed as a function argument, along with the caller's scope for evaluating it.
     Argument(&'t Term<'t>, Scope<'t>),
-    /// A function. Its body sees the scope from this binding outward, so it can call itself.
+    /// A function definition. The scope of its body includes this binding, which allows recursion.
     Function(&'t Def<&'t str>),
 }
 
@@ -167,7 +170,7 @@ pub struct Filter<'t> {
 }
 
 impl Filter<'_> {
-    /// Runs the filter on `input`, and passes each result to `emit` as soon as it's produced.
+    /// Runs the filter on `input` and passes each result to `emit` as soon as it's produced.
     ///
     /// `arguments` are the variables from `--arg` and `--argjson`, with `$` in their names, and
     /// `environment` supplies `$ENV`.
@@ -210,7 +213,7 @@ struct Interpreter<'r> {
 }
 
 impl Interpreter<'_> {
-    /// Adds `steps` to the work done so far, and fails if the total exceeds [`MAX_STEPS`].
+    /// Adds `steps` to the work done so far. Fails if the total exceeds [`MAX_STEPS`].
     fn charge(&self, steps: usize) -> EvalResult {
         self.steps.set(self.steps.get().saturating_add(steps));
         if self.steps.get() > MAX_STEPS {
@@ -220,25 +223,25 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Clones `item`, and charges for its size.
+    /// Clones `item` and counts its size toward [`MAX_STEPS`].
     fn copy(&self, item: &Item) -> Result<Item, Unwind> {
         self.charge(weight(&item.value))?;
         Ok(item.clone())
     }
 
-    /// Clones `value` into an untracked item, and charges for its size.
+    /// Clones `value` into an item with no path and counts its size toward [`MAX_STEPS`].
     fn copy_value(&self, value: &Value) -> Result<Item, Unwind> {
         self.charge(weight(value))?;
         Ok(Item::untracked(value.clone()))
     }
 
-    /// Copies the value of `item` without its path, and charges for its size.
+    /// Clones `item` without its path and counts its size toward [`MAX_STEPS`].
     fn copy_untracked(&self, item: &Item) -> Result<Item, Unwind> {
         self.copy_value(&item.value)
     }
 
-    /// Copies `item` as an untracked input for `term`. If `term` ignores its input, this returns
-    /// `null` to avoid the cost of the copy.
+    /// Copies `item`, without its path, to use as the input for `term`. If `term` ignores its
+    /// input, this returns `null` to avoid the cost of the copy.
     fn input_for(&self, term: &Term, item: &Item) -> Result<Item, Unwind> {
         if is_constant(term) {
             Ok(Item::untracked(Value::Null))
@@ -247,7 +250,7 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Returns a number that no other label in this run has.
+    /// Allocates a unique number for a `label`, so that `break` can identify its target.
     fn new_label(&self) -> usize {
         self.label_count.set(self.label_count.get() + 1);
         self.label_count.get()
@@ -634,7 +637,7 @@ impl Interpreter<'_> {
     ) -> EvalResult {
         let template = input.template();
         match operator {
-            // `eval_term` handles these two itself.
+            // Unreachable, because `eval_term` handles `|` and `,` itself.
             BinaryOp::Pipe(None) | BinaryOp::Comma => Ok(()),
             BinaryOp::Pipe(Some(pattern)) => {
                 let source = self.input_for(left, &input)?;
@@ -715,7 +718,7 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Evaluates both terms on `input`, and calls `emit` with every combination of their results.
+    /// Evaluates both terms on `input` and calls `emit` with every combination of their results.
     /// As in jq, `right` is the outer loop.
     fn for_each_pair<'t>(
         &self,

@@ -1,4 +1,4 @@
-//! Parses a `jq` filter with `jaq-core`, and translates its syntax errors into jq's wording.
+//! Parses a `jq` filter with `jaq-core` and translates its syntax errors into jq's wording.
 
 use jaq_core::load::{
     Lexer, Parser,

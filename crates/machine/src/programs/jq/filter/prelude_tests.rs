@@ -24,8 +24,8 @@ fn test_takes_a_pattern_with_or_without_flags() {
     );
 }
 
-/// A function can call only itself and the ones above it, and a misplaced definition doesn't cause
-/// an error until it's called.
+/// A prelude function can call only itself and the functions defined above it. Without this test, a
+/// definition in the wrong order would go unnoticed until a filter called it.
 #[test]
 fn no_function_calls_one_that_is_defined_later() {
     let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap();
