@@ -1,4 +1,4 @@
-//! `kill`: stops a process by ID. Only daemons actually stop, and the signal is ignored.
+//! `kill`: stops a process by ID. It only affects daemons, and it treats every signal the same.
 
 use serde::{Deserialize, Serialize};
 

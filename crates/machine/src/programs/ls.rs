@@ -93,7 +93,7 @@ struct Listing<'a, 'b> {
 }
 
 impl Listing<'_, '_> {
-    /// Lists the operands that are files, followed by the contents of those that are directories.
+    /// Lists the file operands first, then the contents of each directory operand.
     fn list_operands(&mut self, operands: Vec<String>) {
         let mut files = Vec::new();
         let mut directories = Vec::new();
@@ -126,7 +126,7 @@ impl Listing<'_, '_> {
         self.sort(&mut files);
         self.output = self.format_entries(&files, &self.context.directory);
 
-        // The directories form a stack, so they're pushed in reverse order.
+        // Sort in reverse, because the loop pops directories from the end.
         directories.sort_by_cached_key(|(name, _)| Reverse(collation::collation_key(name)));
         while let Some((name, path)) = directories.pop() {
             let Some(entries) = self.read_entries(&name, &path) else {
@@ -204,8 +204,8 @@ impl Listing<'_, '_> {
         }
     }
 
-    /// Returns the entry for the directory at `path` under another name, such as `.` or `..`. The
-    /// root directory has no entry of its own, so it gets a made-up one.
+    /// Returns a copy of the entry at `path`, renamed to `name` (such as `.` or `..`). The file
+    /// system has no entry for the root directory, so this synthesizes one.
     fn entry_named(&self, name: &str, path: &Path) -> Entry {
         let entry = self.context.files().find(path, "root").ok().cloned();
         let root = Entry {
@@ -305,7 +305,8 @@ impl Listing<'_, '_> {
         }
     }
 
-    /// Formats a modification time. After six months, the year replaces the time of day.
+    /// Formats a modification time. A file more than six months old shows the year instead of the
+    /// time of day.
     fn format_time(&self, modified: LabTime) -> String {
         const SIX_MONTHS_MICROS: u64 = 15_778_476 * 1_000_000;
 

@@ -18,8 +18,8 @@ use crate::{
 pub struct Mstsc;
 
 impl Run for Mstsc {
-    /// Logs in to the instance if `/v:` specifies its IP address. Otherwise, a notice stands in for
-    /// the dialog that the real program would show.
+    /// Logs in to the instance if `/v:` specifies its IP address. Otherwise, shows a notice in
+    /// place of the real program's dialog box.
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let Event::Started(arguments) = event else {
             return Outcome::Exited(INTERRUPTED);
@@ -40,7 +40,7 @@ impl Run for Mstsc {
             }
         };
         context.console.notice(message);
-        // Connection events use the name `ssh` on both operating systems.
+        // Report this as `ssh`, so that lessons can match the same event on Linux and Windows.
         context
             .console
             .report(ToolEvent::rejected("ssh", "ssh", "no-such-host"));

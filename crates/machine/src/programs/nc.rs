@@ -28,7 +28,7 @@ const DEFAULT_TIMEOUT_MICROS: u64 = 10_000_000;
 
 const SSH_PORT: u16 = 22;
 
-/// A connection attempt that's waiting on an unresponsive host.
+/// A running `nc` process, which waits out its timeout if the host doesn't respond.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Nc {
     #[serde(rename = "until")]

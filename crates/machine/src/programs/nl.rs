@@ -127,8 +127,8 @@ impl Nl {
     }
 }
 
-/// Returns an option's numeric value, `default` if the option is absent, or `None` if it isn't a
-/// number.
+/// Parses an option's value as a number. Returns `default` if the option is absent, and `None` if
+/// its value isn't a number.
 fn parse_number(options: &Options, letter: char, default: i64) -> Option<i64> {
     match options.get(letter) {
         Some(text) => text.parse().ok(),

@@ -29,7 +29,7 @@ pub struct Od {
     /// Whether to print repeated lines instead of replacing them with `*` (`-v`).
     #[serde(rename = "shows_all")]
     shows_duplicates: bool,
-    /// Whether any input could be opened, even an empty one.
+    /// Whether at least one input was opened successfully, even if it was empty.
     #[serde(rename = "has_begun")]
     has_input: bool,
     #[serde(rename = "kept")]
@@ -44,7 +44,7 @@ struct OutputType {
     kind: char,
     /// The number of bytes per value: 1, 2, 4, or 8.
     size: usize,
-    /// Whether each line ends with its printable characters (the `z` suffix).
+    /// Whether to show each line's bytes as text after the values (the `z` suffix).
     has_text: bool,
 }
 

@@ -31,11 +31,11 @@ const UNSUPPORTED_OPTIONS: &str = "abBcCdDfgGhjJkKLoOpPstTuUVwWxyz";
 const SCREEN_ROWS: usize = 24;
 const SCREEN_COLUMNS: usize = 80;
 
-/// The rows available for text, since the prompt takes the last one.
+/// The number of screen rows available for text. The last row is reserved for the prompt.
 const PAGE_ROWS: usize = SCREEN_ROWS - 1;
 
-/// `more` if `IS_MORE` is true, and `less` otherwise. It reads all of its input before it shows the
-/// first page.
+/// A running pager: `more` if `IS_MORE` is true, and `less` otherwise. It reads all of its input
+/// before it shows the first page.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Pager<const IS_MORE: bool> {
     #[serde(rename = "reads")]
@@ -184,7 +184,7 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
         String::from_utf8_lossy(&self.buffer.bytes.0).into_owned()
     }
 
-    /// Prints as many more lines as fit in `rows` screen rows, then prompts or exits.
+    /// Prints the next lines of text, filling up to `rows` screen rows, then prompts or exits.
     fn advance(&mut self, rows: usize, context: &mut ProgramContext) -> Outcome {
         let text = self.text();
         let is_first_page = self.prompt.is_none();

@@ -20,7 +20,8 @@ pub struct Paste {
     delimiters: String,
     /// Whether each input becomes a row instead of a column (`-s`).
     is_serial: bool,
-    /// For each column, an index into `inputs`. Standard input can feed more than one column.
+    /// For each column, an index into `inputs`. If `-` is given more than once, those columns share
+    /// standard input.
     columns: Vec<usize>,
     inputs: Vec<BufferedInput>,
 }

@@ -92,7 +92,8 @@ impl Printer<'_> {
         Some(first)
     }
 
-    /// Applies `format` repeatedly until the arguments run out or a pass consumes none of them.
+    /// Prints `format`, reusing it until the arguments run out. If it doesn't consume any
+    /// arguments, it's printed only once.
     fn print_all(&mut self, format: &str) -> Result<(), Stop> {
         loop {
             let count_before = self.arguments.len();

@@ -16,8 +16,8 @@ use crate::{
 /// Real options that aren't simulated, in the format that [`parse`] expects.
 const UNSUPPORTED_OPTIONS: &str = "LPvz relative-to relative-base verbose zero";
 
-/// `realpath` if `IS_REALPATH` is true, and `readlink` otherwise. Only `realpath` prints an error
-/// for a path that it can't resolve.
+/// The `realpath` program if `IS_REALPATH` is true, and `readlink` otherwise. Only `realpath`
+/// prints an error for a path that it can't resolve.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Readlink<const IS_REALPATH: bool>;
 
@@ -52,7 +52,7 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
                     .files()
                     .check_can_enter(&path.parent(), &context.user)
             } else {
-                // Plain `readlink` succeeds only for a symbolic link.
+                // Plain `readlink` succeeds only for a symbolic link, and there are none here.
                 Err(FileError::Missing)
             };
             match result {

@@ -1,8 +1,8 @@
 //! The table of all this crate's programs.
 //!
 //! Each row has the program's ID, its type, and the [`InstalledProgram`] constructor that
-//! determines how a shell finds it. IDs appear in saved sessions, so they must not change. The code
-//! is divided into three lists so that a front end can load each one separately.
+//! determines how a shell finds it. IDs appear in saved sessions, so they must not change. The
+//! programs are divided into three lists so that a front end can load each list's code separately.
 
 use super::*;
 use crate::{
@@ -36,7 +36,7 @@ registry! {
         "ssh" => ssh::Ssh, linux(&["ssh"]).on_laptop();
         "sudo" => sudo::Sudo, linux(&["sudo"]);
     }
-    /// The code for the Windows shells and the programs that users typically run first in them.
+    /// The code for cmd, PowerShell, and the Windows programs that users typically run first.
     WINDOWS_CODE(CMD) {
         "cls" => clear::Clear, cmd(&["cls"]);
         "mstsc" => mstsc::Mstsc, windows(&["mstsc", "mstsc.exe"]).on_laptop();
@@ -162,7 +162,8 @@ registry! {
     }
 }
 
-/// Looks up a program by ID, for code that starts a specific program instead of a typed command.
+/// Looks up a program by ID. Use this to start a specific program without going through a shell's
+/// command lookup.
 ///
 /// # Panics
 /// Panics if the ID isn't in the registry.

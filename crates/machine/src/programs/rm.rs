@@ -21,7 +21,7 @@ pub struct Rm {
     #[serde(rename = "asks")]
     interactive: bool,
     verbose: bool,
-    /// Whether empty directories can be removed without `-r` (`-d`).
+    /// Whether `-d` was given, which allows removing empty directories without `-r`.
     #[serde(rename = "empty_folders")]
     empty_directories: bool,
     /// The paths that couldn't be removed. Their parent directories are skipped without another
@@ -165,7 +165,7 @@ fn is_dot_or_dot_dot(path: &str) -> bool {
     )
 }
 
-/// Describes an entry for the confirmation prompt.
+/// Returns the name of an entry's file type, as the confirmation prompt displays it.
 fn file_type(entry: &Entry) -> &'static str {
     if entry.is_directory() {
         "directory"

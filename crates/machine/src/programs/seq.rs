@@ -29,7 +29,8 @@ pub struct Seq {
     last: i64,
     #[serde(rename = "places")]
     decimal_places: usize,
-    /// The text before the number, the `printf` conversion without its `%`, and the text after.
+    /// The output format, as `(prefix, conversion, suffix)`. The conversion is in `printf` syntax,
+    /// without its `%`.
     format: (String, String, String),
     separator: String,
     #[serde(rename = "has_begun")]
@@ -64,7 +65,7 @@ impl Seq {
             value('s', "separator"),
             flag('w', "equal-width"),
         ];
-        // Stop parsing options at the first negative number, which would look like one.
+        // Stop parsing options at the first negative number, so that `-1` isn't read as an option.
         let is_negative_number = |argument: &String| {
             argument
                 .strip_prefix('-')
@@ -152,7 +153,7 @@ impl Seq {
         Ok(())
     }
 
-    /// Returns the value of the last decimal place, such as 0.01.
+    /// Returns the amount that a stored value of 1 represents, such as 0.01 for two decimal places.
     fn unit(&self) -> Decimal {
         decimal::ONE / Decimal::from(10_u64.pow(self.decimal_places as u32))
     }

@@ -1,4 +1,4 @@
-//! `sleep`: waits for a span of simulated time.
+//! `sleep`: waits for a given amount of simulated time.
 
 use dojo_base::{
     clock::LabTime,

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// The exit status for errors, since 1 means that `-c` found unsorted input.
+/// The exit status for errors. Status 1 is reserved for `-c` finding unsorted input.
 const EXIT_ERROR: i32 = 2;
 
 /// The size suffixes that `-h` recognizes, from smallest to largest.
@@ -53,14 +53,15 @@ pub struct Sort {
     keys: Vec<Key>,
     /// The field separator (`-t`). If it's `None`, fields are separated by spaces and tabs.
     separator: Option<u8>,
-    /// Whether to reverse the whole-line comparison that breaks ties. Each key has its own flag.
+    /// Whether `-r` was given. This flag only reverses the whole-line comparison that breaks ties,
+    /// because each key has its own `r` flag in `Key::order`.
     is_reversed: bool,
     /// Whether lines with equal keys stay in their input order (`-s`).
     is_stable: bool,
     /// Whether to keep only the first of several lines with equal keys (`-u`).
     is_unique: bool,
-    /// Set if the input should be checked instead of sorted. The value is whether to report the
-    /// first line that's out of order, which `-c` does and `-C` doesn't.
+    /// `Some` if the input should be checked instead of sorted. `Some(true)` (`-c`) reports the
+    /// first out-of-order line, and `Some(false)` (`-C`) prints nothing.
     #[serde(rename = "checks")]
     check_mode: Option<bool>,
     /// Whether to compare bytes instead of using the locale's collation order.
@@ -73,8 +74,8 @@ pub struct Sort {
     buffer: BufferedInput,
 }
 
-/// A sort key, as given to `-k`. Positions are 1-based (field, character) pairs, where character 0
-/// means the field's boundary.
+/// A sort key, as given to `-k`. Positions are 1-based `(field, character)` pairs. Character 0
+/// means the start of the field in `from`, and the end of the field in `to`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Key {
     from: (usize, usize),
@@ -84,7 +85,7 @@ struct Key {
     order: String,
 }
 
-/// The value of one key for one line, in a form that can be compared directly.
+/// A sort key's value for one line, precomputed so that it can be compared with `Ord`.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Bytes(Vec<u8>),

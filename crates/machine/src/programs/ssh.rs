@@ -28,7 +28,8 @@ pub struct Ssh {
     is_authorized: bool,
     /// Whether the user gave an invalid answer, which changes the prompt.
     asked_again: bool,
-    /// The private key file's name and mode, if its permissions are too open for `ssh` to use it.
+    /// The private key file's name and mode, if `ssh` will reject the key because other users can
+    /// access it.
     #[serde(
         rename = "unprotected",
         default,
@@ -253,7 +254,8 @@ impl Ssh {
     }
 }
 
-/// Returns the key file's mode if the current user owns the file and anyone else has access to it.
+/// Returns the key file's mode if its permissions are too open, meaning that the current user owns
+/// it but other users have access.
 fn unprotected_mode(key: &str, context: &ProgramContext) -> Option<u16> {
     let entry = context
         .files()
@@ -262,7 +264,8 @@ fn unprotected_mode(key: &str, context: &ProgramContext) -> Option<u16> {
     (entry.owner == context.user && entry.mode & 0o077 != 0).then_some(entry.mode & 0o777)
 }
 
-/// Returns `true` if the options name the instance's user and a copy of the right private key.
+/// Returns `true` if the user name is right for the instance, and the `-i` file has the same
+/// contents as the private key in the laptop's home directory.
 fn has_valid_credentials(options: &Options, context: &ProgramContext) -> bool {
     let laptop = context.machine();
     let key_path = laptop.home.join(context.world.extension().key_file);

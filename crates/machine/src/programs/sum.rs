@@ -16,7 +16,7 @@ use crate::{
 
 const MD5_BITS: usize = 128;
 
-/// `md5sum` if `BITS_RANGE` is 128, and `sha256sum` if it's 256.
+/// The `md5sum` program if `BITS` is 128, and `sha256sum` if it's 256.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sum<const BITS: usize> {
     /// Whether the input is a list of checksums to verify (`-c`).

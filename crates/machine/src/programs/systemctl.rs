@@ -90,7 +90,7 @@ const SERVICE_COMMANDS: [&str; 8] = [
     "stop",
 ];
 
-/// Commands that the real `systemctl` has but that aren't simulated.
+/// Commands that the real `systemctl` has but the simulator doesn't.
 const UNSUPPORTED_COMMANDS: [&str; 18] = [
     "cat",
     "daemon-reexec",

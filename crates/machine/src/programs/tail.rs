@@ -42,7 +42,7 @@ struct TailFilter {
     /// Whether `-f` or `-F` was given along with at least one operand.
     #[serde(rename = "follows")]
     should_follow: bool,
-    /// The name of each file and the offset at which new data will start.
+    /// The name of each file, and the byte offset where `-f` will resume reading it.
     files: Vec<(String, usize)>,
 }
 
@@ -133,7 +133,7 @@ impl Filter for TailFilter {
 }
 
 impl TailFilter {
-    /// Prints the data that's been appended to each file since it was last read.
+    /// Prints any data appended to each file since it was last read.
     fn print_appended(&mut self, context: &mut ProgramContext) {
         for (file, offset) in &mut self.files {
             let contents = context.read(file).unwrap_or_default();

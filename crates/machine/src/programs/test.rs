@@ -18,8 +18,8 @@ use crate::{
     },
 };
 
-/// The most arguments that a condition can have, which bounds the parser's stack use. Realistic
-/// conditions have only a handful.
+/// The maximum number of arguments in a condition, which keeps the parser from overflowing the
+/// stack. Realistic conditions have only a handful.
 const MAX_ARGUMENTS: usize = 100;
 
 /// The exit status for an invalid condition.
@@ -55,7 +55,7 @@ impl SimpleProgram for Bracket {
 }
 
 /// Evaluates a condition and returns the exit status: 0 if it's true, 1 if it's false, or 2 if it's
-/// invalid. `name` is the command to blame in error messages.
+/// invalid. `name` is the command name to show in error messages.
 pub fn evaluate_condition(name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
     let tree = if arguments.len() > MAX_ARGUMENTS {
         None
@@ -190,7 +190,7 @@ fn binary_test(
         Binary::FilesReferToSameDeviceAndInodeNumbers => {
             exists(left, context) && context.resolve(left) == context.resolve(right)
         }
-        // That leaves `=` and `==`, plus the operators that are valid only inside `[[`.
+        // The remaining operators are `=`, `==`, and the ones that are valid only inside `[[`.
         _ => left == right,
     })
 }

@@ -20,7 +20,7 @@ pub struct Tr {
     table: Bytes,
     #[serde(rename = "removed")]
     deleted: Bytes,
-    /// The bytes for which a run of repeats collapses to one (`-s`).
+    /// The bytes to squeeze (`-s`). A run of the same byte from this set is printed only once.
     #[serde(rename = "joined")]
     squeezed: Bytes,
     /// The last byte of output, so that squeezing works across reads.
@@ -116,8 +116,8 @@ impl Tr {
     }
 }
 
-/// Returns the first and second sets, or an error message if the mode needs a different number of
-/// them.
+/// Splits the operands into `SET1` and an optional `SET2`. Returns an error message if there are
+/// too many or too few for the combination of `-d` and `-s`.
 fn split_operands(
     operands: &[String],
     deletes: bool,

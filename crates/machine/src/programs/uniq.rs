@@ -24,7 +24,7 @@ pub struct Uniq {
     only_repeated: bool,
     #[serde(rename = "only_single")]
     only_unique: bool,
-    /// The number of fields (`-f`) and then bytes (`-s`) to skip before comparing.
+    /// How much of each line to skip before comparing, as `(fields, bytes)` from `-f` and `-s`.
     skipped: (usize, usize),
     /// The maximum number of bytes to compare (`-w`).
     #[serde(rename = "compared")]
@@ -33,7 +33,7 @@ pub struct Uniq {
     output: Option<Sink>,
     /// The first line in the current run of duplicates.
     line: Bytes,
-    /// The number of lines in the current run, or 0 before any input.
+    /// The number of lines in the current run of duplicates, or 0 before any input.
     count: usize,
 }
 
@@ -163,7 +163,8 @@ impl Uniq {
         }
     }
 
-    /// Appends the current run's line to `output`, unless `-d` or `-u` excludes it.
+    /// Appends one line to `output` for the current run of duplicates, unless `-d` or `-u` excludes
+    /// it.
     fn format_run(&self, output: &mut Vec<u8>) {
         let is_excluded =
             (self.only_repeated && self.count == 1) || (self.only_unique && self.count > 1);

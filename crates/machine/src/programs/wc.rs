@@ -126,8 +126,9 @@ fn accumulate(totals: &mut [usize; 5], counts: [usize; 5]) {
     }
 }
 
-/// Returns the number of digits in the combined size of the inputs, which no sum can exceed. Falls
-/// back to [`DEFAULT_WIDTH`] if any input isn't a regular file.
+/// Returns the width of each count column. It's the number of digits in the inputs' total size,
+/// which is enough for any byte, word, or line count. Falls back to [`DEFAULT_WIDTH`] if any input
+/// isn't a regular file.
 fn column_width(files: &[String], context: &ProgramContext) -> usize {
     let file_size = |file: &String| {
         if file == "-" {
@@ -140,7 +141,7 @@ fn column_width(files: &[String], context: &ProgramContext) -> usize {
         }
     };
     let total_size = match (files, context.streams.input) {
-        // A file that's redirected to standard input arrives as a pipe with no writer.
+        // A file redirected with `<` arrives as an already closed pipe, so its size is known.
         ([], Source::Pipe(pipe)) if context.input_is_closed(pipe) => {
             Some(context.pipes.unread(pipe).len() as u64)
         }

@@ -35,10 +35,11 @@ const ONE_LINE_PER_BATCH: usize = 0;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Xargs {
     command: Vec<String>,
-    /// The most arguments in one batch (`-n`), or [`ONE_LINE_PER_BATCH`].
+    /// The maximum number of arguments per invocation (`-n`), or [`ONE_LINE_PER_BATCH`].
     #[serde(rename = "count")]
     max_arguments: Option<usize>,
-    /// The string in `command` that each input line replaces (`-I`).
+    /// The string to replace with each input line wherever it appears in `command`, such as the
+    /// `{}` in `-I {}`.
     #[serde(rename = "replaced")]
     placeholder: Option<String>,
     /// The character that separates arguments (`-d` or `-0`). If it's `None`, whitespace separates

@@ -15,7 +15,7 @@ use crate::{
 const EXIT_INPUT_ERROR: i32 = 2;
 const EXIT_OUTPUT_ERROR: i32 = 3;
 
-/// The most bytes per line that `-c` allows, except with `-p` or `-r`.
+/// The maximum number of bytes per line (`-c`). The limit doesn't apply with `-p` or `-r`.
 const MAX_COLUMNS: usize = 256;
 
 const DEFAULT_COLUMNS: usize = 16;

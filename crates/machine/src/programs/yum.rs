@@ -53,7 +53,7 @@ pub(super) const UNSUPPORTED_PACKAGES: &str = "\
 const MIN_NAME_WIDTH: usize = 15;
 const MIN_REPOSITORY_WIDTH: usize = 34;
 
-/// Every package is reported as 5.9 MB.
+/// The size reported for every package, in tenths of a megabyte.
 const PACKAGE_SIZE_TENTHS_MB: usize = 59;
 
 impl Interactive for Yum {
@@ -260,7 +260,7 @@ impl Yum {
         text
     }
 
-    /// Returns the text for the plan's Repository column.
+    /// Returns the text for the Repository column of the transaction table.
     fn repository(&self, selection: &Selection) -> String {
         if self.removes {
             return "installed".to_owned();
@@ -332,8 +332,8 @@ fn package_to_remove(name: &str, context: &mut ProgramContext) -> Option<Package
     package
 }
 
-/// Returns the package in the RPM file or URL `name` if it needs to be installed. Either way,
-/// prints what was decided.
+/// Returns the package to install for `name`, which is an RPM file's path or URL. Returns `None` if
+/// the package is unavailable or already installed. Prints yum's status message in either case.
 fn package_to_install(name: &str, context: &mut ProgramContext) -> Option<Package> {
     if UNSUPPORTED_PACKAGES
         .split_ascii_whitespace()

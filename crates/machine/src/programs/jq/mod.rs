@@ -38,7 +38,7 @@ const EXIT_RUNTIME_ERROR: i32 = 5;
 /// The exit status after running out of memory, as if the process were killed by `SIGABRT`.
 const EXIT_ABORTED: i32 = 134;
 
-/// The most unparsed input that can be buffered, in bytes.
+/// The maximum amount of unparsed input to buffer, in bytes.
 const MAX_INPUT_LEN: usize = 16 << 20;
 
 /// The supported long options, with their short forms.
@@ -63,9 +63,9 @@ const UNSUPPORTED_SHORT_OPTIONS: &str = "aCfhR";
 pub struct Jq {
     /// The filter's source, or `None` if the command line has no filter, which means `.`.
     filter: Option<String>,
-    /// The variables from `--arg` and `--argjson`: each name with its `$`, and the value as JSON.
+    /// The variables from `--arg` and `--argjson`, as pairs like `("$name", json_text)`.
     arguments: Vec<(String, String)>,
-    /// The short forms of the options that are set, such as `"rc"`.
+    /// The enabled options, one letter each. For example, `-r -c` is stored as `"rc"`.
     #[serde(rename = "options")]
     flags: String,
     /// The name of the current input, for error messages.
@@ -346,7 +346,7 @@ impl Jq {
     }
 }
 
-/// Prints `message` with a pointer to jq's help, and returns the exit status.
+/// Prints `message`, followed by a line that suggests `--help`, and returns the exit status.
 fn report_usage_error(message: &str, context: &mut ProgramContext) -> i32 {
     context.print_error_line(&format!(
         "jq: {message}\n\

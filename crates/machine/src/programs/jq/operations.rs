@@ -1,4 +1,5 @@
-//! How `jq` compares, combines, indexes, and modifies JSON values. Errors hold jq's messages.
+//! How `jq` compares, combines, indexes, and modifies JSON values. An operation that fails returns
+//! jq's error message as a `String`.
 
 use std::cmp::Ordering;
 
@@ -9,10 +10,10 @@ use super::json::{COMPACT, MAX_DEPTH, number, to_json};
 /// The longest string that concatenation or repetition can produce, in bytes.
 const MAX_STRING_LEN: usize = 16 << 20;
 
-/// The longest array that assigning to an index can produce.
+/// The maximum length that an array can grow to when a filter assigns past its end.
 const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
 
-/// The most bytes of a value's JSON that an error message includes, counting any `...`.
+/// The maximum length of a value quoted in an error message, in bytes, including any `...`.
 const MAX_EXCERPT_LEN: usize = 14;
 
 /// Returns `true` for every value except `null` and `false`.
@@ -69,7 +70,7 @@ pub fn compare(left: &Value, right: &Value) -> Ordering {
     }
 }
 
-/// Returns the ordering of the first pair whose values aren't equal.
+/// Compares each pair in turn and returns the first result that isn't `Equal`.
 fn first_difference<'a>(pairs: impl Iterator<Item = (&'a Value, &'a Value)>) -> Ordering {
     for (left, right) in pairs {
         let order = compare(left, right);
@@ -203,8 +204,8 @@ fn resolve_index(key: f64, length: usize) -> Option<usize> {
     (position >= 0.0).then_some(position as usize)
 }
 
-/// Returns `value[key]`, which is `null` if the key doesn't exist. A key that's an object with
-/// `start` and `end` selects a slice.
+/// Returns `value[key]`, or `null` if the key doesn't exist. If `key` is an object with `start` and
+/// `end` fields, returns that slice of `value`.
 pub fn index(value: Value, key: &Value) -> Result<Value, String> {
     match (value, key) {
         (Value::Object(mut object), Value::String(key)) => {

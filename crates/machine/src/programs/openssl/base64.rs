@@ -52,7 +52,7 @@ pub(super) fn base64(call: &mut Call) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Returns `false` for input that OpenSSL silently decodes to nothing.
+/// Returns `true` if OpenSSL would decode `input`. Otherwise, it prints no output and no error.
 ///
 /// With `-A` (`single_line`), the input must be exactly one line. Otherwise, the first line must
 /// end with a newline and not be too long.

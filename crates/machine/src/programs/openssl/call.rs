@@ -41,7 +41,7 @@ pub(super) enum Need {
     Line,
     /// One line of standard input, after displaying this prompt.
     Question(String),
-    /// A hidden line from the keyboard, after displaying this prompt.
+    /// One line typed at the keyboard without echo, after displaying this prompt.
     Passphrase(String),
     /// The output of this job.
     Job(Job),
@@ -63,21 +63,22 @@ pub(super) enum Reply {
 pub(super) struct Progress {
     /// When the command started. This also seeds its random bytes.
     pub started: LabTime,
-    /// The state of the search for a new RSA key's primes, which takes several jobs.
+    /// The state of RSA key generation, which searches for primes over several jobs.
     pub search: Option<RsaKeySearch>,
     /// The new RSA key, once the search has finished.
     pub key: Option<Bytes>,
     pub input: BufferedInput,
     pub input_has_ended: bool,
-    /// The original contents of each file that the command has read. A replay can't read them
-    /// again, because the output may have overwritten one.
+    /// The original contents of each file that the command has read. Replays use these copies,
+    /// because the command may have overwritten an input file with its output.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     files: BTreeMap<String, Bytes>,
-    /// How many messages and extra files the command has written. A replay skips that many.
+    /// The number of writes (printed messages and [`Call::write_file`] calls) already performed. A
+    /// replay skips this many so that nothing is written twice.
     #[serde(default, rename = "said")]
     writes_done: usize,
-    /// `None` until the command first waits. Older saved sessions lack this field and the ones
-    /// below it, so their commands prompt again.
+    /// What the command is waiting for, if anything. Older saved sessions don't have this field or
+    /// the recorded replies, so a command restored from one repeats its prompts.
     pub waits_for: Option<Need>,
     #[serde(default, rename = "entries")]
     pub replies: Vec<Reply>,
@@ -95,7 +96,8 @@ pub(super) struct Call<'a, 'b> {
     pub name: &'a str,
     arguments: &'a [String],
     pub context: &'a mut ProgramContext<'b>,
-    /// How many messages and extra files this run has reached, including the ones it skipped.
+    /// The number of writes (printed messages and [`Self::write_file`] calls) attempted in this
+    /// run, including those skipped because an earlier run performed them.
     writes_seen: usize,
     replies: Replay<'a, Reply>,
     jobs: Replay<'a, (Job, JobOutput)>,
@@ -121,7 +123,7 @@ impl<'a, 'b> Call<'a, 'b> {
         }
     }
 
-    /// Parses the command's arguments, and prints the error if they're invalid.
+    /// Parses the command's arguments. If they're invalid, prints an error and stops the command.
     pub fn options(&mut self, spec: &OptionSpec) -> Result<Options, Stop> {
         Options::parse(self.arguments, spec).map_err(|error| match error {
             ParseError::Unsupported(option) => self.report_unsupported(&option),
@@ -176,8 +178,8 @@ impl<'a, 'b> Call<'a, 'b> {
         self.fail(message)
     }
 
-    /// Exits with a notice that a feature isn't simulated. In the notice, `what` follows the
-    /// command name, as in "openssl enc without -base64".
+    /// Exits with a notice that a feature isn't simulated. `what` is appended to the command name,
+    /// so "without -base64" produces a notice about "openssl enc without -base64".
     pub fn report_unsupported(&mut self, what: &str) -> Stop {
         Stop::Ended(
             self.context
@@ -187,8 +189,8 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Prints lines to standard error, unless an earlier run already printed them.
     ///
-    /// On OpenSSL 3, this drops any 1.0.2 library errors, because their OpenSSL 3 wording is
-    /// unknown.
+    /// On OpenSSL 3, this omits any library error lines in the 1.0.2 format, because we don't know
+    /// how OpenSSL 3 words them.
     pub fn print_stderr(&mut self, lines: &str) {
         if !self.count_write() {
             return;
@@ -208,7 +210,8 @@ impl<'a, 'b> Call<'a, 'b> {
         }
     }
 
-    /// Counts a write, and returns `false` if an earlier run already performed it.
+    /// Records an attempt to write output. Returns `true` if the caller should go ahead, or `false`
+    /// if an earlier run already performed this write.
     fn count_write(&mut self) -> bool {
         self.writes_seen += 1;
         let is_new = self.writes_seen > self.progress.writes_done;
@@ -275,7 +278,7 @@ impl<'a, 'b> Call<'a, 'b> {
         Stop::Ended(1)
     }
 
-    /// Directs the main output to `file`, which is truncated, or to standard output for `None`.
+    /// Truncates `file` and makes it the command's main output. `None` selects standard output.
     ///
     /// `v1_error` formats the OpenSSL 1.0.2 message for a file that can't be opened, which differs
     /// from command to command.
@@ -295,15 +298,16 @@ impl<'a, 'b> Call<'a, 'b> {
         Ok(())
     }
 
-    /// Calls [`Self::open_output`] for the `-out` option, with the most common error message.
+    /// Opens the `-out` file with [`Self::open_output`], using the error message that most commands
+    /// share.
     pub fn open_out_option(&mut self, options: &Options) -> Result<(), Stop> {
         self.open_output(options.get("out"), |file, error| {
             messages::open_error_with_summary(file, "w", error)
         })
     }
 
-    /// Writes to the main output. A replay repeats this write, so the command must not wait for
-    /// anything afterward.
+    /// Writes to the `-out` file or standard output. Call this only after the command has finished
+    /// waiting for input and jobs, because a replay would write the bytes again.
     pub fn write(&mut self, bytes: &[u8]) {
         let output = self.progress.output.clone().unwrap_or_default();
         self.context.write_to(&output, bytes);
@@ -345,8 +349,8 @@ impl<'a, 'b> Call<'a, 'b> {
             .chance(&format!("{} {label}", self.progress.started.micros()))
     }
 
-    /// Generates an RSA key, waiting for as many search jobs as it takes. `bits` must be a size
-    /// that [`Search`] supports.
+    /// Generates an RSA key, which may take several jobs to search for primes. `bits` must be a key
+    /// size that [`RsaKeySearch`] supports.
     pub fn new_rsa_key(&mut self, bits: u32) -> Result<Bytes, Stop> {
         if let Some(key) = &self.progress.key {
             return Ok(key.clone());

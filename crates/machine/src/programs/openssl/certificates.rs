@@ -39,7 +39,7 @@ pub(super) fn pem(label: &str, der: &[u8]) -> String {
 }
 
 impl Call<'_, '_> {
-    /// Parses every certificate or CSR in a file, or in standard input for `None`.
+    /// Parses every certificate or CSR in `file`, or in standard input if `file` is `None`.
     ///
     /// The inner `Err` means that the file couldn't be opened, which each command reports in its
     /// own way.
@@ -173,7 +173,8 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Signs a certificate or CSR. A template that can't be signed is reported as unsupported.
+    /// Signs a certificate or CSR. If the simulator can't sign `template`, exits with a notice that
+    /// its name, key, serial number, or date isn't supported.
     pub fn sign(&mut self, template: Template) -> Result<Certificate, Stop> {
         let output = self.job(Task::Sign(Box::new(template)).into_job())?;
         TaskOutput::certificates(&output)
@@ -202,7 +203,7 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Builds the issuer, serial number, and validity period of a certificate that's issued now.
+    /// Builds an [`Issuance`] whose validity period starts now and lasts for `days`.
     pub fn issuance(&self, issuer: Name, serial: Vec<u8>, days: i64) -> Issuance {
         let not_before = self.start_time();
         Issuance {
@@ -258,7 +259,7 @@ impl Call<'_, '_> {
         Ok(())
     }
 
-    /// Fails because the CA's private key doesn't match its certificate.
+    /// Prints the error for a CA key that doesn't match the CA certificate, and stops the command.
     pub fn reject_key_mismatch(&mut self) -> Stop {
         let details = if self.is_v3() {
             version_3::error_lines(&[version_3::KEY_MISMATCH])
@@ -272,8 +273,8 @@ impl Call<'_, '_> {
     }
 }
 
-/// Returns the size of the signature digest in bits, from the last option such as `-sha384`. The
-/// default is 256.
+/// Returns the size in bits of the digest to sign with, such as 384 for `-sha384`. The last digest
+/// option wins, and the default is 256.
 pub(super) fn digest_bits(options: &Options) -> u16 {
     options
         .names()
@@ -282,7 +283,7 @@ pub(super) fn digest_bits(options: &Options) -> u16 {
         .unwrap_or(256)
 }
 
-/// Parses an extension such as `keyUsage=critical,keyCertSign`, along with whether it's critical.
+/// Parses an extension such as `keyUsage=critical,keyCertSign` into `(is_critical, extension)`.
 /// Returns `None` if it's invalid or not simulated.
 fn parse_extension(line: &str) -> Option<(bool, Extension)> {
     let (name, value) = line.split_once('=')?;

@@ -37,7 +37,7 @@ const PKEY: OptionSpec = OptionSpec {
     usage: "Usage pkey [options]",
 };
 
-/// Runs `openssl rsa`, which accepts only RSA keys and can also check one or print its modulus.
+/// Runs `openssl rsa`, which converts an RSA key, checks it, or prints its modulus.
 pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&RSA)?;
     if let Some(operand) = options.operands.first() {
@@ -74,7 +74,7 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     if options.has("modulus") {
         preamble += &format!("Modulus={}\n", to_hex(&key.modulus).to_uppercase());
     }
-    // An inconsistent key would already have failed to load.
+    // `-check` always passes, because an inconsistent key would have failed to load.
     if options.has("check") {
         preamble += "RSA key ok\n";
     }

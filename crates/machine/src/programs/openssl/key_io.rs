@@ -22,7 +22,8 @@ pub(super) struct KeyFile<'a> {
     /// The value of `-inform` or `-keyform`, such as `DER`. The default is PEM.
     pub form: Option<&'a str>,
     pub is_public: bool,
-    /// The passphrase from `-passin`. Without one, an encrypted key causes a prompt.
+    /// The passphrase from `-passin`. If it's `None` and the key is encrypted, the user is
+    /// prompted.
     pub passphrase: Option<String>,
     /// How OpenSSL 1.0.2 refers to the key in error messages, such as `CA Private Key`.
     pub name: &'a str,
@@ -46,7 +47,7 @@ pub(super) struct Key {
     pub kind: KeyKind,
     /// The DER encoding of the key.
     pub bytes: Bytes,
-    /// Only meaningful for an RSA key.
+    /// The RSA modulus. Ignore this for other types of keys.
     pub modulus: Vec<u8>,
 }
 
@@ -55,7 +56,7 @@ impl Call<'_, '_> {
     pub fn read_key(&mut self, source: KeyFile) -> Result<Key, Stop> {
         let name = source.name;
         let is_public = source.is_public;
-        // Only the first letter of the format counts.
+        // OpenSSL checks only the first letter of the format name.
         let is_der = match source.form.map(str::as_bytes) {
             None | Some([b'P' | b'p', ..]) => false,
             Some([b'D' | b'd' | b'A' | b'a', ..]) => true,

@@ -19,7 +19,7 @@ const PRIMALITY_TESTS: [(u32, usize); 5] = [(1_300, 2), (850, 3), (650, 4), (550
 /// The number of `+` characters that OpenSSL 3 prints for each prime.
 const V3_PRIMALITY_TESTS: usize = 65;
 
-/// The smallest RSA key size that `genpkey` treats as valid.
+/// The smallest RSA key size that `genpkey` accepts, in bits.
 const MIN_RSA_BITS: u32 = 256;
 
 const P256_PARAMETERS: &str =
@@ -55,8 +55,9 @@ const ECPARAM: OptionSpec = OptionSpec {
     usage: "ecparam [options] <infile >outfile",
 };
 
-/// Returns the progress output for one step of an RSA key search: a dot for each candidate tested,
-/// then plus signs if the step found a prime. In that case, `found` is the key size in bits.
+/// Returns the progress output for one step of RSA key generation: a dot for each candidate tested,
+/// then plus signs if one was prime. `found` is the key size in bits if a prime was found, and
+/// `None` otherwise.
 pub(super) fn progress_marks(tested: u32, found: Option<u32>, is_v3: bool) -> String {
     let dots = ".".repeat(tested as usize);
     let Some(bits) = found else { return dots };

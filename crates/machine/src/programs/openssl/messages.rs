@@ -19,7 +19,7 @@ pub(super) const PROMPT_FAILED: &str =
 /// maximum length.
 pub(super) const PASSPHRASE_LENGTH: &str =
     "28069065:lib(40):UI_set_result:result too small:ui_lib.c:831:You must type in 4 to ";
-/// The error for passing another type of key to a command that needs an RSA key.
+/// The error for passing a non-RSA key to a command that needs an RSA key.
 pub(super) const NOT_AN_RSA_KEY: &str =
     "0607907F:digital envelope routines:EVP_PKEY_get1_RSA:expecting an rsa key:p_lib.c:287:";
 /// The error for signing input whose length doesn't match the selected digest algorithm.
@@ -67,7 +67,7 @@ const BAD_DECRYPT_PKCS8: [&str; 4] = [
     "0907B00D:PEM routines:PEM_READ_BIO_PRIVATEKEY:ASN1 lib:pem_pkey.c:141:",
 ];
 
-/// Formats library errors as OpenSSL 1.0.2 prints them, one per line after the thread ID.
+/// Formats library errors as OpenSSL 1.0.2 does: one per line, each prefixed with the thread ID.
 pub(super) fn error_lines(errors: &[&str]) -> String {
     let lines: Vec<String> = errors
         .iter()
@@ -86,7 +86,8 @@ pub(super) fn bad_decrypt(file: &[u8]) -> String {
     })
 }
 
-/// Returns `true` if `file` has the `-----BEGIN` line of a public or private key, as requested.
+/// Returns `true` if `file` has the `-----BEGIN` line of a public key (if `is_public` is set) or a
+/// private key (if it isn't).
 pub(super) fn has_pem_header(file: &[u8], is_public: bool) -> bool {
     let end = if is_public {
         "PUBLIC KEY-----"
@@ -132,7 +133,7 @@ pub(super) fn no_start_line(expected: &str) -> String {
     )])
 }
 
-/// Returns the errors for a certificate bundle, such as the `-CAfile`, that can't be opened.
+/// Returns the errors for failing to open a certificate bundle, such as the `-CAfile`.
 pub(super) fn bundle_open_error(file: &str, error: FileError) -> String {
     let details = error_lines(&[
         "0B084002:x509 certificate routines:X509_load_cert_crl_file:system lib:by_file.c:253:",
@@ -166,7 +167,8 @@ pub(super) fn bio_open_error(file: &str, mode: &str, error: FileError) -> String
     error_lines(&[&fopen(file, mode, error, 175), new_file])
 }
 
-/// Returns the error for a failed `fopen` call at `line` of OpenSSL's `bss_file.c`.
+/// Returns the error for a failed `fopen` call. `line` is the line number in OpenSSL's `bss_file.c`
+/// that appears in the message.
 fn fopen(file: &str, mode: &str, error: FileError, line: u32) -> String {
     let errno = match error {
         FileError::Missing => 2,

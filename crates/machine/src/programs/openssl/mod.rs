@@ -102,8 +102,8 @@ impl Run for Openssl {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => {
-                // The start time seeds the random bytes, so it has to differ between commands,
-                // even if they're on the same command line.
+                // Advance the clock so that each command has its own start time, even on the same
+                // command line. The start time seeds the command's random bytes.
                 context.world.advance(1);
                 self.progress.started = context.now();
                 self.arguments = arguments;
@@ -146,7 +146,8 @@ impl Openssl {
         matches!(self.progress.waits_for, Some(Need::Passphrase(_)))
     }
 
-    /// Runs the command from the start, until it exits or needs something that isn't recorded yet.
+    /// Runs the command from the beginning, replaying the recorded replies and job outputs, until
+    /// it exits or has to wait for a new one.
     fn run_command(&mut self, context: &mut ProgramContext) -> Outcome {
         let Some((name, arguments)) = self.arguments.split_first() else {
             return Outcome::Exited(context.report_unsupported("openssl without a command"));
@@ -208,8 +209,8 @@ impl Openssl {
     }
 }
 
-/// Reports an unknown or unsupported command and returns the exit status, which is 0 for an unknown
-/// command in OpenSSL 1.0.2.
+/// Reports an unknown or unsupported command and returns the exit status. OpenSSL 1.0.2 exits with
+/// 0 even if the command is unknown.
 fn reject_command(name: &str, context: &mut ProgramContext) -> i32 {
     if UNSUPPORTED_COMMANDS
         .split_ascii_whitespace()

@@ -8,7 +8,8 @@ pub(super) struct OptionSpec {
     pub flags: &'static str,
     /// Options that the real command has but the simulator doesn't.
     pub unsupported: &'static str,
-    /// If `false`, everything after the first operand is also an operand.
+    /// Whether options can follow operands. If not, every argument after the first operand is
+    /// treated as an operand.
     pub options_after_operands: bool,
     /// The OpenSSL 1.0.2 message for an unknown option, or empty if it prints none. `{}` is
     /// replaced with the whole argument, and `{name}` with the argument minus its hyphens.
@@ -99,8 +100,8 @@ impl Options {
         self.entries.iter().map(|(name, _)| name.as_str())
     }
 
-    /// Returns the files that the operands name. With no operands, returns a single `None`, which
-    /// stands for standard input.
+    /// Returns the operands as input file names. If there are none, returns `[None]`, which means
+    /// standard input.
     pub fn input_files(&self) -> Vec<Option<&str>> {
         if self.operands.is_empty() {
             return vec![None];

@@ -7,16 +7,16 @@ use super::{
 };
 use crate::files::FileError;
 
-/// The minimum length of a passphrase that's typed at a prompt, in bytes.
+/// The minimum length of a passphrase typed at a prompt, in bytes.
 const MIN_LENGTH: usize = 4;
-/// The maximum length that [`Call::prompt_passphrase`] accepts, in bytes.
+/// The maximum passphrase length that [`Call::prompt_passphrase`] accepts, in bytes.
 const MAX_LENGTH: usize = 1_023;
-/// The maximum length that [`Call::prompt_pem_passphrase`] accepts, in bytes.
+/// The maximum passphrase length that [`Call::prompt_pem_passphrase`] accepts, in bytes.
 const MAX_PEM_LENGTH: usize = 1_024;
 
 impl Call<'_, '_> {
-    /// Reads the passphrase from the source that the value of an option such as `-passin` names:
-    /// `pass:`, `env:`, `file:`, or `stdin`. Returns `None` if the option wasn't given.
+    /// Resolves a `-passin`-style argument (`pass:`, `env:`, `file:`, or `stdin`) to a passphrase.
+    /// Returns `None` if the option wasn't given.
     pub fn resolve_passphrase(&mut self, argument: Option<&str>) -> Result<Option<String>, Stop> {
         let Some(argument) = argument else {
             return Ok(None);

@@ -94,7 +94,7 @@ fn create(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
         call.print_stderr("Ignoring -days without -x509; not generating a certificate");
     }
 
-    // Each extension is paired with whether it's critical.
+    // Each entry is `(is_critical, extension)`.
     let mut extensions = vec![
         (false, Extension::SubjectKey(Bytes::default())),
         (false, Extension::AuthorityKey(Bytes::default())),
@@ -145,7 +145,7 @@ fn create(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
     })
 }
 
-/// Generates the key that `-newkey` describes and writes it to the `-keyout` file.
+/// Generates the key requested by `-newkey` and writes it to the `-keyout` file.
 fn new_key(call: &mut Call, options: &Options) -> Result<Bytes, Stop> {
     let key_spec = options.get("newkey").unwrap_or("rsa");
     let setting = |name: &str| {

@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{files::FileError, support::wording};
 
-/// The length of a SHA-224 digest, the shortest that `-pkeyopt digest:` supports, in bytes.
+/// The length in bytes of the shortest digest that `-pkeyopt digest:` supports (SHA-224).
 const MIN_DIGEST_LENGTH: usize = 28;
 
 /// Digest algorithms that the real OpenSSL has but the simulator doesn't.
@@ -89,7 +89,7 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
         )
     })?;
 
-    // The last digest option wins, followed by the command name.
+    // Use the last digest option. If there's none, try the command name, as in `openssl sha256`.
     let default = if key_file.is_some() || call.is_v3() {
         "sha256"
     } else {
@@ -223,7 +223,8 @@ fn read_signature(call: &mut Call, file: &str, key: &Key) -> Result<Bytes, Stop>
     Err(call.fail(&message))
 }
 
-/// Returns the maximum length of a signature by `key`, in bytes. ECDSA signatures are DER-encoded.
+/// Returns the maximum length in bytes of a signature made with `key`. For an EC key, this includes
+/// the overhead of DER encoding.
 fn max_signature_size(key: &Key) -> usize {
     match key.kind {
         KeyKind::Rsa(_) => key.modulus.len(),
@@ -232,8 +233,8 @@ fn max_signature_size(key: &Key) -> usize {
     }
 }
 
-/// Returns `true` if a signature is valid for `key`, which may be public or private. `job` builds
-/// the verification job from the public key.
+/// Verifies a signature with `key`, first extracting its public key if it's a private key. The
+/// `job` closure receives the public key and returns the verification job to run.
 fn verify_signature(
     call: &mut Call,
     key: Key,
@@ -267,7 +268,7 @@ struct OutputFormat {
     separator: &'static str,
     /// The algorithm label before the file name, such as `RSA-SHA256`.
     label: String,
-    /// Whether standard input gets the label too, as it does in OpenSSL 3.
+    /// Whether to print `label` even when reading standard input, as OpenSSL 3 does.
     labels_stdin: bool,
 }
 

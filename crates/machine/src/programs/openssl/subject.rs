@@ -83,7 +83,7 @@ const FIELDS: [Field; 7] = [
 /// The prompts for a CSR's extra attributes. The simulator supports only leaving them blank.
 const EXTRA_PROMPTS: [&str; 2] = ["A challenge password []:", "An optional company name []:"];
 
-/// The line that ends every subject error in OpenSSL 1.0.2.
+/// The last line that OpenSSL 1.0.2 prints for any invalid subject.
 const V1_ERROR_FOOTER: &str = "problems making Certificate Request";
 
 /// The relative distinguished names (RDNs) in a subject. Each has one or more `(name, value)`
@@ -185,7 +185,8 @@ fn prompt_field(call: &mut Call, field: &Field) -> Result<String, Stop> {
     }
 }
 
-/// Fails with `message`, which must be empty or end with a newline, followed by the generic error.
+/// Stops the command with `message`, followed by the closing line that all subject errors share.
+/// `message` must be empty or end with a newline.
 fn fail(call: &mut Call, message: &str) -> Stop {
     let footer = if call.is_v3() {
         "Error making certificate request"
@@ -273,7 +274,8 @@ fn skip_warning(name: &str, value: &str, is_v3: bool) -> Option<String> {
 #[derive(Default)]
 struct RawAttribute {
     text: String,
-    /// Whether it came after a `+`, which puts it in the same RDN as the previous attribute.
+    /// Whether this attribute followed a `+`, which puts it in the same relative distinguished name
+    /// (RDN) as the previous one.
     joins_previous: bool,
 }
 

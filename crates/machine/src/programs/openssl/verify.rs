@@ -135,7 +135,8 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     is_valid
 }
 
-/// Returns OpenSSL's error code for `error`, and the text that follows `lookup:`.
+/// Returns OpenSSL's numeric code and message for a certificate chain error. For OpenSSL 3, the
+/// message includes its leading space.
 fn describe_error(error: ChainError, is_v3: bool) -> (u8, String) {
     let message = match error {
         ChainError::NoIssuer => "unable to get issuer certificate",

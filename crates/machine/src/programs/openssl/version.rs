@@ -1,4 +1,4 @@
-//! `openssl version`, which prints the version that's installed in the machine's era.
+//! `openssl version`, which prints the OpenSSL version. The version depends on the machine's era.
 
 use super::{
     call::{Call, Stop},

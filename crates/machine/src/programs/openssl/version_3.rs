@@ -1,4 +1,4 @@
-//! Messages from OpenSSL 3, which machines have in the 2026 era
+//! Messages from OpenSSL 3, the version installed on machines in the 2026 era
 //! (`docs/reference/road-from-an-empty-account.md` 7).
 
 use crate::{files::FileError, support::wording};
@@ -45,7 +45,7 @@ pub(super) const KEY_MISMATCH: &str = "\
     05800074:x509 certificate routines:X509_check_private_key:key values mismatch:\
     ../crypto/x509/x509_cmp.c:403:";
 
-/// Formats library errors as OpenSSL 3 prints them, one per line after the thread ID.
+/// Formats library errors as OpenSSL 3 does: one per line, each prefixed with the thread ID.
 pub(super) fn error_lines(errors: &[&str]) -> String {
     let lines: Vec<String> = errors
         .iter()
@@ -70,7 +70,7 @@ pub(super) fn load_error(what: &str, file: &str, error: FileError) -> String {
     )
 }
 
-/// Returns the message for a file that opened but has no usable key or certificate.
+/// Returns the message for a readable file that doesn't contain a usable key or certificate.
 pub(super) fn read_error(what: &str, file: Option<&str>) -> String {
     format!("Could not read {what} from {}", file.unwrap_or("<stdin>"))
 }

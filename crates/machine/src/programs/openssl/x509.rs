@@ -126,7 +126,8 @@ fn format_fingerprint(certificate: &Certificate, options: &Options, is_v3: bool)
     format!("{label} Fingerprint={hex}\n")
 }
 
-/// Issues a certificate for the CSR, signed by either the `-CA` or the `-signkey`.
+/// Issues a certificate for the CSR. It's signed by the CA given with `-CA`, or self-signed with
+/// the `-signkey` key.
 fn sign_request(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
     let days = call.days(options)?;
     let is_v3 = call.is_v3();
@@ -213,7 +214,7 @@ fn sign_request(call: &mut Call, options: &Options) -> Result<Certificate, Stop>
 }
 
 /// Returns the extensions from `-extfile`, plus the key identifiers that OpenSSL 3.2 adds by
-/// default. Each is paired with whether it's critical.
+/// default, as `(is_critical, extension)` pairs.
 fn collect_extensions(
     call: &mut Call,
     options: &Options,

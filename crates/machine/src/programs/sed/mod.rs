@@ -46,8 +46,8 @@ pub struct Sed {
     is_quiet: bool,
     /// Whether line numbers and `$` refer to each file instead of the combined input (`-s`).
     is_separate: bool,
-    /// `Some` when editing in place (`-i`). The string is the backup file's suffix, and it's empty
-    /// if there's no backup.
+    /// The backup file suffix for in-place editing (`-i`), or `None` without `-i`. An empty suffix
+    /// means that no backup is saved.
     #[serde(rename = "edits")]
     in_place_suffix: Option<String>,
     /// The path of the current input file, or `-` for standard input.
@@ -66,14 +66,15 @@ pub struct Sed {
     /// The index of the next command to run in this cycle.
     #[serde(rename = "at")]
     command_index: usize,
-    /// Set if the next command's address matched before the cycle paused, so it isn't tested again.
+    /// Whether the cycle paused after matching the address of the command at `command_index`. If
+    /// so, the address isn't tested again when the cycle resumes.
     #[serde(rename = "is_chosen")]
     is_command_selected: bool,
-    /// Maps the index of each command whose range has started to the number of the range's last
-    /// line. That's `usize::MAX` if the range ends at a pattern or `$`.
+    /// The address ranges that are currently open, as a map from command index to the range's last
+    /// line number. The line number is `usize::MAX` if the range ends at a pattern or `$`.
     #[serde(rename = "ranges")]
     active_ranges: BTreeMap<usize, usize>,
-    /// The source of the most recently used regular expression, which an empty pattern refers to.
+    /// The source of the most recently used regular expression. An empty pattern (`//`) reuses it.
     #[serde(default)]
     last_regex: String,
     /// Text that `a` commands have queued to print after the current line.
@@ -348,8 +349,8 @@ impl Sed {
         cycle_end
     }
 
-    /// Tests a command's addresses against the current line, and opens or closes its range. Returns
-    /// `None` if the result depends on whether more input is coming.
+    /// Returns whether a command's address or range selects the current line, and updates
+    /// `active_ranges`. Returns `None` if that depends on whether more input is coming.
     fn selects(&mut self, command: &Command, is_eof: bool) -> Option<bool> {
         let (start, end) = match &command.selector {
             None => return Some(true),
@@ -384,7 +385,8 @@ impl Sed {
         Some(true)
     }
 
-    /// Returns `None` if the address is `$` and it isn't known yet whether this is the last line.
+    /// Returns whether `address` matches the current line. For `$`, returns `None` if more input
+    /// might still arrive.
     fn matches_address(&mut self, address: &Address, is_eof: bool) -> Option<bool> {
         Some(match address {
             Address::Number(number) => self.line_number == *number,
@@ -476,8 +478,8 @@ impl Sed {
         }
     }
 
-    /// Appends a line to the output. If `lacks_newline` is set, the newline is held back unless
-    /// more output follows.
+    /// Appends a line to the output. If `lacks_newline` is set, the trailing newline is written
+    /// only if more output follows.
     fn print(&mut self, text: &str, lacks_newline: bool) {
         if std::mem::replace(&mut self.output_lacks_newline, lacks_newline) {
             self.output.0.push(b'\n');

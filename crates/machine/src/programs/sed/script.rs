@@ -36,7 +36,7 @@ pub enum RangeEnd {
     Number(usize),
     Last,
     Regex(Regex),
-    /// `+N`, the line that's `N` lines after the start of the range.
+    /// `+N`, which ends the range `N` lines after it starts.
     Offset(usize),
 }
 
@@ -87,7 +87,7 @@ pub enum ReplacementPart {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ParseError {
-    /// A syntax error: the number of characters that had been read, and GNU sed's message.
+    /// A syntax error, with its character offset in the script and GNU sed's message.
     Syntax(usize, String),
     /// The script uses a feature that the simulator lacks. The string describes it for the notice.
     Unsupported(String),
@@ -123,7 +123,7 @@ struct Parser {
     /// the offending character before it fails.
     position: usize,
     syntax: Syntax,
-    /// The most recent non-empty pattern, which an empty pattern refers to.
+    /// The most recent non-empty pattern. An empty pattern (`//`) reuses it.
     last_regex: Option<Regex>,
     commands: Vec<Command>,
     /// The indexes in `commands` of each `{` that hasn't been closed yet.
@@ -324,7 +324,7 @@ impl Parser {
             ));
         }
 
-        // Use an inline flag, because only the pattern's source is saved for later reuse.
+        // Put the flag in the pattern itself, because `Sed::last_regex` saves only the source text.
         let flags = if ignores_case { "(?i)" } else { "" };
         let translated = translate(pattern, self.syntax);
         match translated.and_then(|expression| compile(&format!("{flags}{expression}"), false)) {

@@ -25,7 +25,7 @@ enum Error {
         name: &'static str,
         message: &'static str,
     },
-    /// The operation isn't simulated, and a notice has already reported that.
+    /// The operation isn't simulated. The user has already been shown a notice.
     Unsupported,
 }
 

@@ -48,8 +48,8 @@ impl Run for Time {
     }
 }
 
-/// Handles an event for either command. `short` is the output of `/t`, and `long` is the value
-/// that's displayed before the prompt.
+/// Handles an event for `date` or `time`. `short` is the current value as `/t` prints it, and
+/// `long` is the format shown before prompting for a new value.
 fn handle_event(
     command: &str,
     short: &str,

@@ -25,7 +25,8 @@ pub struct Copy {
     #[serde(rename = "lists")]
     print_names: bool,
     copied: usize,
-    /// Whether the last error replaces the "file(s) copied" line. All but "access denied" do.
+    /// Whether to omit the final count of copied files. It's omitted if the most recent error was
+    /// anything other than `ACCESS_DENIED`.
     #[serde(rename = "is_explained")]
     skip_summary: bool,
 }

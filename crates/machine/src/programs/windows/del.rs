@@ -89,7 +89,7 @@ impl FileOperation for Del {
             let display_path = context.files().style().display(&path);
             context.print_error_line(&format!("Could Not Find {display_path}"));
             context.report_rejection(Self::NAME, "no-such-file");
-            // The real `del` exits with status 0 in this case.
+            // The real `del` exits with status 0 even if it can't find the file.
             return Ok(());
         }
 

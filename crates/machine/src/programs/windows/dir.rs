@@ -23,7 +23,8 @@ const UNSUPPORTED_SWITCHES: &[&str] = &[
     "/w", "/q", "/x", "/4", "/d", "/l", "/r", "/t", "/tc", "/ta", "/tw",
 ];
 
-/// Splits combined switches such as `/b/s`, and inserts the optional colon after `/a` and `/o`.
+/// Splits combined switches such as `/b/s`, and normalizes forms like `/ad` and `/on` to `/a:d` and
+/// `/o:n`.
 fn split_switches(argument: &str) -> Vec<String> {
     let Some(switches) = argument.strip_prefix('/') else {
         return vec![argument.to_owned()];
@@ -46,8 +47,8 @@ fn parse_letters(value: &str) -> impl Iterator<Item = (char, bool)> {
         .map(|(index, letter)| (letter.to_ascii_lowercase(), value[..index].ends_with('-')))
 }
 
-/// Returns `true` if an entry passes the `/a` filter. Folders have only the `d` attribute and files
-/// only `a`, so nothing is hidden or a system file.
+/// Returns `true` if an entry passes the `/a` filter. Folders have only the `d` (directory)
+/// attribute, and files have only `a` (archive). Hidden and system files aren't simulated.
 fn has_attributes(is_directory: bool, filter: &str) -> bool {
     let attribute = if is_directory { 'd' } else { 'a' };
     parse_letters(filter).all(|(letter, is_negated)| (letter == attribute) != is_negated)

@@ -20,10 +20,10 @@ pub struct Find {
     show_line_numbers: bool,
     #[serde(rename = "line")]
     line_number: usize,
-    /// The number of lines selected so far in the current file.
+    /// The number of matching lines (or non-matching lines, with `/v`) so far in the current file.
     #[serde(rename = "found")]
     match_count: usize,
-    /// Whether any file has had a selected line, which determines the exit status.
+    /// Whether the search has found a line in any file. This determines the exit status.
     #[serde(rename = "has_found")]
     found_any: bool,
 }

@@ -20,10 +20,10 @@ pub struct Findstr {
     show_line_numbers: bool,
     /// Whether to print the names of matching files instead of their lines (`/m`).
     names_only: bool,
-    /// Whether to prefix each line with its file's name, because there may be several files.
+    /// Whether to prefix each line with its file name, as when searching multiple files.
     #[serde(rename = "has_names")]
     show_file_names: bool,
-    /// The file that's being searched, or empty for standard input.
+    /// The name of the current file, or empty for standard input.
     file: String,
     #[serde(rename = "line")]
     line_number: usize,

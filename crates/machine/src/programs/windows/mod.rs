@@ -96,7 +96,7 @@ impl Arguments {
 }
 
 /// Searches a folder and its subfolders for files whose names match the last component of `path`.
-/// Each result starts with the folder exactly as `path` spells it.
+/// Each result keeps the folder part of `path` as typed, so a relative path gives relative results.
 fn find_recursively(path: &str, context: &ProgramContext) -> Vec<String> {
     let name_start = path.rfind(['\\', '/', ':']).map_or(0, |index| index + 1);
     let (prefix, pattern) = path.split_at(name_start);

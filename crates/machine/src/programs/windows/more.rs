@@ -9,7 +9,8 @@ use crate::{
     support::filter::{Filter, Wants},
 };
 
-/// The number of lines after which the real `more` pauses. Longer output gets a notice.
+/// The number of lines after which the real `more` pauses. If the output is longer, the simulator
+/// shows a notice instead of pausing.
 const PAGE_LINES: usize = 29;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

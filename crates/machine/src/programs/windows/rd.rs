@@ -85,7 +85,7 @@ impl Rd {
         } else {
             Vec::new()
         };
-        // Going in reverse order empties each folder before removing it.
+        // Iterate in reverse so that each folder is empty by the time it's removed.
         for path in descendants.iter().rev().chain([path]) {
             context
                 .files_mut()

@@ -44,7 +44,7 @@ impl ReadError {
     }
 }
 
-/// Parses the first value in `text`, and ignores anything after it.
+/// Parses the first value in `text` and ignores anything after it.
 pub fn parse_first(text: &str) -> Result<Value, ReadError> {
     let mut reader = Reader {
         rest: text,
@@ -59,7 +59,7 @@ pub struct Reader<'t> {
     pub rest: &'t str,
     /// The position in the whole input where `rest` starts.
     pub position: Position,
-    /// Whether the input ends with `rest`, which makes an unfinished value a syntax error.
+    /// Whether `rest` is the last of the input. If so, an unfinished value is a syntax error.
     pub is_eof: bool,
 }
 
@@ -83,7 +83,7 @@ impl Reader<'_> {
                     .end_literal(text, index)
                     .map_err(|message| ReadError::syntax(message, position))?;
                 if partial.is_complete() {
-                    // The character that ends a top-level literal belongs to whatever follows.
+                    // Leave the character that ended the literal for the next call to read.
                     self.rest = &text[index..];
                     self.position = previous_position;
                     return Ok(partial.value.unwrap_or_default());
@@ -124,7 +124,7 @@ impl Reader<'_> {
 /// An array or object whose closing bracket hasn't been read yet.
 enum Container {
     Array(Vec<Value>),
-    /// The entries so far, and the key that's waiting for its value.
+    /// The entries so far, and the most recent key if its value hasn't been read yet.
     Object(Map<String, Value>, Option<String>),
 }
 
@@ -133,11 +133,11 @@ enum Container {
 struct PartialValue {
     /// The enclosing containers, from outermost to innermost.
     open: Vec<Container>,
-    /// The most recently parsed value, until it's added to a container.
+    /// The most recently parsed value, if it hasn't been added to a container yet.
     value: Option<Value>,
-    /// The byte offset of the number or keyword that's being read.
+    /// While a number or keyword is being read, the byte offset where it starts.
     literal_start: Option<usize>,
-    /// The byte offset of the opening quote of the string that's being read.
+    /// While a string is being read, the byte offset of its opening quote.
     string_start: Option<usize>,
     /// Whether the previous character was a backslash that starts an escape sequence.
     is_escaped: bool,

@@ -103,8 +103,8 @@ fn quoted(string: &str) -> String {
     Value::from(string).to_string().replace('\u{7f}', "\\u007f")
 }
 
-/// Formats a number with the fewest digits that identify it, and switches to exponent notation at
-/// the same thresholds as jq.
+/// Formats a number with the fewest digits needed to round-trip it, switching to exponent notation
+/// at the same thresholds as jq.
 fn format_number(number: f64) -> String {
     let shortest = Number::from_f64(number).map_or_else(String::new, |number| number.to_string());
     let (sign, magnitude) = match shortest.strip_prefix('-') {

@@ -12,16 +12,17 @@ use crate::{kernel::context::ProgramContext, support::wildcards::matches};
 /// The width of the PowerShell window, at which error messages wrap.
 const COLUMNS: usize = 120;
 
-/// The longest target that an error displays in full, in characters.
+/// The maximum length of [`ErrorRecord::target`] in an error message, in characters. A longer
+/// target is abbreviated.
 const MAX_TARGET_CHARS: usize = 40;
 
-/// The number of characters to keep at each end of a longer target.
+/// The number of characters to keep at each end when abbreviating an error's target path or name.
 const TARGET_END_CHARS: usize = 15;
 
 /// The error ID for a parameter that the cmdlet doesn't have.
 const UNKNOWN_PARAMETER: &str = "NamedParameterNotFound";
 
-/// Parameters of real cmdlets that aren't simulated. Using one gets a notice instead of an error.
+/// Real cmdlet parameters that aren't simulated. Using one shows a notice instead of an error.
 const UNSUPPORTED_PARAMETERS: &[&str] = &[
     "Attributes",
     "Confirm",
@@ -53,7 +54,7 @@ pub struct Call {
     pub name: String,
     /// The entire command line, which error messages quote.
     line: String,
-    /// The part of `line` that makes up this command.
+    /// The part of `line` that contains just this command.
     text: String,
     /// Each argument and whether it was quoted. A quoted argument is never a parameter name.
     #[serde(rename = "words")]
@@ -167,7 +168,7 @@ impl Call {
                     params.switches.push(switch);
                 }
             } else if matches("erroraction", name) || matches("ea", name) {
-                // Skip the value, which `is_silent` handles.
+                // Skip the value of `-ErrorAction`, since `is_silent` reads it separately.
                 arguments.next();
             } else if find_by_prefix(UNSUPPORTED_PARAMETERS, name).is_some() {
                 return Err(CmdletError::Unsupported(format!(

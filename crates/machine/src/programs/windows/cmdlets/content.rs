@@ -161,10 +161,10 @@ pub(super) const TABLE: &[Definition] = &[
     },
 ];
 
-/// Returns the pipeline input for a cmdlet that treats each line as an item.
+/// Returns the lines of pipeline input, for a cmdlet that treats each line as an item.
 ///
-/// Fails if the input looks like a table or there are extra arguments. The real PowerShell would
-/// work with object properties in those cases, and they aren't simulated.
+/// Fails if the input looks like a table or there are extra arguments. In those cases, the real
+/// PowerShell would use object properties, which aren't simulated.
 fn input_items(params: &Parameters) -> Result<Vec<String>, CmdletError> {
     let lines = input_lines(params);
     let is_table = lines.first().is_some_and(String::is_empty)
@@ -289,7 +289,8 @@ fn get_content(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
     Ok(())
 }
 
-/// Writes `-Value`, or else the pipeline input, to the file that `path_parameter` names.
+/// Writes `-Value`, or the pipeline input if there's no `-Value`, to a file. `path_parameter` is
+/// the name of the cmdlet parameter that holds the file's path.
 fn write_file(
     params: &Parameters,
     path_parameter: &str,

@@ -6,11 +6,11 @@ use crate::kernel::context::ProgramContext;
 /// A cmdlet's names, parameters, and implementation.
 pub struct Definition {
     pub name: &'static str,
-    /// Aliases must be lowercase for the lookup to find them.
+    /// Other names for the cmdlet. They must be lowercase, or the lookup won't find them.
     pub aliases: &'static [&'static str],
     /// The names of the parameters that take a value.
     pub parameters: &'static [&'static str],
-    /// How many of the first `parameters` can be passed by position instead of by name.
+    /// The number of entries at the start of `parameters` that can also be passed by position.
     pub positional_count: usize,
     /// The names of the parameters that don't take a value.
     pub switches: &'static [&'static str],
@@ -20,7 +20,7 @@ pub struct Definition {
 }
 
 /// A cmdlet's bound arguments and pipeline input. Parameter names are spelled as in the
-/// [`Definition`], however the user abbreviated or capitalized them.
+/// [`Definition`], even if the user abbreviated them or used different capitalization.
 #[derive(Default)]
 pub struct Parameters {
     /// The cmdlet's full name, even if it was called by an alias.
@@ -29,7 +29,7 @@ pub struct Parameters {
     pub switches: Vec<&'static str>,
     /// The unnamed arguments of a cmdlet that has no positional parameters.
     pub unbound: Vec<String>,
-    /// `None` if the cmdlet doesn't accept input or its input is the terminal.
+    /// The piped-in text, or `None` if nothing is piped in or the cmdlet doesn't accept input.
     pub input: Option<String>,
 }
 

@@ -1,10 +1,10 @@
-//! The errors that a cmdlet can end with.
+//! Error types for cmdlets.
 
 use crate::files::FileError;
 
 /// Why a cmdlet didn't succeed.
 pub enum CmdletError {
-    /// The real cmdlet would fail too.
+    /// An error that the real cmdlet would also report.
     Failed(ErrorRecord),
     /// The command uses a feature that isn't simulated. The string describes the feature for the
     /// notice, such as "object properties".

@@ -256,8 +256,8 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
     Ok(())
 }
 
-/// Collects the entries that `Get-ChildItem` lists, grouped by folder. A target that's a folder
-/// contributes its contents, and a file contributes itself.
+/// Collects the entries that `Get-ChildItem` lists, grouped by folder. If a target is a folder, the
+/// result has its contents instead of the folder itself.
 fn entries_by_directory<'a>(
     targets: &[String],
     recurse: bool,
@@ -409,7 +409,7 @@ fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
             .into());
         }
 
-        // Going in reverse order empties each folder before removing it.
+        // Iterate in reverse so that each folder is empty by the time it's removed.
         let files = context.files_mut();
         for path in descendants.iter().rev().chain([&path]) {
             files
@@ -459,7 +459,7 @@ fn create_item(
     } else {
         parts.len() - 1
     };
-    // Depth 1 is the drive itself.
+    // Start at 2, because the first path component is the drive.
     for depth in 2..=max_depth {
         let directory = parts[..depth]
             .iter()

@@ -30,7 +30,7 @@ use crate::kernel::{
     streams::Source,
 };
 
-/// The most pipeline input that a cmdlet buffers before it fails.
+/// The maximum amount of pipeline input that a cmdlet buffers. Any more is an error.
 const MAX_INPUT_BYTES: usize = 16 << 20;
 
 const TABLES: [&[Definition]; 4] = [content::TABLE, files::TABLE, packages::TABLE, system::TABLE];

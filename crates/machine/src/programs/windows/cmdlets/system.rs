@@ -93,8 +93,8 @@ fn get_date(params: &Parameters, context: &mut ProgramContext) -> Result<(), Cmd
     Ok(())
 }
 
-/// Returns the services that `-DisplayName`, `-Name`, or the pipeline input selects, in that order
-/// of precedence. Without any of them, returns every service.
+/// Returns the services selected by `-DisplayName`, `-Name`, or the pipeline input, in that order
+/// of precedence. If there's none of those, returns every service.
 fn selected_services(
     params: &Parameters,
     context: &ProgramContext,
@@ -171,8 +171,8 @@ fn get_service(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
     Ok(())
 }
 
-/// Puts each selected service through `states` in order, where `true` means running. For example,
-/// `[false, true]` is a restart.
+/// Starts (`true`) or stops (`false`) each selected service, once for each entry in `states`. For
+/// example, `[false, true]` restarts it.
 fn set_running(
     params: &Parameters,
     states: &[bool],
