@@ -360,8 +360,8 @@ impl Shell {
         }
     }
 
-    /// Assigns one field of `line` to each of `read`'s variables, and the remainder to the last
-    /// one.
+    /// Splits `line` into fields and assigns them to the `read` command's variables in order. The
+    /// last variable gets the rest of the line.
     fn assign_fields(&mut self, read: &PendingRead, line: &str, context: &ProgramContext) {
         let separators = read
             .separators

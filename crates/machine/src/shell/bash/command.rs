@@ -34,7 +34,7 @@ impl Shell {
         let mut raw_words = command.words;
         if let Some(alias) = raw_words.first().and_then(|name| self.alias(name)) {
             if alias.contains(['\'', '"', ';', '|', '&', '<', '>']) {
-                // The alias is more than a list of words, so it has to go through the parser.
+                // The alias contains shell syntax beyond plain words, so it has to be parsed.
                 let text = substitute_alias(alias, &raw_words);
                 if let Some(streams) = self.open_redirections(&command.redirections, 0, context)? {
                     let outer = std::mem::replace(&mut context.streams, streams);
@@ -62,7 +62,8 @@ impl Shell {
             return Ok(Flow::Continue);
         };
         let Some((name, arguments)) = words.split_first() else {
-            // A bare assignment has the status of its last command substitution, if it has one.
+            // An assignment with no command succeeds, unless it has command substitutions. In that
+            // case, it keeps the exit status of the last one.
             if substitutions_used == 0 {
                 self.status = 0;
             }
@@ -110,8 +111,8 @@ impl Shell {
         }
     }
 
-    /// Runs a built-in or program with `streams`, and arranges for the shell's own streams to be
-    /// restored when the command is done with them.
+    /// Runs a built-in or program with the redirected `streams`. The shell's own streams are
+    /// restored afterward, which may be after this returns if the command runs a script or `read`.
     fn run_with_streams(
         &mut self,
         name: &str,
@@ -130,7 +131,7 @@ impl Shell {
         } else if name == "exec" && arguments.is_empty() {
             // A bare `exec` makes its redirections permanent.
         } else if self.bash.frames.len() < depth {
-            // The command ended a script, which already restored the streams from before it.
+            // The command ended a script, and popping its frame already restored the streams.
         } else if self.bash.pending_read.is_some() {
             // `read` needs the redirections until its line arrives.
             self.bash
@@ -277,7 +278,7 @@ impl Shell {
 
 /// Returns the source text of a command with its first word replaced by an alias's definition.
 fn substitute_alias(definition: &str, words: &[String]) -> String {
-    // `command` keeps an alias that starts with its own name from expanding forever.
+    // If an alias starts with its own name, prefix it with `command` so that it expands only once.
     let is_recursive = definition.split_whitespace().next() == Some(words[0].as_str());
     let prefix = if is_recursive { "command" } else { "" };
 

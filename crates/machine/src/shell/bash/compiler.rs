@@ -40,11 +40,11 @@ pub fn compile(program: &Program) -> Result<Script, ParseError> {
     Ok(compiler.steps.into())
 }
 
-/// Builds one [`Script`]. Methods that are named after a piece of syntax append the steps for it.
+/// Builds one [`Script`]. Most methods compile one kind of syntax and append its steps to `steps`.
 #[derive(Default)]
 struct Compiler {
     steps: Vec<Step>,
-    /// The number of scripts that enclose this one.
+    /// The nesting depth of the script being compiled, which is 0 at the top level.
     depth: usize,
 }
 

@@ -3,7 +3,8 @@
 use super::{Bash, Shell};
 use crate::kernel::context::ProgramContext;
 
-/// The number of commands that the history keeps. It's small because every save includes them.
+/// The number of commands that the history keeps. It's small because the history is stored in every
+/// saved session.
 const HISTORY_MAX: usize = 100;
 
 /// The maximum length in bytes of a line after history expansion, which is the same as a terminal's
@@ -23,8 +24,8 @@ impl Bash {
         }
     }
 
-    /// Looks up the text that a history reference stands for. `designator` is the part after the
-    /// first `!`.
+    /// Returns the text that a history reference expands to. `designator` is the part after the
+    /// first `!`, such as `$` for `!$`.
     fn find_in_history(&self, designator: &str) -> Option<&str> {
         if designator == "!" {
             return self.history.back().map(String::as_str);
@@ -73,7 +74,8 @@ impl Shell {
             let special = char::from(rest.as_bytes()[index]);
             let tail = &rest[index + 1..];
 
-            // The number of bytes in `tail` that belong to the special character.
+            // How many bytes to consume after `special`: an escaped character, a comment, or a
+            // history designator.
             let length = match special {
                 '\'' => {
                     is_quoted = !is_quoted;
@@ -108,12 +110,13 @@ impl Shell {
     }
 }
 
-/// Returns `true` if an unquoted `#` after `before` starts a comment.
+/// Returns `true` if an unquoted `#` would start a comment, given the text that precedes it.
 fn can_start_comment(before: &str) -> bool {
     before.is_empty() || before.ends_with([' ', '\t', ';'])
 }
 
-/// Returns `false` if a `!` after `before` is part of other syntax: `[!`, `$!`, or `${!`.
+/// Returns `true` if a `!` can start a history reference, given the text that precedes it. It can't
+/// in `[!`, `$!`, or `${!`.
 fn can_start_reference(before: &str) -> bool {
     !before.ends_with(['[', '$']) && !before.ends_with("${")
 }

@@ -43,7 +43,8 @@ pub struct Frame {
     /// The caller's positional parameters, if this frame is a function or a sourced file.
     #[serde(rename = "arguments", default, skip_serializing_if = "Option::is_none")]
     pub saved_arguments: Option<Vec<String>>,
-    /// The variables that this frame's locals shadow. `None` means that the variable was unset.
+    /// The previous values of the variables shadowed by this frame's locals, to restore when it
+    /// ends. `None` means that the variable was unset.
     #[serde(rename = "variables", default, skip_serializing_if = "Vec::is_empty")]
     pub saved_variables: Vec<(String, Option<Variable>)>,
 }
@@ -99,7 +100,8 @@ pub enum Flow {
 }
 
 impl Shell {
-    /// Runs steps until the shell has to wait, runs out of work, or uses up its turn.
+    /// Runs steps until the shell has to wait, has nothing left to run, or yields after
+    /// `STEPS_PER_TURN` steps.
     pub(super) fn resume(&mut self, context: &mut ProgramContext) -> Outcome {
         for _ in 0..STEPS_PER_TURN {
             if context.launch.is_some() || context.broken_pipe || self.bash.pending_read.is_some() {
@@ -165,8 +167,8 @@ impl Shell {
         })
     }
 
-    /// Undoes a halted step's variable assignments, then either starts the command substitution
-    /// that it needs or reports its error.
+    /// Handles a step that couldn't finish. Undoes the step's variable assignments, then either
+    /// starts the command substitution that it needs or reports its error.
     pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
         let changes = std::mem::take(&mut self.bash.undo_log);
         self.restore_variables(changes, context);
@@ -473,8 +475,7 @@ impl Shell {
         }
     }
 
-    /// Implements `break` and `continue` for the loop that's `levels` out, where 1 is the
-    /// innermost.
+    /// Implements `break N` and `continue N`. `levels` is `N`, where 1 means the innermost loop.
     pub(super) fn break_or_continue(
         &mut self,
         levels: usize,
@@ -489,7 +490,8 @@ impl Shell {
             return;
         }
 
-        // A redirected group has its own frame, so the target loop may be in an outer one.
+        // A group with redirections, such as `{ break; } > file`, has its own frame, so the target
+        // loop may be in an outer frame.
         let mut levels = levels.max(1);
         while self.current_frame().loops.len() < levels && self.has_outer_loop() {
             levels -= self.current_frame().loops.len();
@@ -510,7 +512,7 @@ impl Shell {
         }
     }
 
-    /// Returns `true` if a frame outside the innermost one, but in the same function, has a loop.
+    /// Returns `true` if an enclosing frame within the current function is running a loop.
     fn has_outer_loop(&self) -> bool {
         let frames = &self.bash.frames;
         let function_start = frames.iter().rposition(Frame::can_return).unwrap_or(0);

@@ -50,15 +50,17 @@ use crate::{
 /// How many lines before a syntax error to search for the end of the last complete command.
 const RECOVERY_LINES_MAX: usize = 50;
 
-/// The size in bytes of the largest script that's run up to a syntax error. Finding the last
-/// complete command parses the script repeatedly, so a larger one only reports the error.
+/// The maximum size in bytes of a script that can be run up to a syntax error. Finding the last
+/// complete command means parsing the script repeatedly, so for a larger script, the shell reports
+/// the error without running anything.
 const RECOVERY_BYTES_MAX: usize = 1 << 16;
 
-/// How a shell was started, which determines whether it's interactive and what it calls itself.
+/// How a shell was started, which determines whether it's interactive and which name it uses in
+/// error messages.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum Mode {
-    /// The first shell on a machine.
+    /// The login shell that starts when the user logs in to a machine.
     #[default]
     Login,
     /// An interactive shell that another program started.
@@ -124,8 +126,8 @@ pub(super) struct Bash {
     /// Whether `set -e` applies to the step that just ran.
     #[serde(rename = "may_end")]
     errexit_applies: bool,
-    /// The previous values of the variables that the current step has set. They're restored if the
-    /// step halts, since it may run again.
+    /// The previous values of the variables that the current step has set. If the step can't
+    /// finish, they're restored so that running it again doesn't apply an assignment twice.
     #[serde(rename = "tentative", skip_serializing_if = "Vec::is_empty")]
     undo_log: Vec<(String, Option<Variable>)>,
     /// The call stack, with the innermost script last.
@@ -144,7 +146,8 @@ pub(super) struct Bash {
     pending_read: Option<PendingRead>,
     /// The start time of each running `time` command, innermost last.
     timers: Vec<LabTime>,
-    /// Whether the shell used up its turn and is waiting to be resumed.
+    /// Whether the shell paused a long-running script, so that Ctrl-C can be handled, and is
+    /// waiting to be resumed.
     #[serde(rename = "has_turn")]
     has_yielded: bool,
 }
@@ -464,8 +467,8 @@ impl Shell {
     }
 }
 
-/// Parses as many of the lines before `error` as form complete commands. Returns `None` if no such
-/// lines are found within the recovery limits.
+/// Parses the complete commands that come before a syntax error. Returns `None` if there are none,
+/// or if finding them would exceed `RECOVERY_BYTES_MAX` or `RECOVERY_LINES_MAX`.
 fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
     if text.len() > RECOVERY_BYTES_MAX {
         return None;
@@ -490,7 +493,7 @@ fn report_mistyped_delimiter(text: &str, delimiter: &str, context: &mut ProgramC
     let looks_like_delimiter = !delimiter.is_empty()
         && (word.eq_ignore_ascii_case(delimiter) || word.eq_ignore_ascii_case("EOF"));
 
-    // If the document contains a script, the line may end one of that script's here-documents.
+    // With more than one `<<`, the line may be the delimiter of a nested here-document instead.
     if looks_like_delimiter && text.matches("<<").count() == 1 {
         context.console.report(ToolEvent::DocumentEndMissed);
     }

@@ -7,7 +7,7 @@ use brush_parser::{
 
 use super::{EXPANSION_BYTES_MAX, Halt};
 
-/// The most words that brace expansion can produce from one word.
+/// The maximum number of words that brace expansion can produce from one word.
 const WORDS_MAX: usize = EXPANSION_BYTES_MAX / 8;
 
 /// Expands the braces in `word`. The resulting words still need every other kind of expansion.
@@ -22,7 +22,8 @@ pub fn expand(word: &str) -> Result<Vec<String>, Halt> {
     }
 }
 
-/// Returns every word that can be formed by picking one alternative from each part.
+/// Returns every combination of the parts' alternatives. For example, `{a,b}{1,2}` gives `a1`,
+/// `a2`, `b1`, and `b2`.
 fn combinations(parts: &[BraceExpressionOrText]) -> Result<Vec<String>, Halt> {
     let mut words = vec![String::new()];
     for part in parts {
@@ -39,7 +40,7 @@ fn combinations(parts: &[BraceExpressionOrText]) -> Result<Vec<String>, Halt> {
     Ok(words)
 }
 
-/// Returns the words that one pair of braces stands for.
+/// Expands a single brace expression, such as `{a,b}` or `{1..3}`, into its words.
 fn alternatives(expression: &BraceExpression) -> Result<Vec<String>, Halt> {
     let mut words = Vec::new();
     for member in expression {

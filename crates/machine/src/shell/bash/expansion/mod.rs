@@ -3,7 +3,7 @@
 //!
 //! A command substitution has to run as a child process, and the shell can't block while it waits.
 //! Instead, expansion stops with [`Halt::NeedsOutput`]. The interpreter runs the command, stores
-//! its output, and restarts the step, which gets one substitution further each time.
+//! its output, and restarts the step. This repeats until every substitution in the step has run.
 
 mod braces;
 mod parameter;
@@ -29,10 +29,11 @@ use crate::{
 /// command's arguments.
 pub const EXPANSION_BYTES_MAX: usize = 2 << 20;
 
-/// The reason that a step stopped before it finished.
+/// Why the interpreter couldn't finish a script step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Halt {
-    /// The step needs the output of this command substitution, and will be restarted afterward.
+    /// The step needs the output of this command substitution. The interpreter runs the command and
+    /// then restarts the step.
     NeedsOutput(String),
     /// An error message. The shell prints it and skips the rest of the top-level command.
     Error(String),
@@ -43,7 +44,8 @@ pub enum Halt {
 }
 
 impl Halt {
-    /// Returns the error for a value that would be too large, worded as a failed allocation.
+    /// Returns the error for a value that exceeds a size limit. It imitates Bash's message for
+    /// running out of memory.
     pub fn out_of_memory(bytes: usize) -> Self {
         Self::Error(format!("xrealloc: cannot allocate {bytes} bytes"))
     }
@@ -91,7 +93,7 @@ impl Segment {
     }
 }
 
-/// One field of an expanded word, built up as both plain text and a glob pattern.
+/// One field of an expanded word, stored both as plain text and as a glob pattern.
 #[derive(Default)]
 struct Field {
     text: String,
@@ -275,7 +277,8 @@ impl<'a, 'b> Expander<'a, 'b> {
         Ok(())
     }
 
-    /// Returns the stored output of the next command substitution, or halts if it hasn't run yet.
+    /// Returns the stored output of the next command substitution, or [`Halt::NeedsOutput`] if it
+    /// hasn't run yet.
     fn substitute_command(&mut self, command: String) -> Result<String, Halt> {
         let output = self
             .shell
@@ -287,8 +290,9 @@ impl<'a, 'b> Expander<'a, 'b> {
         output.ok_or(Halt::NeedsOutput(command))
     }
 
-    /// Returns the value of `$?` and reports that it was read. In a restarted step, this ignores
-    /// the statuses of command substitutions that come later in the step.
+    /// Returns the value of `$?` and reports a [`ToolEvent::StatusRead`] event. When a step is
+    /// restarted, `$?` keeps the value that it had at this point in the step. For example, in
+    /// `echo $? $(false)`, it isn't affected by `false`.
     fn read_last_status(&mut self) -> i32 {
         let bash = &self.shell.bash;
         let next = self.substitutions_used;

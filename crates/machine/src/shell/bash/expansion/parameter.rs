@@ -10,8 +10,8 @@ use crate::shell::pattern::{
     Pattern,
 };
 
-/// The limit in bytes on the worst-case result of `${name/pattern/replacement}`, which is checked
-/// before anything is replaced.
+/// The size limit for `${name/pattern/replacement}`, in bytes. It's checked against the largest
+/// possible result before anything is replaced.
 const REPLACEMENT_BYTES_MAX: usize = EXPANSION_BYTES_MAX * 16;
 
 const RANDOM_MULTIPLIER: u64 = 0x5851_f42d_4c95_7f2d;
@@ -246,8 +246,8 @@ impl Expander<'_, '_> {
         Ok(self.value(parameter)?.unwrap_or_default())
     }
 
-    /// Returns a parameter's value if it counts as set. The operators with a colon, such as `:-`,
-    /// treat an empty value as unset.
+    /// Returns a parameter's value, or `None` if it's unset. Operators with a colon, such as `:-`,
+    /// also treat an empty value as unset.
     fn value_if_set(
         &mut self,
         parameter: &Parameter,
@@ -260,7 +260,7 @@ impl Expander<'_, '_> {
         })
     }
 
-    /// Expands both operands of a pattern operator, from left to right.
+    /// Expands the parameter and then the pattern in an expression such as `${name%pattern}`.
     fn value_and_pattern(
         &mut self,
         parameter: &Parameter,
