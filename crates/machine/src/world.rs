@@ -48,8 +48,7 @@ pub trait World: Any {
     /// Called after one of the extension's services starts.
     fn service_started(&mut self, _machine: MachineId, _service: &Service) {}
 
-    /// Returns the line, if any, that one of the extension's running services adds to the system
-    /// log.
+    /// Returns the system log entry, if any, for a running service that the extension provides.
     fn service_log(&self, _machine: MachineId, _service: &Service) -> Option<&'static str> {
         None
     }
@@ -77,11 +76,11 @@ pub enum Port {
 pub struct Extension {
     /// The programs that are available in addition to this crate's own.
     pub programs: &'static [InstalledProgram],
-    /// Looks up any program's code by ID, including the code of this crate's programs.
+    /// Looks up a program's code by ID. It must cover this crate's programs and the extension's.
     ///
-    /// Returning `None` means that the code hasn't loaded yet, and a session that has started the
-    /// program waits for it. A shell can show its prompt without its code, but the code must be
-    /// loaded before the first input.
+    /// `None` means that the code hasn't loaded yet, in which case a session that starts the
+    /// program waits for it. A shell can show its prompt before its code loads, but the code must
+    /// be loaded before the shell's first input.
     pub code: fn(&str) -> Option<&'static ProgramCode>,
     /// Additional services, each paired with the operating system that it runs on.
     pub services: &'static [(Flavour, Service)],
@@ -91,12 +90,13 @@ pub struct Extension {
     pub refuses_download: fn(&str) -> bool,
     /// Additional Linux accounts, as pairs of user name and UID.
     pub accounts: &'static [(&'static str, u32)],
-    /// The file name of the SSH key that the instance accepts, in the laptop's home directory.
+    /// The file name of the SSH key for logging in to the instance. The file is in the laptop's
+    /// home directory.
     pub key_file: &'static str,
 }
 
 impl Extension {
-    /// An extension that adds nothing and has the code of all this crate's programs loaded.
+    /// An extension that adds nothing. All of this crate's programs are available immediately.
     pub const NONE: Self = Self {
         programs: &[],
         code: |id| ProgramCode::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE], id),

@@ -53,7 +53,8 @@ pub struct Shell {
     last_directory: Option<Path>,
     /// Exit status of the last command.
     status: i32,
-    /// The user that the shell's child process runs as. Only older saves have this field.
+    /// The user that the shell's child process runs as. This is only read from older saves and is
+    /// never written.
     #[serde(default, skip_serializing)]
     program_user: Option<String>,
     /// Whether cmd still has to print the blank line that separates a command's output from the
@@ -143,7 +144,7 @@ impl Shell {
         shell
     }
 
-    /// Replaces Bash's `set` options with one option per letter, such as `"ex"` for `bash -ex`.
+    /// Replaces Bash's `set` options. Each letter enables one option, as in `"ex"` for `bash -ex`.
     pub fn set_options(&mut self, letters: String) {
         self.bash.options = letters;
     }
@@ -155,7 +156,7 @@ impl Shell {
         shell
     }
 
-    /// Creates a login shell for a user who's already on the machine, as `su -` does.
+    /// Creates a login shell for switching users on the same machine, as `su -` does.
     pub fn user_login(context: &ProgramContext) -> Self {
         let mut shell = Self::child_of(context);
         shell.bash.become_user_login();
@@ -223,7 +224,8 @@ impl Shell {
         self.bash.variables.remove(name).is_some()
     }
 
-    /// Takes the user that the shell's child process runs as, which older saves store in the shell.
+    /// Removes and returns the child process's user name. Only a shell loaded from an older save
+    /// has one.
     pub fn take_program_user(&mut self) -> Option<String> {
         self.program_user.take()
     }
@@ -238,7 +240,7 @@ impl Shell {
                 .any(|streams| streams.input == Source::Pipe(pipe))
     }
 
-    /// Returns `true` if the shell's output will go to `pipe` again once a redirection ends.
+    /// Returns `true` if the shell will resume writing to `pipe` when an active redirection ends.
     pub fn will_write_to(&self, pipe: PipeId) -> bool {
         self.saved_streams().any(|streams| streams.writes_to(pipe))
     }
@@ -253,8 +255,8 @@ impl Shell {
         world.variable_set(name, value, &mut self.derived);
     }
 
-    /// Prints the blank line that cmd puts before its prompt, if one is due. It's skipped when the
-    /// screen was just cleared.
+    /// Prints the pending blank line, if any, that cmd puts before its prompt. The line is skipped
+    /// if the screen was just cleared.
     pub fn print_pending_newline(&mut self, console: &mut Console) {
         if !self.cmd.is_idle() {
             return;

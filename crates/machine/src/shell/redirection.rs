@@ -1,4 +1,4 @@
-//! I/O redirections, in the form that all three shells parse them into.
+//! Parsed I/O redirections, shared by Bash, cmd, and PowerShell.
 
 use serde::{Deserialize, Serialize};
 

@@ -6,8 +6,8 @@ use base64::{
     prelude::BASE64_STANDARD,
 };
 
-/// Decodes one group of up to four characters, without padding. Like the real programs, it ignores
-/// leftover bits.
+/// A decoder for one unpadded group of up to four Base64 characters. Like the real programs, it
+/// ignores unused trailing bits.
 const GROUP_DECODER: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     NO_PAD.with_decode_allow_trailing_bits(true),

@@ -8,7 +8,7 @@ const WIDTH_MAX: usize = 4096;
 /// The number of decimal places that `%f` prints by default.
 const DEFAULT_PRECISION: usize = 6;
 
-/// How a "not simulated" notice describes a format that fails [`Conversion::is_too_wide`].
+/// The feature name for the "not simulated" notice when [`Conversion::is_too_wide`] returns `true`.
 pub const TOO_WIDE: &str = "formats with a width or precision over 4096";
 
 /// A parsed conversion specification: `%[flags][width][.precision]specifier`.
@@ -59,8 +59,8 @@ impl Conversion {
         (conversion, chars.as_str())
     }
 
-    /// Returns `true` if the width or precision is over the limit. Callers must reject such a
-    /// conversion, because its output would be too short.
+    /// Returns `true` if the width or precision is over `WIDTH_MAX`. Callers must reject such a
+    /// conversion, because parsing caps the value and the output would be shorter than requested.
     pub fn is_too_wide(&self) -> bool {
         self.width.max(self.precision.unwrap_or(0)) > WIDTH_MAX
     }
@@ -152,8 +152,8 @@ fn take_number(rest: &mut &str, next_argument: impl FnOnce() -> i64) -> i64 {
     }
 }
 
-/// Returns a number's magnitude, capped just above [`WIDTH_MAX`] so that it's still detected as too
-/// wide.
+/// Returns a number's absolute value, capped at [`WIDTH_MAX`] + 1 so that
+/// [`Conversion::is_too_wide`] can still detect an oversized value.
 fn clamp_width(number: i64) -> usize {
     usize::try_from(number.unsigned_abs())
         .unwrap_or(usize::MAX)

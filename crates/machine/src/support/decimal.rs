@@ -1,6 +1,6 @@
 //! Fixed-point decimal numbers.
 //!
-//! Programs use these instead of floats because the code that formats floats is large.
+//! Programs use these instead of floats because float formatting adds a lot to the binary's size.
 
 /// The number of decimal places that a [`Decimal`] stores.
 const PLACES: usize = 15;

@@ -20,7 +20,7 @@ pub trait FileOperation {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
 
-    /// The reason code for the rejection event that's reported when a file fails.
+    /// The reason code to report in the rejection event when the operation fails on a file.
     const REJECTION_REASON: &'static str = "not-done";
 
     /// Parses the arguments and returns the files to process, in order.
@@ -111,7 +111,7 @@ impl<W: FileOperation> Run for EachFile<W> {
 }
 
 impl<W: FileOperation> EachFile<W> {
-    /// Removes the next file from the queue, and applies the operation to it if `confirmed` is set.
+    /// Removes the next file from the queue and applies the operation to it if `confirmed` is set.
     fn process_next(&mut self, confirmed: bool, context: &mut ProgramContext) {
         let Some(file) = self.files.pop_front() else {
             return;

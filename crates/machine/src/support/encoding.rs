@@ -1,4 +1,4 @@
-//! Windows text encodings, which a file identifies with a byte order mark (BOM).
+//! Windows text encodings, identified by the byte order mark (BOM) at the start of a file.
 //!
 //! PowerShell writes UTF-16, which other programs can't read (`docs/reference/host.md` 14.4).
 
@@ -8,8 +8,8 @@ const UTF_16_BOM: &[u8] = &[0xff, 0xfe];
 /// The byte order mark that starts some UTF-8 files on Windows.
 pub const UTF_8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
-/// Decodes a file as UTF-16 if it has that BOM, and as UTF-8 otherwise. Invalid data becomes
-/// U+FFFD.
+/// Decodes a file as UTF-16 if it starts with the UTF-16 byte order mark, and as UTF-8 otherwise.
+/// Invalid data becomes U+FFFD.
 pub fn decode(bytes: &[u8]) -> String {
     match bytes.strip_prefix(UTF_16_BOM) {
         Some(pairs) => {

@@ -12,7 +12,8 @@ pub enum EscapeDialect {
     Format,
 }
 
-/// Expands the escapes in `text`. Also returns `false` if `\c` stopped the output early.
+/// Expands the escapes in `text`. Returns the bytes and a flag that's `false` if a `\c` escape
+/// ended the output early.
 pub fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
     let mut output = Vec::with_capacity(text.len());
     let mut rest = text;

@@ -88,7 +88,7 @@ struct Translator<'a> {
 }
 
 impl Translator<'_> {
-    /// Returns the translation so far of the current alternative.
+    /// Returns the output buffer for the alternative that's currently being translated.
     fn output(&mut self) -> &mut String {
         self.groups
             .last_mut()
@@ -103,7 +103,7 @@ impl Translator<'_> {
             .push(String::new());
     }
 
-    /// Translates the token that starts with `first`, consuming any other characters in it.
+    /// Translates the token that starts with `first`, consuming the rest of the token.
     fn translate_token(&mut self, first: char) -> Result<(), PatternError> {
         let is_escaped = first == '\\';
         let character = if is_escaped {

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// What a [`Filter`] needs after it has processed some input.
+/// A [`Filter`]'s decision about whether to keep reading after it has processed some input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wants {
     /// Keep reading the current input.
@@ -59,8 +59,7 @@ impl BufferedInput {
     }
 
     /// Appends `bytes` like [`BufferedInput::add`], but returns [`Wants::NextInput`] once the
-    /// buffer has `length` bytes after the first `offset`. A `length` of `None` means there's no
-    /// limit.
+    /// buffer holds at least `offset + length` bytes. A `length` of `None` means there's no limit.
     pub fn add_up_to(
         &mut self,
         (offset, length): (usize, Option<usize>),
@@ -106,8 +105,8 @@ pub trait Filter {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32>;
 
-    /// Returns `true` if the program decodes its input as UTF-8, so invalid bytes don't survive in
-    /// its output.
+    /// Returns `true` if the program decodes its input as UTF-8 and therefore can't pass invalid
+    /// bytes through unchanged.
     fn decodes_input(&self) -> bool {
         false
     }
@@ -115,8 +114,8 @@ pub trait Filter {
     /// Called at the start of each input. `file` is `None` for standard input.
     fn start_input(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {}
 
-    /// Handles an operand that isn't a file name, such as awk's `name=value`, when its turn comes.
-    /// Returns `false` if the operand should be read as a file.
+    /// Called for each operand in order, so that the program can handle one that isn't a file name,
+    /// such as awk's `name=value`. Returns `false` if the operand should be read as a file.
     fn handle_operand(&mut self, _operand: &str) -> bool {
         false
     }
@@ -135,7 +134,7 @@ pub trait Filter {
     }
 
     /// Returns the error message and exit status for a file that can't be read. The message is
-    /// printed after the program name, unless it's empty.
+    /// printed after the program name. Return an empty message to print nothing.
     fn read_error(&self, file: &str, error: FileError) -> (String, i32) {
         (format!("{file}: {}", wording::linux_error(error)), 1)
     }
@@ -147,7 +146,7 @@ pub struct FilterProgram<F> {
     pub filter: F,
     /// The operands that come after the current input.
     files: VecDeque<String>,
-    /// Bytes from standard input that are waiting for the rest of their line.
+    /// An incomplete line from standard input, buffered until the rest of it arrives.
     #[serde(rename = "rest")]
     partial_line: BufferedInput,
     /// The exit status for the last file that couldn't be read, or 0 if there wasn't one.
@@ -225,8 +224,8 @@ impl<F: Filter> FilterProgram<F> {
         self.filter.process(bytes, context)
     }
 
-    /// Processes the remaining operands until one has to be read as a stream, such as standard
-    /// input. If none does, the program finishes.
+    /// Processes the remaining operands, pausing at any that has to be read as a stream, such as
+    /// standard input. Finishes the program after the last operand.
     fn read_files(&mut self, context: &mut ProgramContext) -> Outcome {
         while let Some(file) = self.files.pop_front() {
             if file == "-" {

@@ -11,7 +11,8 @@ pub struct HeadTailRange {
     /// Whether `count` is in bytes (`-c`) instead of lines (`-n`).
     pub is_bytes: bool,
     pub count: usize,
-    /// The `-` or `+` before the count, which determines the end that it's measured from.
+    /// The count's `-` or `+` prefix, if any. It can switch which end of the input the count is
+    /// measured from, as in `head -n -5` or `tail -n +5`.
     pub sign: Option<char>,
     #[serde(rename = "has_titles")]
     prints_headers: bool,
@@ -21,8 +22,8 @@ pub struct HeadTailRange {
 }
 
 impl HeadTailRange {
-    /// Parses the shared options along with the program's `extra` ones, and returns the range and
-    /// all the parsed arguments. See [`parse`] for the format of `unsupported`.
+    /// Parses the options common to `head` and `tail`, plus the program's `extra` ones. Returns the
+    /// range and all the parsed arguments. See [`parse`] for the format of `unsupported`.
     ///
     /// # Errors
     /// Prints a message and returns the exit status if the arguments are invalid.

@@ -12,7 +12,7 @@ use crate::kernel::context::ProgramContext;
 pub struct Opt {
     /// The short option, which also identifies the option in [`Options`].
     pub letter: char,
-    /// The long option without its dashes, or an empty string if there is none.
+    /// The long option without its dashes, or an empty string if there's no long form.
     pub name: &'static str,
     pub arity: Arity,
     /// Whether `letter` is only an identifier and isn't accepted on the command line.
@@ -40,7 +40,7 @@ impl Opt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Arity {
     Flag,
-    /// The value is either attached or in the next argument.
+    /// The option requires a value, either attached (`-n3`) or as the next argument (`-n 3`).
     RequiredValue,
     /// If there's a value, it must be attached, as in `-i.old` or `--color=auto`.
     OptionalValue,
@@ -64,8 +64,8 @@ pub const fn optional_value(letter: char, name: &'static str) -> Opt {
 /// A program's parsed arguments.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Options {
-    /// Each option's letter and value, in command-line order. An option without a value has an
-    /// empty string.
+    /// Each option's letter and value, in command-line order. The value is an empty string if the
+    /// option doesn't have one.
     pub occurrences: Vec<(char, String)>,
     /// The arguments that aren't options, such as file names.
     pub operands: Vec<String>,

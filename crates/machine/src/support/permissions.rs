@@ -1,6 +1,6 @@
 //! Formats Linux file modes and applies `chmod`-style changes to them.
 
-/// The permissions that new files and directories don't get.
+/// The permission bits that are cleared on new files and directories.
 const UMASK: u16 = 0o022;
 
 const SETUID: u16 = 0o4000;
@@ -21,7 +21,7 @@ pub fn format_mode(mode: u16) -> String {
         symbols.push(if is_set { symbol } else { '-' });
     }
 
-    // Each special bit shares a position with an execute bit, and is uppercase if that bit is off.
+    // `ls` shows setuid, setgid, and sticky in the execute columns, in uppercase if execute is off.
     for (bit, index, symbol) in [(SETUID, 2, 's'), (SETGID, 5, 's'), (STICKY, 8, 't')] {
         if mode & bit != 0 {
             symbols[index] = if symbols[index] == 'x' {
@@ -86,8 +86,8 @@ fn apply_clause(clause: &str, mut mode: u16, is_directory: bool) -> Option<u16> 
     Some(mode)
 }
 
-/// Returns the bits that a clause can change, given the letters before its operator. With no
-/// letters, that's every bit except those in the umask.
+/// Returns the mode bits selected by `who`, such as the `go` in `go-w`. An empty `who` selects
+/// every bit that isn't in the umask.
 fn affected_bits(who: &str) -> Option<u16> {
     if who.is_empty() {
         return Some(ALL_BITS & !UMASK);

@@ -5,7 +5,7 @@ const MIB: u64 = 1 << 20;
 
 /// Formats a size in bytes as `ls -h` does: rounded up, with one decimal place for values below 10.
 ///
-/// This uses only integers because the code that formats floats is large.
+/// This uses only integers because float formatting adds a lot to the binary's size.
 pub fn human_readable(size: u64) -> String {
     if size < KIB {
         return size.to_string();

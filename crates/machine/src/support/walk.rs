@@ -8,7 +8,7 @@ pub struct WalkEntry {
     pub path: String,
     /// The number of levels below the starting path, which has depth 0.
     pub depth: usize,
-    /// The error if this is a directory that can't be listed or a starting path that doesn't exist.
+    /// The error, if this entry is an unreadable directory or a nonexistent starting path.
     pub error: Option<FileError>,
 }
 
@@ -21,7 +21,7 @@ pub fn walk_tree(start: &str, max_depth: usize, context: &ProgramContext) -> Vec
     let mut visited = Vec::new();
     let mut stack = vec![(start.to_owned(), context.resolve(start), 0)];
     while let Some((display_path, path, depth)) = stack.pop() {
-        // The starting path is listed even if `max_depth` is 0, so that its errors are reported.
+        // Try to read the starting directory even if `max_depth` is 0, to detect any error.
         let listing = if depth == 0 || depth < max_depth {
             files.list(&path, user)
         } else {

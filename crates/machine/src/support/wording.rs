@@ -7,7 +7,7 @@ use crate::files::FileError;
 /// The Windows message for a missing file.
 pub const FILE_NOT_FOUND: &str = "The system cannot find the file specified.";
 
-/// The Windows message for a missing folder.
+/// The Windows message for a missing directory.
 pub const PATH_NOT_FOUND: &str = "The system cannot find the path specified.";
 
 /// The Windows message for insufficient permissions.

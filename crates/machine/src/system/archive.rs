@@ -1,4 +1,4 @@
-//! Archive files that a simulator provides.
+//! Simulated archive files, whose contents come from the simulator that uses this crate.
 //!
 //! An archive contains a single file. Only that file's name is stored, and the simulator supplies
 //! its text when the archive is extracted.

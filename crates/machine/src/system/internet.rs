@@ -11,7 +11,7 @@ const NETWORK_FAILURE: i32 = 4;
 
 /// The result of requesting a URL.
 pub enum Download {
-    /// The URL serves this package's file.
+    /// The URL downloads the given package.
     Package(Package),
     /// The real server would reject the request.
     Rejected,
@@ -30,7 +30,7 @@ pub fn find(url: &str, context: &ProgramContext) -> Download {
     }
 }
 
-/// Shows a notice that `url` isn't simulated, listing the URLs that are. Returns the exit status.
+/// Shows a notice that `url` isn't simulated and lists the supported URLs. Returns the exit status.
 pub fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
     let sources: Vec<_> = context
         .available_packages()
@@ -49,7 +49,7 @@ pub fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
     NETWORK_FAILURE
 }
 
-/// Saves a download as the program's user.
+/// Saves a downloaded file, using the permissions of the user running the program.
 ///
 /// # Errors
 /// Returns the Linux error message if the file can't be written.

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::files::{Contents, Files};
 
-/// The paths and contents of the files that users read to identify the instance.
+/// The paths and contents of the system files that identify the instance and its OS release.
 const SYSTEM_FILES: [(&str, &str); 5] = [
     (
         "/etc/os-release",

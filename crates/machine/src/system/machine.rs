@@ -21,7 +21,7 @@ pub enum MachineId {
     Instance,
 }
 
-/// An emulated computer. Its processes aren't stored here, but in each terminal's
+/// An emulated computer. Its processes are stored separately, in each terminal's
 /// [`Session`](crate::Session).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Machine {
@@ -153,7 +153,8 @@ impl Machine {
             .ok()
     }
 
-    /// Carries out a program's file request as `user`, relative to the given working directory.
+    /// Reads, hashes, or writes a file as `user` on behalf of a program. Relative paths are
+    /// resolved against `directory`.
     pub(crate) fn serve(
         &mut self,
         request: FileRequest,

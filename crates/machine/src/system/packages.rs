@@ -1,6 +1,7 @@
 //! Software packages (`docs/reference/host.md` 8).
 //!
-//! There's no package database. A package counts as installed if its first program's file exists.
+//! There's no package database. A package counts as installed if the first program that it lists
+//! exists on the machine.
 
 use dojo_base::{
     clock::{Era, LabTime},
@@ -35,8 +36,8 @@ pub struct Package {
     /// The name and size in bytes of each program. The package counts as installed if the first one
     /// exists.
     pub programs: &'static [(&'static str, u64)],
-    /// A larger package that includes the same programs. While that one is installed, this one
-    /// isn't listed as installed.
+    /// A larger package that includes the same programs. If the larger package is installed, this
+    /// one is left out of the list of installed packages.
     pub included_in: Option<&'static Package>,
     /// Installs everything other than the programs, such as configuration files.
     pub set_up: fn(&mut Machine, LabTime),
@@ -71,7 +72,7 @@ impl Package {
         }
     }
 
-    /// Finds the package that a downloaded file contains.
+    /// Identifies the package in a downloaded file, or returns `None` if it isn't a known package.
     pub(crate) fn find_in_file(contents: &Contents, context: &ProgramContext) -> Option<Self> {
         let Contents::Program { name, .. } = contents else {
             return None;
@@ -146,8 +147,8 @@ impl Machine {
     }
 }
 
-/// The names and versions of the preinstalled Amazon Linux 2 packages that a guide might tell the
-/// learner to install.
+/// The names and versions of packages that come with Amazon Linux 2. Only packages that a setup
+/// guide might tell the learner to install are listed.
 pub const PREINSTALLED_AL2: &[(&str, &str)] = &[
     ("bash", "4.2.46-34.amzn2"),
     ("curl", "7.88.1-1.amzn2.0.1"),
@@ -162,8 +163,8 @@ pub const PREINSTALLED_AL2: &[(&str, &str)] = &[
     ("wget", "1.14-18.amzn2.1"),
 ];
 
-/// The names and versions of the preinstalled Amazon Linux 2023 packages that a guide might tell
-/// the learner to install.
+/// The names and versions of packages that come with Amazon Linux 2023. Only packages that a setup
+/// guide might tell the learner to install are listed.
 const PREINSTALLED_AL2023: &[(&str, &str)] = &[
     ("bash", "5.2.15-1.amzn2023.0.2"),
     ("jq", "1.7.1-50.amzn2023"),

@@ -19,7 +19,7 @@ pub struct Service {
     pub daemon: Option<Daemon>,
 }
 
-/// The process behind a service that a simulator adds.
+/// The background process of a simulator-provided [`Service`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Daemon {
     /// The name of the daemon's program. The service exists only while that program is installed.
@@ -133,7 +133,8 @@ impl ProgramContext<'_> {
             .filter_map(|service| service.daemon)
     }
 
-    /// Starts or stops a service, and notifies the simulator if one of its own services starts.
+    /// Starts or stops a service. Starting a simulator-provided service also calls
+    /// `World::service_started`.
     pub(crate) fn set_service_running(&mut self, service: &Service, running: bool) {
         let start_time = running.then(|| self.now());
         let services = &mut self.world.machine_mut(self.machine).services;

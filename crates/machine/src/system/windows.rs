@@ -9,7 +9,7 @@ use super::{
 };
 use crate::files::Contents;
 
-/// Creates the learner's laptop, which starts with an empty home folder.
+/// Creates the learner's laptop, which starts with an empty home directory.
 pub fn laptop() -> Machine {
     let user = "learner";
     let home = r"C:\Users\learner";

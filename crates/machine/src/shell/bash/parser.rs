@@ -22,7 +22,7 @@ const TOO_DEEP: ParseError = ParseError::Unsupported("commands nested this deepl
 const HERE_DOCUMENT_EXPANSION: ParseError =
     ParseError::Unsupported("combining this kind of expansion with a here-document");
 
-/// The reserved words that are directly followed by a command.
+/// The reserved words after which Bash expects a command name.
 const COMMAND_PREFIXES: [&str; 10] = [
     "if", "then", "elif", "else", "while", "until", "do", "{", "!", "time",
 ];
@@ -131,9 +131,10 @@ fn has_open_expansion_on_here_document_line(text: &str) -> bool {
         })
 }
 
-/// Rewrites lines that start a here-document to avoid two bugs in `brush-parser`. It removes
-/// whitespace after `<<`, which can make the parser loop forever, and changes `${NAME}` to `$NAME`
-/// on the rest of the line, where the braces make it panic.
+/// Works around two `brush-parser` bugs by rewriting the lines that start a here-document.
+///
+/// Whitespace after `<<` can make the parser loop forever, so it's removed. A `${NAME}` later on
+/// the same line makes the parser panic, so it's changed to `$NAME`.
 ///
 /// # Errors
 ///
@@ -231,14 +232,14 @@ fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
     }
 }
 
-/// Checks that reserved words such as `then` and `done` belong to the innermost open command.
-/// Without this check, the parser would treat a stray one as incomplete input.
+/// Checks that each reserved word, such as `then` or `done`, is valid in the enclosing compound
+/// command. Without this check, the parser would treat a stray one as incomplete input.
 ///
 /// # Errors
 ///
 /// Fails at the first misplaced word, or if commands are nested too deeply.
 fn check_reserved_words(tokens: &[Token]) -> Result<(), ParseError> {
-    // The word that closes each open command, innermost last.
+    // The closing keyword (such as `fi`) of each unfinished compound command, innermost last.
     let mut closers = Vec::new();
     let mut at_command_start = true;
     let mut tokens = tokens.iter();

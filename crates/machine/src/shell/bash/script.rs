@@ -27,7 +27,7 @@ pub enum Step {
     /// Inverts the exit status, as `!` does.
     Not,
     Jump(usize),
-    /// Jumps unless the last command had the expected result, which is `true` for success.
+    /// Jumps unless the last command's outcome matches the flag (`true` means success).
     #[serde(rename = "unless")]
     JumpUnless(bool, usize),
     /// Starts a `while` or `until` loop. Contains the index of its [`Step::EndLoop`].
@@ -71,8 +71,8 @@ pub enum Step {
     ForegroundNotice,
     /// Stops the script with a notice that this feature isn't simulated.
     Unsupported(String),
-    /// Parses this source text again to report its syntax error, after the commands before the
-    /// error have run.
+    /// Reports the syntax error in this source text by parsing it again. The error is a step so
+    /// that the commands before it still run.
     #[serde(rename = "mistake")]
     SyntaxError(String),
     /// Exits the shell.

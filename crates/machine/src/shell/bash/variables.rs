@@ -31,7 +31,7 @@ impl Variable {
 }
 
 impl Bash {
-    /// Adds the parent process's environment variables, which stay exported.
+    /// Imports the parent process's environment variables and marks them as exported.
     pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
         for (name, value) in variables {
             self.variables.insert(name, Variable::new_exported(value));
@@ -49,7 +49,7 @@ impl Bash {
 
 impl Shell {
     /// Returns a variable's value, or `None` if it's unset. On Windows, this reads cmd's variables,
-    /// because `set /a` shares Bash's arithmetic.
+    /// because cmd's `set /a` uses the same arithmetic evaluator as Bash.
     pub(in crate::shell) fn variable(
         &self,
         name: &str,
@@ -69,8 +69,8 @@ impl Shell {
             "BASH_VERSION" => Some("4.2.46(2)-release".to_owned()),
             "HOSTNAME" => Some(context.machine().host_name.clone()),
             "SECONDS" => Some((context.now().micros() / 1_000_000).to_string()),
-            // Skip the context's other variables. They're copies of the shell's exports, which may
-            // have been unset since they were copied.
+            // Fall back to system variables only. The context also has copies of the shell's
+            // exported variables, but the shell may have unset those since.
             _ => context.system_variable(name),
         }
     }
@@ -104,8 +104,8 @@ impl Shell {
         }
     }
 
-    /// Sets a variable, and logs its previous value so that the change can be undone if the current
-    /// step halts.
+    /// Sets a variable and records its previous value, so that the change can be rolled back if the
+    /// current step stops early, such as to wait for a command substitution.
     pub(in crate::shell) fn set_tentatively(
         &mut self,
         name: &str,

@@ -49,8 +49,8 @@ impl Node {
         }
     }
 
-    /// Formats the node as cmd echoes a loop's body before each iteration. Returns `None` if the
-    /// node isn't echoed, because it has an `@` command, a pipeline, an `if`, or a `for`.
+    /// Returns the text that cmd echoes before it runs this node as a loop body. Returns `None` if
+    /// the node isn't echoed because it contains an `@` command, a pipeline, an `if`, or a `for`.
     pub fn echo_text(&self) -> Option<String> {
         match self {
             Self::Command(text) if text.starts_with('@') => None,

@@ -28,7 +28,7 @@ const DIVIDE_BY_ZERO_STATUS: i32 = 1_073_750_993;
 const MISSING_OPERAND_STATUS: i32 = 1_073_750_988;
 
 impl Interpreter<'_, '_> {
-    /// Expands a simple command, then runs it as a built-in or starts the program that it names.
+    /// Expands a simple command, then runs it as a built-in or an external program.
     pub fn run_command(&mut self, text: &str) {
         let text = self.expand_at_run_time(text.strip_prefix('@').unwrap_or(text));
         if text.len() > LINE_MAX {
@@ -127,8 +127,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Prints a message, turns command echoing on or off, or reports which it is. The first
-    /// character of `tail` is the delimiter after `echo`, which isn't printed.
+    /// Runs `echo`, which prints a message, turns command echoing on or off, or shows the current
+    /// setting. `tail` starts with the delimiter after `echo`, which isn't printed.
     fn run_echo(&mut self, tail: &str) {
         match tail.trim().to_ascii_lowercase().as_str() {
             "on" => self.shell.cmd.echo_off = false,

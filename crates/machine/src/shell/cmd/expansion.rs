@@ -14,8 +14,8 @@ pub type ForVariables = BTreeMap<char, String>;
 
 /// Expands `%NAME%`, `%NAME:old=new%`, and `%NAME:~start,length%`.
 ///
-/// In a batch file, `batch` has the file's name and arguments. That also enables `%0` through `%9`,
-/// `%*`, and `%%` for a literal percent sign.
+/// In a batch file, pass the file's name and arguments as `batch`. This also expands `%0` through
+/// `%9` and `%*`, and turns `%%` into a literal percent sign.
 pub fn expand_percent(
     line: &str,
     batch: Option<(&str, &[String])>,
@@ -127,7 +127,8 @@ fn for_variable<'a>(text: &'a str, variables: &ForVariables) -> Option<(String, 
         return Some((value.clone(), chars.as_str()));
     }
 
-    // The variable is the last letter that names one, and the letters before it are modifiers.
+    // In a reference such as `%~nxi`, the last letter that's an active loop variable (`i`) is the
+    // variable, and the letters before it (`nx`) are modifiers.
     let after_tilde = text.strip_prefix('~')?;
     let (letters, _) = split_leading_letters(after_tilde);
     let (index, value) = letters

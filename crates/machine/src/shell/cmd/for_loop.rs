@@ -56,8 +56,8 @@ impl LineOptions {
         }
     }
 
-    /// Returns the selected tokens from `line`. Returns `None` if the first of them is missing, in
-    /// which case the loop skips the line.
+    /// Splits `line` and returns the tokens selected by `tokens=`. Returns `None` if the first
+    /// selected token is missing, in which case the loop skips the line.
     fn tokenize(&self, line: &str) -> Option<Vec<String>> {
         let is_delimiter = |c: char| self.delimiters.contains(c);
         let needed = self.tokens.last().copied().unwrap_or(0);
@@ -168,7 +168,7 @@ impl Interpreter<'_, '_> {
         values
     }
 
-    /// Expands a loop's set in the directory `root` and in every directory below it.
+    /// Expands the items in a `for /r` loop's parentheses in `root` and each of its subdirectories.
     fn expand_set_recursively(&self, set: &str, root: &str) -> Vec<String> {
         let files = self.context.files();
         let root = files.with_stored_case(&self.context.resolve(&self.expand_word(root)));
@@ -220,7 +220,7 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Concatenates the files in a loop's set, or returns cmd's error message if one can't be read.
+    /// Concatenates the files listed in `set`, or returns cmd's error message if one can't be read.
     fn read_files(&self, set: &str) -> Result<String, String> {
         let mut text = String::new();
         for file in words::split(set, SplitRules::BuiltIn) {

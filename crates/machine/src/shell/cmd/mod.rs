@@ -1,4 +1,4 @@
-//! cmd on Windows Server 2019, and the subset of PowerShell that the guides use
+//! Emulates cmd on Windows Server 2019, and the subset of PowerShell that setup guides use
 //! (`docs/reference/host.md` 14).
 //!
 //! Both shells parse a line into a [`Node`] and push it onto a stack of [`Task`]s. The
@@ -111,7 +111,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
     }
 
-    /// Runs tasks until the shell has to wait, runs out of work, or uses up its turn.
+    /// Runs tasks until the shell has to wait, runs out of work, or reaches `TASKS_PER_TURN`.
     fn resume(&mut self) -> Outcome {
         for _ in 0..TASKS_PER_TURN {
             if let Some(status) = self.exit_status {
@@ -293,7 +293,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                     let sink = sink_mut(&mut streams, *target).clone();
                     *sink_mut(&mut streams, *stream) = sink;
                 }
-                // Only Bash has these.
+                // Only Bash has here-documents and here-strings.
                 Redirection::HereDocument { .. } | Redirection::HereString(_) => {}
             }
         }
@@ -473,8 +473,9 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
     }
 
-    /// Pops tasks up to and including the innermost batch file, and returns that file. Streams and
-    /// `for` variables are restored along the way. Outside a batch file, this empties the stack.
+    /// Pops tasks up to and including the innermost [`Task::Batch`] and returns its batch file,
+    /// restoring streams and `for` variables along the way. If no batch file is running, this
+    /// empties the stack and returns `None`.
     fn unwind_to_batch(&mut self) -> Option<Batch> {
         while let Some(task) = self.shell.cmd.tasks.pop() {
             match task {

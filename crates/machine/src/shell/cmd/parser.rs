@@ -21,7 +21,7 @@ const UNSUPPORTED_HELP: ParseError = ParseError::Unsupported("this command's hel
 pub enum ParseError {
     /// The command continues on the next line, so an interactive shell prompts for more.
     Incomplete,
-    /// Contains a token that isn't allowed where it appears.
+    /// The given token isn't allowed at this point in the command.
     Unexpected(String),
     /// A required part of the command is missing.
     Syntax,
@@ -47,7 +47,7 @@ pub fn parse(text: &str) -> Result<Node, ParseError> {
     Ok(node)
 }
 
-/// A recursive descent parser. Methods that are named after a piece of syntax consume it.
+/// A recursive descent parser. Each grammar method, such as `group`, consumes the syntax it parses.
 struct Parser {
     text: Vec<char>,
     position: usize,
@@ -83,7 +83,7 @@ impl Parser {
         self.skip_while(|c| c != '\n');
     }
 
-    /// Skips spaces, then consumes `operator` and returns `true` if it comes next.
+    /// Skips spaces and consumes `operator` if it's next. Returns `true` if it was consumed.
     fn eat(&mut self, operator: &str) -> bool {
         self.skip_spaces();
         let is_next = self.starts_with(operator);
@@ -93,8 +93,8 @@ impl Parser {
         is_next
     }
 
-    /// Skips spaces, then consumes `keyword` and returns `true` if it comes next as a whole word.
-    /// Keywords are case-insensitive.
+    /// Skips spaces and consumes `keyword` if it's the next whole word, ignoring case. Returns
+    /// `true` if it was consumed.
     fn eat_keyword(&mut self, keyword: &str) -> bool {
         self.skip_spaces();
         let end = self.position + keyword.len();
@@ -142,8 +142,8 @@ impl Parser {
         })
     }
 
-    /// Parses commands up to the end of the line or group. From loosest to tightest, the operators
-    /// are `&`, `||`, `&&`, and `|`.
+    /// Parses commands up to the end of the line or group. From lowest to highest precedence, the
+    /// operators are `&`, `||`, `&&`, and `|`.
     fn line(&mut self) -> Result<Node, ParseError> {
         self.list(ListOperator::Sequence, "&", Self::or_list)
     }
@@ -206,7 +206,8 @@ impl Parser {
         } else if self.peek() == Some('(') {
             let mut group = self.group()?;
             if is_silent {
-                // A list isn't echoed if any of its commands starts with `@`.
+                // Suppress echoing by putting the group in a list with an empty `@` command. A list
+                // that contains an `@` command is never echoed.
                 group = Node::List(
                     ListOperator::Sequence,
                     vec![Node::Command("@".into()), group],
@@ -315,7 +316,7 @@ impl Parser {
         self.word_until(|_| false)
     }
 
-    /// Parses a word that also ends at the first unquoted position where `is_stop` returns `true`.
+    /// Parses a word, stopping early at any unquoted position where `is_stop` returns `true`.
     fn word_until(&mut self, is_stop: impl Fn(&Self) -> bool) -> Result<String, ParseError> {
         self.skip_spaces();
         let mut word = String::new();
@@ -492,7 +493,7 @@ impl Parser {
         })
     }
 
-    /// Parses the text between a `for` loop's parentheses, and consumes the closing one.
+    /// Parses the text between a `for` loop's parentheses and consumes the closing `)`.
     fn for_set(&mut self) -> Result<String, ParseError> {
         let mut set = String::new();
         let mut is_quoted = false;
@@ -526,8 +527,8 @@ fn unexpected(token: String) -> ParseError {
     }
 }
 
-/// Removes and returns the file descriptor at the end of `text`, which is the command up to a
-/// redirection operator. A digit only counts as a descriptor if it's a word by itself.
+/// Removes and returns a trailing file descriptor, such as the `2` in `dir 2>nul`. `text` is the
+/// command before the redirection operator. The digit must be a word by itself.
 fn pop_descriptor(text: &mut String) -> Option<u8> {
     let digit = text.chars().next_back()?.to_digit(10)?;
     let before = &text[..text.len() - 1];

@@ -1,4 +1,4 @@
-//! Finds and starts what a cmd command names: a program, a batch file, or another shell.
+//! Resolves a cmd command name to a program, a batch file, or another shell, and starts it.
 
 use super::{
     Interpreter,
@@ -20,7 +20,7 @@ use crate::{
     support::wording::PATH_NOT_FOUND,
 };
 
-/// The extensions that are tried, in order, when looking for the file that a command names.
+/// The file extensions to try, in order, when resolving a command name to a file.
 const EXTENSIONS: [&str; 5] = ["", ".com", ".exe", ".bat", ".cmd"];
 
 /// The `%ERRORLEVEL%` after a command that isn't recognized.
@@ -78,7 +78,7 @@ impl Interpreter<'_, '_> {
         self.launch(Program::new(program), arguments);
     }
 
-    /// Looks up an emulated program by name. A `quoted` name can't refer to one of cmd's built-ins.
+    /// Looks up an emulated program by name. If the name was `quoted`, cmd's built-ins don't match.
     pub fn find_installed(&self, name: &str, quoted: bool) -> Option<&'static InstalledProgram> {
         let context = &self.context;
         installed::find(
@@ -102,8 +102,8 @@ impl Interpreter<'_, '_> {
         self.context.launch = Some(Launch::Programs(vec![stage]));
     }
 
-    /// Launches the program that an executable file stands for, or shows a notice if it isn't
-    /// simulated.
+    /// Launches the emulated program for the executable file `name`, or shows a notice if that
+    /// program isn't simulated.
     pub fn launch_executable(&mut self, name: &str, arguments: Vec<String>) {
         match installed::find_file(self.context.world.extension(), name) {
             Some(program) => self.launch(Program::new(program), arguments),
@@ -191,8 +191,8 @@ impl Interpreter<'_, '_> {
         None
     }
 
-    /// Prints cmd's error for a command that wasn't found, or shows a notice if it would have
-    /// worked on a real machine or on the laptop.
+    /// Prints cmd's error for an unknown command. Shows a notice instead if the command is real but
+    /// isn't simulated, or if it's only available on the laptop.
     fn report_unknown_command(&mut self, line: &CommandLine) {
         let command = &line.command;
         let name = command.to_ascii_lowercase();
@@ -315,7 +315,7 @@ impl Interpreter<'_, '_> {
         shell
     }
 
-    /// Runs the command after `start` in the current terminal, since the lab can't open a window.
+    /// Runs `start`, which launches its command in the current terminal instead of a new window.
     fn run_start(&mut self, mut tail: &str) {
         self.context.console.notice(
             "On a real Windows machine, the start command opens a new window. In this lab, your \

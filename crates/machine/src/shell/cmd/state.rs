@@ -50,7 +50,7 @@ pub struct Cmd {
     /// Whether the last command failed, which is what `&&` and `||` test. It's separate from
     /// `%ERRORLEVEL%` because many built-ins leave that unchanged when they succeed.
     pub has_failed: bool,
-    /// Whether the shell used up its turn and is waiting to be resumed.
+    /// Whether the shell paused after reaching `TASKS_PER_TURN` and is waiting to be resumed.
     #[serde(rename = "has_turn")]
     pub has_yielded: bool,
     /// PowerShell's state, or `None` if this shell is cmd.
@@ -189,8 +189,8 @@ pub enum Mode {
 #[serde(rename_all = "lowercase")]
 pub enum Task {
     Run(Node),
-    /// Runs the next command in a list if the operator allows it. The remaining commands are stored
-    /// in reverse order.
+    /// Continues an `&`, `&&`, or `||` list, unless the last command's result short-circuits it.
+    /// The remaining commands are stored in reverse order.
     #[serde(rename = "rest")]
     ContinueList(ListOperator, Vec<Node>),
     /// Switches back to these streams after a redirected command.
@@ -265,8 +265,8 @@ impl PendingPrompt {
 /// A running `for` loop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ForLoop {
-    /// The loop variable. When an iteration has several values, the rest go to the letters that
-    /// follow it, so `%a` is followed by `%b`.
+    /// The loop variable. If an iteration has several values, they're assigned to consecutive
+    /// letters starting with this one, such as `%a`, `%b`, and `%c`.
     pub variable: char,
     pub values: LoopValues,
     pub body: Node,
@@ -292,12 +292,12 @@ pub struct LineOptions {
     pub delimiters: String,
     /// The 1-based positions of the tokens to assign to variables.
     pub tokens: Vec<usize>,
-    /// Whether `tokens=` ends with `*`, which makes the rest of the line one more value.
+    /// Whether `tokens=` ends with `*`, which assigns the rest of the line to an extra variable.
     pub has_rest: bool,
     /// The number of lines to skip at the start of the input.
     pub skipped: usize,
-    /// Whether `usebackq` is set, which makes backquotes mark a command, single quotes a string,
-    /// and double quotes a file name.
+    /// Whether the `usebackq` option is set. With it, backquotes enclose a command, single quotes
+    /// enclose a string, and double quotes enclose a file name.
     pub has_back_quotes: bool,
 }
 
@@ -307,6 +307,6 @@ pub struct LineOptions {
 pub struct PowerShell {
     /// PowerShell variables, keyed by lowercase name. Child processes don't inherit them.
     pub variables: BTreeMap<String, String>,
-    /// The command line that's running, which error messages quote.
+    /// The current command line, which PowerShell quotes in its error messages.
     pub line: String,
 }

@@ -28,7 +28,7 @@ impl CommandLine {
     }
 }
 
-/// The rules for splitting arguments, which on Windows depend on who receives them.
+/// The rules for splitting arguments, which differ between cmd's built-ins and external programs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum SplitRules {
     /// Commas, semicolons, and equals signs separate arguments, as spaces do.

@@ -103,7 +103,8 @@ impl Interpreter<'_, '_> {
         Ok(values.join("\n"))
     }
 
-    /// Sets a variable to the value of an expression, or starts the command whose output it gets.
+    /// Runs an assignment. An expression is assigned immediately. A command is started instead, and
+    /// its output is assigned when it finishes.
     pub(super) fn assign(&mut self, assignment: Assignment) -> Result<(), &'static str> {
         let Assignment {
             name,
@@ -244,7 +245,7 @@ pub fn is_expression(text: &str) -> bool {
     text.starts_with(['"', '\'', '$']) || text.starts_with(|c: char| c.is_ascii_digit())
 }
 
-/// Returns `true` if an item in an expression looks like more than a single literal or variable.
+/// Returns `true` if `item` appears to contain an operator instead of just one literal or variable.
 fn has_operator(item: &str) -> bool {
     let item = item.trim();
     if item.starts_with(['"', '\'']) {

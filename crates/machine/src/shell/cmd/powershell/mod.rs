@@ -1,5 +1,5 @@
-//! The subset of PowerShell that the guides use: commands, quotes, variables, pipes, redirections,
-//! and assignments (`docs/reference/host.md` 14.3 to 14.6).
+//! The subset of PowerShell that setup guides use: commands, quotes, variables, pipes,
+//! redirections, and assignments (`docs/reference/host.md` 14.3 to 14.6).
 //!
 //! The rest of the language produces a notice. Statements are parsed into the same tree as cmd's
 //! and run by the same [`Interpreter`], so this module only adds the syntax and the simple
@@ -40,7 +40,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Parses `text` and schedules it to run. If it's incomplete, the shell waits for another line,
-    /// or reports an error if `is_once_per_enrollment` is `true`.
+    /// or reports an error if `is_final` is `true`.
     pub fn schedule_powershell(&mut self, text: String, is_final: bool) {
         if let Some(powershell) = &mut self.shell.cmd.powershell {
             powershell.line.clone_from(&text);
@@ -54,7 +54,7 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Returns the command line that's running, for error messages to quote.
+    /// Returns the current command line, which PowerShell quotes in its error messages.
     fn powershell_line(&self) -> &str {
         let powershell = self.shell.cmd.powershell.as_ref();
         powershell.map_or("", |powershell| &powershell.line)
@@ -128,7 +128,7 @@ impl Interpreter<'_, '_> {
             return Ok(());
         }
 
-        // The call operator makes no difference once the text is known to be a command.
+        // Drop the call operator (`&`), which only marks the text as a command.
         let text = text.strip_prefix('&').map_or(text, str::trim_start);
         let words = self.split_powershell_words(text)?;
         if let Some((command, arguments)) = words.split_first() {
@@ -137,8 +137,8 @@ impl Interpreter<'_, '_> {
         Ok(())
     }
 
-    /// Runs the built-in, cmdlet, program, or file that `command` names. `text` is the unexpanded
-    /// source of the command, for error messages.
+    /// Runs `command` as a built-in, cmdlet, program, or file. `text` is the command's unexpanded
+    /// source, for use in error messages.
     fn invoke(&mut self, text: &str, command: &str, words: &[Word]) {
         let name = command.to_ascii_lowercase();
         let arguments: Vec<String> = words.iter().map(|word| word.text.clone()).collect();
@@ -243,8 +243,9 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Prints PowerShell's error for an unknown command, or shows a notice if a real machine has
-    /// it. `exists_here` adds the suggestion for a file that's in the working directory.
+    /// Prints PowerShell's error for an unknown command, or shows a notice if the command is real
+    /// but isn't simulated. Set `exists_here` if the working directory has a file with that name,
+    /// which adds a suggestion to run it as `.\name`.
     fn report_not_recognized(&mut self, call: &Call, command: &str, exists_here: bool) {
         let name = command.to_ascii_lowercase();
         if self.shell.is_unsimulated(name.trim_end_matches(".exe")) {

@@ -201,7 +201,8 @@ fn is_word_start(text: &str) -> bool {
     text.is_empty() || text.ends_with(' ')
 }
 
-/// Returns the quotation mark that's open after `character`, given the one that was open before it.
+/// Tracks quoting one character at a time. `open` is the quote that's in effect before `character`,
+/// and the result is the quote that's in effect after it. `None` means unquoted.
 pub fn next_quote(open: Option<char>, character: char) -> Option<char> {
     match open {
         Some(quote) if quote == character => None,
