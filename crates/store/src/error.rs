@@ -59,11 +59,11 @@ pub enum StateError {
     Removed,
     /// Another process is keeping the file locked, as a shell does while it has a lab open.
     Busy,
-    /// Initializing the file would overwrite existing state, which the string describes.
+    /// Initializing the file would overwrite existing state. The string describes that state.
     AlreadyInitialized(String),
-    /// The file's state, which the string describes, doesn't match the command-line options.
+    /// The saved state doesn't match the command-line options. The string describes that state.
     OptionsMismatch(String),
-    /// An I/O operation failed. The string starts the message, as in "can't read this file".
+    /// An I/O operation failed. The string says what was attempted and prefixes the error message.
     Io(&'static str, io::Error),
 }
 

@@ -3,8 +3,9 @@
 //! The operating system releases a lock as soon as its process exits, even if the process was
 //! killed, hasn't been reaped yet, or ran in another container.
 //!
-//! Each process takes the lowest free number and locks `.NAME.hsm-dojo-NUMBER`. This keeps process
-//! IDs out of the state file, so identical runs produce identical files.
+//! To show that it's running, each process locks `.NAME.hsm-dojo-NUMBER` with the lowest free
+//! number. Using these numbers instead of process IDs means that identical runs produce identical
+//! state files.
 
 use std::{
     fs::{self, File, Metadata, OpenOptions, Permissions, TryLockError},

@@ -74,9 +74,9 @@ impl Origin {
 
     /// Builds the world in its initial state.
     ///
-    /// Only a cluster's first HSM can have a precrypto officer. If there are several addresses, the
-    /// presets that start before activation are therefore replaced by `three-hsms`, whose cluster
-    /// is already active.
+    /// The presets that start before activation need a precrypto officer, which only a cluster's
+    /// first HSM can have. If there are several addresses, those presets are replaced by
+    /// `three-hsms`, whose cluster is already active.
     pub fn world(&self) -> World {
         let with_addresses =
             |preset: Preset| preset.world_at(self.flavour, self.seed, &self.addresses);

@@ -30,7 +30,7 @@ pub fn is_same_file(a: &Path, b: &Path) -> bool {
     resolve(a) == resolve(b)
 }
 
-/// Returns the path that the file `from` should store to refer to the file `to`.
+/// Returns the path to write in the file `from` as a reference to the file `to`.
 ///
 /// The path is relative if both files are somewhere inside `project`, so that a copy of the project
 /// is independent of the original. Otherwise, or if `project` is the root directory, the path is
@@ -50,7 +50,7 @@ pub fn portable_path(from: &Path, to: &Path, project: &Path) -> PathBuf {
 /// Atomically creates or replaces the file at `path`, so that other programs never see it missing
 /// or partly written.
 ///
-/// `create` receives a temporary path to create the file at, which is then renamed to `path`.
+/// `create` must write the file at the temporary path it's given, which is then renamed to `path`.
 pub fn replace_atomically(
     path: &Path,
     create: impl FnOnce(&Path) -> io::Result<()>,

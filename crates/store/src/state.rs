@@ -35,8 +35,9 @@ pub struct SharedWorld {
     /// The options that the world was created with, or `None` if the file comes from a release that
     /// didn't record them.
     pub origin: Option<Origin>,
-    /// The file of the installation that holds this world's client configuration directory, if any.
-    /// A relative path is resolved against the state file's directory.
+    /// The path of the file that describes this world's installation, if it has one. An
+    /// installation holds the client's configuration directory. A relative path is resolved against
+    /// the state file's directory.
     pub installation: Option<PathBuf>,
 }
 
@@ -73,7 +74,8 @@ impl State {
         }
     }
 
-    /// Replaces the world. In a lesson, the learner doesn't get credit for any new audit events.
+    /// Replaces the world. If a lesson is running, audit events that come with the new world don't
+    /// count toward the learner's goals.
     pub fn set_world(&mut self, world: World) {
         match self {
             Self::World(shared) => shared.world = world,
@@ -126,8 +128,8 @@ pub(crate) fn detect_kind(text: &str) -> Result<Kind, StateError> {
 
 /// Parses `text` as a single JSON document.
 ///
-/// A journal from a newer release has several lines, so it fails to parse. Its first line still
-/// gives the format version, which makes for a more helpful error.
+/// A journal from a newer release has several lines, so it fails to parse. In that case, the format
+/// version is read from its first line to give a more helpful error.
 fn parse_json(text: &str) -> Result<saved::Value, StateError> {
     saved::parse_any_size(text).map_err(|error| {
         let first_line = text.lines().next().and_then(|line| saved::parse(line).ok());

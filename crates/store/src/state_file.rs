@@ -1,9 +1,9 @@
 //! Reads, locks, and atomically replaces state files.
 //!
 //! A state file holds either a world, which processes can share, or the lab of a lesson or drill. A
-//! large world is stored as a [`Journal`], which saves append to. A file that isn't a valid state
-//! file is rejected and left untouched. Reading and saving enforce the same limits, so anything
-//! that's saved can be opened again.
+//! large world is stored as an append-only [`Journal`]. A file that isn't a valid state file is
+//! rejected and left untouched. Reading and saving enforce the same limits, so anything that's
+//! saved can be opened again.
 //!
 //! # Locking
 //!
@@ -18,8 +18,8 @@
 //! # Durability
 //!
 //! Saves aren't flushed to disk, because that would take longer than the command itself. A power
-//! failure can therefore leave an empty state file. The lock file distinguishes it from a new file,
-//! so it's rejected instead of reinitialized.
+//! failure can therefore leave an empty state file. If an empty file already has a lock file, it's
+//! assumed to have lost its contents and is rejected instead of reinitialized.
 
 use std::{
     cell::RefCell,
@@ -72,7 +72,7 @@ pub struct StateFile {
     cached_world: RefCell<Option<SharedWorld>>,
     scope: Scope,
     corruption: CorruptionFlag,
-    /// [`BYTES_MAX`], except in tests.
+    /// The file size limit, which is [`BYTES_MAX`] unless a test overrides it.
     bytes_max: u64,
 }
 
@@ -83,7 +83,7 @@ pub struct FileLock<'a> {
     lock: LockFile,
 }
 
-/// A guard that shows other processes that this one is still using a state file.
+/// A guard that signals to other processes that this process is still using a state file.
 ///
 /// Each process takes the lowest free slot, so identical runs get identical client IDs.
 #[derive(Debug)]
@@ -129,8 +129,8 @@ impl StateFile {
         Ok(file)
     }
 
-    /// Skips a world's old audit records and the contents of its backups, so that reading doesn't
-    /// get slower as they pile up. Saving still keeps them.
+    /// Makes reads skip old audit records and the contents of backups, so that reading stays fast
+    /// as they accumulate. Saving still preserves the skipped data.
     pub fn recent_records_only(self) -> Self {
         self.with_scope(Scope {
             old_records: false,
@@ -138,7 +138,7 @@ impl StateFile {
         })
     }
 
-    /// Reads the contents of backups from now on, which a command needs in order to restore one.
+    /// Makes later reads include the contents of backups, which are needed to restore a backup.
     pub fn with_backup_contents(self) -> Self {
         let scope = Scope {
             backup_contents: true,
@@ -147,7 +147,7 @@ impl StateFile {
         self.with_scope(scope)
     }
 
-    /// Reads everything from now on, including old audit records and the contents of backups.
+    /// Makes later reads load everything, including old audit records and the contents of backups.
     pub fn with_old_records(self) -> Self {
         self.with_scope(Scope {
             old_records: true,
@@ -232,8 +232,8 @@ impl StateFile {
 
     /// Checks that the current user can both write to the file and replace it.
     ///
-    /// Renaming over a file ignores its permissions, so this honors them explicitly. A read-only
-    /// file is rejected even for root.
+    /// Saving renames a new file over the old one, which would bypass the old file's permissions,
+    /// so they're checked here. A read-only file is rejected even for root.
     fn check_writable(&self) -> Result<(), FileError> {
         // If this fails, reading or writing the file will report the problem.
         let Ok(metadata) = fs::metadata(&self.path) else {
@@ -526,8 +526,8 @@ impl FileLock<'_> {
     /// Unlike [`StateFile::read`], this also returns [`StateError::Emptied`] if the file has lost
     /// its contents.
     pub fn read(&self) -> Result<Option<State>, FileError> {
-        // The lock file is only left in place after a save. Without one, an empty state file is
-        // simply new, as it would be after `mktemp`.
+        // A lock file only stays behind after a save, so if one already existed, the state file
+        // used to have contents. Otherwise, an empty file is just new, such as one from `mktemp`.
         if self.lock.already_existed && self.file.size() == Some(0) {
             return Err(self.file.error(StateError::Emptied));
         }
@@ -552,7 +552,7 @@ impl FileLock<'_> {
     /// state, use [`replace`](Self::replace).
     pub fn save(&self, state: &State) -> Result<(), FileError> {
         match state {
-            // The journal assumes that the write succeeds, so it's out of date after a failure.
+            // The journal updates its cache before writing, so a failed write leaves it stale.
             State::World(shared) => self
                 .file
                 .write_world(shared)

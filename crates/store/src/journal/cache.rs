@@ -24,11 +24,10 @@ use super::{
     lines::{Span, check_spans, read_span, split_chunk_line},
 };
 
-/// Records that a chunk turned out to be corrupted when it was finally parsed. Clones share the
-/// same flag.
+/// A flag that's set when a lazily parsed chunk turns out to be corrupted. Clones share the flag.
 ///
-/// The simulation continues with an empty value in that case, so nothing it computed may be shown
-/// or saved.
+/// The simulation substitutes an empty value for the chunk and keeps running, so its results must
+/// not be shown or saved once the flag is set.
 #[derive(Clone, Debug, Default)]
 pub struct CorruptionFlag(Rc<Cell<bool>>);
 
@@ -51,9 +50,9 @@ struct Chunk {
     text: String,
 }
 
-/// The chunks of one file, except for audit logs.
+/// An in-memory copy of the chunks read from one journal, excluding audit log chunks.
 ///
-/// Unparsed values keep the chunks alive, so they can still be parsed after the file is compacted.
+/// Lazy values share ownership of the chunk text, so they can still be parsed after compaction.
 pub(super) struct ChunkCache {
     chunks: Rc<RefCell<BTreeMap<ChunkKey, Chunk>>>,
     spans: BTreeSet<Span>,
@@ -122,14 +121,14 @@ impl ChunkCache {
         Ok(keys)
     }
 
-    /// Returns the chunks that a cached chunk refers to directly.
+    /// Returns the keys of the chunks that the cached chunk `key` refers to directly.
     pub fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
         let chunks = self.chunks.borrow();
         let chunk = chunks.get(key).ok_or(Error::Corrupted)?;
         Ok(references(key, &chunk.text)?)
     }
 
-    /// Returns the positions of these chunks, in file order.
+    /// Returns the spans of the chunks with the given keys, in file order.
     pub fn spans<'a>(&self, keys: impl Iterator<Item = &'a ChunkKey>) -> Result<Vec<Span>, Error> {
         let chunks = self.chunks.borrow();
         let spans: Option<BTreeSet<Span>> = keys
@@ -174,7 +173,8 @@ impl LazyParser {
     }
 }
 
-/// Resolves references from a cache, leaving keys and backups unparsed.
+/// A [`ChunkSource`] backed by a [`ChunkCache`]. It defers parsing HSM keys and backups until
+/// they're used.
 pub(super) struct LazySource<'a> {
     parser: LazyParser,
     /// Supplies the audit records that are already in memory.

@@ -1,5 +1,5 @@
-//! Reads format 2 journals, which identify logs by number instead of by key. The next save converts
-//! the file to the current format.
+//! Reads format 2 journals, which identify audit logs by number instead of by chunk key. The next
+//! save converts the file to the current format.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":2}

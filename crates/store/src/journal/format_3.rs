@@ -1,5 +1,5 @@
-//! Reads format 3 journals, which keep backups inline and locate pages by position. The next save
-//! converts the file to the current format.
+//! Reads format 3 journals, which store backups in the world line and locate pages of users and
+//! keys by file offset. The next save converts the file to the current format.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":3}
@@ -39,7 +39,7 @@ struct Footer {
     users: Vec<Vec<usize>>,
     #[serde(default)]
     key_pages: Vec<Span>,
-    /// Like `users`, but left out altogether if no HSM has key pages.
+    /// For each HSM, indexes into `key_pages`. The field is omitted if no HSM has key pages.
     #[serde(default)]
     keys: Vec<Vec<usize>>,
     #[serde(rename = "state")]

@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use super::Error;
 use crate::state_file::BYTES_MAX;
 
-/// How much of the end of a file is searched for the footer before falling back to the whole file.
+/// How many bytes at the end of a file to search for the footer before searching the whole file.
 const TAIL_BYTES: u64 = 1 << 15;
 
 /// The offset and length of a line, including its line break.
@@ -71,8 +71,8 @@ pub(super) fn read_span(file: &File, (offset, length): Span) -> Result<Vec<u8>, 
     Ok(bytes)
 }
 
-/// Checks that `spans` are short enough to all fit before `end`. Otherwise, a small file could
-/// exhaust memory by listing many overlapping spans.
+/// Checks that the combined length of `spans` is at most `end`. Without this check, a small file
+/// could exhaust memory by listing many overlapping spans.
 pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
     let total = spans
         .iter()
@@ -86,8 +86,9 @@ pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
 
 /// Parses the last complete line that starts with `prefix`.
 ///
-/// An interrupted save can only leave a line without its line break. A complete line that doesn't
-/// parse is therefore corrupted, and falling back to an earlier one would silently undo a change.
+/// A line without a line break is left over from an interrupted save, so it's skipped. A complete
+/// line that doesn't parse is an error, because falling back to an earlier line would silently undo
+/// a change.
 pub(super) fn last_line<T: DeserializeOwned>(
     file: &File,
     prefix: &[u8],

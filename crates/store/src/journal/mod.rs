@@ -74,24 +74,24 @@ use serde::{Deserialize, Serialize};
 pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
 /// The format version in [`HEADER`].
 pub(super) const FORMAT: u32 = 4;
-/// How many chunks of each audit log survive compaction: the newest 32,768 records.
+/// The number of chunks per audit log that compaction keeps, which is the newest 32,768 records.
 const LOG_CHUNKS_KEPT: usize = 512;
-/// More chunks than any audit log reaches. A footer that claims more is corrupted.
+/// A sanity limit on an audit log's chunk count. A footer that exceeds it is treated as corrupted.
 const LOG_CHUNKS_MAX: usize = 1 << 20;
-/// How much even a small file may grow between compactions.
+/// The minimum growth before a file is compacted, so that small files aren't rewritten constantly.
 const GROWTH_BYTES_MIN: u64 = 1 << 20;
 /// The first bytes of every footer.
 const FOOTER_START: &[u8] = b"{\"devices\":";
 
-/// What a process reads in addition to the clusters' users, keys, and latest audit records. Saving
-/// preserves the data that wasn't read.
+/// Selects the optional data to read from a journal. Users, keys, and the latest audit records are
+/// always read. Saving preserves any data that wasn't read.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Scope {
     pub old_records: bool,
     pub backup_contents: bool,
 }
 
-/// The last line of a save.
+/// The last line of each save. It records which chunks belong to each HSM and to the account.
 #[derive(Debug, Serialize, Deserialize)]
 struct Footer {
     #[serde(rename = "devices")]
@@ -106,15 +106,15 @@ struct Footer {
     world_bytes: u64,
 }
 
-/// A world that has been split up for saving.
+/// A world prepared for saving, as references to its chunks plus the remaining JSON.
 struct SplitWorld {
     hsms: Vec<HsmChunks>,
     account: AccountChunks,
-    /// The line with everything that isn't in a chunk.
+    /// The serialized world, without the data that's stored in chunks.
     world_line: String,
 }
 
-/// Returns the user pages and key indexes of all HSMs, including pending ones.
+/// Returns the chunk keys of every HSM's user pages and key index, including pending HSMs.
 fn users_and_keys<'a>(hsms: &'a [HsmChunks], account: &'a AccountChunks) -> BTreeSet<&'a ChunkKey> {
     hsms.iter()
         .chain(&account.pending)
@@ -122,7 +122,7 @@ fn users_and_keys<'a>(hsms: &'a [HsmChunks], account: &'a AccountChunks) -> BTre
         .collect()
 }
 
-/// What this process knows about a file, so that it never reads or writes a chunk twice.
+/// Reads and writes one journal file, caching its chunks so that none is read or written twice.
 #[derive(Debug, Default)]
 pub(super) struct Journal {
     writer: ChunkWriter,
@@ -151,7 +151,7 @@ impl LastSave {
     }
 }
 
-/// What a save has to write.
+/// The write that's needed to save a world: either a whole new file or an append.
 pub(super) enum Save {
     /// The complete contents of a new or compacted file.
     Whole(Vec<u8>),
@@ -183,7 +183,7 @@ impl From<LoadError> for Error {
 }
 
 impl Journal {
-    /// Returns `true` if nobody has saved since this process last read or wrote the file.
+    /// Returns `true` if the file hasn't been saved to since this process last read or wrote it.
     pub fn is_current(&self, file: &File) -> bool {
         self.last.as_ref().is_some_and(|last| {
             file.metadata()
@@ -246,7 +246,7 @@ impl Journal {
         Ok(())
     }
 
-    /// Puts the chunks of the save that was just read back into its world.
+    /// Completes a world parsed from [`Journal::read`]'s result by restoring the data in chunks.
     ///
     /// Keys and backups are parsed on first use. If that fails, `corruption` is set.
     pub fn attach(&mut self, world: &mut World, corruption: &CorruptionFlag) -> Result<(), Error> {
@@ -340,8 +340,8 @@ impl Journal {
 
         self.cache.share_pages(&mut self.writer);
 
-        // A changed backup list has to be written again. The backups in the old list are already in
-        // the file and may not have been read, so mark them as stored.
+        // If the backup list changed, it has to be written again. Mark the backups in the old list
+        // as stored, because they're already in the file even if this process never read them.
         let list_digest = world
             .account()
             .and_then(|account| account.backups.contents().digest());
@@ -372,8 +372,8 @@ impl Journal {
         }))
     }
 
-    /// Returns the chunks that a save needs, except for those that `skip` matches and everything
-    /// they refer to. A chunk that isn't in memory is copied from `old_chunks`.
+    /// Collects the chunks to write for a save. If `skip` returns `true` for a chunk, that chunk
+    /// and its descendants are left out. Chunk text comes from `old_chunks` or from memory.
     fn chunks_to_write<'a>(
         &self,
         split: &SplitWorld,
@@ -433,8 +433,8 @@ impl Journal {
         self.cache.spans(with_pages.iter().chain(backup_list))
     }
 
-    /// Appends the lines of a save to `bytes`, which will be written after `previous`, or at the
-    /// start of a new file if there's no previous save.
+    /// Appends a save's chunks, world line, and footer to `bytes`. Offsets assume that `bytes` will
+    /// be written right after the `previous` save, or at the start of a new file if that's `None`.
     fn lay_out(
         &mut self,
         split: &SplitWorld,

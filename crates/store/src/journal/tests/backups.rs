@@ -34,7 +34,7 @@ fn world_with_keys(count: u32) -> World {
     world
 }
 
-/// Adds keys to every HSM in the current cluster by cloning one, which is faster than generating.
+/// Adds keys to every HSM in the current cluster. It clones one key because generating is slow.
 fn add_keys(world: &mut World, count: u32) {
     let Some(template) = world
         .cluster
@@ -75,7 +75,8 @@ fn shell(world: &mut World, line: &str) -> String {
         .collect()
 }
 
-/// Returns a shell substitution that picks an item by position, such as a `BackupId` in `Backups`.
+/// Builds a `$(aws ...)` substitution that looks up `list[position].field`, such as
+/// `Backups[0].BackupId`.
 fn pick(list: &str, field: &str, position: i8) -> String {
     let operation = list.to_lowercase();
     format!(
@@ -112,7 +113,7 @@ fn back_up_twice(world: &mut World) {
     );
 }
 
-/// Forces a compaction by repeatedly saving the world with a large file in it, then restores it.
+/// Forces a compaction by repeatedly saving a padded copy of the world, then saves the original.
 fn compact(file: &StateFile) {
     let original = File::open(file.path()).unwrap();
     let world = read(file);
@@ -283,7 +284,7 @@ fn oversized_change_is_rejected_and_file_stays_usable() {
         );
         assert!(fs::read(&directory.path).unwrap() == bytes);
 
-        // This fits only by compacting instead of appending.
+        // A small change still fits within the size limit, but only if the file is compacted.
         let mut small = read(&file);
         assert!(small == before);
         add_keys(&mut small, 1);
@@ -371,8 +372,8 @@ proptest! {
         ..ProptestConfig::default()
     })]
 
-    /// `expected` is never saved, so it has no digests and every comparison with it checks the
-    /// actual contents.
+    /// After each step, compares the reloaded world with a reference world, `expected`. That world
+    /// is never saved, so it has no digests and the comparison has to check the actual contents.
     #[test]
     fn every_step_reopens_from_state_file_browser_chunks_and_lab_file(
         steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
