@@ -19,7 +19,7 @@ use hsm_dojo::{
     saved, view,
 };
 
-/// Lines past this limit are ignored.
+/// The maximum number of input lines to run. Any further lines are ignored.
 const MAX_LINES: usize = 200;
 
 /// A program that's still busy after this many ticks and file requests is considered stuck.
@@ -85,8 +85,8 @@ fn load(text: &str) -> Result<Lab, LoadError> {
     Ok(lab)
 }
 
-/// Loads `data` as a saved lab. Either loading must fail, or the lab must support every input and
-/// view and survive another reload.
+/// Loads `data` as a saved lab. If it loads, checks that the lab handles a range of inputs and
+/// views without panicking, and that it can be saved and reloaded.
 pub fn lab(data: &[u8]) {
     let Ok(mut lab) = load(&String::from_utf8_lossy(data)) else {
         return;
@@ -108,8 +108,8 @@ pub fn lab(data: &[u8]) {
     );
 }
 
-/// Loads `data` as the world in a state file. Either loading must fail, or CMU must run in the
-/// world without panicking, and the result must survive a reload.
+/// Loads `data` as the world in a state file. If it loads, checks that CMU runs in it without
+/// panicking, and that the resulting world can be saved and reloaded.
 pub fn world(data: &[u8]) {
     let Ok(world) = saved::read::<World>(&String::from_utf8_lossy(data)) else {
         return;
@@ -228,8 +228,8 @@ pub fn files(data: &[u8]) {
     }
 }
 
-/// Reads a key file the way `openssl` and CMU do. Either reading must fail, or the key must survive
-/// conversion to each format and produce signatures that verify.
+/// Reads a key file the way `openssl` and CMU do. If the key is accepted, checks that it
+/// round-trips through each format and produces valid signatures.
 ///
 /// `data` contains a passphrase, a signature, and the key file, separated by zero bytes.
 pub fn pem(data: &[u8]) {
@@ -343,7 +343,7 @@ fn second_terminal(lab: &mut Lab) -> TerminalId {
 }
 
 /// Converts a line to an input. A leading control character selects a special input, such as an
-/// interrupt or undo. After `\x0f`, the next two bytes select an HSM and a fault to give it.
+/// interrupt or undo. After `\x0f`, the next two bytes select an HSM and a fault to inject.
 fn parse_input(line: &str, world: &World) -> Input {
     let mut characters = line.chars();
     match characters.next() {
@@ -427,7 +427,7 @@ fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>)
     panic!("the program is still busy after {MAX_STEPS} steps");
 }
 
-/// Handles a file request. Every file other than CMU's configuration fails.
+/// Reads `path` if it's CMU's configuration file, and fails for any other path.
 fn read_config_file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
     let machine = &world.instance;
     if path != machine.cmu_config() {
