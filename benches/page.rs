@@ -44,10 +44,10 @@ const FRAME_BUDGET_MS: f64 = 16.0;
 const LARGE_OUTPUT_BUDGET_MS: f64 = 100.0;
 const MEMORY_BUDGET_MB: f64 = 100.0;
 
-/// The budget for the time per command at the end of a long session, relative to a new session.
+/// The maximum ratio of the time per command at the end of a long session to that in a new session.
 const SLOWDOWN_BUDGET: f64 = 1.5;
 
-/// The budget for a first visit, as a fraction of the time that learnGitBranching takes.
+/// The budget for a first visit's load time, as a fraction of learnGitBranching's load time.
 const FIRST_VISIT_BUDGET: f64 = 0.5;
 
 /// How many page loads to measure. One extra load runs first to warm up the server and browser.
@@ -58,7 +58,7 @@ const SCROLLBACK_RUNS: usize = 300;
 const SCROLLBACK_LINES: usize = 10_000;
 const LARGE_OUTPUT_RUNS: usize = 5;
 
-/// The input that a long session repeats. It starts and ends at the CMU prompt.
+/// The lines that the long-session benchmark repeats. Each round starts and ends at the CMU prompt.
 const ROUND: [&str; 20] = [
     "loginHSM CO admin co12345",
     "listUsers",
@@ -129,8 +129,8 @@ const RUN_FIRST_COMMAND: &str = "
         }
     }).observe(document, { childList: true, subtree: true, characterData: true });";
 
-/// A script that sets `window.promptAt` when the first prompt appears, and `window.wholeAt` when
-/// the Users table does. That table needs the last chunk, so it marks the end of loading.
+/// A script that sets `window.promptAt` when the first prompt appears and `window.wholeAt` when the
+/// Users table appears. That table needs the last chunk, so it marks the end of loading.
 const WATCH_PAGE_LOAD: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
@@ -473,9 +473,9 @@ impl Timing {
 
 /// Enters each line with a key event as soon as the terminal is ready, and times the response.
 ///
-/// Yew splits long work across several tasks, so key handling counts as finished at the first task
-/// that finds the output in the DOM. Rendering counts as finished at a task queued from the next
-/// animation frame.
+/// Yew splits long work across several browser tasks, so the script checks the DOM after each task
+/// and stops timing the key press once the output is there. To time rendering, it queues a task
+/// from the next animation frame, and that task runs after the frame is painted.
 fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Timing> {
     let script = "
         const task = () => new Promise(resolve => {

@@ -37,8 +37,9 @@ const COMMANDS: [&str; 3] = [
 ];
 const RUNS: usize = 61;
 
-/// The first argument of the helper process that measures one run. The operating system reports
-/// peak memory only for all of a process's children together, so each run needs its own parent.
+/// The flag that runs this benchmark as a helper process to measure one command. The operating
+/// system reports one peak memory figure for all of a process's children, so each run needs its own
+/// parent.
 const MEASURE_FLAG: &str = "--measure-one-run";
 
 fn main() {
@@ -196,7 +197,7 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     )
     .unwrap();
 
-    // Creating an HSM and deleting one each trigger a backup.
+    // Each round produces two backups: one from creating an HSM and one from deleting it.
     let cluster = format!("--cluster-id {}", world.cluster.id());
     for round in 0..backups / 2 {
         let key = format!("--filter attr.label=key-{}", round * 64 % keys);
@@ -228,8 +229,8 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
         format!("{backups}\n")
     );
 
-    // Grow the audit logs until they're saved by appending, as in any state file that's been in use
-    // for a while.
+    // Grow the audit logs until saves switch to the append-only format, as they do for any state
+    // file that's been in use for a while.
     for _ in 0..30 {
         run(&state, "cli user list", "");
     }
