@@ -47,9 +47,10 @@ const CHAR_WIDTH: usize = 6;
 /// The width and height of the HSM icon at 100% scale.
 const ICON_SIZE: usize = 32;
 
-/// The most lines that a card grows to for users who are logged in or locked out.
+/// The maximum number of lines that a card can grow to for listing logged-in or locked-out users.
 const MAX_USER_LINES: usize = 3;
-/// The most lines for users when the cluster has a single HSM, whose card lists all kinds of users.
+/// The maximum number of user lines on the card of a single-HSM cluster. That card lists all users,
+/// not only those who are logged in or locked out.
 const MAX_USER_LINES_SINGLE_HSM: usize = 6;
 
 /// A rectangle in diagram coordinates, whose origin is at the top left.
@@ -87,8 +88,8 @@ pub struct Card {
     pub labels: Vec<Label>,
     /// The HSM's icon, or `None` for a machine.
     pub icon: Option<HsmIcon>,
-    /// SVG path data for the line from the machine that connects to this card. It's empty for the
-    /// laptop.
+    /// SVG path data for the line that leads to this card from the laptop or the client instance.
+    /// It's empty for the laptop's own card.
     pub link: String,
     /// Whether there's an open connection over the link.
     pub connected: bool,
@@ -260,8 +261,8 @@ pub fn diagram(lab: &Lab, wide: bool) -> Diagram {
 
 /// Returns the SVG path from the bottom of the client instance to an HSM's card.
 ///
-/// With a single row of HSMs, the path drops straight from the bus to the icon. With more rows, it
-/// follows a trunk line down the left margin first.
+/// With a single row of HSMs, the path drops straight to the icon from the horizontal line at
+/// [`BUS_Y`]. With more rows, it first follows a vertical line (the trunk) down the left margin.
 fn hsm_link(start_x: usize, card: Area, layout: &Layout, has_trunk: bool) -> String {
     let Area { x, y, .. } = card;
     let icon_center = layout.icon_x(card) + layout.icon_size() / 2;
@@ -423,7 +424,8 @@ fn add_detailed_labels(
         card.add_label(right - PADDING, y, "count", count_label);
     }
 
-    // A lone HSM's card looks like a complete list, so use the last line to point out if it isn't.
+    // With one HSM, the card appears to list every user. If some don't fit, reserve the last line
+    // to say so.
     let overflows =
         layout.user_lines == MAX_USER_LINES_SINGLE_HSM && user_count > layout.user_lines;
     let listed = if overflows {
