@@ -12,7 +12,7 @@ fn main() {
     hsm_dojo::web::run();
 }
 
-/// The split points of the release build (see `docs/loading.md`).
+/// The entry points at which the release build is split into chunks (see `docs/loading.md`).
 ///
 /// The first call to each `wasm_split` function downloads the files of its chunk.
 #[cfg(in_parts)]

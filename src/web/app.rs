@@ -34,7 +34,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let route = use_route();
     let settings = use_state_eq(storage::settings);
     use_root_attributes(*settings);
-    // Memoized so that rendering the header again doesn't also render the lab.
+    // Memoized so that re-rendering the header doesn't also re-render the lab.
     let choose = use_callback(settings.setter(), |new_settings: Settings, setter| {
         storage::save_settings(new_settings);
         setter.set(new_settings);
@@ -58,7 +58,8 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
     storage::use_unload_confirmation();
 
-    // Memoized so that a new lab stays open after its first command turns it into a saved lab.
+    // Decide this once per page. A new lab is saved after its first command, and a saved lab needs
+    // `Chunk::Rest`, so checking again would close the lab until that chunk loaded.
     let route_needs_rest = use_memo((route.clone(), *generation), |(route, _)| {
         loading::needs_rest_chunk(route)
     });
@@ -151,7 +152,7 @@ fn masthead(notice: Html, settings_dialog: Html) -> Html {
     }
 }
 
-/// Sets the window title, and clears the status message when the learner goes to another page.
+/// Sets the window title and clears the status message when the learner goes to another page.
 #[hook]
 fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
     let previous = use_mut_ref(|| (String::new(), String::new()));
@@ -161,8 +162,9 @@ fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
         move |(route, message)| {
             browser::set_title(&route.title());
 
-            // An import sets its message and the URL together, before `route` catches up. Comparing
-            // URLs instead of routes keeps that message on the page that the import opens.
+            // An import changes the message and the URL at the same time, but `route` updates
+            // later. Compare URLs instead of routes so that this late update doesn't clear the
+            // import's message.
             let hash = browser::hash();
             let (previous_message, previous_hash) =
                 previous.replace((message.clone(), hash.clone()));

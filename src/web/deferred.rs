@@ -1,9 +1,9 @@
 //! The chunks that load after the first screen, and the entry points into them.
 //!
 //! A chunk holds either programs, which the lab finds through the [`registry`], or pages.
-//! `scripts/seal` follows the calls from each `register_` function and moves the code that only
-//! those functions reach into separate files. Calling an entry point directly from elsewhere still
-//! works, but it moves that page into the first download.
+//! `scripts/seal` finds the code that's reachable only from the `register_` functions and moves it
+//! into separate files. Calling an entry point directly from elsewhere still works, but it pulls
+//! that page's code into the first download.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -37,11 +37,13 @@ pub enum Chunk {
     Tools,
     /// All remaining programs and learner pages, and the code that reads saved labs.
     Rest,
-    /// The instructor pages. This chunk loads only on demand and includes all the others.
+    /// The instructor pages. This chunk loads only on demand, and loading it also loads all the
+    /// others.
     Teaching,
 }
 
-/// The pages that learners use besides the home page and the lab.
+/// The entry points for the learner pages other than the home page and the lab, and for the
+/// Settings dialog and the learning platform connection.
 pub(super) struct LearnerPages {
     pub page: fn(&Route, Option<Rc<Lesson>>) -> Html,
     /// Wraps a lab in the exam page, if there's an exam.
@@ -71,7 +73,7 @@ static SAVED_LABS: SavedLabs = SavedLabs {
     task_form: lesson::task_form,
 };
 
-/// The pages for instructors, and the lesson loader that they share with the tasks page.
+/// The entry points for the instructor pages and the lesson loader, which the tasks page also uses.
 pub(super) struct InstructorPages {
     pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
     pub load_lesson: fn(&str, &str) -> Result<Rc<CustomLesson>, String>,

@@ -1,6 +1,7 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each module here is re-exported by the module that had those names.
+//! Each submodule holds the deprecated aliases for one module of the web app, which re-exports
+//! them.
 
 pub mod root {
     #[deprecated = "renamed to `panel`"]

@@ -20,7 +20,8 @@ pub fn group(tag: &'static str, class: &str, children: Vec<Html>) -> Html {
     html! { <@{tag} class={classes!(class.to_owned())}>{ for children }</@> }
 }
 
-/// Sets the key that identifies an element among its siblings. Other kinds of nodes are unchanged.
+/// Sets the Yew key that identifies `element` among its siblings. If the node isn't an HTML
+/// element, it's returned unchanged.
 pub fn keyed(key: &str, element: Html) -> Html {
     match element {
         VNode::VTag(tag) => {
@@ -115,7 +116,7 @@ pub const fn bool_attribute(value: bool) -> &'static str {
     if value { "true" } else { "false" }
 }
 
-/// Renders the `<main>` element of a text page, which is the target of the skip link.
+/// Renders a text page's `<main>` element, which the "Skip to main content" button focuses.
 pub fn page(class: &str, children: Vec<Html>) -> Html {
     html! {
         <main id="main" tabindex="-1" class={classes!("page", class.to_owned())}>

@@ -52,8 +52,9 @@ pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
     }
 }
 
-/// Returns `true` for a page that can't open until [`Chunk::Rest`] has loaded. Besides the pages in
-/// that chunk, this is any lab that starts from saved state, which can include any program.
+/// Returns `true` if the page for `route` can't open until [`Chunk::Rest`] has loaded. That applies
+/// to the pages in that chunk, and to any lab that starts from saved state, because any program
+/// could be running in it.
 pub fn needs_rest_chunk(route: &Route) -> bool {
     match route {
         Route::Lab(LabAddress::Custom { .. }) => true,
@@ -89,7 +90,7 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
 /// The download starts after a short delay unless `immediately` is set, and is retried if it fails.
 #[hook]
 pub fn use_chunk(chunk: Option<Chunk>, immediately: bool) -> Option<Html> {
-    // Setting this renders the caller again, which then requests the next chunk.
+    // Setting this state re-renders the calling component, which then requests the next chunk.
     let last_attempt = use_state(|| None);
     let status = match *last_attempt {
         Some((attempted, status)) if Some(attempted) == chunk => status,

@@ -15,10 +15,11 @@ use super::{
     storage::{self, RecoveryReason},
 };
 
-/// The query string that requests a reset of the URL's lab at startup.
+/// The query string that tells the app, at startup, to reset the lab named in the URL fragment.
 const RESET_QUERY: &str = "?aside";
 
-/// The session storage key for the route of the lab that the crash page offered to reset.
+/// The session storage key under which the crash page records the route of the lab it offered to
+/// reset.
 ///
 /// Any site can link to a URL with [`RESET_QUERY`], so a reset is honored only for this route.
 const OFFERED_RESET_KEY: &str = "hsm-dojo.offered";
@@ -119,7 +120,8 @@ fn offer_reset(document: &Document, page: &Element) -> Option<()> {
 
 /// Resets a lab, keeping a recovery copy, if the learner followed the crash page's reset link.
 ///
-/// Returns `None` if the URL doesn't request a reset or the request couldn't be removed from it.
+/// Returns `None` if the URL doesn't request a reset, or if [`RESET_QUERY`] couldn't be removed
+/// from the URL afterward.
 pub fn reset_lab_if_requested() -> Option<()> {
     let window = web_sys::window()?;
     let offered = take_offered_reset();
@@ -148,7 +150,8 @@ pub fn reset_lab_if_requested() -> Option<()> {
         .ok()
 }
 
-/// Removes and returns the route that the crash page offered to reset, so it's valid only once.
+/// Returns the route that the crash page offered to reset, and removes it from session storage so
+/// that the offer can be used only once.
 fn take_offered_reset() -> Option<String> {
     let storage = session_storage()?;
     let offered = storage.get_item(OFFERED_RESET_KEY).ok()?;

@@ -25,7 +25,8 @@ pub enum LabAddress {
     /// A task or custom lesson. Its preset and operating system aren't part of the address, because
     /// they're stored in the browser with the lesson.
     Custom {
-        /// The number that follows the prefix in the lesson's ID, where it's in hexadecimal.
+        /// The numeric part of the lesson's ID. The ID is a fixed prefix followed by this number in
+        /// hexadecimal.
         number: u64,
         /// The time limit in minutes, if the lesson is taken as an exam.
         exam: Option<u32>,
@@ -124,8 +125,8 @@ impl LabAddress {
         Some(Self::Sandbox { preset, flavour })
     }
 
-    /// Returns the address of a lab that was created from `start`, or `None` if no address in this
-    /// version matches it.
+    /// Returns the address of a lab that was created from `start`, or `None` if this version of the
+    /// app has no such lab, for example because it doesn't have the lesson.
     pub fn from_start(start: &Start) -> Option<Self> {
         let address = match start.lesson.as_deref() {
             Some(id) => Self::lesson(id)?.with_exam(start.exam),
@@ -187,8 +188,8 @@ impl LabAddress {
         }
     }
 
-    /// Returns `true` if the lab is saved in the browser. Only the `big` preset's sandbox isn't,
-    /// because it doesn't fit.
+    /// Returns `true` if the lab can be saved in the browser. The only exception is the sandbox
+    /// with the `big` preset, which is too large for browser storage.
     pub fn is_storable(self) -> bool {
         !matches!(
             self,

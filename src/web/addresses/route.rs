@@ -32,7 +32,8 @@ pub enum Route {
     Worksheet(String),
     /// The learner's result for a lesson.
     Result(LabAddress),
-    /// The learner's task list (`None`), or a shared task link with the text that follows `task/`.
+    /// The learner's task list (`None`), or a link to a shared task. For a link, the string is the
+    /// part of the URL after `task/`.
     Tasks(Option<String>),
     /// An instructor page, with the path and query that follow `instructors/`.
     Instructors(String),
@@ -89,7 +90,7 @@ fn percent_decode(text: &str) -> String {
     js_sys::decode_uri_component(text).map_or_else(|_| text.to_owned(), String::from)
 }
 
-/// Returns the current route, and renders the component again whenever it changes.
+/// Returns the current route and re-renders the component whenever the route changes.
 #[hook]
 pub fn use_route() -> Route {
     let route = use_state_eq(|| Route::parse(&browser::hash()));

@@ -12,7 +12,7 @@ use crate::exchange_file;
 /// A `blob:` URL for a generated file. Dropping it revokes the URL.
 pub type FileUrl = ObjectUrl;
 
-/// Returns the files selected in the file input that an event targets.
+/// Returns the files that the learner selected in the file input that fired `event`.
 ///
 /// This also clears the input, so that selecting the same files again fires another event.
 pub fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
@@ -64,7 +64,7 @@ pub fn read_text(file: &File, on_done: impl FnOnce(Option<String>) + 'static) {
     });
 }
 
-/// Has the browser download `text` as a file called `name`.
+/// Downloads `text` to the learner's computer as a file called `name`.
 pub fn download(name: &str, text: &str) {
     let url = FileUrl::from(Blob::new(text));
     _ = click_link(&url, name);

@@ -17,7 +17,8 @@ fn wait(promise: Promise, on_done: Box<dyn FnOnce(Settled)>) {
     yew::platform::spawn_local(async move { on_done(JsFuture::from(promise).await) });
 }
 
-/// Passes a callback to `start`, waits until it's called, and returns its argument.
+/// Adapts a callback-based operation to `async`. Calls `start` with a callback and resolves to the
+/// value that's eventually passed to that callback.
 pub async fn await_callback(start: impl FnOnce(Box<dyn FnOnce(Option<String>)>)) -> Option<String> {
     let mut start = Some(start);
     let promise = Promise::new(&mut |resolve, _| {

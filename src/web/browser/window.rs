@@ -5,7 +5,7 @@ use web_sys::{Event, UrlSearchParams, VisualViewport};
 
 use super::set_root_style;
 
-/// The narrowest window, in CSS pixels, in which the terminal is focused automatically. On narrower
+/// The minimum window width, in CSS pixels, for focusing the terminal automatically. On narrower
 /// screens, focusing it would open the on-screen keyboard.
 pub const WIDE_MIN_WIDTH: f64 = 768.0;
 

@@ -1,4 +1,4 @@
-//! A handle to the web worker whose script the HTML page declares in `data-worker`.
+//! A handle to the web worker. Its script URL comes from the page's `data-worker` attribute.
 //!
 //! We don't use `gloo-worker` because it pulls in `bincode` and `futures`, and our messages are
 //! plain strings.

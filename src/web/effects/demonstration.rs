@@ -58,7 +58,7 @@ impl Pace {
     }
 }
 
-/// Types and submits each line of the model's demonstration, and stops if the learner takes over.
+/// Types and submits each line of the running demonstration, stopping if the learner takes over.
 #[hook]
 pub fn use_demonstration(handle: &LabHandle) {
     let current_line = handle.model().demonstration().and_then(|demonstration| {
@@ -104,7 +104,8 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
         } else if pause_ticks > 0 {
             pause_ticks -= 1;
         } else if !is_submitted {
-            // The timer keeps running while the line waits for a chunk, so submit it only once.
+            // If the line has to wait for a chunk to load, this timer keeps firing. The flag keeps
+            // it from submitting the line again.
             is_submitted = true;
             remove_typed(terminal, &line);
             handle.dispatch(Action::SubmitDemonstratedLine(number));
@@ -112,7 +113,8 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
     })
 }
 
-/// Clears the input field if it contains a prefix of `line`, so the learner's own text is kept.
+/// Removes the demonstration's partly typed `line` from the input field. If the field holds
+/// anything else, the learner typed it, so it's left alone.
 fn remove_typed(terminal: TerminalId, line: &str) {
     if let Some(input) = input_field(terminal)
         && line.starts_with(&input.value())
@@ -164,7 +166,7 @@ fn is_stop_key(event: &KeyboardEvent) -> bool {
                 "Enter" | "Tab" | "Shift" | "Control" | "Alt" | "Meta" | "F6"
             )
     } else {
-        // Outside a field, Space presses the focused button.
+        // Space doesn't count here, because outside a text field it presses the focused button.
         is_unmodified && (key == "Escape" || (is_character && key != " "))
     }
 }

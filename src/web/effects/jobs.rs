@@ -73,8 +73,8 @@ impl RunnerState {
     /// Picks the next job to run, taking the terminals in round-robin order.
     fn next_job(&self) -> Option<(TerminalId, Rc<Job>)> {
         let model = self.handle.model();
-        // A result that's queued behind a chunk hasn't reached its program yet, so the same job
-        // would run twice.
+        // While a chunk is loading, a finished job's result may still be queued. Its terminal would
+        // appear to be waiting for the job, which would then run twice.
         if model.is_waiting_for_chunk() {
             return None;
         }
@@ -114,7 +114,8 @@ impl Runner {
         let mut state = self.0.borrow_mut();
         let Some((terminal, job)) = state.next_job() else {
             if state.worker.is_none() {
-                // The learner canceled the command, so the next one shouldn't inherit its backoff.
+                // No job is waiting, so the learner must have canceled the command after the worker
+                // failed. Reset the backoff for the next command.
                 state.failures = 0;
                 state.timer = None;
             }

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::web::{browser, state::LabHandle};
 
-/// The state that triggers a scroll when it changes.
+/// The values that [`use_reveal`] watches. A change to any of them scrolls the lesson pane.
 #[derive(Clone, PartialEq)]
 struct ScrollTrigger {
     step_id: Option<String>,

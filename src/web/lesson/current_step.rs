@@ -54,7 +54,7 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
         </section>
     };
 
-    // The header is sticky, so scrolling to the step needs a separate anchor.
+    // The step's header is sticky and stays in view, so it can't be the scroll target.
     let anchor = html! { <span id="current-step" /> };
     Html::from_iter([anchor, group("div", "step-header", header), section])
 }
@@ -118,7 +118,7 @@ pub fn step_status(handle: &LabHandle) -> Html {
     let last_step = handle.model().lab().steps().pop();
     let message = match (handle.model().current_step(), last_step) {
         (Some(step), _) => format!("{}: {}", progress_label(handle), step.title),
-        // Completion was already announced before the optional last step.
+        // If the last step is optional, "Lesson complete." was already announced when it began.
         (None, Some((last, _))) if last.optional => "No steps remaining.".to_owned(),
         (None, Some(_)) => "Lesson complete.".to_owned(),
         (None, None) => String::new(),

@@ -7,7 +7,8 @@ use crate::web::{
     state::{Action, LabHandle},
 };
 
-/// Renders a Stop button while "Show me" is typing, and reveals any password that it has set.
+/// Renders a Stop button while "Show me" is typing. If "Show me" has set a user's password, this
+/// also tells the learner what that password is.
 pub fn demonstration_status(handle: &LabHandle) -> Html {
     let model = handle.model();
     let mut messages = Vec::new();

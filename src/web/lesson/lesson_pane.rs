@@ -32,7 +32,8 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
         connect_shortcut(on_connect)
     };
 
-    // A completed lesson has this link in its summary, and an exam has to be submitted first.
+    // Omit "Save result" from a completed lesson, whose summary already has the link, and from an
+    // exam, which has to be submitted first.
     let has_started = has_progress || !lab.tally().has_no_activity();
     let result_link = if has_started && !lab.is_exam() && !lab.is_complete() {
         let href = addresses::result_hash(&lesson.id);

@@ -40,7 +40,8 @@ fn render_block(handle: &LabHandle, block: &Block) -> Html {
 /// Inserting doesn't run the command. Multiline code is meant for a shell or file outside the lab,
 /// so it can only be copied.
 fn code_block(handle: &LabHandle, code: &str) -> Html {
-    // Long lines wrap in a narrow pane. The count keeps learners from pressing Enter at each wrap.
+    // Show the line count so that learners don't mistake a wrapped line for several lines and press
+    // Enter partway through it.
     let line_count = match code.lines().count() {
         1 => "1 line".to_owned(),
         count => format!("{count} lines"),
@@ -83,8 +84,8 @@ fn copy_button(handle: &LabHandle, code: &str) -> Html {
     quiet_button("Copy", Some(accessible_name), onclick)
 }
 
-/// Renders a line of code so that it wraps between words if possible, then after a path separator,
-/// and inside a name only as a last resort.
+/// Renders a line of code with preferred wrap points. It wraps between words if possible, otherwise
+/// after a path separator, and in the middle of a name only as a last resort.
 fn code_line(line: &str) -> Html {
     let mut children = Vec::new();
     for token in line.split_inclusive([' ', '\n']) {

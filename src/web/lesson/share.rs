@@ -170,7 +170,7 @@ fn download(handout: &Handout) -> Outcome {
     .into()
 }
 
-/// Completes the sentence "The task is set up ...".
+/// Returns "for practice" or a description of the exam, worded to follow "The task is set up".
 fn describe_purpose(handout: &Handout) -> String {
     match handout.exam_minutes {
         Some(minutes) => {
@@ -205,7 +205,8 @@ fn create_link(handout: &Handout) -> Outcome {
     }
 }
 
-/// Opens the task in practice mode, because only the first attempt at an exam counts.
+/// Opens the task in practice mode. Only the first attempt at an exam counts, so previewing it as
+/// an exam would use up that attempt.
 fn preview(handout: &Handout) -> Outcome {
     let practice = Handout {
         exam_minutes: None,

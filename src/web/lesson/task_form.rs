@@ -50,7 +50,7 @@ struct FormState {
     revision: u64,
 }
 
-/// Captures the lab's current state as the task's starting point, and saves it to storage.
+/// Captures the lab's current state as the task's starting point and saves it to storage.
 fn capture_start(handle: &LabHandle) -> Rc<TaskStart> {
     let screens = storage::serialize_screens(&handle.model().screens(), ScreenHistory::default());
     let start = TaskStart {

@@ -202,8 +202,8 @@ fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callbac
     group("div", "field", children)
 }
 
-/// Builds a one-item list with the condition that the picker describes, or returns an error message
-/// if the values don't form a valid goal.
+/// Builds a condition from the type and values selected in the picker, and returns it as a one-item
+/// list. Returns an error message if the values don't form a valid goal.
 fn new_criterion(kind_id: &str, values: &[String]) -> Result<Vec<TaskCriterion>, String> {
     let values: Vec<_> = values.iter().map(String::as_str).collect();
     let criterion = TaskCriterion::new(kind_id, &values);

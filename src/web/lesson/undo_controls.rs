@@ -10,7 +10,7 @@ use crate::{
     },
 };
 
-/// The maximum number of commands that the history lists in each direction.
+/// The maximum number of commands that the history lists for undo, and separately for redo.
 const MAX_HISTORY_ITEMS: usize = 30;
 
 pub fn undo_controls(handle: &LabHandle) -> Html {

@@ -37,8 +37,8 @@ fn fetch_after(delay_ms: u32, on_loaded: impl FnOnce(Rc<Certificates>) + 'static
             return;
         }
 
-        // HTTP caches are keyed by URL, so adding the digest keeps them from serving another
-        // version. The service worker ignores the query string, since it has only one version.
+        // Put the file's digest in the URL so that HTTP caches can't serve a different version. The
+        // service worker ignores the query string, since it caches only one version.
         let [a, b, c, d, ..] = DIGEST;
         let url = format!("assets.pem?{a}.{b}.{c}.{d}");
         browser::fetch_text(&url, move |response| {

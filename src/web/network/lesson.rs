@@ -159,7 +159,8 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
             return;
         }
         if failure.status.is_some() {
-            // The server responded without the lesson, so it likely has another version of the app.
+            // The server responded but didn't send the lesson, so it's probably hosting a different
+            // version of the app. Reload to get that version.
             browser::reload();
         } else {
             last_failure.set(Some(Failure {
@@ -172,8 +173,8 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     Err(error_page(exercise, failure, retry))
 }
 
-/// Starts downloading a lesson. If the learner is still on the same visit when the download ends,
-/// `set_failure` receives the outcome, which also triggers a render.
+/// Starts downloading a lesson. When the download ends, this passes the outcome to `set_failure`,
+/// which triggers a render. That's skipped if `visit` is stale because the learner navigated away.
 fn start_fetch(
     exercise: Exercise,
     visit: u32,
@@ -222,7 +223,8 @@ fn loading_page() -> Html {
     )
 }
 
-/// Renders a failed download. A retry uses the same elements, so the button doesn't lose focus.
+/// Renders the error page for a failed download. The page keeps the same elements during a retry,
+/// so the retry button doesn't lose focus.
 fn error_page(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> Html {
     let message = if failure.retrying {
         "Retrying…".to_owned()

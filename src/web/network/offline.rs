@@ -26,7 +26,7 @@ const READY_MESSAGE_MS: u32 = 10_000;
 /// How often to repeat the request for a new service worker to take over.
 const UPDATE_RETRY_MS: u32 = 1_000;
 
-/// The last line of `static/sw.js`, which shows that a response is that file and isn't truncated.
+/// The last line of `static/sw.js`, used to check that the server sent the right file in full.
 const SIGNATURE: &str = "// hsm-dojo";
 
 /// The service worker's status, as it's shown in the header.
@@ -85,8 +85,9 @@ pub fn notification_area(
             OfflineStatus::Idle => ("", "", None),
             OfflineStatus::Ready => ("Ready to work offline.", "Dismiss", None),
             OfflineStatus::Unavailable(message) => (message.as_str(), "Dismiss", None),
-            // If no worker is waiting, another tab has already accepted the update. It can't be put
-            // off any longer, because this version's files are gone.
+            // Hide the update during a lesson, but only while the new worker is still waiting.
+            // Otherwise, another tab has already applied the update and this version's cached files
+            // are gone, so the learner needs to know now.
             OfflineStatus::UpdateAvailable(registration)
                 if in_lesson && registration.waiting().is_some() =>
             {
@@ -212,8 +213,8 @@ fn watch_updates(
     watch_controller(container, registration.clone(), set_status.clone());
 }
 
-/// Reports that the app works offline once its first service worker takes control. Any later change
-/// of controller means that another tab has accepted an update.
+/// Reports that the app works offline when its first service worker takes control of the page. If a
+/// different worker takes control later, another tab has accepted an update.
 fn watch_controller(
     container: &ServiceWorkerContainer,
     registration: ServiceWorkerRegistration,
@@ -248,7 +249,8 @@ fn verify_and_report(
     let url = format!("sw.js?{}", browser::seed());
     browser::fetch_text(&url, move |response| match response {
         Ok(text) if text.trim_end().ends_with(SIGNATURE) => set_status.set(status),
-        // HTML, such as a sign-in page, can't be the installed worker, so it proves nothing.
+        // An HTML response, such as a sign-in page, couldn't have been installed as a worker, so it
+        // says nothing about the one that was. Leave that worker registered.
         Ok(text) if text.trim_start().starts_with('<') => {}
         Ok(_) => {
             _ = registration.unregister();
@@ -271,6 +273,7 @@ fn apply_update(registration: &ServiceWorkerRegistration) {
     // If the worker is unreachable, the page just keeps running the current version.
     let request_takeover = move || _ = worker.post_message(&JsValue::from_str("update"));
     request_takeover();
-    // Chromium drops the request if the old worker receives an event at the wrong moment.
+    // Keep repeating the request, because Chromium can drop it if the old worker receives an event
+    // at the same time.
     Interval::new(UPDATE_RETRY_MS, request_takeover).forget();
 }

@@ -18,13 +18,14 @@ use crate::{
     },
 };
 
-/// How often the countdown checks the time. A full second would occasionally skip a number.
+/// How often the countdown checks the time. Checking only once per second would occasionally make
+/// the display skip a second.
 const TICK_MILLIS: u32 = 250;
 
 /// The minutes remaining at which the countdown warns the learner, in ascending order.
 const WARNING_MINUTES: [u64; 2] = [1, 5];
 
-/// The rules that follow the time limit on the introduction page.
+/// The exam rules that the introduction page lists after the time limit.
 const RULES: [&str; 4] = [
     "Hints, coaching tips, \"Show me,\" and \"Undo\" are turned off. As on a real HSM, you can't \
      take back a command.",
@@ -81,7 +82,8 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
     }
 }
 
-/// Returns `page`, or a redirect if the same lesson has an exam in progress at another address.
+/// Returns `page`, unless the learner is taking the same lesson as an exam at another address. In
+/// that case, this redirects to the exam.
 ///
 /// Practicing the lesson or reading an earlier result would give the learner an unfair advantage.
 pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {

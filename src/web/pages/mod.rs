@@ -65,9 +65,11 @@ pub fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html
     })
 }
 
-/// Renders a page that needs a lesson, falling back to the custom lesson saved for `address`.
+/// Calls `render` with `lesson`, or with the custom lesson saved for `address` if `lesson` is
+/// `None`.
 ///
-/// The page is replaced if there's no such lesson, or if the lesson has an exam in progress.
+/// Shows an error page instead if there's no such lesson, and redirects to the exam if one is in
+/// progress for the lesson.
 fn page_with_lesson(
     address: LabAddress,
     lesson: Option<Rc<Lesson>>,

@@ -47,7 +47,7 @@ impl Pane {
     }
 }
 
-/// Returns the selected pane, and keeps keyboard focus in step with it.
+/// Returns the selected pane and keeps keyboard focus in sync with it.
 ///
 /// Selecting the terminal focuses its input. The terminal is also selected automatically when the
 /// app inserts a command. A demonstration doesn't move focus, because that would open the keyboard
@@ -78,7 +78,7 @@ pub fn use_selected_pane(address: LabAddress, handle: &LabHandle) -> UseStateHan
         }
     });
 
-    // A paused demonstration is waiting for the learner to type something.
+    // A paused demonstration is waiting for the learner to type a password, so focus the terminal.
     use_effect_with(handle.model().is_demonstration_paused(), move |is_paused| {
         if *is_paused {
             after_render(move || browser::focus_terminal(terminal));

@@ -26,7 +26,8 @@ struct LearningPath {
     includes: fn(&Entry) -> bool,
 }
 
-/// The paths in display order. For the retirement date, see `docs/reference/cloudhsm-cli.md` 14.
+/// The learning paths in display order. The retirement date that their text mentions comes from
+/// `docs/reference/cloudhsm-cli.md` 14.
 const PATHS: [LearningPath; 4] = [
     LearningPath {
         name: "CMU",
@@ -65,7 +66,7 @@ const PATHS: [LearningPath; 4] = [
     },
 ];
 
-/// Returns `true` if `lesson` is an alternative version of the one before it.
+/// Returns `true` if `lesson` is the Windows version of the preceding lesson in the catalog.
 fn is_variant(lesson: &Entry) -> bool {
     lesson.host == "windows"
 }
@@ -90,8 +91,8 @@ impl LearningPath {
 
     /// Returns the lesson to suggest, or `None` if the path hasn't been started or is finished.
     ///
-    /// A lesson that's in progress comes first, then the one after the last completed lesson, then
-    /// any that the learner skipped.
+    /// In order of preference, this picks a lesson that's in progress, the lesson after the last
+    /// completed one, or a lesson that the learner skipped.
     fn next_lesson(&self, progress: &SavedProgress) -> Option<&'static Entry> {
         let lessons = self.lessons();
         if let Some(lesson) = lessons
@@ -118,7 +119,8 @@ impl LearningPath {
     }
 }
 
-/// Renders a button that opens the first lesson of each path that a new learner can start with.
+/// Renders a start button for each path that's suitable for new learners. The button opens the
+/// path's first lesson.
 pub fn start_buttons() -> Html {
     let cards = PATHS.iter().filter_map(|path| {
         let label = path.start_label?;

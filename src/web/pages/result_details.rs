@@ -12,7 +12,8 @@ use crate::{
     },
 };
 
-/// The maximum number of items to render in each list, because a file can contain any number.
+/// The maximum number of items to render in each list. A result file is untrusted, so its lists
+/// could be arbitrarily long.
 const MAX_ITEMS: usize = 500;
 
 /// Renders the learner's name, the exercise, and the details of each attempt.

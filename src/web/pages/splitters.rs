@@ -33,8 +33,8 @@ pub enum Side {
 }
 
 impl Side {
-    /// Returns the name that serves as the splitter's element ID, its setting, and its CSS custom
-    /// property.
+    /// Returns the splitter's element ID, which is also the name of the setting and the CSS custom
+    /// property that hold its pane's width.
     fn id(self) -> &'static str {
         WIDTHS[self as usize]
     }

@@ -59,7 +59,7 @@ pub fn TasksPage() -> Html {
     page("", children)
 }
 
-/// Reads a shared JSON file or a lesson's TOML source.
+/// Reads a task or custom lesson from a file, which can be either shared JSON or TOML source.
 async fn read_task_file(file: &web_sys::File) -> Result<Handout, String> {
     let name = file.name();
     let text = browser::read_exchange_file(file).await?;

@@ -22,13 +22,13 @@ const FIELDS: [(&str, &str, &str); 8] = [
     ("sheet-witnesses", "Witnesses", ""),
 ];
 
-/// Marks the field that defaults to the cluster ID in the URL. The app's own links never include an
-/// ID, because its clusters aren't real.
+/// A sentinel default in [`FIELDS`] that's replaced by the cluster ID from the URL. The app's own
+/// links never include an ID, because its clusters aren't real.
 const CLUSTER_FROM_URL: &str = "here";
 
 const PASSWORD_LABEL: &str = "Password (write by hand)";
 
-/// The line to write on, which stands in for an empty value in the downloaded file.
+/// A blank for the learner to fill in by hand. It replaces empty values in the downloaded file.
 const BLANK_LINE: &str = "________________________________________";
 
 const WHY_IT_MATTERS: [&str; 4] = [

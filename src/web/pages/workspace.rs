@@ -33,13 +33,14 @@ use crate::{
 /// Properties for [`Workspace`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct WorkspaceProps {
-    /// The lab to open. It's loaded only on the first render, so a different lab needs a new key.
+    /// The lab to open. It's read only on the first render, so to open a different lab, give the
+    /// component a new `key`.
     pub address: LabAddress,
     /// The lab's built-in lesson, or `None` for a sandbox, task, or custom lesson.
     pub lesson: Option<Rc<Lesson>>,
     /// The HSMs' certificates, or `None` until they've been fetched.
     pub certificates: Option<Rc<Certificates>>,
-    /// The next chunk to load. It's a property only so that the page renders again as chunks load.
+    /// The next chunk to load. This property exists only to re-render the page as each chunk loads.
     pub next_chunk: Option<Chunk>,
     /// The loading or error message to show while input is waiting for a chunk.
     pub placeholder: Html,
@@ -83,7 +84,8 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     } else {
         "in-sandbox"
     };
-    // The part of the cluster panel that the lesson is about, which projector view keeps on screen.
+    // Projector view keeps this section of the cluster panel on screen, because it's the subject of
+    // the lesson.
     let featured_section = lesson
         .and_then(|lesson| lesson.featured_view.as_deref())
         .filter(|section| !lab.conceals(section));
@@ -175,8 +177,8 @@ fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     });
 }
 
-/// Opens the lab on the first render. Returns a handle to it, along with the state of its storage
-/// record when it was opened.
+/// Opens the lab on the first render. Returns a handle to the lab and the initial state of its
+/// storage record.
 #[hook]
 fn use_lab(
     address: LabAddress,

@@ -25,7 +25,8 @@ pub fn account_diagram(handle: &LabHandle) -> Html {
     let Some(view) = view::account(world) else {
         return Html::default();
     };
-    // Labs about keys start after cluster setup, and they need the space for their HSMs.
+    // Key management labs start with the cluster already set up, so hide this diagram to leave more
+    // room for the HSMs, unless a change is pending.
     if handle.model().lab().start().preset.is_for_key_management() && view.pending.is_none() {
         return Html::default();
     }
@@ -49,7 +50,7 @@ struct AccountProps {
     view: AccountView,
     /// The real time until the pending change completes, or `None` if nothing is pending.
     wait_millis: Option<u64>,
-    /// Advances the lab's clock to when the pending change completes.
+    /// Skips the wait by advancing the lab's clock until the pending change completes.
     finish_wait: Callback<()>,
 }
 

@@ -41,8 +41,8 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 
 /// Returns the tool whose commands to list.
 ///
-/// The learner's selection applies as long as the same program is running in the terminal.
-/// Otherwise, this picks the running tool, or the first tool if none is running.
+/// A tool that the learner selected stays selected until a different program runs in the terminal.
+/// Without a selection, this returns the running tool, or the first tool if none is running.
 fn selected_tool(
     handle: &LabHandle,
     tools: &[&'static str],

@@ -86,7 +86,8 @@ pub fn show_message(handle: &LabHandle, message: String) {
     handle.dispatch(Action::Panel(PanelChange::Status(message)));
 }
 
-/// Renders a placeholder for a section of the panel that would give away the current step's answer.
+/// Renders a placeholder for `section` if the current step conceals it to avoid giving away the
+/// answer.
 ///
 /// A step can conceal `users`, `audit`, or `picture`. Returns `None` if `section` isn't concealed.
 pub fn concealed_placeholder(handle: &LabHandle, section: &str) -> Option<Html> {

@@ -13,7 +13,8 @@ use crate::{
     },
 };
 
-/// The gate from the app's icon, which represents an HSM. It fits in a 32-unit square.
+/// SVG path data for the HSM icon, which is the gate from the app's logo. It fits in a 32-unit
+/// square.
 const GATE_PATH: &str = "M2 4q14 3 28 0v5q-14 1.5-28 0zM8 9h4v19H8zm12 0h4v19h-4zM4 12h24v3H4z";
 
 const KEYHOLE_PATH: &str = "M13 20a3 3 0 1 1 5 2.2V28h-4v-5.8A3 3 0 0 1 13 20z";
@@ -129,8 +130,8 @@ fn gate_icon(gate: HsmIcon) -> Html {
 
 /// Renders each HSM's latest event as a pulse that travels along the link and flashes on the card.
 ///
-/// `frame` also flashes if the events activated the cluster. Each batch of events has a new key, so
-/// its animation plays exactly once.
+/// `frame` also flashes if the events activated the cluster. Each batch of events gets a new Yew
+/// key, which recreates the elements so that the animation plays exactly once.
 fn event_pulses(handle: &LabHandle, cards: &[Card], frame: Area) -> Html {
     let pulses = handle.model().pulses();
     let mut groups = Vec::new();

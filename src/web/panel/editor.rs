@@ -1,7 +1,7 @@
 //! The text editor in the Files tab.
 //!
 //! The editor also stands in for terminal editors such as `vim` and `nano`. In that case, the
-//! running program saves the file, so its user's permissions apply.
+//! emulated program saves the file with the permissions of the user who started it.
 
 use dojo_base::program::FileFailure;
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
@@ -30,7 +30,7 @@ const VIM_HELP: &str = "Unlike in vim, you don't need to press \"i\" before you 
 const NANO_HELP: &str = "Press Ctrl-S or Ctrl-O to save and close the editor. If you haven't \
     changed anything, you can press Ctrl-X to close the editor.";
 
-/// A way to close an editor that a program opened.
+/// How the learner closes the editor when it's standing in for a program such as `vim`.
 #[derive(Clone, Copy)]
 enum Exit {
     Save,
@@ -104,7 +104,7 @@ pub fn file_title(path: &str) -> Html {
     html! { <h3 id={TITLE_ID} tabindex="-1">{ text_node(path) }</h3> }
 }
 
-/// Renders a button for the row above an open file.
+/// Renders a button for the toolbar above an open file.
 ///
 /// The button is keyed so that Yew doesn't reuse its element for a different button. Otherwise, a
 /// double-click could trigger two different actions.
@@ -140,8 +140,9 @@ fn close(handle: &LabHandle, exit: Exit) {
     handle.input(Input::File(contents));
 }
 
-/// Returns a handler for `nano`'s shortcuts, which work in any program's editor, and for `vim`
-/// commands typed at the end of the text.
+/// Returns a key handler for saving and exiting. It accepts `nano`'s shortcuts no matter which
+/// program opened the editor. If `is_vim` is set, it also accepts commands such as `:wq` typed at
+/// the end of the text.
 fn on_key_down(handle: &LabHandle, is_vim: bool) -> Callback<KeyboardEvent> {
     let handle = handle.clone();
     Callback::from(move |event: KeyboardEvent| {

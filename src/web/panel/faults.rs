@@ -25,7 +25,8 @@ const ADD_HSM_ID: &str = "add-hsm";
 /// The maximum number of users in the "Logged in elsewhere" list.
 const MAX_USERS: usize = 12;
 
-/// The choices for how many consecutive operations an HSM rejects.
+/// The options that the Faults tab offers for the number of consecutive operations that an HSM
+/// rejects.
 const FAILURE_COUNTS: [u8; 2] = [1, 3];
 
 const INTRO: &str = "Inject a fault to see how the CloudHSM tools respond. A tool doesn't notice a \
@@ -109,8 +110,8 @@ fn parse_faults(value: &str) -> NodeChange {
     NodeChange::Faults(Fault::parse_list(value).unwrap_or_default())
 }
 
-/// Lists the users that another client can log in as, which excludes the appliance user and anyone
-/// who's locked out.
+/// Lists the users that a simulated second client can log in as. The appliance user and locked-out
+/// users are omitted.
 fn login_options(node: &Node) -> Vec<SelectOption> {
     let hsm = node.hsm();
     let logged_in = hsm.logged_in_elsewhere();

@@ -54,7 +54,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     children
 }
 
-/// Returns the machine that the learner selected, defaulting to the one the first terminal is on.
+/// Returns the machine selected in the Files tab, defaulting to the first terminal's machine.
 fn selected_machine(handle: &LabHandle) -> &Machine {
     let model = handle.model();
     let default = if model.is_connected() {
@@ -152,8 +152,8 @@ fn text_contents(entry: &Entry) -> Result<&str, &'static str> {
     }
 }
 
-/// Returns a click handler for a button that disappears once `change` is applied. The handler moves
-/// focus to the element `focus_id`.
+/// Returns a click handler that applies `change` and then focuses the element `focus_id`. Use it
+/// for a button that disappears when clicked.
 fn change_and_focus(
     handle: &LabHandle,
     change: PanelChange,

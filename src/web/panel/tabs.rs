@@ -51,8 +51,9 @@ fn tab_contents(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
     }
 }
 
-/// Returns the tabs to show. The Faults tab appears only if the lab offers faults, and the Keys tab
-/// usually doesn't appear until there's a key.
+/// Returns the tabs to show. The Faults tab appears only if the lab allows faults. The Keys tab
+/// appears if the cluster has keys, the lab is about key management, or the tab is already
+/// selected.
 fn available_tabs(handle: &LabHandle) -> Vec<PanelTab> {
     let lab = handle.model().lab();
     let selected = handle.model().panel().tab;

@@ -20,10 +20,11 @@ use crate::{
     web::browser,
 };
 
-/// The combined timeout for the requests made at launch or at exit, which the learner waits for.
+/// The total time allowed for all of the requests at launch, or all of those at exit. It's short
+/// because the learner is waiting.
 const FOREGROUND_TIMEOUT_MS: u32 = 8_000;
 
-/// The timeout for each of the other requests.
+/// The timeout for each background request, such as a progress report.
 const BACKGROUND_TIMEOUT_MS: u32 = 30_000;
 
 /// The ID of the xAPI state document that holds the lesson's record.
@@ -40,7 +41,7 @@ struct Request {
     /// Whether the request should complete even if the page closes.
     ///
     /// Browsers limit such requests to a combined 64 KiB, so only the session's final requests set
-    /// this. They repeat anything that hasn't been acknowledged.
+    /// this. Those requests resend anything that the platform hasn't acknowledged.
     keepalive: bool,
 }
 
@@ -138,7 +139,8 @@ async fn open_session(launch: Launch) -> Option<LaunchedLesson> {
     let return_url = data.return_url.clone();
     let session = Rc::new(Session::new(launch, data, token));
     if !is_for_credit {
-        // `initialized` normally goes out with the first report, but there won't be one.
+        // The `initialized` statement is normally sent with the first report. A session that isn't
+        // for credit sends no reports, so send the statement now.
         let session = Rc::clone(&session);
         yew::platform::spawn_local(async move {
             let statements = session.pending_statements(None, false);
@@ -194,7 +196,8 @@ struct Session {
     /// The verbs of the statements that have been delivered in this session.
     sent_verbs: RefCell<Vec<Verb>>,
     timestamps: RefCell<Timestamps>,
-    /// The final requests that have no response yet, or `None` until the session starts to end.
+    /// The unanswered requests that end the session. This is `None` until the session starts
+    /// closing.
     closing: RefCell<Option<VecDeque<Request>>>,
 }
 
@@ -231,14 +234,15 @@ impl Session {
         if is_ending {
             verbs.push(Verb::Terminated);
         } else {
-            // A session can't report both `failed` and `passed`, and the learner could still pass.
+            // Hold back `failed` until the session ends. The learner could still pass, and a
+            // session can't report both `failed` and `passed`.
             verbs.retain(|verb| *verb != Verb::Failed);
         }
         verbs
     }
 
-    /// Returns the statements that still have to be sent, in order. Without a report, these only
-    /// start or end the session.
+    /// Returns the statements that still have to be sent, in order. If `report` is `None`, the only
+    /// possible statements are `initialized` and `terminated`.
     fn pending_statements(
         &self,
         report: Option<&Report>,
@@ -263,7 +267,8 @@ impl Session {
             });
         }
 
-        // Interactions might not fit in the final requests, so those wait for the next session.
+        // Interactions could push the final requests over the `keepalive` size limit, so when the
+        // session is ending, leave them for the next one.
         if !is_ending && let Some(report) = report {
             for interaction in &report.interactions {
                 pending.push(PendingStatement {
@@ -357,7 +362,7 @@ impl Session {
             {
                 // 409 means that the platform already has the statement and its response was lost.
                 Some((200..=299 | 409, _)) => {}
-                // A platform is free to reject interactions, and that mustn't hold up the record.
+                // A platform may reject interactions. Keep going so that the record is still saved.
                 Some((400..=499, _)) if statement.verb == Verb::Answered => {}
                 _ => return receipt,
             }
@@ -389,7 +394,7 @@ impl Connection for Session {
         self.close(report.as_ref());
         let requests = self.closing.replace(Some(VecDeque::new()));
         for mut request in requests.unwrap_or_default() {
-            // The page is unloading, so there's no way to wait for a response.
+            // The page is unloading, so let the request outlive it instead of awaiting a response.
             request.keepalive = true;
             _ = request.start(&background_timeout());
         }

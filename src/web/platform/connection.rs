@@ -9,7 +9,8 @@ use crate::platform::Report;
 pub struct Receipt {
     /// Whether the platform accepted the entire report.
     pub is_accepted: bool,
-    /// The names of the one-time items, such as interactions, that must not be sent again.
+    /// The names of the delivered items that may be sent only once, such as interactions. Later
+    /// reports must omit them.
     pub delivered: Vec<String>,
 }
 
@@ -30,8 +31,8 @@ pub trait Connection {
     }
 }
 
-/// The result of connecting to a platform. The error is the learner's ID, if the platform provided
-/// one before the connection failed.
+/// The result of connecting to a platform. On failure, `Err` holds the learner's ID if the platform
+/// had already provided it.
 pub type LaunchResult = Result<LaunchedLesson, Option<String>>;
 
 /// What a platform provides when it launches a lesson.
@@ -43,7 +44,7 @@ pub struct LaunchedLesson {
     pub record: Option<String>,
     /// Whether the learner gets credit for this session. It's `false` in browse and review mode.
     pub is_for_credit: bool,
-    /// The passing score as a fraction of 1, if the platform sets one.
+    /// The passing score, from 0 to 1, if the platform sets one.
     pub mastery: Option<f64>,
     /// Where the "Back to course" link goes. Only cmi5 provides this.
     pub return_url: Option<String>,

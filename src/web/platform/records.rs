@@ -24,8 +24,8 @@ const NEW_ATTEMPT: &str = "The learning platform started a new attempt at this l
 
 /// Marks the browser's saved work as belonging to `learner`.
 ///
-/// If it belonged to someone else, it's first moved to recovery copies. If there's no room for
-/// those, storage is disabled until the page is reloaded.
+/// If the saved work belongs to a different learner, it's first moved to recovery copies. If
+/// there's no room for those, storage is disabled until the page is reloaded.
 pub fn switch_learner(learner: &str) {
     let digest = learner_digest(learner);
     let Ok(storage) = BrowserStorage::open() else {
@@ -40,7 +40,8 @@ pub fn switch_learner(learner: &str) {
         return;
     }
 
-    // If storage is too full for this write, it can't hold any work to keep from the next learner.
+    // Ignore failure. If even this small write doesn't fit, this learner can't save any work that
+    // the next learner might see.
     _ = storage.write(LEARNER_KEY, &digest);
 }
 
@@ -49,8 +50,8 @@ fn learner_digest(learner: &str) -> String {
     to_hex(&Sha256::digest(learner)[..8])
 }
 
-/// Derives a stable number from a learner's ID. Without an ID, it uses the last learner in this
-/// browser, or 0 if there hasn't been one.
+/// Derives a stable seed from a learner's ID. If `learner` is `None`, this returns the seed of the
+/// last learner to use this browser, or 0 if there hasn't been one.
 pub fn learner_seed(learner: Option<&str>) -> u64 {
     let digest = learner
         .map(learner_digest)
@@ -127,8 +128,8 @@ fn import_lab(address: LabAddress, text: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Moves the saved lab to a recovery copy and returns `warning`. If there's no room for a copy, the
-/// lab is kept and there's no warning.
+/// Moves the saved lab to a recovery copy and returns `warning`. If there's no room for a copy,
+/// this leaves the lab in place and returns `None`.
 fn reset_lab(address: LabAddress, warning: &str) -> Option<String> {
     storage::clear_lab(address, RecoveryReason::Platform).ok()?;
     Some(warning.to_owned())

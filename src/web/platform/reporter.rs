@@ -67,8 +67,8 @@ struct Reporter {
     /// then saved only in the browser.
     can_report: bool,
     record: Record,
-    /// The passing score as a fraction of 1. It's cleared after the learner is warned about a low
-    /// score, so that the warning appears only once.
+    /// The passing score, from 0 to 1. It's cleared after the learner is warned about a low score,
+    /// so that the warning appears only once.
     mastery: Option<f64>,
     /// How many interactions (mistakes and drill results) the lab had when it was last observed.
     interaction_count: usize,
@@ -78,7 +78,7 @@ struct Reporter {
     warnings: Vec<String>,
     /// The most recent state of the launched lesson's lab.
     lab: Option<LabHandle>,
-    /// The lab that was open most recently, which may not be the launched lesson.
+    /// The address of the most recently opened lab, which isn't necessarily the launched lesson.
     open_address: Option<LabAddress>,
     is_sending: bool,
     has_unsent_changes: bool,
@@ -284,7 +284,8 @@ impl Reporter {
         }
     }
 
-    /// Falls back to the browser's record, which a later session will report.
+    /// Starts the lesson without a platform connection, using the record in browser storage. A
+    /// later session reports the progress made in the meantime.
     fn start_disconnected(&mut self, learner: Option<&str>) {
         if let Some(learner) = learner {
             records::switch_learner(learner);
@@ -380,8 +381,9 @@ impl Reporter {
 
     /// Builds the report that ends the session.
     ///
-    /// This report never gets a receipt, so its record marks any failing result as delivered in
-    /// advance. The report itself keeps the earlier list, so that the result is still sent.
+    /// The final report never gets a receipt, so any failing result is marked as delivered in
+    /// advance, in both the browser's record and the one being sent. The report's own `sent` list
+    /// doesn't get that mark, so the result is still sent this time.
     fn final_report(&mut self) -> Option<Report> {
         let report = self.report()?;
         if report.score.is_none() {
@@ -411,12 +413,13 @@ impl Reporter {
         Some((connection, report))
     }
 
-    /// Records the outcome of a report. Returns the lab to show a warning in if this is the first
-    /// failure in a row.
+    /// Records the outcome of a report. If the report failed and the previous one didn't, returns
+    /// the lab so that the caller can show a warning in it.
     fn finish_send(&mut self, receipt: Receipt) -> Option<LabHandle> {
         self.is_sending = false;
 
-        // The record lists the delivered items, so the platform's copy is outdated if any were new.
+        // Send again after a failure. Also send again if any items were delivered, because the
+        // record lists them and the platform's copy of the record is now outdated.
         if !receipt.is_accepted || !receipt.delivered.is_empty() {
             self.has_unsent_changes = true;
         }

@@ -16,8 +16,8 @@ const SEARCH_INTERVAL_MS: u32 = 250;
 /// How many levels of nested frames to search.
 const FRAME_DEPTH_MAX: usize = 50;
 
-/// The error codes for an element that the platform doesn't implement. Both editions of SCORM have
-/// optional elements.
+/// The error codes that mean the platform doesn't implement a data model element. Both editions of
+/// SCORM make some elements optional.
 const UNSUPPORTED_ELEMENT: [&str; 2] = ["401", "402"];
 
 /// The error code for an element that has no value yet.
@@ -27,7 +27,7 @@ const VALUE_NOT_INITIALIZED: &str = "403";
 struct Scorm {
     edition: Edition,
     api: JsValue,
-    /// The passing score as a fraction of 1, if the platform sets one.
+    /// The passing score, from 0 to 1, if the platform sets one.
     mastery: Option<f64>,
     /// The last value sent for each element, so that unchanged values can be skipped.
     sent_values: RefCell<BTreeMap<&'static str, String>>,
@@ -149,7 +149,8 @@ impl Scorm {
             .filter(|code| code != "0" && !code.is_empty())
     }
 
-    /// Reads an element. The error is the platform's error code, or empty if the call itself fails.
+    /// Reads a data model element. On failure, returns the platform's error code, or an empty
+    /// string if the API call itself failed.
     fn get_value(&self, element: Element) -> Result<String, String> {
         let value = self
             .call("GetValue", &[self.edition.element(element)])

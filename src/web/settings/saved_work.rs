@@ -117,7 +117,7 @@ fn recovery_copy_button(label: &'static str, title: &str, onclick: Callback<Mous
     }
 }
 
-/// Forces a render by setting `status` to its current value, which refreshes the recovery copies.
+/// Refreshes the list of recovery copies. Setting `status` to its current value forces a render.
 pub fn rerender(status: &UseStateHandle<String>) {
     status.set((**status).clone());
 }
@@ -133,7 +133,7 @@ fn export_lab() {
     browser::download(&name, &contents);
 }
 
-/// Downloads every record, including the open lab and anything else that the browser didn't store.
+/// Downloads all saved work, along with the open lab and any records that exist only in memory.
 fn export_everything() {
     let open_lab = storage::save_now();
     let mut records = storage::in_memory();

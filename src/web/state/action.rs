@@ -25,7 +25,7 @@ pub enum Action {
     Submit(Vec<String>),
     /// Passes an input other than a line to the lab.
     Input(Input),
-    /// Wakes the programs that are due next.
+    /// Advances the lab's clock to the earliest wake time and wakes the programs that are due.
     Wake,
     /// Reports that the web worker failed. The jobs that are waiting will be retried.
     JobsFailed,
@@ -33,13 +33,14 @@ pub enum Action {
     UndoRedo(i32),
     /// Clears the terminal's screen without changing the lab.
     ClearScreen,
-    /// Recalls the previous line from the command history. Carries the input field's current text.
+    /// Recalls the previous line from the command history. The string is the input field's current
+    /// text.
     RecallOlder(String),
     /// Recalls the next line from the command history.
     RecallNewer,
     /// Puts text in the terminal's input field without submitting it.
     Fill(String),
-    /// Records the current text of the editor that the terminal's program has open.
+    /// Records the unsaved text in the editor while a program such as `vim` has a file open.
     Draft(String),
     /// Opens a new terminal and switches to it.
     OpenTerminal,
@@ -53,7 +54,8 @@ pub enum Action {
     Check,
     /// Starts typing the current step's solution for the learner.
     StartDemonstration,
-    /// Submits the demonstration's line with this number, once it has been fully typed.
+    /// Submits the line that the demonstration has finished typing. The value is the line's number,
+    /// so that an action for an earlier line can be ignored.
     SubmitDemonstratedLine(u64),
     /// Cancels the demonstration, if one is running or paused.
     StopDemonstration,
@@ -76,8 +78,8 @@ pub enum Action {
 }
 
 impl Action {
-    /// Returns `true` if the learner is acting on the lab or a terminal, which stops a
-    /// demonstration.
+    /// Returns `true` if this action means that the learner is using the lab or a terminal. Such an
+    /// action stops any running demonstration.
     pub fn is_learner_action(&self) -> bool {
         !matches!(
             self,

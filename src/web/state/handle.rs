@@ -9,7 +9,8 @@ use crate::{
     web::{addresses::LabAddress, browser},
 };
 
-/// A component's access to the open lab, bound to one of its terminals.
+/// A handle through which a component reads the open lab's model and dispatches actions. Each
+/// handle is bound to one terminal.
 ///
 /// A handle is a snapshot: it keeps the model from the render that created it. Handles from before
 /// and after an action compare unequal, so passing one as a property triggers a render.

@@ -12,8 +12,8 @@ use crate::{
     lab::{EditRequest, Effect, FIRST_TERMINAL, Input, TerminalId},
 };
 
-/// The most queued lines that one action submits, so that a long paste doesn't block rendering or
-/// Ctrl-C.
+/// The maximum number of queued lines to submit per action, so that a long paste doesn't block
+/// rendering or Ctrl-C.
 const LINES_PER_ACTION: usize = 200;
 
 impl Model {
@@ -42,11 +42,11 @@ impl Model {
                 }
                 self.notes.remove_transient();
             }
-            // The notice that the editor is open is now out of date.
+            // The learner saved or quit, so remove the notice that the editor is open.
             Input::File(_) => self.notes.remove_transient(),
-            // The program was interrupted or undone while its job was running.
+            // Drop a stale result: the command was interrupted or undone while its job was running.
             Input::Job(ref job, _) if !self.waits_for(id, job) => return,
-            // Like a terminal driver, Ctrl-C discards type-ahead.
+            // Ctrl-C discards type-ahead, as it does in a real terminal.
             Input::Interrupt => self.with_terminal(id, Terminal::discard_queued),
             _ => {}
         }
@@ -93,7 +93,7 @@ impl Model {
     /// Undoes commands if `steps` is negative or redoes them otherwise, and restores the screens to
     /// match.
     pub(super) fn undo_redo(&mut self, micros: u64, id: TerminalId, steps: i32) {
-        // The queued lines were meant for the state that the learner is leaving.
+        // Discard queued lines, because they were typed for the state before this undo or redo.
         for terminal in &mut self.terminals {
             terminal.discard_queued();
         }
@@ -160,7 +160,8 @@ impl Model {
         }
     }
 
-    /// Records where the screens end if the lab has taken an undo snapshot since `previous`.
+    /// If the lab has taken an undo snapshot since `previous`, records each screen's current end
+    /// position so that undo can truncate the screen to it.
     ///
     /// Call this before applying the input's effects, while the screens still match the snapshot.
     fn record_new_snapshot(&mut self, previous: Option<u64>) {
@@ -172,7 +173,8 @@ impl Model {
         }
     }
 
-    /// Copies the screens before one of them is cleared, so that undo can restore it.
+    /// Copies the screens before one of them is cleared, so that undo can restore the cleared
+    /// output.
     pub(super) fn back_up_screens(&mut self) {
         if let Some(number) = self.lab.next_undo_snapshot() {
             self.snapshot_screens.back_up(number, &self.screens());

@@ -52,7 +52,8 @@ pub struct Model {
 }
 
 impl PartialEq for Model {
-    /// Compares only the revisions, so the result is meaningful only for models of the same page.
+    /// Compares only the revision counters, so the result is meaningful only for two versions of
+    /// the same lab page's model.
     fn eq(&self, other: &Self) -> bool {
         self.revision == other.revision
     }
@@ -122,7 +123,8 @@ impl Model {
         self.active_terminal
     }
 
-    /// Returns the data that's saved with the screens so that undo and redo work after a reload.
+    /// Returns the screen positions to save so that undo and redo can restore the terminal output
+    /// after a reload.
     pub fn screen_history(&self) -> ScreenHistory {
         self.snapshot_screens
             .to_history(&self.lab, self.active_terminal)
@@ -199,7 +201,8 @@ impl Model {
         self.change_count
     }
 
-    /// Returns how many times this browser tab has taken the lab over from another tab.
+    /// Returns how many times the learner has chosen to keep this browser tab's version of the lab
+    /// over another tab's.
     pub fn takeover_count(&self) -> u64 {
         self.takeover_count
     }
@@ -226,8 +229,8 @@ impl Model {
         Rc::make_mut(&mut self.lab)
     }
 
-    /// Handles UI-only actions immediately, and passes the rest on to be run when their programs
-    /// have loaded.
+    /// Handles a UI-only action immediately. An action that involves the lab runs once the programs
+    /// it needs have loaded.
     fn handle(&mut self, timed: TimedAction) {
         if timed.action.is_learner_action() {
             self.stop_demonstration();

@@ -2,7 +2,7 @@
 
 use crate::course::Document;
 
-/// The number of notes at which adding another removes the oldest transient one.
+/// The limit on visible notes. At the limit, adding a note removes the oldest transient one.
 const NOTES_MAX: usize = 4;
 
 /// A message that's shown next to the terminal.
@@ -19,7 +19,7 @@ pub struct Note {
 pub enum NoteKind {
     /// A message from the simulator itself, such as that a feature isn't simulated.
     Notice(String),
-    /// A demonstration is running for the step with this title.
+    /// Announces that **Show me** is demonstrating a step. The string is the step's title.
     Demonstrating(String),
     /// A problem that stays on screen until it's dismissed.
     Warning(String),
@@ -40,7 +40,8 @@ pub enum NoteKind {
 }
 
 impl NoteKind {
-    /// Returns `true` if the note stays until it's dismissed. The next line removes all others.
+    /// Returns `true` if the note stays until it's dismissed. Other notes are transient and
+    /// disappear when the learner enters the next line.
     const fn is_persistent(&self) -> bool {
         matches!(self, Self::Warning(_) | Self::OtherTab)
     }
@@ -93,7 +94,7 @@ impl Notes {
         self.list.retain(|note| !predicate(&note.kind));
     }
 
-    /// Removes the notes about the previous line, keeping only those that have to be dismissed.
+    /// Removes the transient notes, keeping only those that stay until the learner dismisses them.
     pub fn remove_transient(&mut self) {
         self.remove(|kind| !kind.is_persistent());
     }

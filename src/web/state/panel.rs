@@ -44,7 +44,7 @@ pub struct PanelState {
     pub wide: Option<bool>,
     /// How many extra pages of rows the learner has requested in the selected tab.
     pub extra_pages: usize,
-    /// The panel's status message. The next change clears it.
+    /// The panel's status message. It's cleared by the next [`PanelChange`].
     pub status: String,
     /// The search text for each tab, indexed by [`PanelTab`].
     searches: [String; PanelTab::ALL.len()],
@@ -55,7 +55,7 @@ pub struct PanelState {
     pub audit_hsm: Option<usize>,
     /// Whether the Audit tab shows only failed operations.
     pub audit_failed_only: bool,
-    /// Whether the learner has stopped the Audit tab from scrolling to new records.
+    /// Whether the learner has turned off auto-scroll in the Audit log tab.
     pub audit_follow_off: bool,
     /// The machine whose files are shown, or `None` until the learner chooses.
     pub files_machine: Option<MachineId>,
@@ -82,7 +82,8 @@ pub enum PanelChange {
     ToggleAuditFailedOnly,
     /// Turns automatic scrolling to new audit records on or off.
     ToggleAuditFollow,
-    /// Shows a tool's commands. The fields are the tool and the program that's currently running.
+    /// Selects the tool whose commands are listed in the Commands tab. The fields are the tool and
+    /// the program that's currently running.
     CommandsTool(&'static str, &'static str),
     /// Shows a machine's files and closes the open file.
     FilesMachine(MachineId),
@@ -124,7 +125,8 @@ impl PanelState {
                 self.files_open.clear();
             }
             PanelChange::OpenFile(machine, path) => {
-                // Pin the machine so that the file stays open if the terminal connects to another.
+                // Select the machine explicitly so that the file stays open if the terminal later
+                // connects to the other machine.
                 self.files_machine = Some(machine);
                 self.files_open = path;
                 self.files_editing = false;

@@ -16,21 +16,22 @@ use crate::{
 #[derive(Clone, Default)]
 pub(super) struct Pending {
     actions: VecDeque<TimedAction>,
-    /// The number of program groups that had loaded when the first action was last tried.
+    /// The number of program groups that were loaded the last time the oldest action was tried.
     groups_at_last_try: usize,
 }
 
 impl Pending {
     fn push(&mut self, timed: TimedAction) {
         match timed.action {
-            // While actions are waiting, the timer fires only to retry them.
+            // Don't queue a wake-up behind other actions. Its only purpose was to retry them.
             Action::Wake if !self.actions.is_empty() => return,
-            // Like a terminal driver, Ctrl-C discards type-ahead. It also stops the command that's
-            // waiting to continue.
+            // Ctrl-C discards type-ahead, as it does in a real terminal. It also discards any
+            // queued wake-up or job result that would resume the interrupted command.
             Action::Input(Input::Interrupt) => {
                 self.discard_input(|terminal| terminal == timed.terminal);
             }
-            // The queued input was meant for the state that the learner is leaving.
+            // Discard queued input, because it was meant for the state before this undo, redo, or
+            // reset.
             Action::UndoRedo(_) | Action::Input(Input::Undo | Input::Redo | Input::Reset) => {
                 self.discard_input(|_| true);
             }
@@ -39,7 +40,8 @@ impl Pending {
         self.actions.push_back(timed);
     }
 
-    /// Discards queued wake-ups, and queued program input for the affected terminals.
+    /// Discards all queued wake-ups. For terminals that match `is_affected`, this also discards
+    /// queued lines, Ctrl-D presses, and job results.
     fn discard_input(&mut self, is_affected: impl Fn(TerminalId) -> bool) {
         self.actions.retain(|timed| match timed.action {
             Action::Wake => false,
@@ -50,7 +52,7 @@ impl Pending {
         });
     }
 
-    /// Discards a demonstration that hasn't started, or its next line.
+    /// Discards any queued action that would start a demonstration or submit its next line.
     pub fn discard_demonstration(&mut self) {
         self.actions.retain(|timed| {
             !matches!(
@@ -60,7 +62,7 @@ impl Pending {
         });
     }
 
-    /// Returns `true` if more programs have loaded since the first action was last tried.
+    /// Returns `true` if more programs have loaded since the oldest queued action was last tried.
     pub fn can_retry(&self) -> bool {
         self.groups_at_last_try != registry::loaded_groups()
     }

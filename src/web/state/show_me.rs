@@ -32,8 +32,8 @@ impl Model {
         self.reveal_requests += 1;
     }
 
-    /// If no command in this terminal can make progress, shows the lesson's advice (such as using
-    /// another terminal) and returns `true`.
+    /// Returns `true` if the step can't be advanced from this terminal. In that case, this also
+    /// shows the lesson's advice, such as to use another terminal.
     fn explain_if_blocked(&mut self, id: TerminalId) -> bool {
         let Some(situation) = self
             .lab
@@ -103,8 +103,8 @@ impl Model {
             return;
         }
 
-        // Once the learner has entered their own passphrase, the solution's passphrase is skipped,
-        // because no program is waiting for it.
+        // Pause so that the learner can enter their own passphrase. When the demonstration resumes,
+        // it skips the solution's passphrase, because the program is no longer prompting for one.
         if self.lab.needs_learner_passphrase(id) && current.number > 0 {
             return self.pause_for_password(id);
         }
@@ -149,8 +149,8 @@ impl Model {
         self.notes.notify(FILL_IN_PASSWORD);
     }
 
-    /// Ends the demonstration after its last line. If the step is still incomplete, this either
-    /// confirms it on the learner's behalf or explains the problem.
+    /// Ends the demonstration after its last line. If the step only needs the learner to click "I'm
+    /// done," this does that for them. If it's incomplete for another reason, this shows a note.
     fn end_demonstration(&mut self, id: TerminalId) {
         let demonstrated = self
             .demonstration

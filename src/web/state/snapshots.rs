@@ -7,7 +7,8 @@ use crate::{
     view::{SAVED_LINES, Screen, ScreenPosition},
 };
 
-/// How many undo snapshots, and how many redo snapshots, have their screens saved.
+/// The number of undo steps whose screens are saved across a reload. The same limit applies to
+/// redo.
 const SAVED_MAX: usize = 12;
 
 /// How many copies of cleared screens are kept for undo.
@@ -22,15 +23,15 @@ pub struct ScreenHistory {
     /// The terminal that was displayed. It's 0 in records that were saved without this field.
     #[serde(rename = "shown", default)]
     pub active_terminal: TerminalId,
-    /// Where the screens ended at each undo snapshot, starting with the next one to restore. Each
-    /// entry is a flat list of `terminal, block, line` triples.
+    /// Each screen's end position at each undo snapshot, starting with the next snapshot to
+    /// restore. Each entry is a flat list of `terminal, block, line` triples.
     #[serde(default)]
     pub undo: Vec<Vec<usize>>,
-    /// Where the screens ended at each redo snapshot, in the same form as [`Self::undo`].
+    /// Each screen's end position at each redo snapshot, in the same form as [`Self::undo`].
     #[serde(default)]
     pub redo: Vec<Vec<usize>>,
-    /// The screens after the last saved redo step, or an empty list if there's nothing to redo.
-    /// Truncating them gives the screens for the other redo steps.
+    /// The screens as they'd look after redoing every step in [`Self::redo`], or an empty list if
+    /// there's nothing to redo. Truncating them gives the screens for the earlier redo steps.
     #[serde(default)]
     pub undone: Screens,
 }
@@ -54,7 +55,7 @@ pub struct SnapshotScreens(Vec<Entry>);
 struct Entry {
     /// The snapshot's number in the lab.
     number: u64,
-    /// Where the screens ended, as returned by [`end_positions`].
+    /// Each screen's end position when the snapshot was taken, as returned by [`end_positions`].
     ends: Vec<usize>,
     /// A copy of the screens if they can't be recovered from the current ones, which is the case
     /// after an undo or a clear. Otherwise, this is empty.
@@ -62,8 +63,8 @@ struct Entry {
 }
 
 impl SnapshotScreens {
-    /// Records where the screens ended when snapshot `number` was taken, and forgets the snapshots
-    /// that the lab no longer has.
+    /// Records each screen's end position for snapshot `number`. Also removes the entries for
+    /// snapshots that the lab has discarded.
     ///
     /// A snapshot that was just redone keeps its existing entry.
     pub fn record(&mut self, lab: &Lab, number: u64, ends: Vec<usize>) {
@@ -113,8 +114,8 @@ impl SnapshotScreens {
         }
     }
 
-    /// Returns the screens to show after redoing snapshot `number`, and records where `current`
-    /// ends for the next undo.
+    /// Returns the screens to show after redoing snapshot `number`. Also records the end positions
+    /// of the `current` screens so that the redo can be undone.
     pub fn redo(&mut self, number: u64, current: Screens) -> Screens {
         let Some(entry) = self.find_mut(number) else {
             return current;
@@ -144,7 +145,8 @@ impl SnapshotScreens {
         self.0.iter_mut().find(|entry| entry.number == number)
     }
 
-    /// Returns the data to save. Passwords in it haven't been masked yet.
+    /// Converts the entries to a [`ScreenHistory`] for saving. Passwords in the result haven't been
+    /// masked yet.
     pub fn to_history(&self, lab: &Lab, active_terminal: TerminalId) -> ScreenHistory {
         let [mut undo, mut redo] = lab.snapshot_numbers();
         undo.truncate(SAVED_MAX);

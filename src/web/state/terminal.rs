@@ -20,7 +20,8 @@ pub struct Fill {
     pub select: bool,
 }
 
-/// Identifies a command history by program name and whether it runs on the client instance.
+/// Identifies a command history. The fields are the program's name and whether it runs on the
+/// client instance.
 pub type HistoryKey = (&'static str, bool);
 
 /// The front end's state for one of the lab's terminals.
@@ -32,7 +33,7 @@ pub struct Terminal {
     pub screen: Screen,
     /// A separate command history for each shell and tool, as on a real system.
     histories: Rc<Vec<(HistoryKey, History)>>,
-    /// Selects the history of the program that's currently reading input.
+    /// The key in `histories` for the program that's currently reading input.
     history_key: HistoryKey,
     /// Submitted lines that the program hasn't prompted for yet.
     queued: VecDeque<String>,
@@ -166,13 +167,14 @@ impl Terminal {
         };
     }
 
-    /// Counts a line that a demonstration submitted, which bypasses the queue.
+    /// Adds a demonstration's line to the count of submitted lines. Those lines bypass the queue,
+    /// so they aren't counted automatically.
     pub fn count_demonstrated_line(&mut self) {
         self.submitted_lines += 1;
     }
 
-    /// Moves through the command history with `step`, and puts the line it returns in the input
-    /// field.
+    /// Recalls a line from the command history into the input field. `step` moves to an older or
+    /// newer line and returns it.
     pub fn recall(&mut self, step: impl FnOnce(&mut History) -> Option<String>) {
         if let Some(text) = step(self.history_mut()) {
             self.fill = Fill {

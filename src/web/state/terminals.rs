@@ -1,4 +1,4 @@
-//! Opens and closes terminals, and keeps them in sync with the lab's sessions.
+//! Opens and closes terminals and keeps them in sync with the lab's sessions.
 
 use super::{Model, Terminal, snapshots::Screens};
 use crate::{

@@ -1,11 +1,12 @@
 //! Stores each attempt at a lesson in its own record.
 //!
-//! A record is only ever replaced by the same attempt with more inputs, so nothing that happens to
-//! a lab can remove an attempt. If two tabs or an older file continue the same attempt differently,
-//! both branches are kept.
+//! A record is replaced only by a longer version of the same attempt, so undoing or resetting a lab
+//! never removes an attempt. An attempt can diverge, for example if it's continued in two tabs or
+//! from an older exported file. Each version is then kept as a separate branch.
 //!
-//! When a lab is opened, it's matched to its attempt by its start, clock, counts, and steps. If
-//! there's no match, a new attempt starts with a gap in its inputs and can't be replayed.
+//! When a lab is opened, its attempt is found by comparing the start settings, clock, counts, and
+//! steps. If none matches, a new attempt begins. That attempt lacks the earlier inputs, so it can't
+//! be replayed.
 
 use std::rc::Rc;
 
@@ -30,7 +31,8 @@ pub fn attempts(lesson_id: &str) -> (Vec<DatedAttempt>, usize) {
     (attempts, unreadable)
 }
 
-/// Returns the stored attempts that were made in `lab`, meaning those with the same start and seed.
+/// Returns the stored attempts that were made in `lab`, identified by their start settings and
+/// seed.
 pub fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
     let Some(lesson_id) = lab.start().lesson.as_deref() else {
         return Vec::new();

@@ -28,7 +28,8 @@ pub enum StorageError {
 }
 
 impl StorageError {
-    /// Returns the cause and a suggested fix, worded to follow a colon. There's no final period.
+    /// Returns the cause and a suggested fix as a phrase to put after a colon in an error message.
+    /// It has no final period.
     pub const fn advice(self) -> &'static str {
         match self {
             Self::Blocked => {
@@ -142,8 +143,8 @@ impl BrowserStorage {
         keys.filter(|key| is_app_key(key)).collect()
     }
 
-    /// Returns [`BrowserStorage::keys`] as of the first call to this method, so that a save has to
-    /// list the keys only once.
+    /// Returns the result of [`BrowserStorage::keys`], cached on the first call so that a save has
+    /// to list the keys only once. The cache doesn't reflect later writes or removals.
     pub fn cached_keys(&self) -> &BTreeSet<String> {
         self.cached_keys.get_or_init(|| {
             // `collect` sorts first, which would add another sort routine to the download.

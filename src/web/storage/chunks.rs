@@ -1,7 +1,8 @@
-//! Stores the write-once chunks of a record, each named by a digest of its content.
+//! Stores chunks, which are parts of a record that are saved separately. Each chunk is keyed by a
+//! digest of its content, so it's written only once.
 //!
-//! A lab and its undo history share one set of chunks, and the lab's terminal output has another
-//! (its "pieces"). A chunk is removed once no record refers to it.
+//! A lab and its undo history share one set of chunks. The lab's terminal output has a second set,
+//! whose chunks are called pieces. A chunk is removed once no record refers to it.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,8 @@ use super::{
 };
 use crate::lab::ChunkKey;
 
-/// One set of chunks for one lab.
+/// Provides access to a lab's stored chunks, either those of its state or those of its terminal
+/// output.
 pub struct ChunkStore<'a> {
     storage: &'a BrowserStorage,
     /// The part of each storage key that comes before the digest.
@@ -19,7 +21,7 @@ pub struct ChunkStore<'a> {
 }
 
 impl<'a> ChunkStore<'a> {
-    /// Opens the chunks that the lab called `name` shares with its undo history.
+    /// Opens the chunk store for the state and undo history of the lab called `name`.
     pub fn for_lab(storage: &'a BrowserStorage, name: &str) -> Self {
         Self {
             storage,
@@ -27,7 +29,7 @@ impl<'a> ChunkStore<'a> {
         }
     }
 
-    /// Opens the pieces of terminal output for the lab called `name`.
+    /// Opens the chunk store for the terminal output of the lab called `name`.
     pub fn for_output(storage: &'a BrowserStorage, name: &str) -> Self {
         Self {
             storage,
