@@ -1,4 +1,4 @@
-//! Stores the draft of a task that is being created in a sandbox.
+//! Stores the draft of a task while an instructor is creating it in a sandbox.
 //!
 //! The task's starting point has its own record because it's large and rarely changes.
 
@@ -16,7 +16,7 @@ use crate::{
 pub struct TaskStart {
     /// The sandbox as it was when the instructor chose the starting point.
     pub lab: Lab,
-    /// The terminal output at that point, in its saved JSON form.
+    /// The sandbox's terminal output at the starting point, in its saved JSON form.
     pub screens: Value,
 }
 

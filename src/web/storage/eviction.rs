@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{course::drill::DrillId, web::addresses::LabAddress};
 
-/// Calls `write`, evicting less important records and retrying for as long as it fails.
+/// Calls `write`. While it keeps failing, evicts the least important record and tries again.
 pub fn write_with_eviction(
     storage: &BrowserStorage,
     address: LabAddress,
@@ -47,7 +47,7 @@ pub fn write_with_eviction(
 
 /// Returns the keys that can be evicted to make room for a lab, least important first.
 ///
-/// Other drills come first because each drill has its own records, so they accumulate.
+/// Other drills' records come first, because they pile up as the learner tries more drills.
 fn eviction_order(storage: &BrowserStorage, address: LabAddress) -> Vec<String> {
     let current_lab_keys = [undo_key(address), screens_key(address)];
     let mut keys = storage.keys();
@@ -56,7 +56,7 @@ fn eviction_order(storage: &BrowserStorage, address: LabAddress) -> Vec<String> 
     keys
 }
 
-/// Returns `true` for the key of a drill's undo history or screens.
+/// Returns `true` if `key` is the storage key for a drill's undo history or screens.
 fn is_drill_history_key(key: &str) -> bool {
     [UNDO_PREFIX, SCREENS_PREFIX]
         .iter()

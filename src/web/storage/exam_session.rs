@@ -31,7 +31,7 @@ impl ExamSession {
         fallback_store::read(&key(address))
     }
 
-    /// Returns the address of each exam that was started for this lesson, whatever its time limit.
+    /// Returns the address of every started exam for the lesson at `address`, with any time limit.
     pub fn started_exams(address: LabAddress) -> Vec<LabAddress> {
         let keys = fallback_store::keys(EXAM_PREFIX);
         keys.iter()

@@ -1,8 +1,8 @@
 //! Exports saved work as plain JSON files that include the program name and a format version.
 //!
-//! A *lab file* is a self-contained lab with added `screens` and `attempts` fields, so the
-//! `hsm-dojo` command can open it too. A *records file* (`RecordsFile`, from "Export everything")
-//! contains this browser's records as they're stored.
+//! There are two formats. A *lab file* holds one complete lab, in the format that the `hsm-dojo`
+//! command opens, plus `screens` and `attempts` fields. A *records file* (`RecordsFile`, from
+//! "Export everything") holds this browser's storage records exactly as they're stored.
 
 use dojo_base::saved;
 use serde::{Serialize, Serializer};
@@ -45,7 +45,7 @@ pub fn lab_file(lab: &str, screens: Option<&str>) -> String {
     with_screens().unwrap_or_else(|| lab.to_owned())
 }
 
-/// Adds the lab's stored attempts to a lab file, so they can be continued wherever it's imported.
+/// Adds the lab's stored attempts to a lab file, so the learner can continue them after an import.
 pub fn with_attempts(file: String, lab: &Lab) -> String {
     let attempts = attempts_in(lab);
     match saved::parse(&file) {
@@ -57,8 +57,8 @@ pub fn with_attempts(file: String, lab: &Lab) -> String {
     }
 }
 
-/// Builds a records file of everything in storage plus `overrides`, which replace any stored
-/// records that have the same keys.
+/// Builds a records file from everything in storage plus `overrides`. An override replaces the
+/// stored record with the same key.
 pub fn export_everything(overrides: Vec<(String, String)>) -> String {
     let mut records: Vec<_> = BrowserStorage::open()
         .map(|storage| storage.all())

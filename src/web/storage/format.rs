@@ -2,7 +2,8 @@
 
 use dojo_base::{saved, saved::Value};
 
-/// The format version of every record that this module defines, except screens stored in pieces.
+/// The current format version for browser storage records. Terminal output that's split into pieces
+/// has its own version, `PIECES_FORMAT`.
 pub const FORMAT: u32 = 1;
 
 /// Checks a record's `format` field. Call this before reading any other field, because a newer

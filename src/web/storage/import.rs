@@ -38,8 +38,8 @@ use crate::{
 /// Storage records as `(key, value)` pairs.
 type Records = Vec<(String, String)>;
 
-/// The most records that a file can contain. Browsers store about 5 million characters, and a
-/// record with its key takes more than 500.
+/// The maximum number of records in an imported file. A real export can't reach this, because
+/// browsers store about 5 million characters and a record with its key takes more than 500.
 const RECORDS_MAX: usize = 10_000;
 
 /// The validated contents of an exported file, ready to pass to [`import()`].
@@ -48,13 +48,13 @@ pub enum Contents {
     Lab {
         /// Where the lab will be stored.
         address: LabAddress,
-        /// The lab's head record, which refers to `chunks`.
+        /// The lab's head: its main record, which refers to the data in `chunks`.
         lab: String,
         /// The lab's chunks, with their storage keys.
         chunks: Records,
         /// The terminal output as a single JSON document, if the file has any.
         screens: Option<String>,
-        /// The task or custom lesson that's embedded in the lab, if any.
+        /// The task or custom lesson embedded in the lab, if any.
         handout: Option<Handout>,
         /// The attempts that were made in this lab.
         attempts: Vec<DatedAttempt>,
@@ -150,7 +150,7 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
         exam_minutes: address.exam(),
     });
 
-    // Store the lab in chunks. As one document, it might not fit even if it did before the export.
+    // Store the lab in chunks. A lab that fit in storage as chunks might not fit as one document.
     let mut writer = ChunkWriter::default();
     let chunked = lab.save_chunked(&mut writer);
     let chunks = chunked
@@ -172,7 +172,8 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
     })
 }
 
-/// Collects the records that have HSM Dojo keys. Returns `None` unless they're all strings.
+/// Extracts the records with HSM Dojo keys from a records file. Returns `None` if any of their
+/// values isn't a string.
 fn read_records(tree: &Value) -> Option<Contents> {
     let mut records = Vec::new();
     for (key, value) in tree.as_object()? {
@@ -247,8 +248,8 @@ pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
 
 /// Stores the contents of a records file, merging its progress with the existing progress.
 ///
-/// A stored lab gets a recovery copy before it's replaced, and a lab in the file that can't be
-/// opened is stored only as a recovery copy. Other unreadable records are reported on first use.
+/// A stored lab gets a recovery copy before it's replaced. If a lab in the file is unreadable, it's
+/// saved only as a recovery copy. Other unreadable records are reported when they're first used.
 fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageError> {
     let readable_labs: Vec<_> = records
         .iter()
@@ -260,7 +261,7 @@ fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageErr
     Ok(())
 }
 
-/// Returns the lab's address if the record is a readable lab that's stored under the right key.
+/// Returns the lab's address if `text` is a readable lab and `key` is the correct key for it.
 fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
     let name = key.strip_prefix(LAB_PREFIX)?;
     let mut chunks = ChunkReader::new(|chunk| {
@@ -284,8 +285,8 @@ fn restore_record(
     key: &str,
     text: &str,
 ) -> Result<(), StorageError> {
-    // Chunks are restored with the records that refer to them. A learning platform's records
-    // identify the learner in the browser that exported them, so they don't carry over.
+    // Chunks are restored along with the records that refer to them. Learning platform records
+    // aren't imported, because they identify whoever was using the exporting browser.
     if is_chunk_key(key) || key == LEARNER_KEY || key.starts_with(PLATFORM_PREFIX) {
         return Ok(());
     }

@@ -1,15 +1,15 @@
 //! The browser storage keys.
 //!
 //! Every key in this table starts with `hsm-dojo.1.`, and `<name>` identifies a lesson, drill,
-//! task, exam, or sandbox. `docs/saving.md` lists the format versions. Chunks and pieces are named
-//! by their content and have no version, and neither does `learner`.
+//! task, exam, or sandbox. `docs/saving.md` lists the format versions. Chunks and pieces, which are
+//! keyed by a digest of their content, have no format version. Neither does `learner`.
 //!
 //! | Key | Contents | Type |
 //! | --- | --- | --- |
-//! | `lab.<name>` | A lab, or its head if it has chunks | See `lab/save.rs` and `lab/chunked.rs` |
-//! | `trail.<name>` | Its undo history | Same as the lab |
-//! | `log.<name>.<digest>` | A chunk of either one | See `lab/chunks/` |
-//! | `screen.<name>` | Its terminal output | `SavedScreens` in `screens.rs` |
+//! | `lab.<name>` | A lab, apart from its chunks | See `lab/save.rs` and `lab/chunked.rs` |
+//! | `trail.<name>` | The lab's undo history | Same as the lab |
+//! | `log.<name>.<digest>` | A chunk of the lab or its undo history | See `lab/chunks/` |
+//! | `screen.<name>` | The lab's terminal output | `SavedScreens` in `screens.rs` |
 //! | `output.<name>.<digest>` | A piece of that output | A list of `view::Block` |
 //! | `progress` | Progress in all lessons | `SavedProgress` in `progress.rs` |
 //! | `attempt.<lesson>.<seed>.<number>.<branch>` | An attempt | `DatedAttempt` in `results/file.rs` |
@@ -28,7 +28,7 @@ use crate::web::addresses::LabAddress;
 /// The prefix of every HSM Dojo key, including recovery copies.
 const APP_PREFIX: &str = "hsm-dojo.";
 
-/// The prefix of every key in the module's table.
+/// The prefix of every record's storage key. Recovery copies use a different prefix.
 pub const RECORD_PREFIX: &str = "hsm-dojo.1.";
 
 pub const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
@@ -50,11 +50,11 @@ pub const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
 /// The prefix for the pieces of a lab's terminal output.
 pub const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
 
-/// The storage key for a digest that identifies whose work is stored. It's set only on a learning
-/// platform.
+/// The storage key for a digest that identifies the learner who owns the stored work. It's set only
+/// when a learning platform launches the app.
 pub const LEARNER_KEY: &str = "hsm-dojo.1.learner";
 
-/// The key prefix for what's reported to a learning platform. The lab's name follows it.
+/// The key prefix for the data reported to a learning platform. The lab's name completes the key.
 pub const PLATFORM_PREFIX: &str = "hsm-dojo.1.platform.";
 
 pub const ATTEMPT_PREFIX: &str = "hsm-dojo.1.attempt.";
@@ -65,7 +65,7 @@ pub const CUSTOM_LESSON_PREFIX: &str = "hsm-dojo.1.own.";
 
 pub const DRAFT_PREFIX: &str = "hsm-dojo.1.draft.";
 
-/// Returns the storage key for a lab's head record.
+/// Returns the storage key for a lab's head, the main record that refers to its chunks.
 pub fn lab_key(address: LabAddress) -> String {
     LAB_PREFIX.to_owned() + &address.name()
 }
@@ -88,7 +88,7 @@ pub fn lab_name(key: &str) -> Option<&str> {
         .find_map(|prefix| key.strip_prefix(prefix))
 }
 
-/// Returns `true` for the key of a lab's chunk or of a piece of its terminal output.
+/// Returns `true` if `key` identifies either a lab chunk or a piece of terminal output.
 pub fn is_chunk_key(key: &str) -> bool {
     key.starts_with(CHUNK_PREFIX) || key.starts_with(OUTPUT_PREFIX)
 }

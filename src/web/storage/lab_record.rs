@@ -1,4 +1,4 @@
-//! Stores a lab as a head under the lab's key, plus the chunks that the head refers to.
+//! Stores a lab as one main record, called the head, plus the chunks of data that it refers to.
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError,
@@ -56,7 +56,8 @@ pub struct LabRecords<'a> {
     pub chunks: &'a [(String, String)],
 }
 
-/// Replaces a lab's records, after making recovery copies of its stored and unsaved versions.
+/// Replaces a lab's records. First makes recovery copies of the stored lab and of any unsaved
+/// version in memory.
 ///
 /// # Errors
 ///
@@ -144,8 +145,8 @@ pub fn back_up_stored_lab(
     storage.save_recovery_copy(&key, &file, reason).map(Some)
 }
 
-/// Exports a stored lab as a lab file. If the lab can't be read, or the code to read it hasn't
-/// loaded, this returns a records file with the lab's raw records instead.
+/// Exports a stored lab as a lab file. If the lab is unreadable, or the code that parses labs
+/// hasn't been downloaded yet, this returns a records file with the lab's raw records instead.
 fn stored_lab_file(
     storage: &BrowserStorage,
     name: &str,
@@ -188,7 +189,7 @@ pub fn assemble_lab_file(
 /// Combines a lab's head and chunks into one document, or returns `None` if they're unreadable.
 fn assemble_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<String> {
     let chunk_store = ChunkStore::for_lab(storage, name);
-    // Check storage too, because a corrupted head might not reveal that it has chunks.
+    // A corrupted head might not look chunked, so also check whether any chunks are stored.
     if !is_chunked(head) && chunk_store.records().is_empty() {
         return Some(head.to_owned());
     }
@@ -213,7 +214,7 @@ pub fn back_up_lab(
         .map(drop)
 }
 
-/// Removes a stored lab after making a recovery copy, so that the address opens a new lab.
+/// Makes a recovery copy of a stored lab and removes the lab, so that `address` opens a new one.
 ///
 /// # Errors
 ///
@@ -238,8 +239,8 @@ pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
 ///
 /// # Errors
 ///
-/// Fails if storage is blocked or has no room for a copy. That record and the ones after it are
-/// left in place.
+/// Fails if storage is blocked or has no room for a recovery copy. Any records that haven't been
+/// copied yet stay in place.
 pub fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
     let storage = BrowserStorage::open()?;
     for key in storage
@@ -269,8 +270,8 @@ pub fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
     Ok(())
 }
 
-/// Returns `true` for the keys that [`clear_all`] removes. The learner's ID isn't one of them, so
-/// any records that are left after a failure still belong to the previous learner.
+/// Returns `true` for the keys that [`clear_all`] removes. The learner's ID is kept so that, if
+/// clearing fails partway, the remaining records are still attributed to the previous learner.
 fn is_learner_work(key: &str) -> bool {
     !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER_KEY].contains(&key)
 }

@@ -2,10 +2,10 @@
 //! this for users.
 //!
 //! Each kind of data has its own record under a versioned key (`keys.rs` lists them). A lab has
-//! three records: the lab itself, its terminal output ("screens"), and its undo history. Data that
-//! only grows is split into chunks that are written once, so the cost of a save doesn't depend on
-//! how many commands have run. The exception is the current attempt at a lesson, which is always
-//! written in full.
+//! three records: the lab itself, its terminal output ("screens"), and its undo history.
+//! Append-only data is split into chunks that are written once, so the cost of a save doesn't
+//! depend on how many commands have run. The exception is the current attempt at a lesson, which is
+//! always written in full.
 //!
 //! [`open_lab()`] restores a lab, and the component that [`saving()`] renders saves it after every
 //! input. All access to local storage goes through [`BrowserStorage`].

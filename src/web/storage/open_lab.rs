@@ -1,4 +1,4 @@
-//! Restores a saved lab, and turns any record that can't be used into a recovery copy.
+//! Restores a saved lab. Any record that can't be used is moved to a recovery copy.
 //!
 //! An undo history that is older than its lab is ignored, because undoing would skip commands.
 
@@ -43,15 +43,15 @@ pub struct OpenedRecord {
     /// Whether the lab may be saved. This is `false` if the lab is too large to store, or if saving
     /// would overwrite data that has no recovery copy.
     pub may_save: bool,
-    /// The stored head record, which is used to detect writes from other tabs. This is `None` if
-    /// there was no readable record.
+    /// The lab's main record as it was read from storage, for detecting later writes by other tabs.
+    /// This is `None` if there was no readable record.
     pub last_seen_head: Option<Rc<str>>,
     /// Whether the lab has to be saved even if the learner enters nothing.
     pub is_outdated: bool,
 }
 
 thread_local! {
-    /// The lab that was passed to [`open_next`].
+    /// The lab that [`open_next`] queued for the next [`open_lab()`] call at its address.
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
 }
 
@@ -74,15 +74,15 @@ pub fn is_stored(address: LabAddress) -> bool {
 
 /// Restores the lab at `address`, or creates a new one if there's no readable saved lab.
 ///
-/// For a lab that has saved state, call this only after every program has loaded. For a task or
-/// custom lesson, the lesson must already be stored in this browser.
+/// If the lab has saved state, call this only after all the emulated programs have been downloaded.
+/// For a task or custom lesson, the lesson must already be stored in this browser.
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
     if let Some(saved_labs) = deferred::saved_labs() {
         return (saved_labs.restore)(address, lesson);
     }
 
-    // Don't look in storage. Another tab may have just saved this lab, and reading it before its
-    // programs have loaded would report it as corrupted.
+    // The emulated programs haven't loaded yet, so don't look in storage. If another tab has just
+    // saved this lab, parsing it without those programs would wrongly report it as corrupted.
     OpenedLab::new(address, Lab::new(new_start(address), lesson))
 }
 
@@ -109,7 +109,7 @@ fn new_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
     )
 }
 
-/// Opens a saved lab and continues recording the attempt that led to it.
+/// Opens a saved lab and resumes recording the learner's attempt where it left off.
 fn resume(saved_lab: SavedLab, lesson: Option<Rc<Lesson>>) -> Lab {
     let mut lab = saved_lab.open(lesson);
     let attempts = attempts_in(&lab)
@@ -156,7 +156,7 @@ impl OpenedLab {
             opened.lab = resume(saved_lab, lesson);
             opened.screens = Vec::new();
             opened.screen_history = ScreenHistory::default();
-            // If a lab is still stored here, there was no room for its recovery copy.
+            // If a lab is still stored here, its recovery copy didn't fit. Don't overwrite it.
             opened.record.may_save &= !is_stored(address);
         }
 
@@ -215,8 +215,8 @@ impl OpenedLab {
         }
     }
 
-    /// Restores the terminal output. Output whose lab is missing becomes a recovery copy, because
-    /// it would show commands that never ran in the new lab.
+    /// Restores the terminal output. If there's saved output but no saved lab, the output is moved
+    /// to a recovery copy, because it would show commands that never ran in the new lab.
     fn read_screens(&mut self, storage: &BrowserStorage, address: LabAddress) {
         let key = screens_key(address);
         let Ok(Some(text)) = storage.read(&key) else {

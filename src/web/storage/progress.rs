@@ -1,6 +1,6 @@
 //! Stores the learner's progress in all lessons.
 //!
-//! The record is small and important, so entries are only ever added.
+//! Progress accumulates across attempts, so restarting a lesson never clears a completed step.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -41,7 +41,7 @@ pub struct LessonRecord {
 /// Statistics for a completed attempt.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AttemptSummary {
-    /// The attempt's position among completed attempts at all lessons, starting at 1.
+    /// A sequence number, starting at 1, that orders completed attempts across all lessons.
     pub number: usize,
     /// The simulated time that the attempt took, in milliseconds.
     pub millis: usize,
@@ -95,7 +95,7 @@ impl SavedProgress {
         record.done.extend(progress.done().iter().cloned());
         if lab.is_complete() {
             record.complete = true;
-            // A completed lab is saved repeatedly, and must keep its number unless it has changed.
+            // A completed lab is saved repeatedly, so renumber its attempt only if it changed.
             let saved_number = before.result.as_ref().map_or(0, |attempt| attempt.number);
             let mut attempt = AttemptSummary::from_lab(lab, saved_number);
             if before.result.as_ref() != Some(&attempt) {
@@ -114,7 +114,8 @@ impl SavedProgress {
                 .filter_map(|(id, record)| Some((id.as_str(), record.result.as_ref()?)))
         };
 
-        // There are only a few results, so repeated scans beat adding a sort to the download.
+        // Scan repeatedly instead of sorting. There are only a few results, and the sorting code
+        // would increase the app's download size.
         let mut previous_number = usize::MAX;
         iter::from_fn(move || {
             let latest = all_results()
@@ -158,7 +159,7 @@ fn try_read_progress() -> Result<SavedProgress, String> {
     })
 }
 
-/// Merges a lab's progress into the stored record, which is read again first because another tab
+/// Merges a lab's progress into the stored record. Rereads the record first, because another tab
 /// may have changed it.
 ///
 /// # Errors
@@ -183,7 +184,7 @@ pub fn add_progress(storage: &BrowserStorage, imported: SavedProgress) -> Result
     write_progress(storage, book, warning.is_some())
 }
 
-/// Writes the progress record, unless that would overwrite one that couldn't be read.
+/// Writes the progress record. Fails instead of overwriting a stored record that couldn't be read.
 fn write_progress(
     storage: &BrowserStorage,
     mut book: SavedProgress,

@@ -32,7 +32,7 @@ pub enum RecoveryReason {
     Platform,
 }
 
-/// A recovery copy's entry in the list in Settings. It doesn't include the copied data.
+/// Describes a recovery copy for the list in Settings, without holding the copied data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecoveryCopy {
     /// The copy's storage key.
@@ -44,7 +44,8 @@ pub struct RecoveryCopy {
 }
 
 impl RecoveryReason {
-    /// In the order that suffixes are matched. The empty suffix matches every key, so it's last.
+    /// Every reason, in the order to try when matching a key's suffix. `Unreadable` is last because
+    /// its empty suffix matches every key.
     const ALL: [Self; 5] = [
         Self::Replaced,
         Self::Tabs,
@@ -76,7 +77,7 @@ impl RecoveryReason {
 }
 
 impl RecoveryCopy {
-    /// Returns the key without its common prefixes, such as `progress.1`, for display.
+    /// Returns a display name such as `progress.1`, which is the key without its common prefixes.
     pub fn title(&self) -> &str {
         let rest = self.key.strip_prefix(RECOVERY_PREFIX).unwrap_or(&self.key);
         rest.strip_prefix(RECORD_PREFIX).unwrap_or(rest)
@@ -104,7 +105,7 @@ impl BrowserStorage {
             .collect()
     }
 
-    /// Stores `text` as a new recovery copy of the record under `key`, and returns the copy's key.
+    /// Stores `text` as a new recovery copy of the record under `key`. Returns the copy's key.
     ///
     /// # Errors
     ///
@@ -133,10 +134,10 @@ impl BrowserStorage {
         }
     }
 
-    /// Moves an unreadable record to a recovery copy, and returns the copy's key.
+    /// Moves an unreadable record to a recovery copy and returns the copy's key.
     ///
-    /// If the record owns chunks, they're moved too, and the copy is a records file. An undo
-    /// history's chunks stay in place because they belong to its lab.
+    /// If the record has chunks, they're bundled with it in a records file (the "Export everything"
+    /// format). An undo history's chunks stay in place because they belong to its lab.
     ///
     /// # Errors
     ///
@@ -154,7 +155,7 @@ impl BrowserStorage {
 
         self.remove(key)?;
         for (chunk_key, _) in &records[1..] {
-            // A leftover chunk only wastes space.
+            // Ignore errors, because a leftover chunk only wastes space.
             _ = self.remove(chunk_key);
         }
         Ok(copy_key)

@@ -1,14 +1,14 @@
 //! Decides when to write a lab and whether this tab is allowed to. Browser events and timers are
 //! handled in [`saving`](mod@super::saving).
 //!
-//! Attempts, progress, and the lab are written immediately, with progress ahead of the lab.
+//! Attempts, progress, and the lab are written immediately. Progress is written before the lab.
 //! Screens, undo history, and large labs are written 300 ms after the input, or as soon as the page
 //! is hidden or closed. The first save also asks the browser to make storage persistent.
 //!
 //! A tab may write a lab's records only if it was the last tab to read or write them. If another
-//! tab has changed them, this tab stops saving and asks the learner which version to keep. Work
-//! that exists only in the other version gets a recovery copy, and so does this tab's unsaved work
-//! if the learner leaves without choosing.
+//! tab has changed them, this tab stops saving and asks the learner which version to keep. Any work
+//! that the choice would discard gets a recovery copy. If the learner leaves without choosing, this
+//! tab's unsaved work gets one.
 
 use std::rc::Rc;
 
@@ -51,10 +51,10 @@ enum TabOwnership {
     Erased,
 }
 
-/// Tracks what has been saved for the open lab, and writes what hasn't.
+/// Writes the open lab to storage and tracks which of its records still need saving.
 ///
-/// Methods that return [`Action`]s leave it to the caller to dispatch them. They're messages for
-/// the learner, such as a warning that storage is full.
+/// Some methods return [`Action`]s, which the caller must dispatch. They show messages to the
+/// learner, such as a warning that storage is full.
 pub struct Saver {
     handle: LabHandle,
     ownership: TabOwnership,
@@ -63,7 +63,8 @@ pub struct Saver {
     chunk_writer: ChunkWriter,
     /// The lab's attempts as of the last write.
     saved_attempts: Vec<Rc<Attempt>>,
-    /// The model's takeover count at the last save.
+    /// The model's takeover count at the last save. A change means that the learner has chosen to
+    /// keep this tab's version of the lab over another tab's.
     takeover_count: u64,
     /// Whether the learner has been warned that saving isn't working.
     has_warned: bool,
@@ -73,9 +74,9 @@ pub struct Saver {
     is_lab_dirty: bool,
     /// Whether the screens and undo history need to be written.
     is_history_dirty: bool,
-    /// Whether the current state is in neither the lab's record nor a recovery copy.
+    /// Whether there are changes that haven't been saved to the lab's record or a recovery copy.
     has_unsaved_work: bool,
-    /// Whether [`Saver::prepare_for_import`] put the current state among the unsaved labs.
+    /// Whether [`Saver::prepare_for_import`] added this lab to the in-memory list of unsaved labs.
     is_held_for_import: bool,
 }
 
@@ -141,7 +142,7 @@ impl Saver {
         }
 
         if wants_takeover && !self.take_over() {
-            // Offer the choice again, because there may be room later.
+            // The recovery copy didn't fit. Ask again, since the learner may free up some space.
             return vec![Action::OtherTabTookOver, Action::Notify(NO_ROOM_FOR_BOTH)];
         }
 
@@ -225,14 +226,15 @@ impl Saver {
 
     /// Checks whether another tab has written or erased the lab, and gives up ownership if so.
     ///
-    /// Saving calls this too, because the browser's `storage` event can arrive after an input.
+    /// This also runs on each save, because the browser's `storage` event can arrive too late.
     pub fn check_other_tab(&mut self) -> Option<Action> {
-        // A read error isn't evidence of another tab.
+        // A read error doesn't mean that another tab changed the lab.
         let stored = stored_head(self.handle.address()).ok()?;
         self.update_ownership(stored.as_deref())
     }
 
-    /// Gives up ownership if the `stored` head isn't the one that this tab last saw.
+    /// Gives up ownership of the lab if `stored`, the head record now in storage, differs from the
+    /// one that this tab last read or wrote.
     fn update_ownership(&mut self, stored: Option<&str>) -> Option<Action> {
         if stored == self.last_seen_head.as_deref() {
             return None;
@@ -290,8 +292,8 @@ impl Saver {
         let model = self.handle.model();
         _ = save_screens(&storage, address, &model.screens(), model.screen_history());
 
-        // If the new undo history doesn't fit, the stored one still needs its chunks. The others
-        // are removed either way, to make room for the next save.
+        // If the new undo history doesn't fit, keep the chunks that the old one refers to. Either
+        // way, remove unused chunks to make room for the next save.
         let undo_chunks = save_undo(&storage, address, model.lab(), &mut self.chunk_writer)
             .ok()
             .or_else(|| stored_undo_chunks(&storage, address));
@@ -306,8 +308,8 @@ impl Saver {
         }
     }
 
-    /// Flushes, and makes a recovery copy of any unsaved work if another tab owns the lab. Returns
-    /// `true` if the learner can now leave without losing work.
+    /// Flushes deferred writes. If another tab owns the lab, saves any unsaved work as a recovery
+    /// copy. Returns `true` if the learner can now leave without losing work.
     pub fn prepare_to_leave(&mut self) -> bool {
         _ = self.flush();
         if self.has_unsaved_work
@@ -330,8 +332,8 @@ impl Saver {
         )
     }
 
-    /// Adds any unsaved work to the unsaved labs in memory, so that an import that replaces this
-    /// lab makes a recovery copy of it.
+    /// If this lab has unsaved work, adds it to the in-memory list of unsaved labs. An import
+    /// checks that list and makes a recovery copy before replacing the lab.
     pub fn prepare_for_import(&mut self) {
         self.is_held_for_import = self.has_unsaved_work;
         if self.has_unsaved_work {

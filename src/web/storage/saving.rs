@@ -96,7 +96,7 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
     Html::default()
 }
 
-/// Has the browser ask for confirmation before the page is closed or reloaded with unsaved work.
+/// Makes the browser ask for confirmation before closing or reloading a page with unsaved work.
 #[hook]
 pub fn use_unload_confirmation() {
     use_effect_with((), |()| {
@@ -121,8 +121,8 @@ pub fn save_now() -> Option<LabHandle> {
     Some(handle)
 }
 
-/// Saves the open lab before an import. Work that can't be saved is set aside in memory, so that
-/// the import makes a recovery copy of it if it replaces the lab.
+/// Saves the open lab before an import. If saving fails, the lab is kept in memory so that the
+/// import can make a recovery copy before replacing it.
 pub fn prepare_for_import() {
     _ = save_now();
     if let Some(shared) = CURRENT.with_borrow(Clone::clone) {
@@ -130,7 +130,7 @@ pub fn prepare_for_import() {
     }
 }
 
-/// Saves what it can, and returns `true` if the page can be closed without losing any work.
+/// Tries to save all pending work. Returns `true` if the page can close without losing any.
 fn prepare_to_leave() -> bool {
     let is_saved = CURRENT
         .with_borrow(Clone::clone)
@@ -205,7 +205,7 @@ impl SharedSaver {
             on(&window, "storage", Self::on_storage_event),
         ];
         if let Some(document) = window.document() {
-            // On a phone, a hidden page may never run again.
+            // A phone can kill a hidden page without warning, so save now.
             listeners.push(on(&document, "visibilitychange", |shared, _| {
                 shared.flush();
             }));
@@ -215,8 +215,8 @@ impl SharedSaver {
 
     /// Checks whether another tab has written or erased this lab.
     ///
-    /// The browser fires this event only for other tabs' changes. It has no key if all of storage
-    /// was cleared.
+    /// The browser fires the `storage` event only for other tabs' changes. The event has no key if
+    /// all of storage was cleared.
     fn on_storage_event(&self, event: &Event) {
         let changed_key = event.dyn_ref::<StorageEvent>().and_then(StorageEvent::key);
         let watched_key = lab_key(self.saver.borrow().handle().address());

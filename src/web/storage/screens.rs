@@ -1,7 +1,7 @@
 //! Stores a lab's terminal output, with passwords masked.
 //!
-//! The output of a finished command never changes, so it's written once, in pieces of 16 commands.
-//! The main record lists those pieces and holds the remaining output.
+//! A finished command's output never changes, so it's written once, in records called pieces that
+//! each cover 16 commands. The main record lists those pieces and holds the most recent output.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,7 +23,7 @@ use crate::{
     web::{addresses::LabAddress, state::ScreenHistory},
 };
 
-/// The format version of a record that refers to separately stored pieces.
+/// The format version for terminal output that's split across several records (pieces).
 const PIECES_FORMAT: u32 = FORMAT + 1;
 
 const COMMANDS_PER_PIECE: u64 = 16;
@@ -36,7 +36,7 @@ struct SavedScreens {
     screen: Screen,
     #[serde(rename = "further", default)]
     other_screens: Vec<(TerminalId, Screen)>,
-    /// For each terminal, the pieces that come before the output in its screen, oldest first.
+    /// The keys of the pieces that hold each terminal's earlier output, oldest first.
     #[serde(rename = "sealed", default, skip_serializing_if = "BTreeMap::is_empty")]
     pieces: BTreeMap<TerminalId, Vec<ChunkKey>>,
     #[serde(
@@ -134,7 +134,8 @@ pub fn save_screens(
     Ok(())
 }
 
-/// Removes all but the last piece from a screen, and returns the removed pieces' keys and JSON.
+/// Splits a screen's output into pieces of 16 commands and removes all but the newest from the
+/// screen. Returns each removed piece's key and JSON.
 fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
     let blocks = screen.take_blocks();
     let mut pieces = blocks.chunk_by(|a, b| a.id / COMMANDS_PER_PIECE == b.id / COMMANDS_PER_PIECE);
@@ -147,7 +148,8 @@ fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
         .collect()
 }
 
-/// Parses a stored main record and loads its pieces. The error is a message for the learner.
+/// Loads a lab's terminal output, given the JSON of its main record. The error is a message for the
+/// learner.
 pub fn read_screens(
     storage: &BrowserStorage,
     name: &str,
@@ -158,14 +160,15 @@ pub fn read_screens(
     screens_from_tree(&tree, |key| chunk_store.read(key))
 }
 
-/// Combines a main record and its pieces into a single document, or returns `None` if they're
-/// unreadable.
+/// Combines the main record for a lab's terminal output with its separately stored pieces. Returns
+/// a single JSON document, or `None` if any of the records is unreadable.
 pub fn assemble_screens(storage: &BrowserStorage, name: &str, text: &str) -> Option<String> {
     let (screens, history) = read_screens(storage, name, text).ok()?;
     Some(serialize_screens(&screens, history))
 }
 
-/// Validates a main record and rebuilds its screens, calling `read_piece` to get each piece's JSON.
+/// Rebuilds a lab's screens from their parsed main record. Calls `read_piece` to get the JSON for
+/// each separately stored piece of output.
 ///
 /// # Errors
 ///

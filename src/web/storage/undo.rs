@@ -9,7 +9,8 @@ use crate::{
 /// How many commands can still be undone after a reload.
 const STEPS_MAX: usize = 12;
 
-/// The size limit for the head record, so that a few large files in a lab can't fill storage.
+/// The size limit for the undo history's main record. Without it, a few large files in a lab could
+/// fill storage.
 const BYTES_MAX: usize = 256_000;
 
 /// Saves as much of a lab's undo history as fits within the size limit. Returns the chunks that the
@@ -27,7 +28,7 @@ pub fn save_undo(
     let mut steps = STEPS_MAX;
     let mut chunked = lab.save_undo_chunked(steps, chunk_writer);
     while chunked.head.len() > BYTES_MAX && steps > 0 {
-        // Estimate how many steps fit. The result is always smaller, so the loop terminates.
+        // Estimate how many steps fit. This always reduces `steps`, so the loop terminates.
         steps = steps * BYTES_MAX / chunked.head.len();
         chunked = lab.save_undo_chunked(steps, chunk_writer);
     }

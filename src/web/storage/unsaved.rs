@@ -1,4 +1,4 @@
-//! Keeps labs that the browser couldn't store in memory until the page is closed.
+//! An in-memory fallback for labs that the browser couldn't store. They last until the page closes.
 
 use std::cell::RefCell;
 

@@ -88,13 +88,14 @@ fn parse_numbers(text: &str) -> Option<Vec<u32>> {
     for item in text.split([',', ' ']).filter(|item| !item.is_empty()) {
         let (first, last) = item.split_once('-').unwrap_or((item, item));
         let range = first.parse::<u32>().ok()?..=last.parse().ok()?;
-        // One number past the limit is enough to reject a huge range without expanding it.
+        // Stop one past the limit, so that a huge range is rejected without being fully expanded.
         numbers.extend(range.take(DRILLS_MAX + 1));
     }
     (1..=DRILLS_MAX).contains(&numbers.len()).then_some(numbers)
 }
 
-/// Generates a drill from its level's lesson file and renders the problems in its cluster.
+/// Renders a card that lists what's wrong with the cluster in drill `id`. `template` is the lesson
+/// file for the drill's level.
 fn answer_card(id: &str, template: &str) -> Option<Html> {
     let drill = Exercise::find(id)?.read(template).ok()?;
     let findings = bullet_list(

@@ -33,7 +33,8 @@ pub struct AuthorPageProps {
     pub certificates: Option<Rc<Certificates>>,
 }
 
-/// The "Write a custom lesson" page. Once a file is open, it has a section for each host.
+/// The "Write a custom lesson" page. Once a file is open, the page has a section for each host
+/// (Linux or Windows) that the lesson supports.
 #[function_component]
 pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
     let watched = use_watched_file();
@@ -84,7 +85,7 @@ fn download_button(label: &str, file_name: &'static str, text: &'static str) -> 
     )
 }
 
-/// The version of the open lesson for one host.
+/// The open lesson as it runs on one host, such as Linux or Windows.
 #[derive(Clone)]
 struct Version {
     all: Rc<[LessonFile]>,
@@ -98,8 +99,7 @@ impl Version {
         &self.all[self.index]
     }
 
-    /// Returns the lesson's title, followed by its host if that's the only way to tell the versions
-    /// apart.
+    /// Returns the lesson's title, followed by its host if another version has the same title.
     fn heading(&self) -> String {
         let lesson = self.get().custom_lesson.lesson();
         let same_title = self
@@ -129,7 +129,7 @@ struct VersionProps {
 
 /// The outcome of running a lesson's tests.
 struct TestRun {
-    /// The revision that was tested. The outcome is hidden once the file changes.
+    /// The [`WatchedFile::revision`] that was tested. The outcome is hidden once the file changes.
     revision: u64,
     summary: String,
     failures: Vec<TestFailure>,

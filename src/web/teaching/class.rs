@@ -45,7 +45,7 @@ pub struct ClassResultsProps {
     pub certificates: Option<Rc<Certificates>>,
 }
 
-/// The state that the page shares with the tasks that verify files.
+/// The opened result files, shared between the page and the async tasks that verify them.
 #[derive(Default)]
 struct Files {
     checked: Vec<CheckedResult>,
@@ -142,7 +142,7 @@ async fn verify_files(
                 .errors
                 .push(format!("Couldn't open {}: {reason}.", file.name())),
         }
-        // Rendering borrows `files` too.
+        // Release the borrow first, because rendering also borrows `files`.
         drop(files);
         rerender.force_update();
     }
@@ -188,8 +188,7 @@ fn progress_message(files: &Files) -> String {
     format!("{verified} of {} verified.", view::pluralize(total, "file"))
 }
 
-/// Lists the files that couldn't be opened, the results in the table that weren't verified, and any
-/// remarks about the class as a whole.
+/// Renders warnings about unreadable files, unverified results, and the class as a whole.
 fn warning_list(class: &ClassReport, files: &Files) -> Html {
     let mut warnings = files.errors.clone();
     for index in class.included_results() {
@@ -283,7 +282,7 @@ fn results_table(
     }
 }
 
-/// Returns an exercise's title, followed by its ID if another task has the same title.
+/// Returns an exercise's title, followed by its ID if another exercise has the same title.
 fn column_heading(class: &ClassReport, id: &str, title: &str) -> String {
     let same_title = class
         .exercises

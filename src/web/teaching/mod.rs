@@ -37,7 +37,8 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
     }
 }
 
-/// Parses a lesson file. If the file describes two hosts, its `host` field picks the version.
+/// Parses a lesson file. If the file supports two hosts, this returns the version for the host
+/// named in its `host` field.
 ///
 /// # Errors
 ///

@@ -77,8 +77,8 @@ impl ReplayRunner for BrowserRunner {
     }
 
     async fn run(&mut self, job: &Job) -> Option<JobOutput> {
-        // The worker is put back only if the job succeeds. Otherwise, a late response could be
-        // mistaken for the output of the next job.
+        // Reuse the worker only if this job succeeds. After a failure, a late response could be
+        // mistaken for the next job's output.
         let worker = match self.worker.take() {
             Some(worker) => worker,
             None => self.start_worker().await?,

@@ -1,4 +1,4 @@
-//! Watches the lesson file that an author has opened, and moves their lab to each new version.
+//! Watches the lesson file that an author has opened, and updates their lab when the file changes.
 //!
 //! Watching continues on every page of the app. Reloading a changed file requires a file handle,
 //! which only browsers such as Chrome and Edge provide. Without one, the author is asked to open
@@ -53,8 +53,8 @@ pub struct WatchedFile {
 /// A lab that the author opened from the watched file.
 struct AuthorLab {
     address: LabAddress,
-    /// The lesson ID as it's written in the file. With `host`, it identifies the lesson across
-    /// edits, which change the address.
+    /// The lesson ID from the file. Editing the file changes `address`, so this ID and `host` are
+    /// used to recognize a new version of the same lesson.
     lesson_id: String,
     host: String,
 }
@@ -91,7 +91,7 @@ fn get_method(object: &JsValue, name: &str) -> Option<Function> {
     Reflect::get(object, &name.into()).ok()?.dyn_into().ok()
 }
 
-/// Calls a JavaScript method and awaits its result. Returns `None` if it's missing or it fails.
+/// Calls and awaits a JavaScript method. Returns `None` if the method is missing or fails.
 async fn call_method(object: &JsValue, name: &str) -> Option<JsValue> {
     let result = get_method(object, name)?.call0(object).ok()?;
     JsFuture::from(Promise::resolve(&result)).await.ok()
@@ -179,8 +179,8 @@ pub fn start(source: Source) {
     });
 }
 
-/// Shows the result of loading the file on the authoring page. If the author is in the lesson, this
-/// also switches to the new version or shows the error there.
+/// Updates the authoring page with a newly loaded lesson file or its error. If the author has the
+/// lesson's lab open, this also switches the lab to the new version or shows the error there.
 fn publish(name: &str, versions: Result<Rc<[LessonFile]>, String>, auto_reloads: bool) {
     STATE.with_borrow_mut(|state| {
         let revision = state.watched.as_ref().map_or(0, |file| file.revision + 1);

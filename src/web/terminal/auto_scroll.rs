@@ -27,8 +27,8 @@ pub struct AutoScroll {
 
 struct ScrollState {
     is_following: Cell<bool>,
-    /// The scroller's heights at the last sync. Browsers also fire `scroll` when these change, and
-    /// that mustn't be mistaken for the learner scrolling up.
+    /// The scrolling element's heights when they were last recorded. Browsers also fire `scroll`
+    /// when the heights change, which shouldn't be mistaken for the learner scrolling up.
     heights: Cell<Heights>,
 }
 

@@ -7,17 +7,17 @@ use yew::prelude::*;
 
 use crate::view::Block;
 
-/// The most lines that a block can have and still get an element for each line. A longer block's
-/// output is rendered as plain text.
+/// The maximum number of lines in a block that's rendered with a styled element per line. A longer
+/// block's output is rendered as plain text.
 pub const MAX_STYLED_LINES: usize = 1_000;
 
-/// The number of lines in each segment of plain text.
+/// Long output is split into segments of this many lines, which the browser lays out on demand.
 const SEGMENT_LINES: usize = 1_000;
 
 #[derive(Clone, Properties)]
 pub struct BlockProps {
     pub block: Rc<Block>,
-    /// Whether this is the screen's last block, whose final line is rendered by the prompt line.
+    /// Whether this is the screen's last block. If so, `PromptLine` renders its final line instead.
     pub is_last: bool,
 }
 
@@ -80,8 +80,8 @@ fn styled_line(index: usize, line: &Text, ends_block: bool) -> Html {
     html! { <span key={index} {class}>{ for line.0.iter().map(styled_span) }{ newline }</span> }
 }
 
-/// Renders a span with a CSS class for its meaning. Ordinary output, by far the most common kind,
-/// is a bare text node.
+/// Renders a span with the CSS class that corresponds to `span.meaning`. Ordinary output, by far
+/// the most common kind, is a bare text node.
 fn styled_span(span: &Span) -> Html {
     let class = match span.meaning {
         Meaning::Output => return html! { &span.text },

@@ -3,9 +3,9 @@
 /// The result of pressing Tab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
-    /// The line, extended by as much as the candidates have in common.
+    /// The line, with its last word extended to the candidates' longest common prefix.
     pub line: String,
-    /// The candidates to list below the prompt. It's empty if there was only one.
+    /// The candidates to list below the prompt. This is empty if there was only one candidate.
     pub choices: Vec<String>,
 }
 
@@ -24,7 +24,7 @@ pub fn complete(line: &str, candidates: Vec<String>) -> Option<Completion> {
         });
     }
 
-    // Candidates can differ from the typed word in case, so keep the word unless they extend it.
+    // The common prefix can differ from the typed word in case, so use it only if it's longer.
     let completed = if prefix.len() > word.len() {
         prefix
     } else {
@@ -36,7 +36,7 @@ pub fn complete(line: &str, candidates: Vec<String>) -> Option<Completion> {
     })
 }
 
-/// Returns the longest prefix that all of `candidates` share, or `None` if there aren't any.
+/// Returns the longest prefix that all of `candidates` share, or `None` if the slice is empty.
 fn common_prefix(candidates: &[String]) -> Option<&str> {
     let (first, rest) = candidates.split_first()?;
     let mut prefix = first.as_str();

@@ -19,7 +19,7 @@ const MAX_MATCHES: usize = 2_000;
 /// The value of `NodeFilter.SHOW_TEXT`, which limits a tree walker to text nodes.
 const SHOW_TEXT: u32 = 4;
 
-/// The match to go to.
+/// Which search match to jump to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Target {
     Newest,

@@ -13,7 +13,7 @@ use crate::web::state::LabHandle;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HistorySearch {
     pub query: String,
-    /// The number of more recent matches to skip.
+    /// How many matches to skip, counting back from the most recent command.
     pub skip: usize,
     /// The line to restore if the search is canceled.
     pub original_line: String,

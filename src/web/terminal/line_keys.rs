@@ -28,7 +28,8 @@ enum KeyAction {
     Edit(Edit),
 }
 
-/// Returns the prompt line's `keydown` handler. It sets `completions` to the candidates to list.
+/// Returns the prompt line's `keydown` handler. On Tab, the handler stores the candidates in
+/// `completions` so that they can be listed below the prompt.
 pub fn on_key_down(
     handle: &LabHandle,
     completions: UseStateSetter<Vec<String>>,
@@ -101,13 +102,13 @@ pub fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
     let typed = input.value();
     // A slash or colon starts a longer pager command, which ends with Enter.
     let is_single_key = typed.chars().count() == 1 && !matches!(typed.as_str(), "/" | ":");
-    // A demonstration submits its own input.
+    // Skip this while "Show me" is typing, because it submits its own input.
     if is_single_key && expects_single_key(handle) && handle.model().demonstration().is_none() {
         handle.dispatch(Action::Submit(vec![take_line(input)]));
     }
 }
 
-/// Returns the action that's bound to a key. Nothing is bound while an input method is composing.
+/// Returns the action bound to a key. Returns `None` during IME composition.
 fn bound_action(event: &KeyboardEvent, input: &HtmlInputElement) -> Option<KeyAction> {
     if event.is_composing() || event.alt_key() || event.meta_key() {
         return None;

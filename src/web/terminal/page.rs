@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::block::{BlockView, unstyled_lines};
 use crate::view::{PAGE_BLOCKS, Page, Screen};
 
-/// A page becomes plain text once more than this many lines come after it.
+/// A page of scrollback is rendered as plain text once more than this many lines follow it.
 const RECENT_LINES: usize = 500;
 
 #[derive(Clone, Properties)]

@@ -140,8 +140,8 @@ fn on_output_click(handle: &LabHandle) -> Callback<MouseEvent> {
     })
 }
 
-/// Puts exactly the selected output on the clipboard. By default, browsers add line breaks between
-/// elements.
+/// Handles a `copy` event by putting the exact selected text on the clipboard. By default, the
+/// browser would add line breaks between elements.
 fn copy_exact_text(event: Event) {
     let Some(event) = event.dyn_ref::<ClipboardEvent>() else {
         return;
@@ -165,7 +165,7 @@ fn truncation_notice() -> String {
     )
 }
 
-/// Returns what screen readers announce instead of output that's too long to read aloud.
+/// Returns the message that screen readers announce when output is too long to read aloud.
 ///
 /// The message includes the command's number, because a live region is announced only when its text
 /// changes.

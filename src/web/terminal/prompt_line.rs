@@ -163,10 +163,11 @@ fn on_input(
     })
 }
 
-/// Shows a wrapping copy of the line, with its caret or selection, if the line overflows the input.
+/// If the typed line is too long for the input, shows a copy that wraps onto multiple lines,
+/// including the caret or selection.
 ///
-/// The copy is also used to expose bidirectional formatting characters. It's never used for a
-/// password.
+/// The copy also appears if the line has bidirectional formatting characters, which it shows as
+/// escape codes. It never appears for a password.
 fn update_wrapped_line(event: &Event) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
         return;

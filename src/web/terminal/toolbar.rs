@@ -100,8 +100,8 @@ fn terminal_tab(handle: &LabHandle, terminal: TerminalId) -> Html {
     )
 }
 
-/// Returns a click handler that dispatches `action` for `terminal`, then focuses whichever terminal
-/// is visible, because the clicked button might be gone.
+/// Returns a click handler that dispatches `action` for `terminal` and focuses the visible
+/// terminal. Focus has to move because the action might remove the clicked button.
 fn act_and_focus(handle: &LabHandle, terminal: TerminalId, action: Action) -> Callback<MouseEvent> {
     let handle = handle.for_terminal(terminal);
     Callback::from(move |_| {
@@ -209,7 +209,8 @@ fn text_size_button(
     }
 }
 
-/// Returns the size that's `step` places from the current one, or `None` if that's out of range.
+/// Returns the text size `step` positions away from the current one in [`TEXT_SIZES`], or `None` if
+/// that's out of range.
 fn next_text_size(settings: Settings, step: isize) -> Option<&'static str> {
     let current = TEXT_SIZES
         .iter()
