@@ -15,7 +15,7 @@ const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
 const LESSON: &str = "#/lesson/activate-linux";
 const LESSON_LAB: &str = "hsm-dojo.1.lab.activate-linux";
 
-/// Returns a recovery copy of [`LAB`] that a tab conflict created. Numbers start at 1.
+/// Returns the given recovery copy of [`LAB`] from a conflict between tabs. `number` starts at 1.
 fn recovery_copy(number: u32) -> Option<String> {
     read_record(&format!("hsm-dojo.aside.{LAB}.{number}.tabs"))
 }
@@ -274,7 +274,8 @@ async fn unsaved_lab_does_not_overwrite_other_tabs_lab() {
 
 #[wasm_bindgen_test]
 async fn record_erased_by_other_tab_is_not_rewritten() {
-    // The tab receives no `storage` event, one for clearing everything, or one for the lab's key.
+    // Three cases: no `storage` event, a keyless event (storage was cleared), and an event for the
+    // lab's key.
     for event_key in [None, Some(None), Some(Some(LESSON_LAB))] {
         let page = TestPage::fresh(LESSON).await;
         page.click("Connect to the client instance").await;

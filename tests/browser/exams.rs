@@ -106,7 +106,7 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
     let file = download(&page, "Export this lab").await;
     assert_contains(&import_text(&file).unwrap_err(), "can't replace an exam");
 
-    // Navigating away from the exam leads straight back to it.
+    // During an exam, the lesson's other URLs redirect back to the exam.
     for address in [
         LESSON,
         "#/result/activate-linux",

@@ -45,7 +45,8 @@ fn editor(page: &TestPage) -> HtmlTextAreaElement {
     page.get("#file-text").unchecked_into()
 }
 
-/// Opens a file for editing from the Files tab, and checks that the focus follows each click.
+/// Opens a file for editing from the Files tab. Checks that focus moves to the file's title and
+/// then to the editor.
 async fn edit_file(page: &TestPage, name: &str) {
     page.click("Files").await;
     page.click(name).await;

@@ -34,11 +34,11 @@ const MOCK_WORKER: &str = "return class extends EventTarget {
 /// Part of the notice that appears while a command is waiting on a failed worker.
 const WORKER_FAILED_NOTICE: &str = "This command needs HSM Dojo's cryptography module";
 
-/// Mocks web workers and long timers until it's dropped.
+/// A guard that mocks web workers and timers of one second or longer until it's dropped.
 struct MockWorkers {
     /// Every worker that the app has started, oldest first.
     list: Array,
-    /// The callbacks of timers of one second or longer, which wait for [`Self::fire_timers`].
+    /// Callbacks for timers of one second or longer. They run only on [`Self::fire_timers`].
     timers: Array,
     /// The element that gives the app the worker's URL.
     script: Element,
@@ -123,7 +123,7 @@ impl MockWorkers {
             .unwrap();
     }
 
-    /// Sends a job's output to the app. `None` announces that the worker has started.
+    /// Sends a job's output to the app. Pass `None` to signal that the worker has started.
     fn respond(&self, output: Option<JobOutput>) {
         self.dispatch("message", &saved::write(&output));
     }
@@ -137,7 +137,7 @@ impl MockWorkers {
         }
     }
 
-    /// Fires every pending long timer.
+    /// Fires every pending timer of one second or longer.
     fn fire_timers(&self) {
         let timers = self.timers.slice(0, self.timers.length());
         self.timers.set_length(0);

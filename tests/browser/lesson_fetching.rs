@@ -27,10 +27,11 @@ fn saved_lab() -> String {
     lab.save()
 }
 
-/// A response for [`mock_fetch`] that never arrives. It sets a flag for [`wait_for_request`].
+/// A response for [`mock_fetch`] that never arrives. It sets `window.asked` so that
+/// [`wait_for_request`] can detect the request.
 const PENDING_RESPONSE: &str = "new Promise(() => { window.asked = true; })";
 
-/// Waits until the app requests a [`PENDING_RESPONSE`], then resets the flag.
+/// Waits until the app calls a `fetch` mocked with [`PENDING_RESPONSE`]. Resets `window.asked`.
 async fn wait_for_request() {
     let was_requested = || js_sys::eval("window.asked").unwrap().is_truthy();
     wait_until("a request", was_requested).await;
@@ -130,7 +131,7 @@ async fn failed_fetch_shows_reason_and_can_be_retried() {
     }
     assert_eq!(all_records(), before, "saved data should be unchanged");
 
-    // Coming back clears the error, and a successful retry opens the saved lab.
+    // Reopening the lesson clears the error, and a successful retry opens the saved lab.
     let pending = reopen_lesson(&page, PENDING_RESPONSE).await;
     wait_for_request().await;
     assert_eq!(

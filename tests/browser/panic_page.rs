@@ -110,7 +110,7 @@ fn only_link_from_crash_page_moves_lab_to_recovery_copy() {
         "the query should be removed so that a reload doesn't repeat it"
     );
 
-    // It also does nothing if a different lab crashed.
+    // The link also does nothing if a different lab crashed.
     follow_link("#/lesson/activate-windows");
     panic_page::show("something odd").unwrap();
     follow_link(&start_over_link);
@@ -118,13 +118,13 @@ fn only_link_from_crash_page_moves_lab_to_recovery_copy() {
     assert!(read_record(LAB).is_some());
     remove_crash_page();
 
-    // It works after this lab crashes.
+    // The link works after this lab crashes.
     panic_page::show("something odd").unwrap();
     follow_link(&start_over_link);
     panic_page::reset_lab_if_requested();
     assert!(read_record(LAB).is_none());
 
-    // It works only once.
+    // The link works only once per crash.
     local_storage().set_item(LAB, "kept").unwrap();
     follow_link(&start_over_link);
     panic_page::reset_lab_if_requested();

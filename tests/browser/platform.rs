@@ -35,7 +35,7 @@ const MOCK_API: &str = "
 const LESSON: &str = "#/lesson/activate-linux";
 const SEND_FAILED_NOTICE: &str = "Couldn't send your latest progress to the learning platform.";
 
-/// The app, launched by the mock platform.
+/// An instance of the app launched by the mock SCORM platform.
 struct Launch {
     api: JsValue,
     page: TestPage,
@@ -285,7 +285,7 @@ async fn unreadable_suspend_data_is_not_overwritten() {
 
 #[wasm_bindgen_test]
 async fn unsent_progress_is_reported_on_next_launch() {
-    // One notice always says that the lab is sent to the platform, so a warning is a second match.
+    // A standard notice always mentions the platform once, so a second mention must be a warning.
     let has_warning =
         |launch: &Launch| launch.page.notes().matches("learning platform").count() > 1;
     for failure in ["throw", "Get", "Set", "Commit"] {

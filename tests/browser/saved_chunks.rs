@@ -77,8 +77,8 @@ impl HeadlessLab {
         }
     }
 
-    /// Alternates between logging in and out until the total number of commands reaches `commands`.
-    /// Each command adds one audit record.
+    /// Alternates between logging in and out until `commands` commands have run in total. Each one
+    /// adds an audit record.
     fn run_commands_up_to(&mut self, commands: usize) {
         while self.commands < commands {
             self.commands += 1;
@@ -111,8 +111,8 @@ impl HeadlessLab {
     }
 }
 
-/// Wraps a `Storage` method so that each call adds `amount`, a JavaScript expression, to the global
-/// variable `counter`. The count starts at zero, and [`read_counter`] returns it.
+/// Instruments a `Storage` method so that each call adds `amount` (a JavaScript expression) to the
+/// global variable `counter`. The count starts at zero. Use [`read_counter`] to get it.
 fn count_storage_calls(method: &str, counter: &str, amount: &str) -> Override {
     let window = JsValue::from(window());
     Reflect::set(&window, &counter.into(), &0.into()).unwrap();
@@ -144,8 +144,8 @@ async fn save_size_does_not_grow_with_session_length() {
     let mut headless = HeadlessLab::start();
     let mut written = Vec::new();
 
-    // The second total is over 2,000. It adds a whole number of chunks, so both saves have the same
-    // number of audit records and commands that aren't in a full chunk yet.
+    // Compare a short session with one of over 2,000 commands. They differ by a whole number of
+    // chunks, so both have the same number of audit records and commands left over after chunking.
     for commands in [10, 10 + 32 * CHUNK_EVENTS] {
         headless.run_commands_up_to(commands);
         headless.save();
@@ -158,7 +158,7 @@ async fn save_size_does_not_grow_with_session_length() {
 
     let short_session = written[0];
     let long_session = written[1];
-    // Allow 10% extra, because timestamps and sequence numbers have more digits by then.
+    // Allow 10% extra, because the long session's timestamps and sequence numbers have more digits.
     assert!(
         long_session < short_session + short_session / 10,
         "{short_session} bytes, then {long_session}"
@@ -483,8 +483,8 @@ async fn save_lists_storage_keys_at_most_twice() {
     page.submit("listUsers").await;
     wait_until("the deferred save", || read_record(UNDO) != before).await;
 
-    // The keys are listed once for the lab and once for the other records. The margin allows for
-    // chunks that the save adds.
+    // A save should list the storage keys only twice: once for the lab and once for the other
+    // records. The extra 4 allows for chunks that the save adds.
     assert!(
         read_counter("keysRead") <= 2 * (key_count + 4),
         "{} for {key_count} keys",

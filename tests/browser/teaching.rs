@@ -134,7 +134,8 @@ async fn watched_lesson_file_reloads_and_keeps_authors_place() {
         .count();
     assert_eq!(lab_and_lesson_records, 2);
 
-    // Opening another file stops the watch. A learner opens a lesson file from the Tasks page.
+    // Open a different file so that the first one is no longer watched. Then open a lesson file
+    // from the Tasks page, as a learner would.
     browser::navigate("#/instructors/lesson");
     wait_for_text(&page, "Open lesson file").await;
     choose_files(&page, &[("y.toml", "")]);

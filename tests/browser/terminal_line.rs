@@ -47,7 +47,7 @@ async fn each_line_is_one_element_and_selects_as_exact_text() {
 #[wasm_bindgen_test]
 async fn overflowing_input_is_shown_in_full_unless_it_is_a_password() {
     let page = TestPage::fresh("#/sandbox").await;
-    // This variable normally comes from a style sheet that the tests don't load.
+    // `--space-2` normally comes from a style sheet that the tests don't load.
     let frame: HtmlElement = page.get(".terminal").unchecked_into();
     frame.style().set_property("--space-2", "8px").unwrap();
     let full_line = || page.text(".wrapped-line");

@@ -1,4 +1,4 @@
-//! The activation lessons from start to finish, and helpers that the release-build tests share.
+//! End-to-end tests of the activation lessons, and helpers shared with the release-build tests.
 
 use crate::{
     lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, PASSWORD_PROMPT, WINDOWS},
@@ -122,8 +122,8 @@ pub fn reload_and_check(page: &Page) {
     assert_eq!(page.steps(), steps, "at {prompt:?}");
 }
 
-/// Asserts that the output matches the full transcript exactly and contains AWS's documented lines
-/// in order. Pass each password as it should appear on screen, which is masked after a reload.
+/// Asserts that the output exactly matches the full transcript and contains AWS's documented lines
+/// in order. Pass the passwords as they should appear on screen: after a reload, they're masked.
 pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_password: &str) {
     let command_line = format!("{}{}", lesson.instance_prompt, lesson.cmu_command);
     let gap = lesson.prompt_gap;
@@ -151,7 +151,8 @@ pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_p
     assert_eq!(appears_in_order(&documented, &output), Ok(()));
 }
 
-/// Asserts that the lesson is complete, with no errors and no stored passwords. Leaves the app.
+/// Asserts that the lesson is complete, with no errors and no stored passwords. This navigates away
+/// from the app.
 pub fn assert_finished(page: &Page) {
     let unfinished: Vec<_> = page
         .steps()

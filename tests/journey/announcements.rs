@@ -75,7 +75,7 @@ fn accessibility_tree_contains_each_output_line_once() {
     let tree_text: String = text_nodes.into_iter().map(|(_, text)| text).collect();
     let output = page.output();
 
-    // The tree omits some whitespace, so ignore all of it.
+    // The accessibility tree omits some whitespace, so compare the text without any.
     let strip_whitespace = |text: &str| text.split_whitespace().collect::<String>();
     assert_eq!(
         strip_whitespace(&tree_text),

@@ -112,8 +112,8 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
 
     let final_records = page.records();
     for (&key, text) in &corrupted {
-        // An attempt's key is never reused, so its record stays in place. Other records must move
-        // to a new key.
+        // An attempt's key is never reused, so a corrupt attempt can stay where it is. Any other
+        // corrupt record must move to a recovery copy.
         let keeps_key = key.starts_with("hsm-dojo.1.attempt.");
         let is_preserved = final_records
             .iter()
@@ -333,7 +333,7 @@ fn lockout_offers_undo_and_start_over() {
             .ends_with("loginHSM success on server 0(server1)")
     });
 
-    // A logged-in user can keep working, so this lockout isn't a dead end until they log out.
+    // A locked-out user who's still logged in can keep working, so undo isn't offered until logout.
     for attempt in 1..=6 {
         page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU_PROMPT);
     }

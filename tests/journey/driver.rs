@@ -33,8 +33,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(25);
 const WINDOW_WIDTH: u32 = 1440;
 const WINDOW_HEIGHT: u32 = 900;
 
-/// A script that logs Content Security Policy violations to the console, whose log survives a
-/// reload.
+/// A script that logs Content Security Policy violations to the console. The console log survives a
+/// reload, so tests can check it at the end.
 const LOG_POLICY_VIOLATIONS: &str = "document.addEventListener('securitypolicyviolation', event =>
     console.error('forbidden by the policy:', event.effectiveDirective, event.blockedURI))";
 
@@ -44,7 +44,7 @@ pub fn lock_machine() -> RwLockWriteGuard<'static, ()> {
     MACHINE_LOCK.write().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Makes `command` keep its files in the given directory, and fixes its locale and time zone so
+/// Configures `command` to keep its files in `directory` and use a fixed locale and time zone, so
 /// that it behaves the same on every machine.
 pub fn isolate(command: &mut Command, directory: &Path) {
     for variable in [
@@ -65,8 +65,8 @@ pub fn isolate(command: &mut Command, directory: &Path) {
         .env("TZ", "UTC");
 }
 
-/// Takes a shared lock on the machine. Visible browsers take an exclusive lock instead, because
-/// they would compete for the display's focus and clipboard.
+/// Locks [`MACHINE_LOCK`] for reading so that browsers can run in parallel. Visible browsers take
+/// the write lock instead, because they would compete for the display's focus and clipboard.
 fn share_machine() -> Box<dyn Any> {
     if is_headed() {
         return Box::new(lock_machine());
@@ -99,8 +99,8 @@ impl BrowserKind {
         }
     }
 
-    /// Returns the driver executable: the value of its environment variable, or else a name to look
-    /// up on the `PATH`.
+    /// Returns the driver executable. An environment variable can override the default name, which
+    /// is looked up on the `PATH`.
     fn driver_program(self) -> OsString {
         let (variable, name) = match self {
             Self::Chromium => ("CHROMEDRIVER", "chromedriver"),
@@ -138,7 +138,7 @@ impl BrowserKind {
                     apply_headed_mode(options, "-headless"),
                 );
             }
-            // This driver needs no options to find the browser and start it without a profile.
+            // `WebKitWebDriver` finds the browser and starts it with no profile by default.
             Self::Webkit => {}
         }
         capabilities
@@ -280,7 +280,7 @@ struct Driver {
     _process: Process,
     address: SocketAddr,
     _display: Option<Process>,
-    /// Collects the temporary files that the driver and browser don't clean up themselves.
+    /// Holds the driver's and browser's temporary files, which they don't clean up themselves.
     _directory: TempDir,
 }
 
@@ -339,8 +339,8 @@ fn start_virtual_display() -> (Process, u32) {
 
 /// Starts a driver that can't pick its own port or report when it's listening.
 ///
-/// The driver gets a loopback address that nothing else uses, so that another program can't take
-/// the port first.
+/// The driver listens on `127.0.0.2`, which nothing else uses, so another program can't take the
+/// chosen port before the driver binds it.
 fn start_on_free_port(command: &mut Command) -> (Process, SocketAddr) {
     let address = TcpListener::bind("127.0.0.2:0")
         .and_then(|listener| listener.local_addr())

@@ -2,7 +2,7 @@
 
 /// CMU's prompt in global mode.
 pub const CMU_PROMPT: &str = "aws-cloudhsm>";
-/// CMU's prompt before it runs a critical command, such as `changePswd`.
+/// CMU's confirmation prompt for a critical command, such as `changePswd`.
 pub const CONFIRM_PROMPT: &str = "Do you want to continue(y/n)?";
 /// CMU's prompt after a command fails on a server.
 pub const RETRY_PROMPT: &str = "Retry/Ignore/Abort?(R/I/A):";
@@ -50,8 +50,8 @@ impl Lesson {
         ]
     }
 
-    /// Returns the lines that check the new password by logging in at a hidden prompt, each paired
-    /// with the prompt that follows it.
+    /// Returns the lines that log in to CMU with the new password, using a hidden password prompt.
+    /// Each line is paired with the prompt that follows it.
     pub fn login_lines(&self) -> [(String, &'static str); 4] {
         [
             (self.cmu_command.to_owned(), CMU_PROMPT),

@@ -1,4 +1,4 @@
-//! Runs Lighthouse against the release build. `make audit` and `make bench` install it.
+//! Runs Lighthouse against the release build. `make audit` and `make bench` install Lighthouse.
 
 use std::{
     path::Path,

@@ -16,14 +16,14 @@ use crate::{
     site::{LoggedRequest, Site},
 };
 
-/// How many times a wait polls its condition before checking whether the page is still changing. A
-/// round takes about 15 seconds on an idle machine, and longer if the page is slow to respond.
+/// The number of polls in one round of waiting. After each round, the wait gives up if the page has
+/// stopped changing. A round takes about 15 seconds on an idle machine, or longer on a slow page.
 const POLLS_PER_ROUND: usize = 500;
 
-/// The number of rounds after which a wait gives up even though the page is still changing.
+/// The maximum rounds of polling (see [`POLLS_PER_ROUND`]), even if the page is still changing.
 const POLL_ROUNDS_MAX: usize = 20;
 
-/// Attempts to click a covered or hidden element. The driver spends about a second on each.
+/// How many times to try clicking a covered or hidden element. Each try takes about a second.
 const BLOCKED_CLICKS_MAX: usize = 30;
 
 /// An upper bound on the number of focusable elements on a page.
@@ -32,7 +32,7 @@ const TAB_STOPS_MAX: usize = 80;
 /// The role of a text node in Chromium's accessibility tree.
 pub const STATIC_TEXT_ROLE: &str = "StaticText";
 
-/// A script that collects errors in browsers whose console the driver can't read.
+/// A script that collects page errors, for browsers that don't expose their console to the driver.
 const RECORD_ERRORS: &str = "
     if (!window.complaints) {
         window.complaints = [];
@@ -181,7 +181,7 @@ impl Page {
         page
     }
 
-    /// Loads the app from scratch at `route` and waits for its chunks.
+    /// Loads the app from scratch at `route` and waits for its lazily loaded code (chunks).
     pub fn goto(&self, route: &str) {
         // Changing only the URL fragment wouldn't reload the app, so leave it first.
         self.leave();
@@ -206,8 +206,8 @@ impl Page {
         self.await_chunks();
     }
 
-    /// Waits until every chunk has either loaded or failed. The shell can respond before that
-    /// happens.
+    /// Waits until each of the app's lazily loaded chunks has either loaded or failed. A shell
+    /// prompt isn't proof of that, because the shell can respond earlier.
     #[track_caller]
     pub fn await_chunks(&self) {
         self.wait_until_js(
@@ -380,7 +380,7 @@ impl Page {
             .with_session(async |session| session.goto(url).await);
     }
 
-    /// Reloads the page and waits for its chunks.
+    /// Reloads the page and waits for the app's lazily loaded code (chunks).
     pub fn reload(&self) {
         self.browser
             .with_session(async |session| session.refresh().await);
@@ -415,8 +415,8 @@ impl Page {
         self.wait_until(description, || self.eval(expression));
     }
 
-    /// Polls `probe` until it returns a value. Returns `None` once the page's text has stayed the
-    /// same for a whole round, or after [`POLL_ROUNDS_MAX`] rounds.
+    /// Polls `probe` until it returns a value. Returns `None` if the page's text doesn't change
+    /// during a round of [`POLLS_PER_ROUND`] polls, or after [`POLL_ROUNDS_MAX`] rounds.
     fn poll<T>(&self, mut probe: impl FnMut() -> Option<T>) -> Option<T> {
         let mut previous_text = None;
         for _ in 0..POLL_ROUNDS_MAX {
@@ -491,8 +491,8 @@ impl Page {
         self.wait_until(&format!("the echo of {line:?}"), || self.output() != before);
     }
 
-    /// Focuses the terminal, inserts `line`, and presses Enter. Inserting a whole line takes about
-    /// as long as sending a few keystrokes.
+    /// Focuses the terminal, inserts `line`, and presses Enter. This is much faster than sending a
+    /// keystroke for each character.
     #[track_caller]
     fn submit(&self, line: &str) {
         self.focus_terminal();
@@ -671,8 +671,8 @@ impl Page {
         self.click_on(&format!("page.button({})", json!(name)));
     }
 
-    /// Clicks the button called `name` that's in the same note, dialog, or form as the button
-    /// called `neighbor`.
+    /// Clicks the `name` button that shares a note, dialog, or form with the `neighbor` button. Use
+    /// this when several buttons have the same name.
     #[track_caller]
     pub fn click_beside(&self, neighbor: &str, name: &str) {
         self.click_on(&format!(
@@ -684,8 +684,8 @@ impl Page {
 
     /// Waits for an element to appear and clicks it.
     ///
-    /// The driver doesn't scroll to an element that's inside the viewport but behind a sticky bar,
-    /// so a blocked click scrolls the element to the center and tries again, as a user would.
+    /// The driver doesn't scroll to an element that's inside the viewport but behind a sticky bar.
+    /// If the click is blocked, this scrolls the element to the center and tries again.
     #[track_caller]
     fn click_on(&self, expression: &str) {
         let script = script_returning(expression);
@@ -838,8 +838,8 @@ impl Page {
             .collect()
     }
 
-    /// Finds a node in the accessibility tree, and returns the role and name of each of its
-    /// descendants in document order.
+    /// Finds a node in the accessibility tree and returns the role and name of each descendant, in
+    /// document order.
     #[track_caller]
     pub fn accessible_descendants(&self, role: &str, name: &str) -> Vec<(String, String)> {
         let tree = self.accessibility_tree();

@@ -1,4 +1,4 @@
-//! Runs the axe-core accessibility checker on every page in every theme. `make audit` installs it.
+//! Checks accessibility on every page in every theme with axe-core, which `make audit` installs.
 
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
@@ -267,8 +267,8 @@ const COLOR_RULES: [&str; 2] = ["color-contrast", "link-in-text-block"];
 /// violates a rule. It checks the rules in its `rules` parameter, or all of them if that's `null`.
 ///
 /// In forced-colors mode, Chromium reports the forced color as `color` but still reports the page's
-/// own color as `-webkit-text-fill-color`. Because axe reads the latter first, the script
-/// temporarily redirects that property.
+/// own color as `-webkit-text-fill-color`, which axe reads first. The script temporarily overrides
+/// lookups of that property so that axe sees the forced color.
 const RUN_AXE: &str = "
     const given = CSSStyleDeclaration.prototype.getPropertyValue;
     if (matchMedia('(forced-colors: active)').matches)
@@ -325,7 +325,7 @@ fn phone_layout_passes_axe_in_every_theme() {
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
-/// Audits the current page in every theme, and maps each finding to the themes that it occurs in.
+/// Audits the current page in every theme. Returns each finding with the themes where it occurs.
 ///
 /// The first theme is checked against every rule, and the rest against only [`COLOR_RULES`].
 fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static str>> {
@@ -428,7 +428,7 @@ fn finish_lesson_and_go_home(page: &Page) {
     page.await_text("Completed");
 }
 
-/// Breaks a DOM method so that the app crashes on its next render. Pressing Enter forces one.
+/// Crashes the app by breaking a DOM method, then pressing Enter to force a render.
 fn crash_app(page: &Page) {
     page.await_prompt(LINUX.laptop_prompt);
     page.type_text("pwd");

@@ -10,8 +10,8 @@ fn open_cmu_terminal(page: &Page) {
     run_in_tool(page, LINUX.cmu_command, "aws-cloudhsm>");
 }
 
-/// Enters a line in the second terminal, and waits until it prints `expected` and accepts input
-/// again.
+/// Enters a line in the HSM tool running in the second terminal. Waits until the tool prints
+/// `expected` and accepts input again.
 #[track_caller]
 fn run_in_tool(page: &Page, line: &str, expected: &str) {
     page.click("Terminal 2");
@@ -128,7 +128,7 @@ const CREATE_SIGN_SCRIPT: &str = "printf '%s\\n' \
 /// Part of CloudHSM CLI's JSON response when a command succeeds.
 const CLI_SUCCESS: &str = "\"error_code\": 0";
 
-/// Keys and quorum values that are set up in CloudHSM CLI also apply in CMU.
+/// Quorum keys and values configured in CloudHSM CLI also apply in CMU.
 #[test]
 fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
     let page = Page::open("#/sandbox?preset=quorum");

@@ -1,14 +1,14 @@
 //! Completes the lessons in which the learner writes files, reloading the page along the way.
 //!
-//! A full run reloads after every line. A normal run does that only for the lesson with the most
-//! kinds of prompts, and reloads the others after every eighth line.
+//! `make test-long` reloads after every line. Other runs do that only in the lesson with the widest
+//! variety of prompts, and reload after every eighth line in the rest.
 
 use hsm_dojo::lab::FIRST_TERMINAL;
 
 use crate::{effort, page::Page, solution::solution};
 
-/// A script that makes a new lab use seed 1. [`solution`] uses that seed, and its lines contain IDs
-/// that are derived from it.
+/// A script that forces a new lab to use seed 1. The lines from [`solution`] contain IDs generated
+/// from that seed, so they wouldn't work with any other.
 const FORCE_SEED_1: &str = "const random = crypto.getRandomValues.bind(crypto);
     crypto.getRandomValues = bytes =>
         bytes.length === 8 ? bytes.fill(0).fill(1, 7) : random(bytes);";

@@ -24,7 +24,7 @@ const BASE_PATH: &str = "/deep/er/";
 /// A blank page on the app's origin, where a test can edit storage while the app isn't running.
 const EMPTY_PAGE: &str = "empty.html";
 
-/// A second name for `index.html`.
+/// A second name for `index.html`, used as the target of [`Fault::RedirectToAlias`].
 const INDEX_ALIAS: &str = "home.html";
 
 /// The sign-in page of a captive portal, like the ones on guest Wi-Fi networks.
@@ -44,8 +44,8 @@ const FALLBACK_POLICY: &str = "default-src 'none'; \
 /// How often a hanging request checks whether its fault has been cleared.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// The size of the largest file that's compressed. Only development builds have larger files, and
-/// compressing those takes seconds.
+/// The server doesn't compress files larger than this. Only development builds have such files, and
+/// compressing them takes seconds.
 const GZIP_BYTES_MAX: usize = 4_000_000;
 
 /// Maps file contents to their compressed form. All servers share it, because `gzip -9` is slow.
@@ -119,7 +119,7 @@ pub struct Site {
 /// The directory being served, along with the other state that the server's threads share.
 struct ServerState {
     root: Mutex<PathBuf>,
-    /// The active fault, and the substring that selects the file names it applies to.
+    /// The active fault. It applies to any file whose name contains the substring.
     fault: Mutex<Option<(String, Fault)>>,
     requests: Mutex<Vec<LoggedRequest>>,
     closed: AtomicBool,
@@ -204,7 +204,7 @@ impl Drop for Site {
     fn drop(&mut self) {
         self.state.closed.store(true, Ordering::Release);
 
-        // The listener checks the flag only when a connection arrives, so wake it with one.
+        // The listener thread checks whether to stop only when a connection arrives, so open one.
         if TcpStream::connect(self.address).is_ok()
             && let Some(thread) = self.thread.take()
         {

@@ -51,7 +51,7 @@ const OMITTED_LINE: &str = "changePswd success on server 0(server1)";
 /// What CMU prints when it exits.
 pub const EXIT_MESSAGE: &str = "\ndisconnecting from servers, please wait...";
 
-/// Returns AWS's documented transcript with `password` substituted for its placeholder.
+/// Returns AWS's documented transcript with `<NewPassword>` replaced by `password`.
 pub fn documented_transcript(password: &str) -> String {
     DOCUMENTED.replace("<NewPassword>", password)
 }

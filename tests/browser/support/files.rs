@@ -23,7 +23,7 @@ pub async fn download(page: &TestPage, button: &str) -> String {
     JsFuture::from(text).await.unwrap().as_string().unwrap()
 }
 
-/// Selects `(name, contents)` pairs as files in the file input inside `<main>`.
+/// Selects files, given as `(name, contents)` pairs, in the file input inside `<main>`.
 pub fn choose_files(page: &TestPage, files: &[(&str, &str)]) {
     let files: Array = files
         .iter()

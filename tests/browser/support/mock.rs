@@ -56,7 +56,7 @@ pub fn mock_fetch(response: &str) -> Override {
     Override::new(&window().into(), "fetch", |_| fetch.into())
 }
 
-/// Permanently makes `Date.now()` gain 20 ms on every call.
+/// Permanently makes `Date.now()` jump ahead an extra 20 ms on every call.
 ///
 /// Yew yields to the browser partway through any update that takes longer than 16 ms. With this
 /// clock, every update takes that long, as it might on a slow machine.

@@ -19,7 +19,7 @@ use super::{
     mock::simulate_slow_machine, wait_for_render, wait_until, window,
 };
 
-/// An instance of the app that's mounted in the test document until it's dropped.
+/// A running instance of the app, mounted in the test document. Dropping it unmounts the app.
 ///
 /// Constructors take an `address`, which is a URL fragment such as `#/sandbox`. The terminal
 /// methods all use the first terminal.
@@ -35,7 +35,7 @@ impl TestPage {
         Self::with_record(address, "", "").await
     }
 
-    /// Opens `address` with only the given record in local storage, or none if `key` is empty.
+    /// Clears local storage, stores `text` under `key` unless `key` is empty, and opens `address`.
     pub async fn with_record(address: &str, key: &str, text: &str) -> Self {
         // A page saves when it's dropped, so let the previous test's page finish first.
         wait_for_render().await;
@@ -53,7 +53,7 @@ impl TestPage {
         serve_lessons();
         let page = Self::mount(address).await;
         wait_until("a page with a heading", || page.find("h1").is_some()).await;
-        // A lesson's page doesn't render until the lesson is fetched, so let its hooks run too.
+        // A lesson page renders only after its fetch completes. Wait again for its hooks to run.
         wait_for_render().await;
         page
     }
@@ -113,7 +113,7 @@ impl TestPage {
             .unwrap_or_else(|| panic!("no element matches {selector}"))
     }
 
-    /// Counts the `h1` headings, except for the one that stands in for a hidden pane's heading.
+    /// Counts the `h1` headings, ignoring the `.fallback-heading` used when a pane is hidden.
     pub fn h1_count(&self) -> u32 {
         self.root
             .query_selector_all("h1:not(.fallback-heading)")

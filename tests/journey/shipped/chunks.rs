@@ -18,8 +18,8 @@ const REST_CHUNK: &str = "-later-rest-";
 
 const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
 
-// Download limits in compressed KB. They only catch accidents, such as a large dependency in the
-// first chunk: raise them when a feature or a simpler design needs more room.
+// Download limits in compressed KB. They're meant to catch accidents, such as a large dependency in
+// the first chunk. Raise them if a feature or a simpler design needs more room.
 const FIRST_PROMPT_KB_MAX: f64 = 950.0;
 const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_350.0;
 
@@ -59,7 +59,7 @@ fn queued_input_runs_in_order_once_chunks_load() {
 fn download_size_stays_within_limits() {
     let page = Page::start_nonblocking();
     for (lesson, other_shell) in [(LINUX, "-later-windows-"), (WINDOWS, "-later-linux-")] {
-        // Holding back the later chunks shows that the app gets this far without them.
+        // Block every chunk to prove that the first prompt appears without them.
         page.clear_app_cache();
         page.site().set_fault(ANY_CHUNK, Fault::Hangs);
         page.goto_nonblocking(lesson.route);
@@ -88,8 +88,8 @@ fn download_size_stays_within_limits() {
     }
 }
 
-/// Returns the compressed size of everything downloaded so far, except the `other_shell` chunk.
-/// That one is fetched in the background, after everything that the lesson needs.
+/// Returns the compressed size of everything downloaded so far, in KB. It excludes `other_shell`,
+/// the other operating system's chunk, which loads in the background after the lesson is ready.
 fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
     page.eval(&format!(
         "[...performance.getEntriesByType('navigation'),

@@ -10,9 +10,9 @@ use crate::{
     site::{FILE_FAULTS, Fault},
 };
 
-/// Evaluates to `works` once the app is usable, to the error message if the page shows one, and to
-/// `null` until then. A message counts only if it names a file or says that something hasn't
-/// loaded.
+/// A JavaScript expression that evaluates to `works` if the app is usable, the error message if
+/// loading failed, or `null` if it's still loading. Text counts as an error message only if it
+/// names a file or says that something hasn't loaded.
 const LOAD_OUTCOME: &str = "(() => {
     const styled = getComputedStyle(document.documentElement).getPropertyValue('--space-1') !== '';
     if (styled && page.prompt()) return 'works';
@@ -100,10 +100,10 @@ fn slow_app_replaces_loading_warning_when_it_starts() {
     }
 }
 
-/// Makes a first visit with each fault applied to the file whose name contains `file`.
+/// Tests a first visit once per fault, injecting the fault into the file that matches `file`.
 ///
-/// A normal run tries only the quarter of the faults that `shard` selects. That covers each fault
-/// with one of the four required files and one of the four optional files.
+/// Except under `make test-long`, this tries only a quarter of the faults, selected by `shard`.
+/// Across all the tests, each fault is still tried on one required file and one optional file.
 fn visit_with_each_fault(file: &str, shard: usize) {
     let page = Page::start_nonblocking();
     for fault in effort::shard(FILE_FAULTS, shard, 4) {

@@ -18,14 +18,14 @@ const SANDBOX_ROUTE: &str = "#/sandbox";
 /// The prefix of the web worker's file names.
 const WORKER_PREFIX: &str = "hsm-dojo-crypto-";
 
-/// The message that's shown while a command is waiting for a worker that failed to load.
+/// The message shown when a command needs the web worker but the worker failed to load.
 const WORKER_MISSING: &str = "This command needs HSM Dojo's cryptography module";
 
 /// A command that needs the worker but finishes almost immediately.
 const GENERATE_SMALL_KEY: &str = "openssl genrsa -out quick.key 1024";
 
-/// How many attempts a test gets to run without a long task. A busy machine can stall any task for
-/// over 50 ms, but is unlikely to do so every time.
+/// How many tries a test gets to finish without blocking the main thread for over 50 ms. A busy
+/// machine can cause such a stall by chance, but is unlikely to do so every time.
 const ATTEMPTS_MAX: usize = 20;
 
 /// A script that counts main-thread tasks that take longer than 50 ms.
@@ -52,10 +52,10 @@ fn await_progress_dots(page: &Page, count: usize) {
     page.wait_until_js("key generation to make progress", &has_progressed);
 }
 
-/// Starts generating a large key, uses a second terminal in the meantime, then cancels the key.
+/// Starts generating a large key, uses a second terminal in the meantime, then cancels generation.
 ///
-/// Returns the number of long tasks, or `None` if the key finished too soon for that to be
-/// meaningful.
+/// Returns the number of main-thread tasks that took over 50 ms, or `None` if generation finished
+/// too soon for the count to be meaningful.
 fn long_tasks_during_key_generation(page: &Page) -> Option<u32> {
     page.execute("window.longTasks = 0", Vec::new());
     page.type_line("openssl genrsa -out large.key 4096");

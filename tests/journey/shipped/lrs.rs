@@ -60,17 +60,17 @@ struct State {
     request_session: usize,
     /// Whether the latest session has fetched its token, which it can do only once.
     token_issued: bool,
-    /// The active fault, and the substring that selects the request lines it applies to.
+    /// The active fault. It applies to any request whose method and URL contain the substring.
     fault: Option<(&'static str, LrsFault)>,
     /// The state document in which the app saves the learner's work.
     record: Option<String>,
     /// Each statement with its ID, in order of arrival.
     statements: Vec<(String, Value)>,
-    /// The rules that individual requests have broken.
+    /// The cmi5 rules broken by individual requests so far.
     violations: Vec<String>,
-    /// The `returnURL` of every launch.
+    /// The `returnURL` in the launch data, where the app sends the learner when they exit.
     return_url: String,
-    /// The verbs that had arrived when the browser requested `return_url`.
+    /// The verbs of the statements received before the browser navigated to `return_url`.
     verbs_at_return: Option<Vec<String>>,
 }
 
@@ -135,8 +135,8 @@ impl Lrs {
         .join("&")
     }
 
-    /// Applies `fault` to every request whose method and URL contain `pattern`. Once a lesson has
-    /// launched, all of its requests except the last use `PUT`.
+    /// Applies `fault` to every request whose method and URL contain `pattern`. For example, `PUT`
+    /// matches every request that a lesson makes after launching, except for the last one.
     pub fn set_fault(&self, pattern: &'static str, fault: LrsFault) {
         self.state().fault = Some((pattern, fault));
     }
@@ -156,8 +156,8 @@ impl Lrs {
         with_verb(&self.state().statements, verb).count()
     }
 
-    /// Returns the verbs that had arrived when the learner came back to the course, or `None`
-    /// before that.
+    /// Returns the verbs of the statements received before the browser navigated to the launch's
+    /// `returnURL`, or `None` if it hasn't navigated there yet.
     pub fn verbs_at_return(&self) -> Option<Vec<String>> {
         self.state().verbs_at_return.clone()
     }
@@ -465,7 +465,7 @@ impl State {
         }
     }
 
-    /// Evaluates the rules for a single statement, and returns each result with its description.
+    /// Checks one statement against the cmi5 rules. Returns `(is_met, description)` for each rule.
     fn statement_rules(&self, statement: &Value) -> Vec<(bool, &'static str)> {
         let verb = verb_of(statement);
         let is_outcome = ["completed", "passed", "failed"].contains(&verb.as_str());
@@ -605,8 +605,8 @@ fn order_violations(statements: &[(String, Value)]) -> Vec<String> {
     violations
 }
 
-/// Checks that the duration of each `terminated` statement is the time since its session's
-/// `initialized` statement (9.5.4.1).
+/// Checks that each `terminated` statement reports a duration equal to the time elapsed since the
+/// session's `initialized` statement (9.5.4.1).
 fn duration_violations(statements: &[(String, Value)]) -> Vec<String> {
     let mut violations = Vec::new();
     for end in with_verb(statements, "terminated") {

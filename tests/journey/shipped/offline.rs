@@ -20,8 +20,9 @@ pub const OFFLINE_READY: &str = "Ready to work offline.";
 /// The notification that appears once a new version has been downloaded.
 const UPDATE_AVAILABLE: &str = "An update is available.";
 
-/// Evaluates to the version of three files: the page, a style sheet whose name changes between
-/// versions, and an icon whose name doesn't. They differ if the app is mixing versions.
+/// A JavaScript expression that reports which version (A or B) each of three files comes from: the
+/// page, a style sheet that's renamed in each version, and an icon that keeps its name. The results
+/// differ if the app is mixing versions.
 const FILE_VERSIONS: &str = "Promise.all([
     document.querySelector('meta[name=build]')?.content ?? 'A',
     getComputedStyle(document.documentElement).getPropertyValue('--build') || 'A',
@@ -354,8 +355,8 @@ fn await_single_cache(page: &Page) {
     });
 }
 
-/// Waits until the page is version B. This looks only at the document, because any request would
-/// keep the old service worker busy and delay its replacement.
+/// Waits until the page is running the updated build, version B. This inspects only the document,
+/// because any request would keep the old service worker busy and delay its replacement.
 #[track_caller]
 pub fn await_version_b(page: &Page) {
     let is_b = "document.querySelector('meta[name=build]')?.content === 'B'";

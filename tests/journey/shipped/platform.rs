@@ -247,11 +247,11 @@ impl ScormVersion {
         assert_eq!(page.console_errors(), Vec::<String>::new());
     }
 
-    /// Fails a drill by using **Show me**, then checks that the app reports the drill as an
+    /// Fails a drill by using **Show me**, then checks that the app reports the drill as a SCORM
     /// interaction and ends the attempt.
     ///
-    /// Each argument pairs a data model element with a value: first the passing score that the
-    /// platform sets, then the exit mode that the app should report.
+    /// Both arguments are `(data model element, value)` pairs. The first is the passing score that
+    /// the platform sets, and the second is the exit mode that the app should report.
     fn check_failed_drill(
         &self,
         (mastery_element, mastery_score): (&str, &str),
@@ -327,7 +327,7 @@ impl ScormVersion {
                 page.click(CONNECT_BUTTON);
                 page.await_prompt(LINUX.instance_prompt);
                 if expects_warning {
-                    // The page always mentions the platform once, to say that it receives the lab.
+                    // A standard notice mentions the platform once, so wait for a second mention.
                     page.wait_until(&format!("a warning about {name}"), || {
                         page.text().matches("learning platform").count() > 1
                     });
@@ -342,8 +342,8 @@ impl ScormVersion {
     }
 }
 
-/// Closes the lesson's frame, checks that every value the app set was valid, and returns those
-/// values by data model element.
+/// Closes the lesson's frame and checks that the app reported only valid values. Returns those
+/// values, keyed by SCORM data model element.
 fn close_scorm_lesson(page: &Page) -> Value {
     page.leave_frame();
     page.execute("document.querySelector('iframe').remove()", Vec::new());

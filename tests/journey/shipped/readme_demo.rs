@@ -93,7 +93,8 @@ fn record_activation() -> Vec<Frame> {
     frames
 }
 
-/// Picks the most common colors. Most of the others are in-between shades from antialiased text.
+/// Builds a palette from the most common colors. Most of the omitted colors are intermediate shades
+/// from antialiased text.
 fn build_palette(frames: &[Frame]) -> Vec<Color> {
     let mut counts: HashMap<Color, u32> = HashMap::new();
     for &color in frames.iter().flat_map(|frame| &frame.pixels) {

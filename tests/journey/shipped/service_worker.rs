@@ -27,8 +27,8 @@ const IS_FULLY_CACHED: &str = "(async () => {
     return !!navigator.serviceWorker.controller && kept.length === files;
 })()";
 
-/// Evaluates to `true` unless a foreign service worker is active or any worker is waiting to take
-/// over. The app's own worker identifies itself by replying to a message.
+/// Evaluates to `true` if no service worker is waiting to take over and the active one, if any, is
+/// the app's own. The app's worker identifies itself by replying to a message.
 const HAS_NO_FOREIGN_WORKER: &str = "(async () => {
     const registration = await navigator.serviceWorker.getRegistration();
     if (!registration) return true;
@@ -48,8 +48,8 @@ const CHECK_FOR_UPDATE: &str = "(async () => {
     return true;
 })()";
 
-/// Loads the app, and calls its second argument at the point where the server should start
-/// redirecting.
+/// A test scenario that loads the app. It calls the given callback at the point where the server
+/// should start redirecting.
 type Scenario = fn(&Page, &dyn Fn());
 
 #[test]
@@ -72,14 +72,14 @@ fn recovers_from_redirect_with_empty_cache() {
     check_redirects(redirect_with_empty_cache, 3);
 }
 
-/// Runs `scenario` with each redirect of the app's main page, and checks that the app recovers.
-/// `shard` selects the one redirect that a normal run tries.
+/// Runs `scenario` once for each way of redirecting the main page and checks that the app recovers.
+/// Except under `make test-long`, this tries only the redirect that `shard` selects.
 fn check_redirects(scenario: Scenario, shard: usize) {
     let page = Page::start_nonblocking();
     let redirects = [
         ("./index.html", Fault::RedirectToPortal),
         ("./index.html", Fault::RedirectToAlias),
-        // Without the `./`, this also redirects requests for `index.html` by name.
+        // `./index.html` matches only the directory URL. This pattern matches the file's URL too.
         ("index.html", Fault::RedirectToPortal),
     ];
     for (pattern, fault) in effort::shard(redirects, shard, 3) {
@@ -168,7 +168,8 @@ fn corrupt_cached_script_or_style_sheet_is_repaired() {
 
 /// Corrupts the cached copy of each file, and checks that the next visit restores it.
 ///
-/// A normal run divides [`CORRUPTIONS`] among five files, numbered here from `first_shard`.
+/// Except under `make test-long`, each file gets only one of five shards of [`CORRUPTIONS`]. The
+/// first file gets `first_shard`, the second gets the next shard, and so on.
 fn check_cache_repair(files: &[&str], first_shard: usize) {
     let page = Page::start_nonblocking();
     reset_browser(&page);
@@ -317,8 +318,8 @@ fn await_any_text(page: &Page, texts: &[&str]) {
     });
 }
 
-/// Clears any fault, then checks that the next visit works and that the one after it can load from
-/// the cache.
+/// Clears any fault, then visits the app twice. The first visit must work, and the second must be
+/// able to load from the cache.
 #[track_caller]
 fn assert_recovers(page: &Page) {
     page.site().clear_fault();
