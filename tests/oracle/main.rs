@@ -1,9 +1,9 @@
 //! Checks the recordings in `tests/suite/shell/real_shell/` against the real programs on this
 //! computer. Run it with `make oracle`.
 //!
-//! By default, it prints each difference and fails unless the case gives a reason for it. With
-//! `--renew`, it also updates the recordings with this computer's output and program versions.
-//! Cases that give a reason are never updated.
+//! By default, it prints each difference and fails unless the case explains the difference after a
+//! `#!` marker. With `--renew`, it also updates the recordings with this computer's output and
+//! program versions. Cases with a `#!` explanation are never updated.
 
 #![allow(
     clippy::disallowed_macros,
@@ -158,8 +158,8 @@ fn format_outcome(Outcome { output, status }: &Outcome) -> String {
 fn run_in_bash(command: &str) -> Outcome {
     // Avoid the user's own temporary directory, because a space in its path would change results.
     let directory = tempfile::tempdir_in("/tmp").unwrap();
-    // Some errors exit a script but not an interactive shell. The subshell contains them so that
-    // the status still gets printed.
+    // Some errors terminate a script but not an interactive shell. Run the command in a subshell so
+    // that its exit status is printed even then.
     let script = "exec 2>&1
         umask 022
         if type -P gawk > /dev/null; then awk() { (exec -a awk gawk \"$@\"); }; fi
