@@ -15,7 +15,7 @@ use crate::support::{Terminal, load_lab, real_programs};
 
 const YEAR_SECONDS: u64 = 365 * 24 * 60 * 60;
 
-// The numbers that identify an HSM's certificates (`docs/reference/cmu.md` 9.22).
+// The certificate type numbers that CMU's `getCert` accepts (`docs/reference/cmu.md` 9.22).
 const MANUFACTURER_ROOT: u32 = 1;
 const CARD_CERT: u32 = 2;
 const CUSTOMER_ROOT: u32 = 4;
@@ -87,7 +87,7 @@ impl OpensslDirectory {
     }
 }
 
-/// Returns the HSMs of the largest preset. Each one is on a different card.
+/// Returns the HSMs of the largest preset. Each one runs on a different hardware card.
 fn hsms() -> Vec<Hsm> {
     let world = Preset::Big.world(Flavour::Linux, 1);
     let nodes = world.cluster.nodes();

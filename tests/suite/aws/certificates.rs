@@ -19,7 +19,8 @@ fn both_eras() -> [Shell; 2] {
         .map(|preset| Shell::new(preset, Flavour::Linux).with_csr())
 }
 
-/// Copies the space-separated files from the lab to a real directory, and adds a CA configuration.
+/// Copies files from the lab to a real directory and adds a CA configuration file. `names` is a
+/// space-separated list.
 fn export(shell: &Shell, names: &str) -> NativeEnv {
     real_programs::require("openssl");
     let native = NativeEnv::new();
@@ -34,7 +35,7 @@ fn export(shell: &Shell, names: &str) -> NativeEnv {
     native
 }
 
-/// Copies the space-separated files from a real directory into the lab.
+/// Copies files from a real directory into the lab. `names` is a space-separated list.
 fn import(shell: &mut Shell, native: &NativeEnv, names: &str) {
     for name in names.split(' ') {
         shell.write_file(name, &fs::read_to_string(native.path(name)).unwrap());

@@ -21,7 +21,8 @@ use serde_json::{Value, json};
 
 use crate::support::aws_shell::Shell;
 
-/// Every pattern in the table matches at least one of these.
+/// Candidate values for string parameters. Each pattern constraint in the operation table must
+/// match at least one of them.
 const SAMPLES: [&str; 19] = [
     "a",
     "7",

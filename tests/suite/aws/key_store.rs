@@ -20,7 +20,7 @@ fn create_store(name: &str, cluster: &str) -> String {
     )
 }
 
-/// Returns the command that applies a verb such as `connect` to the key store.
+/// Builds the `aws kms <verb>-custom-key-store` command for the lab's key store.
 fn store_command(verb: &str) -> String {
     format!("aws kms {verb}-custom-key-store --custom-key-store-id {{store}}")
 }
@@ -315,7 +315,7 @@ fn keys_can_be_deleted_from_a_state_file_without_a_key_list() {
         include_str!("../../samples/key_store_without_key_list.json"),
     );
     let kms = "hsm-dojo aws --state w.json kms --output text";
-    // These are the IDs that `create-key` printed when the file was written.
+    // `create-key` printed these IDs when the sample state file was created.
     let ids = "a48c4d65-25db-2823-419c-9266d74f0cdd\t234ae993-096a-720e-d4e5-f2ced3aad800\n";
     assert_eq!(
         native.bash_ok(&format!("{kms} list-keys --query Keys[].KeyId")),

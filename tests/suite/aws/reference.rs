@@ -48,7 +48,7 @@ fn replay(shell: &mut Shell, (command, expected): (&str, &str)) {
 #[test]
 fn responses_match_the_reference() {
     let mut shell = Shell::empty_account();
-    // Move off a whole second, which would be printed without the fraction that the reference has.
+    // The reference's timestamps have fractional seconds, which aren't printed when they're zero.
     shell.ok("sleep 0.069");
     replay(&mut shell, examples("5.1")[0]);
     shell.wait_for("State", "UNINITIALIZED");

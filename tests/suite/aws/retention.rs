@@ -80,7 +80,7 @@ fn shortening_retention_keeps_the_restore_window() {
         "PENDING_DELETION PENDING_DELETION READY"
     );
 
-    // A restored backup expires again unless it's exempted.
+    // A restored backup expires again unless it's marked `--never-expires`.
     let ids = [0, 1].map(|position| backup_id(&mut shell, position));
     for id in &ids {
         shell.ok(&format!("{AWS} restore-backup --backup-id {id}"));

@@ -132,7 +132,7 @@ fn every_operation_handles_missing_and_malformed_values() {
                 .map(|member| format!(" --{} {value}", kebab_case(member.name)))
                 .collect();
             let (printed, status) = shell.run_with_status(&format!("{command}{options}"));
-            // Status 127 means that the feature isn't simulated, which may print only a notice.
+            // Status 127 means that the feature isn't simulated, so there may be no output.
             if status != 127 {
                 let context = format!("{command}{options}\n{printed}");
                 assert!(matches!(status, 0 | 252 | 254 | 255), "{context}");

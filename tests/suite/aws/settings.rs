@@ -4,7 +4,7 @@ use crate::support::native::NativeEnv;
 
 const AWS: &str = "hsm-dojo aws --state w.json";
 
-/// Counts the clusters, which gives 1 in the lab's Region and 0 in any other.
+/// An AWS CLI command that counts clusters. It prints 1 in the lab's Region and 0 in any other.
 const COUNT: &str = "cloudhsmv2 describe-clusters --query 'length(Clusters)'";
 
 /// Sets up two profiles: `dr`, which is in another Region, and `plain`, which has no Region.
@@ -17,7 +17,8 @@ fn with_profiles() -> NativeEnv {
     native
 }
 
-/// Checks the cluster count for each case of environment variables, options, and expected count.
+/// Runs [`COUNT`] for each case and checks the result. A case consists of environment variables,
+/// command-line options, and the expected number of clusters.
 #[track_caller]
 fn assert_counts(native: &NativeEnv, cases: &[(&str, &str, u32)]) {
     for (variables, options, count) in cases {

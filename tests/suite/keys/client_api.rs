@@ -18,7 +18,7 @@ use crate::support::{key_tools::HSM_ADDRESSES, run_job, world_builder::WorldBuil
 
 const SEED: [u8; 32] = [7; 32];
 
-/// Repeats `call` until it has the result of every job that it needs.
+/// Retries `call` until it completes, running each cryptographic job that it requests.
 fn with_jobs<T>(
     mut call: impl FnMut(&mut Replay<RecordedResponse>) -> Result<T, Stop<ClientError>>,
 ) -> Result<T, ClientError> {

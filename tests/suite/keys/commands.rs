@@ -291,8 +291,8 @@ fn invalid_sizes_curves_and_data_are_rejected() {
     shell.data(&format!("{UNWRAP} rsa-private --data {wrapped}"));
 }
 
-/// Checks the Set column of `docs/reference/cloudhsm-cli-keys.md` 9 by flipping each Boolean
-/// attribute, and then flipping it back, on both HSM types.
+/// Checks which Boolean attributes can be changed against the "Set" column in
+/// `docs/reference/cloudhsm-cli-keys.md` 9. Each one is flipped and flipped back on both HSM types.
 #[test]
 fn attributes_are_settable_as_documented() {
     let reference = include_str!("../../../docs/reference/cloudhsm-cli-keys.md");

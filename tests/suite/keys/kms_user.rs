@@ -11,7 +11,7 @@ use crate::support::{
     key_tools::{CLI, HSM_ADDRESSES},
 };
 
-/// Returns the command that applies a verb such as `connect` to the key store.
+/// Builds the `aws kms <verb>-custom-key-store` command for the lab's key store.
 fn store_command(verb: &str) -> String {
     format!("aws kms {verb}-custom-key-store --custom-key-store-id {{store}}")
 }

@@ -49,8 +49,8 @@ impl Fixture {
         output.stdout
     }
 
-    /// Generates a key pair in the HSM with the labels `{name}` and `{name}.pub`, and exports the
-    /// public key to OpenSSL's directory as `pub`.
+    /// Generates a key pair in the HSM with the labels `{name}` and `{name}.pub` and exports the
+    /// public key to the file `pub` in OpenSSL's directory.
     fn generate(&mut self, name: &str, options: &str) {
         self.shell.data(&format!(
             "key generate-asymmetric-pair {options} --private-label {name} \
@@ -62,8 +62,8 @@ impl Fixture {
         self.put("pub", &self.shell.read_file("pub"));
     }
 
-    /// Generates a private key with OpenSSL in the file `own`, and imports its public key into the
-    /// HSM.
+    /// Generates a private key with OpenSSL, saves it in a file named `own`, and imports its public
+    /// key into the HSM.
     fn import(&mut self, label: &str, algorithm: &str, class: &str) {
         self.openssl(&format!("genpkey -out own -algorithm {algorithm}"));
         self.shell.upload_file(
@@ -112,7 +112,7 @@ impl Fixture {
         format!("crypto verify {command} --signature-path long.sig")
     }
 
-    /// Unwraps `wrapped` into a new key called `label`, and returns that key's check value.
+    /// Unwraps `wrapped` into a new key called `label` and returns that key's check value.
     fn unwrap_key(
         &mut self,
         mechanism: &str,
@@ -205,7 +205,7 @@ fn rsa_signatures_interoperate() {
 
 const DER_INTEGER: u8 = 0x02;
 const DER_SEQUENCE: u8 = 0x30;
-/// Precedes a DER length from 128 to 255.
+/// The DER prefix byte that means the next byte holds a length from 128 to 255.
 const DER_LONG_LENGTH: u8 = 0x81;
 
 /// Converts an ECDSA signature from the HSM's format, `r` followed by `s`, to DER.
@@ -292,8 +292,8 @@ fn signatures_interoperate_on_every_curve() {
     );
 }
 
-/// Many systems have an OpenSSL without Ed25519ph or ML-DSA. This test uses signatures recorded
-/// with a newer version instead, and has the HSMs verify their own signatures.
+/// Many systems have an OpenSSL without Ed25519ph or ML-DSA, so this test uses signatures recorded
+/// with a newer version. It also has the HSMs verify their own signatures.
 #[test]
 fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
     let mut fixture = Fixture::new();
@@ -444,14 +444,14 @@ fn wrapped_keys_interoperate() {
     ));
     let check_value = format!("0x{}", to_hex(&encrypted_zeros[..3]));
 
-    // The later steps use the keys that the first one unwraps.
+    // The order matters, because the later checks use keys that the first check unwraps.
     check_secret_key_wrapping(&mut fixture, &check_value);
     check_private_key_wrapping(&mut fixture);
     check_gcm_wrapping(&mut fixture, &check_value);
 }
 
-/// Exchanges `PAYLOAD` using the AES key wrap and RSA mechanisms. Each AES mechanism leaves a copy
-/// of the key in the HSM, labeled with the mechanism's name.
+/// Passes `PAYLOAD` between the HSM and OpenSSL using the AES key wrap and RSA mechanisms. Each AES
+/// mechanism leaves a copy of the key in the HSM, labeled with the mechanism's name.
 fn check_secret_key_wrapping(fixture: &mut Fixture, check_value: &str) {
     let unpadded = aes_wrap_command(&KEK, false);
     let padded = aes_wrap_command(&KEK, true);
@@ -502,7 +502,7 @@ fn check_secret_key_wrapping(fixture: &mut Fixture, check_value: &str) {
 }
 
 fn check_private_key_wrapping(fixture: &mut Fixture) {
-    // Export a private key with `rsa-aes`, and check that OpenSSL derives the right public key.
+    // Export a private key with `rsa-aes` and check that OpenSSL derives the right public key.
     let wrapped = fixture.bytes(
         &wrap_command(&format!("rsa-aes {CLI_OAEP}"), "rsa", "theirs"),
         "wrapped_key_data",
@@ -521,7 +521,7 @@ fn check_private_key_wrapping(fixture: &mut Fixture) {
         fixture.shell.read_file("pub")
     );
 
-    // Import a private key from OpenSSL, and sign with it.
+    // Import a private key from OpenSSL and sign with it.
     fixture.openssl("genpkey -out ec -algorithm EC -pkeyopt ec_paramgen_curve:secp384r1");
     fixture.openssl("pkcs8 -topk8 -nocrypt -in ec -outform DER -out ec.der");
     let wrapped = fixture.openssl(&format!("{} -in ec.der", aes_wrap_command(&KEK, true)));
@@ -534,8 +534,8 @@ fn check_private_key_wrapping(fixture: &mut Fixture) {
     fixture.openssl("dgst -sha384 -prverify ec -signature sig data");
 }
 
-/// `openssl enc` doesn't support GCM, so this compares the ciphertext with CTR mode starting at
-/// counter 2, and checks the tag by unwrapping the key again.
+/// Checks AES-GCM key wrapping. `openssl enc` doesn't support GCM, so this compares the ciphertext
+/// with CTR mode starting at counter 2. It checks the tag by unwrapping the key again.
 fn check_gcm_wrapping(fixture: &mut Fixture, check_value: &str) {
     let gcm = "cloudhsm-aes-gcm --tag-length-bits 96 --aad 0x10";
     let mut wrapped = fixture.bytes(&wrap_command(gcm, "aes-no-pad", "kek"), "wrapped_key_data");

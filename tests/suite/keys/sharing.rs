@@ -96,7 +96,8 @@ fn signing_key_walkthrough_in_the_manual_works() {
     );
 }
 
-/// Generates a quorum token for a key, in a file named after its label, and has `users` approve it.
+/// Generates a quorum token for the key `label` and has `users` approve it. The token file is named
+/// after the label.
 fn approve_token(shell: &mut Shell, service: &str, label: &str, users: &[&str]) {
     shell.data(&format!(
         "quorum token-sign generate --service key-{service} --token {label} \

@@ -1,4 +1,4 @@
-//! Checks that programs written against former names still compile and work.
+//! Checks that code that uses deprecated API names still compiles and works.
 
 #![expect(deprecated, reason = "the former names are what's being tested")]
 

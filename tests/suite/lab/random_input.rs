@@ -26,7 +26,7 @@ proptest! {
         let mut terminal = Terminal::cmu(Preset::ThreeHsms);
         for input in inputs {
             terminal.apply(match input {
-                // Shell input is saved unmasked, so type the secret only into CMU.
+                // Shell input is saved unmasked, so replace the password unless CMU is running.
                 Input::Line(line) if terminal.lab.session(1).unwrap().program() != cmu::PROGRAM => {
                     Input::Line(line.replace("Sesame", "Barley"))
                 }
@@ -94,8 +94,8 @@ fn mutate(mut bytes: Vec<u8>, mutations: &[Mutation]) -> Vec<u8> {
     bytes
 }
 
-/// Converts the key in a seed from PEM to DER, so that mutations reach the key parser instead of
-/// just breaking the base64.
+/// Converts the key in a fuzzing seed from PEM to DER, so that mutations reach the key parser
+/// instead of just breaking the Base64.
 fn pem_to_der(seed: &[u8]) -> Vec<u8> {
     let start = seed.iter().rposition(|byte| *byte == 0).unwrap() + 1;
     [
@@ -140,15 +140,15 @@ fn seeds(target: &str) -> Vec<Vec<u8>> {
         .collect()
 }
 
-/// A corruption of a file. The first field is where it happens, as a fraction of the file's length.
+/// One way to corrupt a file. Each variant's `f64` is the position, as a fraction of the length.
 #[derive(Clone, Debug)]
 enum Mutation {
     SetByte(f64, u8),
-    /// Replaces the next run of digits.
+    /// Replaces the first run of digits at or after the position with the given number.
     SetNumber(f64, u64),
-    /// Deletes up to this many bytes, but never the last one.
+    /// Deletes up to the given number of bytes, but never the file's last byte.
     Delete(f64, usize),
-    /// Repeats up to this many bytes.
+    /// Repeats up to the given number of bytes.
     Duplicate(f64, usize),
 }
 

@@ -1,5 +1,5 @@
-//! Tests that the data that front ends display matches the state of the lab: the user table, the
-//! audit log, the diagram's pulses, and the command and file lists.
+//! Tests that the views match the state of the lab: the user table, the audit log, the diagram's
+//! pulses, and the command and file lists.
 //!
 //! The diagram's layout and labels are tested in [`super::diagram`].
 
@@ -53,8 +53,8 @@ const LINES: [&str; 20] = [
     "^lock CO",
 ];
 
-/// Types `line`, with two additions: `^undo` undoes a command, and `^lock <type>` locks out
-/// `admin`.
+/// Types `line`, unless it's one of two shortcuts: `^undo` undoes a command, and `^lock <type>`
+/// locks out `admin` by logging in with a wrong password six times.
 fn play(terminal: &mut Terminal, line: &str) {
     if line == "^undo" {
         terminal.apply(Input::Undo);
@@ -292,7 +292,7 @@ fn differences_between_hsms_are_described() {
     let admin = |lab: &Lab| view::users(lab.world(), "ADMIN")[0].differences(&addresses);
     assert_eq!(admin(&WorldBuilder::preset(Preset::ThreeHsms).lab()), "");
 
-    // The second HSM missed the activation.
+    // The second HSM was never activated, so its admin is still a PRECO.
     let preco = [
         TestUser::new("PRECO", "admin", "password"),
         TestUser::app_user(),

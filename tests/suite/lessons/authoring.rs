@@ -255,7 +255,8 @@ fn errors_and_failed_tests_name_the_line_and_field() {
         let (status, printed) =
             run_lesson_command(&TEMPLATE.replacen(from, to, 1), &["check", "x.toml"]);
 
-        // An empty `at` means that the error is in the text added after the first change.
+        // An empty `at` means that the error is on a line that the case inserts, directly after the
+        // template's first `[[changes]]` table.
         let line = if at.is_empty() {
             template_line("user = { type") + 1
         } else {
@@ -309,7 +310,7 @@ fn malformed_lessons_do_not_cause_a_panic_or_hang() {
         }
     }
 
-    // Enough of the inputs have to load that the test runner gets exercised too.
+    // Count the inputs that load, to make sure that this exercises the lesson test runner too.
     let mut tested = 0;
     for text in &texts {
         let Ok(loaded) = authoring::load("x", text) else {
@@ -359,7 +360,7 @@ fn the_schema_is_up_to_date_and_accepts_the_built_in_lessons() {
         )
         .unwrap();
     }
-    // `assert_eq!` would print two entire schemas.
+    // Avoid `assert_eq!`, which would print both schemas in full on failure.
     assert!(
         SCHEMA == schema,
         "static/lesson.schema.json is out of date. To regenerate it, rerun this test with RENEW=1"

@@ -144,7 +144,7 @@ fn cloudhsm_cli_activation_lessons_follow_the_aws_procedure() {
 fn compiled_lessons_match_their_source_files() {
     for authored in &authored_lessons() {
         let built_in = course::built_in(&authored.lesson.id).unwrap();
-        // `assert_eq!` would print two entire lessons.
+        // Avoid `assert_eq!`, which would print both lessons in full on failure.
         let is_same = format!("{:?}", authored.lesson) == format!("{built_in:?}");
         assert!(is_same, "{} has changed since it was built", built_in.id);
     }

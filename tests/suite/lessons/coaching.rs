@@ -28,7 +28,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
         let has_cmu = has_tool && lesson.client != "sdk-5";
         let is_linux = lesson.host == "linux";
 
-        // Each case has whether it applies to this lesson, the input, and the expected note.
+        // Each case is (whether it applies to this lesson, lines to type, expected note ID).
         let cases: [(bool, &[&str], &str); 11] = [
             (true, &["Own-Passw0rd"], "password-in-sight"),
             (true, &["^tool", "Own-Passw0rd"], "password-in-sight"),

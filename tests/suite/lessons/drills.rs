@@ -55,7 +55,7 @@ fn repair_solution(drill: &Terminal) -> Vec<String> {
     repair_step(drill).solution.clone()
 }
 
-/// Flattens a document into a searchable string.
+/// Returns a document's `Debug` output, so that tests can search its text.
 fn debug_text(document: &Document) -> String {
     format!("{document:?}")
 }
@@ -351,7 +351,7 @@ fn generated_handoff_sheet_appears_in_the_introduction_and_the_step() {
         assert_eq!(sheet(introduction), sheet(step_text));
         assert_ne!(sheet(step_text), template_sheet);
 
-        // This password comes from the template's sample sheet.
+        // The template's example password must not carry over into a generated drill.
         assert!(!debug_text(introduction).contains("Harbor4821"), "{number}");
         assert!(!debug_text(step_text).contains("Harbor4821"), "{number}");
     }
@@ -625,7 +625,8 @@ fn commands_in_the_hints_solve_a_quorum_drill() {
             }
         }
 
-        // The hints only fix the problems. The end of the solution performs the blocked operation.
+        // Following the hints repairs the cluster but doesn't retry the blocked operation, so take
+        // those lines from the end of the solution.
         let solution = repair_solution(&terminal);
         terminal.attempt(&solution[solution.len() - 4..]);
         assert_solved_cleanly(&terminal, number);

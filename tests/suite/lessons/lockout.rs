@@ -27,7 +27,8 @@ fn has_note(terminal: &Terminal, id: &str) -> bool {
 #[test]
 fn every_dead_end_is_a_lockout_that_undo_reverses() {
     for authored in authored_lessons() {
-        // Cluster setup and `shell-basics` don't need an officer, and the quorum preset has six.
+        // Skip lessons where a lockout isn't a dead end. Cluster setup and `shell-basics` don't
+        // need an officer, and the quorum preset has six officers.
         let lesson = &authored.lesson;
         if lesson.world == "empty-account"
             || lesson.id == "shell-basics"

@@ -161,7 +161,7 @@ fn near_misses_get_feedback_on_what_is_missing() {
                 let mut terminal = terminal_before(authored, step);
                 terminal.attempt(near_miss);
 
-                // A step that waits for the learner to say that they're done is exempt.
+                // A step doesn't have to give feedback if the learner confirms when it's done.
                 let needs_feedback = terminal
                     .lab
                     .current_step()

@@ -23,10 +23,10 @@ use crate::support::{Terminal, effort};
 /// The number of random walks through each lesson in a full run.
 const WALKS: u32 = 2;
 
-/// A walk restarts at a random step about once in this many moves.
+/// On each move, a random walk has a 1 in `RESTART_ODDS` chance of restarting at a random step.
 const RESTART_ODDS: usize = 40;
 
-/// A walk solves the current step about once in this many moves.
+/// On each move, a random walk has a 1 in `SOLVE_ODDS` chance of solving the current step.
 const SOLVE_ODDS: usize = 3;
 
 /// How many of the most recent lines a failure report includes.
@@ -35,7 +35,7 @@ const REPORTED_LINES: usize = 12;
 /// How many times a full run tries **Show me** in each lesson.
 const GUIDE_RUNS: u32 = 60;
 
-/// The most random lines that are typed before **Show me** takes over.
+/// The maximum number of random lines to type before **Show me** takes over.
 const MAX_LINES_BEFORE_GUIDE: usize = 16;
 
 /// A random number generator that produces the same sequence in every run.
@@ -111,8 +111,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
     let mut terminal = terminal_at_start(authored);
     let mut history: Vec<String> = Vec::new();
 
-    // Quick runs are for mutation testing. They use a long walk because few other tests cover as
-    // much code.
+    // Quick runs, which mutation testing uses, get the long walk too, because few other tests cover
+    // as much code.
     for _ in 0..effort::select(500, 150, 500) {
         if random.below(RESTART_ODDS) == 0 {
             let step = &random.choose(steps).id;
@@ -126,7 +126,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
             _ => random.choose(&plausible).clone(),
         };
 
-        // A note only has to be accurate when it appears, so check a solution line by line.
+        // A coach note's claims only have to be true at the moment that it appears, so type a
+        // solution one line at a time and check after each.
         let solved_step = choice
             .strip_prefix('^')
             .and_then(|id| steps.iter().find(|step| step.id == id));
@@ -168,7 +169,7 @@ fn plausible_lines(authored: &LoadedLesson) -> Vec<String> {
     lines.extend(authored.note_examples.iter().flatten());
     lines.extend(authored.situation_examples.iter().flatten());
 
-    // These shortcuts expand to many lines, but claims have to be checked after every line.
+    // Leave out shortcuts that expand to many lines, because claims are checked after every line.
     lines
         .into_iter()
         .filter(|line| !line.starts_with("^before") && !line.starts_with("^token-in-hand"))
@@ -186,7 +187,7 @@ struct Claims {
 
 impl Claims {
     fn new(authored: &LoadedLesson) -> Self {
-        // Goals go through JSON, as they do when a lesson is compiled into the app.
+        // Convert the goals by way of JSON, as the build does when it compiles a lesson.
         let convert = |claims: &[(String, dojo_lesson::Goal)]| {
             claims
                 .iter()

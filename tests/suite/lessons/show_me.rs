@@ -13,8 +13,8 @@ use super::common::{
 };
 use crate::support::{Terminal, effort};
 
-/// The most starting points to try per lesson. Without a limit, the lessons with many test scripts
-/// would take up most of the suite's running time.
+/// The maximum number of starting points to try per lesson. Without a limit, the lessons with many
+/// test scripts would take up most of the suite's running time.
 const MAX_STARTING_POINTS: usize = 60;
 
 /// Returns a lesson's test scripts, each paired with the step that it starts at.

@@ -55,7 +55,7 @@ fn password(text: &str) -> UserState {
     UserState::Password(text.to_owned())
 }
 
-/// Returns a change to the crypto user `bob`.
+/// Returns a change that puts the crypto user `bob` in the given state.
 fn bob(with: UserState) -> WorldChange {
     WorldChange::SetUser {
         user_type: "CU".to_owned(),
@@ -546,7 +546,8 @@ fn loader_explains_invalid_changes() {
     }
 }
 
-/// The web app relies on this to display a new lab before any program has loaded.
+/// The web app displays a new lab before any emulated program has been downloaded, so starting a
+/// lesson must not run one unless the lesson's setup types commands.
 #[test]
 #[expect(deprecated, reason = "the method is still part of the stable API")]
 fn lesson_without_typed_lines_starts_without_running_a_program() {

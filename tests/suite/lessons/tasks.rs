@@ -245,7 +245,7 @@ fn shared_file_and_link_round_trip_and_reject_corruption() {
         let error = Handout::read_link(&link[..index]).unwrap_err();
         assert!(error.contains("truncated or corrupted"), "{index}");
 
-        // Changing one character must never produce a different task.
+        // A link with one wrong character must never open as a different task.
         let replacement = if &link[index..=index] == "A" {
             "B"
         } else {

@@ -16,7 +16,7 @@ use serde_json::Value;
 use crate::support::{StandaloneTool, effort, key_tools::login_command};
 
 const USERS: [&str; 3] = ["alice", "bob", "carol"];
-/// The ID of the first of the `USERS`. The others follow in order.
+/// The user ID of `USERS[0]`. The remaining users have consecutive IDs.
 const FIRST_USER_ID: usize = 3;
 const ADDRESSES: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 /// The handle of the first generated key. The preset's own keys have used up the lower ones.
@@ -84,7 +84,7 @@ struct Step {
 }
 
 impl Step {
-    /// Wraps the HSM indexes to the size of the cluster, and removes the fault from a wait.
+    /// Reduces each HSM index modulo `hsm_count`. Also clears the fault if the action is `Wait`.
     fn normalized(mut self, hsm_count: usize) -> Self {
         match &mut self.action {
             Action::Sync { from, to } => {
@@ -203,7 +203,7 @@ struct Model {
     next_handle: u32,
     /// Whether CloudHSM CLI's key availability check is enabled.
     checks_availability: bool,
-    /// The keys that have been deleted from at least one HSM, which the service doesn't restore.
+    /// The handles of keys deleted from at least one HSM. Synchronization doesn't restore them.
     deleted: BTreeSet<u32>,
 }
 

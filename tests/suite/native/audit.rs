@@ -64,7 +64,7 @@ fn world_with_every_audit_event() -> NativeEnv {
     native
 }
 
-/// Parses a text record into its fields, and panics if it doesn't follow the published format.
+/// Parses a text record into its fields. Panics if it doesn't follow the published format.
 fn parse_record(text: &str) -> BTreeMap<&str, &str> {
     let mut lines = text.lines();
     let time = lines.next().unwrap();

@@ -28,11 +28,11 @@ const INTERPRETER_ERRORS: [&str; 4] = [
     "command not found",
 ];
 
-/// Asserts that the script `name` passes as written, and fails once the first occurrence of
+/// Asserts that the script `name` passes as written but fails once the first occurrence of
 /// `original` is changed to `replacement`. Returns the broken script's standard error.
 ///
-/// Each run starts with `hsm-dojo init` and `options`, executes the shell line `call` (in which
-/// `$RUN` runs the script), and then checks `facts`.
+/// Each run creates a state file with `hsm-dojo init <options>`, executes the shell command `call`,
+/// and then checks `facts`. Within `call`, `$RUN` expands to the command that runs the script.
 #[track_caller]
 fn assert_catches_mistake(
     name: &str,
@@ -232,7 +232,7 @@ const EMPTY_ACCOUNT: &str = "--preset empty-account";
 /// The facts that are true once cluster setup is complete.
 const CLUSTER_READY: &str = "'state ACTIVE' 'user alice type crypto-user on all'";
 
-/// Runs [`assert_catches_mistake`] on a script that sets up a cluster from scratch, and asserts
+/// Runs [`assert_catches_mistake`] on a script that sets up a cluster from scratch. Also asserts
 /// that the broken copy prints `message`.
 #[track_caller]
 fn assert_catches_setup_mistake(

@@ -38,7 +38,7 @@ fn split_args(line: &str) -> Vec<&str> {
     line.split(' ').collect()
 }
 
-/// Checks the error code and exit status of a command, and returns the `data` field of its output.
+/// Checks a command's error code and exit status and returns the `data` field of its output.
 fn response_data(result: &RunOutput, code: i32) -> Value {
     let response: Value = serde_json::from_str(&result.stdout)
         .unwrap_or_else(|error| panic!("{error}: {}", result.stdout));
@@ -47,17 +47,17 @@ fn response_data(result: &RunOutput, code: i32) -> Value {
     response["data"].clone()
 }
 
-/// Asserts that a command succeeded, and returns the `data` field of its output.
+/// Asserts that a command succeeded and returns the `data` field of its output.
 fn expect_success(result: &RunOutput) -> Value {
     response_data(result, 0)
 }
 
-/// Asserts that a command failed, and returns its error message.
+/// Asserts that a command failed and returns its error message.
 fn expect_error(result: &RunOutput) -> String {
     response_data(result, 1).as_str().unwrap().to_owned()
 }
 
-/// Runs `user list`, and returns each user's name along with the value of `field`.
+/// Runs `user list` and returns each user's name along with the value of `field`.
 fn list_users(native: &NativeEnv, field: &str) -> Vec<(String, String)> {
     let data = expect_success(&run_cli(native, &["user", "list"]));
     let text = |user: &Value, name: &str| user[name].as_str().unwrap().to_owned();
@@ -124,8 +124,8 @@ fn interactive_activation_matches_the_aws_guide() {
 #[test]
 fn handles_ctrl_c_and_ctrl_d_at_every_prompt() {
     let activate = ["cluster", "activate"];
-    // Each case has the arguments, the lines that lead to the prompt, the echo of Ctrl-C, the
-    // prompt that follows Ctrl-D (if any), and the exit status once input ends.
+    // Each case lists the arguments, the lines to type first, the text that Ctrl-C echoes, the
+    // prompt that follows Ctrl-D (empty if the tool exits), and the exit status after Ctrl-D.
     for (args, lines, echo, next_prompt, status) in [
         (&["interactive"][..], &[][..], "^C", "", 0),
         (&["interactive"], &["cluster activate"], "", PROMPT, 0),

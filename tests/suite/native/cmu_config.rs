@@ -1,4 +1,5 @@
-//! Tests how standalone CMU reads its configuration file, which also defines a new world's HSMs.
+//! Tests how standalone CMU reads its configuration file. If there's no world yet, the servers in
+//! that file become the new world's HSMs.
 
 use std::{fs, process::Command};
 

@@ -19,7 +19,8 @@ fn generate(format: &str) -> String {
     result.stdout
 }
 
-/// Runs a request for help, which must succeed without printing to standard error.
+/// Runs `hsm-dojo` with `args` and returns the help text. Panics if the command fails or prints to
+/// standard error.
 fn help(args: &[&str]) -> String {
     let result = run(NativeEnv::new().dojo(args), "");
     assert_eq!(result.stderr, "", "{args:?}");
@@ -27,7 +28,7 @@ fn help(args: &[&str]) -> String {
     result.stdout
 }
 
-/// Returns the commands that the overview lists, including the simulated tools.
+/// Returns the commands that `hsm-dojo --help` lists, including the simulated tools.
 fn commands() -> Vec<String> {
     let overview = help(&["--help"]);
     let lists = overview
@@ -39,8 +40,8 @@ fn commands() -> Vec<String> {
         .collect()
 }
 
-/// Concatenates the help pages of every command and topic in the overview, except `all`, which
-/// repeats the others.
+/// Concatenates the help pages of every command and topic that `hsm-dojo --help` lists, except
+/// `all`, which repeats the others.
 fn reachable_pages() -> String {
     let overview = help(&["--help"]);
     let (_, topics) = overview.split_once("topics:").unwrap();
@@ -98,7 +99,7 @@ fn every_help_page_fits_in_80_columns() {
 
 #[test]
 fn help_and_man_page_cover_commands_options_variables_and_statuses() {
-    // The completions list whatever the parser accepts.
+    // The shell completions are generated from the parser, so they list everything that it accepts.
     let completions = generate("bash");
     let accepted = bash_completions("hsm-dojo ''");
     let commands = accepted

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::support::native::{NativeEnv, RunOutput, run};
 
-/// The exit status that reports a feature that isn't simulated.
+/// The exit status of a command that used an unsimulated feature.
 pub const EXIT_NOT_SIMULATED: i32 = 69;
 
 /// A valid CloudHSM CLI command that HSM Dojo doesn't simulate.
@@ -15,7 +15,7 @@ pub const UNSIMULATED_COMMAND: &str = "quorum token-sign set-timeout --generated
 /// The start of the notice that [`UNSIMULATED_COMMAND`] produces.
 pub const UNSIMULATED_NOTICE: &str = "HSM Dojo doesn't simulate quorum token-sign set-timeout";
 
-/// Asserts that a process exited with `status`, and shows its output if it didn't.
+/// Asserts that a process exited with `status`. The failure message includes its output.
 #[track_caller]
 pub fn assert_status(result: &RunOutput, status: i32) {
     assert_eq!(
@@ -39,7 +39,7 @@ pub fn command_without_env(native: &NativeEnv, program: &str, args: &[&str]) -> 
     command
 }
 
-/// Creates a state file named `world` with three HSMs, and installs the tools for it in `bin`.
+/// Creates a three-HSM state file named `world` and installs the tools for it in `bin`.
 pub fn three_hsm_installation() -> NativeEnv {
     let native = NativeEnv::new();
     let run_quietly = |args: &[&str]| {

@@ -216,7 +216,7 @@ fn installation_saves_every_setting() {
     );
     assert_contains(&result.stderr, r"C:\ProgramData");
 
-    // Reinstalling with a renamed executable points the links at it.
+    // Reinstalling from a renamed executable updates the tool links to point to the new name.
     let copy = native.copy_program("hsm-dojo-0.2");
     let renamed = run(
         native.command(copy, &["install", "bin", "--state", "later"]),

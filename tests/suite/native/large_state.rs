@@ -18,8 +18,8 @@ use crate::support::{
 
 /// A format 3 journal with 65 keys, a backup of them, and a third HSM that's still being created.
 const FORMAT_3: &str = include_str!("../../samples/backups_3.txt");
-/// The same world in format 4, plus a key store, a deleted cluster, an unsupported call, and a
-/// fourth HSM that's still being created.
+/// The world from [`FORMAT_3`] in format 4, plus a key store, a deleted cluster, an unsupported
+/// call, and a fourth HSM that's still being created.
 const FORMAT_4: &str = include_str!("../../samples/backups_4.txt");
 /// A lab in a format 3 bundle, with 65 keys, a backup of them, and an HSM that's being created.
 const BUNDLE: &str = include_str!("../../samples/bundle_3.txt");
@@ -211,7 +211,8 @@ fn replacing_hsms_does_not_store_the_keys_again() {
 
 #[test]
 fn opens_oversized_files_from_earlier_versions() {
-    // Whitespace stands in for the thousands of repeated keys that made such files so large.
+    // Earlier versions wrote huge files by repeating thousands of keys. Padding the samples with
+    // whitespace makes them just as large.
     let padding = " ".repeat(saved::BYTES_MAX);
     let pad = |text: &str| text.replacen(r#""salt":"#, &format!(r#"{padding}"salt":"#), 1);
     let (prefix, world_bytes) = FORMAT_3.rsplit_once(r#""state":"#).unwrap();
@@ -265,7 +266,8 @@ fn tool_keeps_working_when_its_file_changes_format() {
 
     let mut command = native.dojo(&["aws", "configure"]);
     command.env("HSM_DOJO_STATE", "world");
-    // While the tool waits at a prompt with its backups still unloaded, restore the old format.
+    // The tool opens the journal but doesn't load the backups yet. While it waits at a prompt,
+    // overwrite the file with the single-document format.
     let mut process = PipedProcess::start_with_prompt(command, "AWS Access Key ID [None]: ");
     native.write_file("world", single_document(&world));
     process.send("", "AWS Secret Access Key [None]: ");

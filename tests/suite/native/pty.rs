@@ -48,7 +48,7 @@ fn send_keys(terminal: &mut PtyTerminal, keys: &str) {
     terminal.session.flush().unwrap();
 }
 
-/// Waits for `text` to appear, and returns the output that came before it.
+/// Waits for `text` to appear and returns the output that came before it.
 #[track_caller]
 fn wait_for(terminal: &mut PtyTerminal, text: &str) -> String {
     terminal.session.exp_string(text).unwrap()
@@ -262,7 +262,7 @@ fn ctrl_c_in_type_ahead_interrupts_the_program_that_reads_it() {
     terminal.expect_exit(0);
 }
 
-/// A second Ctrl-C exits the process even when it's blocked on output that nothing is reading.
+/// A second Ctrl-C exits the process, even if it's blocked because nothing is reading its output.
 #[test]
 fn blocked_output_can_be_interrupted() {
     let native = NativeEnv::new();
@@ -546,7 +546,7 @@ fn messages_wrap_between_words_at_the_terminal_width() {
     assert_eq!(message_words(&wrapped), message_words(&unwrapped));
 }
 
-/// Starts or resumes the activation lesson in the state file `lab`, and waits for `prompt`.
+/// Starts or resumes the activation lesson in the state file `lab` and waits for `prompt`.
 ///
 /// Simulator messages are discarded, so the prompt must be the first output. The exception is a
 /// shell prompt, which follows the line editor's escape codes.

@@ -25,7 +25,7 @@ struct Interpreter {
     extension: &'static str,
     /// The program, followed by the arguments that go before the script's path.
     command: &'static [&'static str],
-    /// The software that must be installed, by the names that [`real_programs::need`] accepts.
+    /// The software that must be installed. Each name is passed to [`real_programs::require`].
     dependencies: &'static [&'static str],
 }
 
@@ -62,7 +62,7 @@ impl SharedWorld {
         }
     }
 
-    /// Runs a script, and asserts that it used only simulated features.
+    /// Runs a script and asserts that it used only simulated features.
     fn run(&self, name: &str, args: &[&str], env: &[(&str, &str)]) -> RunOutput {
         let extension = Path::new(name).extension().unwrap().to_str().unwrap();
         let interpreter = INTERPRETERS
@@ -92,7 +92,7 @@ impl SharedWorld {
         result
     }
 
-    /// Runs a script, and asserts that it prints exactly `lines` and exits with `status`.
+    /// Runs a script and asserts that it prints exactly `lines` and exits with `status`.
     fn assert_output(
         &self,
         name: &str,

@@ -40,8 +40,8 @@ Number of users found:2
 aws-cloudhsm>quit
 ";
 
-/// The command that starts CMU on each operating system, from step 2 of the activation page, and
-/// the test that covers it.
+/// The CMU start commands from step 2 of the activation page, one per operating system. Each is
+/// paired with the name of the test that covers it.
 const START_COMMANDS: &[(&str, &str)] = &[
     (
         "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
@@ -57,8 +57,8 @@ const START_COMMANDS: &[(&str, &str)] = &[
 const LINUX_TEST: &str = "the_activation_page_on_linux";
 const WINDOWS_TEST: &str = "the_activation_page_on_windows";
 
-/// The only lines that CMU may print in addition to those on the activation page. Public
-/// transcripts attest to them (`docs/reference/cmu.md` 1.2).
+/// The only lines that CMU may print in addition to those on the activation page. They appear in
+/// other public transcripts (`docs/reference/cmu.md` 1.2).
 const ATTESTED_ELSEWHERE: &[&str] = &["changePswd success on server 0(server1)"];
 
 #[test]
@@ -86,7 +86,7 @@ fn cmu_prints_exactly_the_lines_on_the_page() {
 fn transcript_test_covers_every_line_on_the_page() {
     let source = read("tests/suite/tools/transcripts.rs");
 
-    // Both tests get most of their lines from these items.
+    // The Linux and Windows tests build most of their expected output from these shared items.
     let mut shared = String::new();
     for item in [
         "const BOX",

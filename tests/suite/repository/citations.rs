@@ -89,7 +89,7 @@ fn citations(comment: &str) -> Vec<Citation<'_>> {
 /// Parses the sections that follow a file name, such as `6.4, 7.5 and 9`, `"Data"`, or
 /// `4, user-busy`. Stops at the first text that isn't a section.
 fn parse_sections(mut text: &str) -> Vec<Section<'_>> {
-    // The first match wins, so each separator comes before any that's a prefix of it.
+    // The first match wins, so longer separators must come before their prefixes.
     const SEPARATORS: [&str; 8] = [
         ", sections ",
         ", section ",

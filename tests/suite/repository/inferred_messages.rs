@@ -5,7 +5,8 @@ use hsm_dojo::inferred;
 
 use super::helpers::{files_under, read, root};
 
-/// Shorter pieces of a message are too generic to count as duplicates.
+/// The minimum length of a message fragment that counts as a duplicate. Shorter fragments are too
+/// generic.
 const MIN_DUPLICATE_LEN: usize = 12;
 
 /// Returns the contents of every file in `src` and `crates`, concatenated, without `inferred.rs`,
@@ -51,9 +52,9 @@ fn no_inferred_message_is_duplicated_elsewhere() {
     let code = code_outside_inferred_rs()
         // `nc` prints the same system error, and `crates/machine` can't import `inferred.rs`.
         .replacen("(\"Connection refused.\", context)", "", 1)
-        // In the AWS CLI, this message comes from Python and is attested.
+        // The AWS CLI has the same message, but there it comes from Python and isn't inferred.
         .replacen("argument --{}: expected one argument", "", 1)
-        // These messages from KMU and the AWS API are also attested.
+        // Public sources confirm these messages for KMU and the AWS API.
         .replace("(-e) is missing or invalid", "")
         .replace("'{id}' was not found.", "");
 

@@ -56,8 +56,8 @@ fn machine_crate_never_mentions_hsms() {
     assert_no_problems(&problems);
 }
 
-/// These selectors make the browser recheck the whole page for each new line in the terminal, which
-/// takes 150 ms with 10,000 lines of scrollback.
+/// An `:nth-*` selector inside `:has()` makes the browser recheck the whole page for each new line
+/// in the terminal, which takes 150 ms with 10,000 lines of scrollback.
 #[test]
 fn no_style_sheet_uses_nth_selectors_inside_has() {
     for entry in fs::read_dir(root().join("static/styles")).unwrap() {

@@ -10,7 +10,7 @@ use proptest::test_runner::TestRunner;
 
 use crate::support::{self, learner::Learner};
 
-/// Exercises that don't generate an RSA key, which would take about a second for each seed.
+/// Exercises that run quickly because they don't generate an RSA key, which takes about a second.
 const FAST_EXERCISES: [&str; 10] = [
     "activate-linux",
     "activate-windows",
@@ -24,7 +24,7 @@ const FAST_EXERCISES: [&str; 10] = [
     "shell-basics",
 ];
 
-/// The most random actions that one learner takes.
+/// The maximum number of random actions per simulated learner.
 const MAX_ACTIONS: usize = 30;
 
 /// Returns the lines in an exercise's test scripts, except for shortcuts that expand to many lines.

@@ -28,7 +28,7 @@ fn random_attempts_replay_to_the_same_state() {
             verdict(&text)
         );
 
-        // Verification compares only the reported outcome, but the entire world should match.
+        // Verification compares only the reported outcome, so compare the entire world here too.
         let attempt = learner.lab.attempts().last().unwrap();
         let mut lab = Lab::new(
             attempt.start.clone(),
@@ -42,7 +42,7 @@ fn random_attempts_replay_to_the_same_state() {
                 lab.replay(recorded, job, &certificates);
             }
         }
-        // `assert_eq!` would print two entire worlds.
+        // Avoid `assert_eq!`, which would print both worlds in full on failure.
         assert!(lab.world() == learner.lab.world(), "{text}");
         assert_eq!(lab.outcome(), learner.lab.outcome(), "{text}");
     });
@@ -124,7 +124,7 @@ fn passwords_in_any_syntax_are_replayed_without_being_stored() {
                 "y",
             ]);
 
-            // The password may be in the result only if masking leaves it on the screen too.
+            // The result may contain the password only if it was also left unmasked on the screen.
             let text = learner.result("Ann").write();
             let is_visible = learner.effects.iter().any(|effect| match effect {
                 Effect::Typed { text, .. } => text.masked().plain().contains("hunter"),

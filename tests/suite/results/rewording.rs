@@ -149,7 +149,8 @@ fn completion_and_counts_are_still_compared_without_ids() {
             verdict(&saved::write(&forged)),
             Verdict::Edited(format!("attempt 1, {field}"))
         );
-        // Another version may simulate differently, so this mismatch isn't reported as a forgery.
+        // A result from another version may replay differently, so a mismatch isn't reported as a
+        // forgery.
         assert!(
             matches!(
                 verdict(&results::with_checksum(forged)),

@@ -17,8 +17,8 @@ use crate::support::{self, effort, learner::verdict};
 
 const EDITS_PER_ATTEMPT: usize = 8;
 
-/// Appends a JSON pointer to `paths` for every scalar and empty array in `value`, which is at
-/// `path`.
+/// Appends the JSON pointer of every scalar and empty array in `value` to `paths`. `path` is the
+/// pointer to `value` itself.
 fn collect_leaves(value: &Value, path: &str, paths: &mut Vec<String>) {
     match value {
         Value::Object(fields) => {
@@ -90,7 +90,7 @@ fn verification_locates_each_random_edit() {
                     );
                     located += 1;
                 }
-                // If the edit makes the file unreadable, the parse error has to locate it instead.
+                // If the edit makes the file unreadable, the parse error must say where it is.
                 Err(error) => {
                     let segments: Vec<_> = path.split('/').skip(1).take(3).collect();
                     assert!(error.contains(&segments.join(".")), "{path}: {error}");

@@ -1,4 +1,5 @@
-//! Tests saving a lab as a head plus chunks: how much each save writes, and that nothing is lost.
+//! Tests chunked saves, which split a lab into a main record (the head) and separate chunks. Checks
+//! how much each save writes and that nothing is lost.
 
 use std::{cell::Cell, collections::BTreeMap, rc::Rc};
 
@@ -22,7 +23,7 @@ struct Store {
 }
 
 impl Store {
-    /// Saves a lab, and returns its head and the number of bytes written.
+    /// Saves a lab and returns its head and the number of bytes written.
     fn save(&mut self, lab: &Lab) -> (String, usize) {
         let parts = lab.save_chunked(&mut self.chunk_writer);
         self.write(parts)
@@ -33,7 +34,7 @@ impl Store {
         self.write(parts)
     }
 
-    /// Stores the chunks that are new. Returns the head, and the size of the head and those chunks.
+    /// Stores a save's new chunks. Returns the head and the bytes written, including the head.
     fn write(&mut self, parts: ChunkedSave) -> (String, usize) {
         let mut bytes = parts.head.len();
         for key in parts.chunks {
@@ -56,7 +57,7 @@ impl Store {
     }
 }
 
-/// Starts CMU and runs `commands` commands, each of which adds a record to the audit log.
+/// Starts CMU and runs the given number of commands, each of which adds an audit record.
 fn cmu_after_commands(commands: usize) -> Terminal {
     let mut terminal = Terminal::cmu(Preset::Activation);
     log_in_and_out(&mut terminal, commands);
@@ -117,7 +118,8 @@ fn measure_incremental_save(commands: usize) -> IncrementalSave {
 
 #[test]
 fn incremental_save_size_does_not_grow_with_the_log() {
-    // Both labs have a full undo history, and the same number of records after their last chunk.
+    // Choose the counts so that both labs have a full undo history and the same number of audit
+    // records that aren't in a chunk yet.
     let short = measure_incremental_save(100);
     let long = measure_incremental_save(100 + 30 * CHUNK_EVENTS);
     assert_eq!(

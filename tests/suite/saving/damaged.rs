@@ -75,10 +75,10 @@ fn collect_pointers(tree: &Value, prefix: &str, found: &mut Vec<String>) {
     found.push(prefix.to_owned());
 }
 
-/// Changes each value in the JSON `text` in turn, and asserts that `open` never panics.
+/// Changes each value in the JSON `text` in turn and asserts that `open` never panics.
 ///
-/// A default run tries every seventh change. Each value has at least eight, so the run covers every
-/// value and rotates through the kinds of change.
+/// A normal run tries only every seventh change. Each value has at least eight possible changes, so
+/// every value is still covered, and the kind of change varies from one value to the next.
 fn assert_survives(text: &str, open: fn(&[u8])) {
     assert_subtree_survives(text, "", effort::stride(97, 1), open);
 }
@@ -113,7 +113,8 @@ fn assert_subtree_survives(text: &str, root: &str, stride: usize, open: fn(&[u8]
     );
 }
 
-/// Runs [`assert_survives`] on a saved lab, after checking that it loads when only reserialized.
+/// Runs [`assert_survives`] on a saved lab. First checks that the unmodified lab still loads after
+/// a round trip through `serde_json`.
 fn assert_lab_survives(text: &str) {
     let rewritten = serde_json::from_str::<Value>(text).unwrap().to_string();
     assert!(

@@ -112,7 +112,7 @@ fn older_lab_reports_its_masked_files_once() {
     let mut terminal = Terminal::from_lab(load_lab(named_sample("lab", "masked-files")).unwrap());
     terminal.play(&["pwd"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
-    // The asterisks of the CAUTION banner in `session.log` don't count as a mask.
+    // `session.log` isn't listed, because the asterisks in its CAUTION banner aren't masked text.
     assert!(
         notice.contains(": /home/ec2-user/approval.txt, /home/ec2-user/hello.txt. "),
         "{notice}"
@@ -167,8 +167,8 @@ fn native_shell_reports_masked_files_once() {
 
 /// Plays a lesson with the `hsm-dojo` command, killing and restarting the process after each line.
 ///
-/// The tests that call this end in `outlives_its_processes`, which `.cargo/mutants.toml` uses to
-/// skip them.
+/// Give each test that calls this a name ending in `outlives_its_processes`, so that
+/// `.cargo/mutants.toml` skips it.
 fn play_restarting_after_each_line(id: &str) {
     let native = NativeEnv::new();
     let mut first_terminal_prompt: Option<String> = None;

@@ -376,9 +376,9 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
         (Value::Object(old), Value::Object(new)) => {
             old.iter().find_map(|(name, value)| match new.get(name) {
                 Some(new) => find_lost_value(value, new, &format!("{path}/{name}")),
-                // The user that runs a program is stored with the program instead.
+                // The current format stores the user with each program instead of in this field.
                 None if name == "program_user" => None,
-                // The `-2fa` path is stored instead, and it's omitted when there isn't one.
+                // The current format replaces this flag with the `-2fa` path, omitted if unused.
                 None if name == "two_factor" && *value == Value::Bool(false) => None,
                 None => Some(format!("{path}/{name} is missing")),
             })

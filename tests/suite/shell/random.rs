@@ -1,7 +1,7 @@
 //! Stress tests for the shells and tools, using random and pathological input.
 //!
-//! Whatever the input, the lab must not panic or hang. A lab that's saved and reloaded after every
-//! input must also stay identical to one that never is.
+//! Whatever the input, the lab must not panic or hang. Saving and reloading the lab after every
+//! input must not change how it behaves.
 
 use hsm_dojo::{
     host::{Flavour, Preset},

@@ -56,7 +56,7 @@ fn run_line(lab: &mut Lab, line: &str) -> String {
     output + "[timed out]\n"
 }
 
-/// Defines a test for each named recording, plus one that fails if the list is incomplete.
+/// Defines a test for each named recording, plus a test that fails if a recording isn't listed.
 macro_rules! recording_tests {
     ($($name:ident)*) => {
         $(
@@ -89,7 +89,7 @@ fn assert_matches_recording(name: &str) {
     let text = fs::read_to_string(file).unwrap();
     let entries = record::parse(&text);
 
-    // The oracle rewrites these files, so each one must survive a round trip unchanged.
+    // `make oracle` can rewrite these files, so parsing and serializing one must not change it.
     let serialized = record::serialize(&entries);
     let first_mismatch = text
         .lines()

@@ -17,7 +17,8 @@ pub const CREATE_CA_AND_SIGN: &str = "\
     && openssl x509 -req -days 3652 -in cluster.csr -CA ca.crt -CAkey ca.key \
     -CAcreateserial -out cluster.crt";
 
-/// A command line that initializes the current cluster with the certificates from [`SIGN`].
+/// A command line that initializes the current cluster with the certificates from
+/// [`CREATE_CA_AND_SIGN`].
 pub const INITIALIZE: &str = "aws cloudhsmv2 initialize-cluster --cluster-id {cluster} \
     --signed-cert file://cluster.crt --trust-anchor file://ca.crt";
 
@@ -96,7 +97,7 @@ impl Shell {
     /// Returns the error in the form `ExceptionName: message`.
     #[track_caller]
     pub fn aws_error(&mut self, line: &str) -> String {
-        // Every request first brings the account up to date, even one that's then rejected.
+        // Even a rejected request first applies any state changes that have come due.
         let world = self.0.lab.world();
         let mut before = world.account().cloned();
         if let Some(account) = &mut before {

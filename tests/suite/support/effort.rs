@@ -9,7 +9,7 @@ use std::env::{self, VarError};
 
 use proptest::{prelude::ProptestConfig, test_runner::RngSeed};
 
-/// A quick run tries one out of this many cases.
+/// A quick run divides the full number of cases by this factor.
 const QUICK_DIVISOR: u32 = 25;
 
 #[derive(Clone, Copy, PartialEq)]

@@ -129,7 +129,7 @@ impl Shell {
         data["matched_keys"][0].take()
     }
 
-    /// Injects faults into the HSM at `address`. They're written as in a lesson, such as `slow`.
+    /// Injects faults into the HSM at `address`. `faults` uses lesson syntax, such as `slow`.
     pub fn inject_faults(&mut self, address: &str, faults: &str) {
         let change = NodeChange::Faults(Fault::parse_list(faults).unwrap());
         self.0.apply(Input::Fault {

@@ -29,11 +29,11 @@ const MAX_PAUSE_MICROS: usize = 5_000_000;
 /// How long each cryptographic job takes.
 const JOB_MICROS: u64 = 30_000;
 
-/// The turn from which a busy program is interrupted with Ctrl-C, and the delay before that.
+/// How many ticks a busy program gets before the learner presses Ctrl-C, `INTERRUPT_MICROS` later.
 const INTERRUPT_TURN: usize = 20;
 const INTERRUPT_MICROS: u64 = 1_000;
 
-/// The most inputs that one line can lead to, including ticks and job results.
+/// The maximum number of inputs to send for one line, including ticks and job results.
 const MAX_TURNS: usize = 1_000;
 
 /// A simulated learner in the web app. Time passes before each input, and job results arrive as

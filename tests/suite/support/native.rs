@@ -22,7 +22,8 @@ pub const CMU_CONFIG_PATH: &str = "/opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 /// CMU's prompt in global mode.
 pub const CMU_PROMPT: &str = "aws-cloudhsm>";
 
-/// The symlinks in each test directory. Started through one of them, `hsm-dojo` acts as that tool.
+/// The names of the symlinks to `hsm-dojo` in each test directory. Running a link starts the
+/// simulated tool with that name.
 const TOOL_LINKS: [&str; 3] = ["cloudhsm_mgmt_util", "cloudhsm-cli", "configure-cli"];
 
 /// A temporary working directory that has a symlink to `hsm-dojo` for each tool.
@@ -142,8 +143,8 @@ impl NativeEnv {
 
     /// Copies the `hsm-dojo` executable into the directory and returns the copy's path.
     ///
-    /// The copy is made by `cp`. If this process had the file open for writing, a child spawned by
-    /// another test could inherit the descriptor, and a file that's open for writing can't be run.
+    /// This runs `cp` instead of writing the file directly. Otherwise, a child spawned by another
+    /// test could inherit the open descriptor, and a file that's open for writing can't be run.
     pub fn copy_program(&self, name: &str) -> PathBuf {
         let copy = self.path(name);
         let status = Command::new("cp").arg(PROGRAM).arg(&copy).status().unwrap();

@@ -41,7 +41,7 @@ pub const DISABLE_BRACKETED_PASTE: &str = "\x1b[?2004l";
 /// CMU's prompt in global mode.
 pub const MAIN_PROMPT: &str = "aws-cloudhsm>";
 
-/// Runs the program, then prints its exit status and the terminal settings that it left behind.
+/// A wrapper script that runs the program, then prints its exit status and the terminal settings.
 ///
 /// The inner shell prints its process ID and then calls `exec`, so the ID is also the program's.
 const SCRIPT: &str = r#"
@@ -52,8 +52,8 @@ echo "status $?"
 stty -a | tr ' ;' '\n\n' | grep -x -e echo -e -echo -e icanon -e -icanon
 "#;
 
-/// Runs the program with job control. Each time the program is suspended, the script prints the
-/// terminal settings and resumes it.
+/// A wrapper script that runs the program with job control. Each time the program is suspended, the
+/// script prints the terminal settings and resumes it.
 const JOB_SCRIPT: &str = r#"
 stty sane columns 120
 set -m

@@ -8,7 +8,8 @@ use std::{
     process::{Command, Output},
 };
 
-/// Each dependency's name in `scripts/setup`, and a command that succeeds if it's installed.
+/// The real programs that tests depend on. Each entry has the name that `scripts/setup` uses and a
+/// command that succeeds if the program is installed.
 const DEPENDENCIES: [(&str, &[&str]); 5] = [
     ("expect", &["expect", "-nN", "-c", "exit"]),
     ("jq", &["jq", "--version"]),

@@ -1,6 +1,7 @@
 //! Looks up samples of data that earlier releases saved.
 
-/// One sample per line, prefixed with its kind. A line of the kind `name` labels the next sample.
+/// Data saved by earlier releases, one sample per line. Each line starts with the sample's kind,
+/// such as `lab`. A line that starts with `name` labels the sample below it.
 pub const SAVED_SAMPLES: &str = include_str!("../../samples/saved.txt");
 
 /// Returns the name and text of every sample of one kind. The oldest samples have empty names.

@@ -127,8 +127,8 @@ impl Terminal {
         script::run(self, lines).unwrap();
     }
 
-    /// Runs script lines, then requests a check if the current step waits for the learner to say
-    /// that they're done.
+    /// Runs script lines, then requests a check if the current step needs the learner to confirm
+    /// that it's done.
     pub fn attempt(&mut self, lines: &[impl AsRef<str>]) {
         script::attempt(self, lines).unwrap();
     }

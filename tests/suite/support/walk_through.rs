@@ -66,7 +66,8 @@ pub fn play(transcript: &str, terminal: &mut impl WalkThroughTerminal) -> usize 
             }
         }
 
-        // Empty output is meaningful unless a note replaces it or the transcript ends here.
+        // If the transcript shows no output, expect none, unless a note stands in for the output or
+        // the transcript ends here.
         let is_documented = !expected.is_empty() || (!has_note && lines.peek().is_some());
         if next_prompt == "> " || !is_documented {
             continue;

@@ -47,7 +47,7 @@ impl<'a> TestUser<'a> {
     }
 }
 
-/// Customizes a preset's world, then returns it by itself or in a sandbox lab.
+/// Customizes a preset's world. The result is either a bare `World` or a sandbox lab.
 pub struct WorldBuilder {
     start: Start,
     world: World,
@@ -76,7 +76,7 @@ impl WorldBuilder {
         }
     }
 
-    /// Starts from a cluster with one HSM for each pair of an IP address and its users. User IDs
+    /// Starts from a cluster with one HSM for each `(IP address, users)` entry in `hsms`. User IDs
     /// are assigned in order, starting at 1.
     pub fn hsms(flavour: Flavour, hsms: &[(&str, Vec<TestUser>)]) -> Self {
         let addresses: Vec<&str> = hsms.iter().map(|(address, _)| *address).collect();

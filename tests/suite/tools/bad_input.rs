@@ -36,7 +36,8 @@ const TOKEN: &str = "/home/ec2-user/token";
 const SIGNATURE: &str = "/home/ec2-user/signature";
 const PUBLIC_KEY: &str = "/home/ec2-user/officer.pub";
 
-/// The lines that put CMU in global mode (where it starts) and in server mode.
+/// The line to type to select each CMU mode: nothing for global mode, and `server 0` for server
+/// mode.
 const MODES: [&str; 2] = ["", "server 0"];
 
 /// Starts CMU on three HSMs and logs in as `admin`. Every HSM has the crypto user `bob`, but only
@@ -430,8 +431,8 @@ fn prompts_accept_only_valid_answers() {
     }
 }
 
-/// Returns every kind of fault, each with whether the faulty HSM still performs the command when
-/// the user ignores the failure.
+/// Returns every kind of fault. The flag is `true` if the faulty HSM still ends up performing the
+/// command when the user answers any failure prompt with Ignore.
 fn all_faults() -> Vec<(Fault, bool)> {
     let fails = |times| Fault::fails(times, HsmError::InvalidInput);
     vec![
@@ -450,7 +451,8 @@ fn step_count(command: &CmuCommand) -> usize {
     1 + command.hidden_prompts.len() + usize::from(command.caution_prefix.is_some())
 }
 
-/// Builds a command line that prompts for its password, which gives a fault more places to start.
+/// Builds a command line that prompts for its password. The extra prompts add more points at which
+/// a test can inject a fault.
 fn line_with_password_prompt(command: &CmuCommand) -> String {
     let index = command
         .params

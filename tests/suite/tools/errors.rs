@@ -69,7 +69,7 @@ fn full_hsm() -> World {
 
 const LOGIN: &str = "loginHSM CO admin co12345";
 
-/// A command that CMU should reject, and how.
+/// A test case: a command that CMU should reject, with the expected message and audit records.
 struct Row {
     /// The reason ID that CMU reports to lessons.
     id: &'static str,

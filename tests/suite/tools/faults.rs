@@ -285,7 +285,8 @@ fn user_logged_in_elsewhere_is_busy_until_logout() {
         "Nothing was changed: CU example_user is logged in to 10.0.2.9 from another session."
     );
 
-    // Cleaning up after processes that died must not end this login.
+    // `drop_lost_clients` closes the sessions of dead processes, but it must keep this simulated
+    // login from another session.
     terminal
         .lab
         .drop_lost_clients(|client| client == Client(FIRST_TERMINAL));
@@ -347,7 +348,8 @@ fn login_elsewhere_resets_failures_and_logout_tolerates_a_missing_user() {
     let user = hsm.user(UserType::Cu, "example_user");
     assert_eq!(user.map(User::login_failures), Some(0));
 
-    // Only a hand-edited state file can have two such sessions, or a session whose user is gone.
+    // Simulate a hand-edited state file, where `Client::ELSEWHERE` has two sessions and the
+    // logged-in user has been deleted.
     let at = world.clock;
     let log_out = |hsm: &mut Hsm| {
         hsm.remove_user(UserType::Cu, "example_user");

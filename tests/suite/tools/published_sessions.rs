@@ -140,7 +140,7 @@ fn approval_file() -> String {
 fn quorum_session_matches_the_published_output() {
     let mut session = Session::new(None);
     let mut expected = String::new();
-    // The actual and published output of the last shell command, until the next CMU prompt.
+    // Holds the last shell command's actual and published output until the next CMU prompt.
     let mut shell = None;
     for line in session_lines("quorum.txt") {
         if let Some(typed) = line.strip_prefix("$ ") {

@@ -360,7 +360,7 @@ fn approval_count(terminal: &Terminal) -> usize {
 /// `approveToken`. Returns the first line of its output and the number of approvals on the HSMs.
 fn approve_after(change: impl FnOnce(&mut Terminal)) -> (String, usize) {
     let mut terminal = with_token();
-    // Both attempts fail, but they leave the signature files and officer 2's `approval.txt`.
+    // Both calls fail, but they create the signature files and an `approval.txt` for officer 2.
     approve(&mut terminal, &[1, 3]);
     approve(&mut terminal, &[2]);
     let text = read_home_file(&terminal, "approval.txt");

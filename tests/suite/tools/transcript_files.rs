@@ -82,7 +82,7 @@ impl Transcript {
             .map(|(_, value)| value)
     }
 
-    /// Sets up the lab, and starts CMU unless the transcript begins with a shell command.
+    /// Sets up the lab and, unless the transcript begins with a shell command, starts CMU.
     fn set_up(&self) -> Player {
         let flavour = if self.directive("host") == Some("windows") {
             Flavour::Windows

@@ -548,7 +548,8 @@ fn startup_rejects_bad_arguments_and_config_files() {
 
 /// Drives a standalone CMU until it prompts or exits, and returns the accumulated `effects`.
 ///
-/// A request for the file `name` gets `text`. Other files come from the client instance.
+/// A request for the file `name` is answered with `text`. Other files come from the client
+/// instance.
 fn run_until_idle<'a>(
     lab: &mut Lab,
     terminal: TerminalId,

@@ -243,7 +243,7 @@ fn replay_keys(examples: &mut PendingExamples) {
         ],
     );
 
-    // The table in section 4.12 shows how each mechanism wraps a key of this size.
+    // Each mechanism's wrapped key must be as long as the example in the table in section 4.12.
     let table_row =
         Regex::new(r"(?m)^\| `([a-z0-9-]*aes-[a-z0-9-]+)` \|.*\| `([A-Za-z0-9+/=]{32,})`").unwrap();
     let text = reference("cloudhsm-cli-keys");

@@ -131,7 +131,8 @@ fn key_commands_match_the_reference() {
     assert!(shell.run("findKey -m a").contains("0::1\n8, 9\n"));
 }
 
-/// Commands to run in order, each with a message that both its output and the reference contain.
+/// Pairs of a command and its expected error message, run in order. Each message must appear both
+/// in KMU's output and in the reference.
 const ERROR_CASES: &[(&str, &str)] = &[
     (
         "loginHSM -u CU -s alice -p wrong-1",

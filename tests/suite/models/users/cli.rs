@@ -252,7 +252,8 @@ impl Model {
         copies != 0 && copies != servers.len()
     }
 
-    /// Sends a read-only request to every HSM. A lost session is an error only if none remain.
+    /// Sends a read-only request to every HSM. Lost sessions are ignored as long as at least one
+    /// HSM is still connected.
     fn read(&mut self, command: &'static str) -> Outcome {
         for outcome in self.broadcast(&Operation::Read(command)) {
             if outcome != Err(HsmError::SessionLost) {

@@ -47,7 +47,8 @@ impl Model {
         model
     }
 
-    /// Exits a tool, closing its session on each reachable HSM with `opcode`.
+    /// Exits a tool and closes its sessions. Reachable HSMs log `opcode`, and unreachable ones log
+    /// `CN_APP_FINALIZE`.
     pub fn exit(&mut self, client: usize, opcode: &'static str) {
         if client == CLI_CLIENT {
             self.is_cli_running = false;

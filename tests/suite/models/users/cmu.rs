@@ -14,7 +14,7 @@ use crate::models::users::{
     hsm::{Operation, Session, User},
 };
 
-/// Repeated entries are picked more often.
+/// The user types for generated commands. Duplicates make a type more likely to be picked.
 const USER_TYPES: [&str; 11] = [
     "CO", "CU", "CO", "CU", "CU", "CU", "CU", "CU", "PRECO", "PCO", "AU",
 ];
@@ -148,7 +148,7 @@ impl Command {
         matches!(self, Self::Create(_) | Self::Delete(_))
     }
 
-    /// Returns what to send to each HSM, or `None` if the command doesn't accept the user type.
+    /// Returns the operation to send to each HSM, or `None` if the command's user type is invalid.
     fn operation(&self) -> Option<Operation<'static>> {
         let parse_login_type =
             |keyword| parse_user_type(keyword).filter(|user_type| *user_type != UserType::Au);
@@ -188,7 +188,7 @@ pub enum CmuState {
     Failed {
         command: Command,
         server: usize,
-        /// The users deleted so far, each with its server, for a rollback to restore.
+        /// The users deleted so far, each with its server index. A rollback restores them.
         deleted: Vec<(usize, User)>,
     },
 }
@@ -224,8 +224,8 @@ impl Model {
     /// Makes a random command more likely to succeed, by pointing it at an existing user or by
     /// replacing it with the login or `server` command that has to come first.
     ///
-    /// `roll` is a random number below 100. It selects the user, and 30% of rolls leave the command
-    /// unchanged.
+    /// `roll` is a random number below 100 that selects the user. If it's below 30, the command is
+    /// left unchanged.
     pub fn make_plausible(&self, client: usize, command: Command, roll: usize) -> Command {
         if roll < 30 {
             return command;
@@ -311,8 +311,8 @@ impl Model {
         }
     }
 
-    /// Disconnects from unreachable HSMs. That's the command's only effect here, because the
-    /// model's sessions are encrypted from the start.
+    /// Models `enable_e2e`. The model's sessions are encrypted from the start, so the command's
+    /// only effect is to disconnect from unreachable HSMs.
     fn enable_e2e(&mut self, client: usize) {
         for server in self.targets(client) {
             if self.hsms[server].faults.is_unreachable() {
@@ -407,7 +407,8 @@ impl Model {
             return Ok(());
         }
 
-        // Except in a login, a lost session or a missing login takes precedence over the bad type.
+        // The user type is invalid. For every command except `loginHSM`, CMU reports a lost session
+        // or a missing login first.
         if !matches!(command, Command::Login(_)) {
             self.send(client, server, &Operation::Read(""))?;
             self.check_login(client, server, command.needs_officer())?;

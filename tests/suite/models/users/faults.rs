@@ -43,7 +43,7 @@ impl FaultKind {
 }
 
 impl FaultModel {
-    /// Converts this to the simulator's fault by way of its text syntax.
+    /// Builds the simulator's equivalent `Fault` by formatting this one as text and parsing it.
     pub fn to_fault(&self) -> Fault {
         let target: String = [self.command, self.user]
             .iter()
@@ -139,7 +139,8 @@ impl FaultList {
     }
 
     /// Adds a fault. A persistent fault goes first and replaces any other persistent fault. A
-    /// scheduled fault goes last, unless it replaces one that differs at most in its count.
+    /// scheduled fault replaces an existing one that's the same apart from its repeat count, or
+    /// goes last if there isn't one.
     pub fn set(&mut self, fault: FaultModel) {
         let is_replaced = |other: &FaultModel| match (other.kind, fault.kind) {
             (

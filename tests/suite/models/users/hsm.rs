@@ -50,8 +50,8 @@ pub enum Operation<'a> {
     Extract(u32),
     /// Adds a user to the destination HSM of `syncUser`.
     Insert(User),
-    /// A read-only request for the named CMU command. The name is empty if no fault can target the
-    /// request by name.
+    /// A read-only request. The string is the CMU command name that a fault can target, or empty if
+    /// there's no such name.
     Read(&'static str),
 }
 
@@ -110,7 +110,7 @@ pub struct HsmModel {
     /// The highest user ID so far, including those of deleted users.
     highest_id: u32,
     pub faults: FaultList,
-    /// Indexed by client.
+    /// Each client's session, indexed by client number.
     pub sessions: [Session; CLIENT_COUNT],
     /// The opcode and response code of each audit event.
     pub log: Vec<(&'static str, u16)>,

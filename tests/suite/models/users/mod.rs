@@ -40,7 +40,8 @@ const CMU_COUNT: usize = 2;
 const CLI_CLIENT: usize = CMU_COUNT;
 const CLIENT_COUNT: usize = CMU_COUNT + 1;
 
-/// The first is the admin's initial password. The last two are too short and too long.
+/// The passwords for generated commands. The first is the admin's initial password. The last two
+/// are invalid: one is too short and the other too long.
 const PASSWORDS: [&str; 5] = [
     "Sesame-0",
     "Sesame-1",
@@ -49,7 +50,8 @@ const PASSWORDS: [&str; 5] = [
     "Sesame-Sesame-Sesame-Sesame-Sesame",
 ];
 
-/// Repeated entries are picked more often. The last two names are invalid.
+/// The user names for generated commands. Duplicates make a name more likely to be picked. The last
+/// two names are invalid.
 const NAMES: [&str; 11] = [
     "alice",
     "alice",
@@ -76,13 +78,13 @@ enum Step {
         roll: usize,
     },
     Cli(cli::Command),
-    /// Exits CloudHSM CLI with `quit`, or else interrupts it.
+    /// Exits CloudHSM CLI, by typing `quit` if the flag is set and by interrupting it otherwise.
     ExitCli {
         quit: bool,
     },
     /// Sets a fault on the HSM with this index, modulo the number of HSMs.
     Fault(usize, FaultModel),
-    /// Exits CMU with `quit`, or else interrupts it.
+    /// Exits CMU, by typing `quit` if the flag is set and by interrupting it otherwise.
     ExitCmu {
         client: usize,
         quit: bool,
@@ -111,7 +113,7 @@ fn any_step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Picks an index into `PASSWORDS`, usually of a valid password.
+/// Picks an index into `PASSWORDS`, favoring the valid passwords.
 fn any_password() -> impl Strategy<Value = usize> {
     prop_oneof![8 => 0..3usize, 1 => 3..PASSWORDS.len()]
 }
@@ -139,7 +141,7 @@ fn client_id(client: usize) -> Client {
     Client(u32::try_from(client).unwrap() + 1)
 }
 
-/// Exits a tool with `quit` or an interrupt, and returns the opcode that the HSMs should log.
+/// Exits a tool with `quit` or an interrupt. Returns the opcode that the HSMs should log.
 fn exit_tool(tool: &mut StandaloneTool, world: &mut World, quit: bool) -> &'static str {
     if quit {
         tool.enter(world, "quit");
@@ -289,7 +291,8 @@ impl Harness {
         Ok(())
     }
 
-    /// Checks invariant 9 by searching for the prefix that all of the `PASSWORDS` share.
+    /// Checks that no password appears in saved state or output (`docs/reference/hsm-model.md` 13,
+    /// invariant 9). It searches for the prefix that all of the `PASSWORDS` share.
     fn check_no_password_leaked(&self) -> TestCaseResult {
         let mut saved_state = saved::write(&self.world);
         let mut output = String::new();

@@ -14,7 +14,7 @@ use crate::support::Terminal;
 /// The context extension that holds the session ID.
 const SESSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";
 
-/// The number of bytes that the closing requests can use in total.
+/// The total number of bytes that a browser will send while a page is closing.
 const CLOSING_BUDGET: usize = 65_536;
 
 fn launch() -> Launch {

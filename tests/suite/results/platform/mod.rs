@@ -14,7 +14,7 @@ use crate::support::Terminal;
 const SCORM_12: Standard = Standard::Scorm(Edition::Scorm12);
 const SCORM_2004: Standard = Standard::Scorm(Edition::Scorm2004);
 
-/// The steps of `activate-linux` up to its completion. All but `list-users` are required.
+/// The steps that complete `activate-linux`, in order. Only `list-users` is optional.
 const STEPS: [&str; 6] = [
     "connect",
     "start-cmu",

@@ -110,7 +110,7 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
         }
     }
 
-    // The other labs contain keys or certificates, which don't compress.
+    // The labs that don't fit contain keys or certificates, which don't compress.
     assert_eq!(
         fit_in_scorm_12, 27,
         "labs that fit within SCORM 1.2's size limit"
@@ -201,7 +201,7 @@ fn new_enrollment_discards_earlier_progress() {
         "progress that never reached the platform should be kept"
     );
 
-    // If the platform stored the record and no longer has it, the learner was enrolled again.
+    // If a record that was once stored on the platform is gone, the learner has been re-enrolled.
     local.mark_stored();
     assert_eq!(
         Record::reconcile(Some(local.clone()), None, 9),

@@ -38,8 +38,8 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// Returns a copy without the details of error messages that vary by version or by how Bash was
-    /// started: the shell's name, line numbers, and the style of quotation marks.
+    /// Returns a copy with the shell's name, line numbers, and quotation mark style normalized in
+    /// error messages. Those details vary by version and by how Bash was started.
     pub fn normalized(&self) -> Self {
         Self {
             output: self

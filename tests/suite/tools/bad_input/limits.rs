@@ -102,7 +102,7 @@ fn sigterm_stops_signing_an_endless_stream() {
         .unwrap();
     let mut input = child.stdin.take().unwrap();
 
-    // This is more than a pipe holds, so the tool is hashing by the time the write returns.
+    // The data exceeds the pipe's buffer, so the tool has started hashing when the write returns.
     let data = vec![0; 2 * MIB];
     input.write_all(&data).unwrap();
     native.bash_ok(&format!("kill -TERM {}", child.id()));

@@ -24,7 +24,7 @@ fn with_bom(text: &[u8]) -> Vec<u8> {
     [b"\xef\xbb\xbf", text].concat()
 }
 
-/// Encodes bytes the way Windows PowerShell's `>` does.
+/// Encodes ASCII text as UTF-16LE with a byte-order mark, as Windows PowerShell's `>` does.
 fn utf_16(text: &[u8]) -> Vec<u8> {
     [0xff, 0xfe]
         .into_iter()
@@ -184,7 +184,7 @@ fn every_tool_explains_a_rejected_trust_anchor() {
             shell.run(line);
             assert_notice(&mut shell, &format!("{TRUST_ANCHOR} {cause}"));
         }
-        // Registration reads certificates as OpenSSL does, which skips a byte-order mark.
+        // A byte-order mark isn't an error here, because registration skips it, as OpenSSL does.
         if !cause.contains("byte-order mark") {
             write_home_file(&mut admin, "anchor", &bytes);
             admin.error("cluster mtls register-trust-anchor --path anchor");

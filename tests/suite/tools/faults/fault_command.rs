@@ -95,7 +95,8 @@ fn success_is_reported_only_after_the_file_is_written() {
     let result = run_fault(&native, &["world", SECOND, "slow"]);
     fs::set_permissions(native.path(""), fs::Permissions::from_mode(0o755)).unwrap();
 
-    // The write succeeds anyway for root, so check that the status and message match the outcome.
+    // Root can write to a read-only directory, so accept either outcome as long as the exit status
+    // and message agree with it.
     let is_slow = native.world().cluster.faults(SECOND).unwrap().is_slow();
     assert_eq!(result.status == Some(0), is_slow, "{}", result.stderr);
     assert_eq!(

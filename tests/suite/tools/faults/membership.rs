@@ -13,7 +13,7 @@ use crate::support::{
     Terminal, assert_contains, assert_not_contains, assert_occurrences, native::CMU_CONFIG_PATH,
 };
 
-/// The IP addresses of the other two HSMs in [`Preset::ThreeHsms`].
+/// The IP addresses of the first and third HSMs in [`Preset::ThreeHsms`].
 const FIRST: &str = "10.0.2.9";
 const THIRD: &str = "10.0.1.12";
 
@@ -73,7 +73,7 @@ fn added_hsm_is_an_unconfigured_copy_of_the_first() {
     terminal.play(&["loginHSM CO admin co12345"]);
     assert_occurrences(&terminal.screen, "loginHSM success on server", 3);
 
-    // Undo the login, then the addition.
+    // Undo the login, then undo adding the HSM.
     terminal.apply(Input::Undo);
     terminal.apply(Input::Undo);
     assert_eq!(terminal.cluster().nodes().len(), 3);
