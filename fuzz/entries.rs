@@ -440,7 +440,7 @@ fn read_config_file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
         .map_err(|_| FileFailure)
 }
 
-/// Checks the invariants in `docs/reference/hsm-model.md` 13. They don't apply to a lab that was
+/// Checks the invariants in `docs/reference/hsm-model.md` §13. They don't apply to a lab that was
 /// loaded from edited data.
 fn check_invariants(lab: &Lab) {
     for terminal in lab.terminals() {

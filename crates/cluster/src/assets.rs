@@ -15,11 +15,11 @@ use sha2::{Digest, Sha256};
 const FILE: &str = include_str!("../../../static/assets.pem");
 
 /// The bundle entry for the customer's CA certificate, which is the trust anchor that the cluster
-/// was initialized with (`docs/reference/host.md` 3.5).
+/// was initialized with (`docs/reference/host.md` §3.5).
 pub const CUSTOMER_CA: &str = "customerCA.crt";
-/// The bundle entry for the client software's default certificate (`docs/reference/host.md` 3.1).
+/// The bundle entry for the client software's default certificate (`docs/reference/host.md` §3.1).
 pub const CLIENT_CRT: &str = "client.crt";
-/// The bundle entry for the client software's default private key (`docs/reference/host.md` 3.1).
+/// The bundle entry for the client software's default private key (`docs/reference/host.md` §3.1).
 pub const CLIENT_KEY: &str = "client.key";
 /// The bundle entry for the SSH key that the learner uses to connect to the client instance.
 pub const LEARNER_KEY: &str = "cloudhsm-client.pem";

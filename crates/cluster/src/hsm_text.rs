@@ -12,7 +12,7 @@ use crate::{
     inferred,
 };
 
-/// Returns the standard message for an error (`docs/reference/errors.md` 1 and 2). A tool may use
+/// Returns the standard message for an error (`docs/reference/errors.md` §1 and 2). A tool may use
 /// its own wording for some errors.
 pub const fn error_text(error: HsmError) -> &'static str {
     match error {
@@ -63,7 +63,7 @@ pub const fn error_text(error: HsmError) -> &'static str {
 }
 
 /// Returns the abbreviation that CMU uses for a user type, such as `CO`
-/// (`docs/reference/cmu.md` 5).
+/// (`docs/reference/cmu.md` §5).
 pub const fn user_type_name(user_type: UserType) -> &'static str {
     match user_type {
         UserType::Preco => "PRECO",
@@ -74,7 +74,7 @@ pub const fn user_type_name(user_type: UserType) -> &'static str {
     }
 }
 
-/// Parses a user type abbreviation, such as `CO`. It's case-sensitive (`docs/reference/cmu.md` 5).
+/// Parses a user type abbreviation, such as `CO`. It's case-sensitive (`docs/reference/cmu.md` §5).
 pub fn parse_user_type(name: &str) -> Option<UserType> {
     UserType::ALL
         .iter()
@@ -83,7 +83,7 @@ pub fn parse_user_type(name: &str) -> Option<UserType> {
 }
 
 /// Formats the hardware details that `getHSMInfo` prints in CMU and KMU
-/// (`docs/reference/cmu.md` 9.21).
+/// (`docs/reference/cmu.md` §9.21).
 pub fn hardware_lines(serial: &str) -> String {
     let mut block = String::new();
     for (name, value) in [
@@ -147,7 +147,7 @@ pub fn response_text(response: &AuditResponse) -> &str {
 }
 
 /// Displays an audit event in the raw format of CloudHSM's audit logs, including the final newline
-/// (`docs/reference/hsm-model.md` 10.2).
+/// (`docs/reference/hsm-model.md` §10.2).
 #[derive(Clone, Copy, Debug)]
 pub struct RawRecord<'a>(pub &'a AuditEvent);
 
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn raw_record_matches_published_sample() {
-        // The sample is from `docs/reference/hsm-model.md` 10.2. Only the session handle and the
+        // The sample is from `docs/reference/hsm-model.md` §10.2. Only the session handle and the
         // date differ, since a lab's clock starts later.
         let expected = "Time: 05/12/23 14:02:11.326973, usecs:1683900131326973\n\
                         Sequence No\t\t: 0xd\n\
@@ -270,7 +270,7 @@ mod tests {
     #[test]
     fn attested_messages_match_reference() {
         for (error, text) in [
-            // `docs/reference/errors.md` 1.1, 1.2, 1.9, 1.17, 1.18, 1.19 and 2.
+            // `docs/reference/errors.md` §1.1, 1.2, 1.9, 1.17, 1.18, 1.19 and 2.
             (HsmError::LoginFailure, "HSM Error: RET_USER_LOGIN_FAILURE"),
             (
                 HsmError::UserExists,
@@ -293,7 +293,7 @@ mod tests {
                 "HSM Error: The current logged in user is not authorized to do this operation",
             ),
             (HsmError::NoSuchUser, "HSM Error: This user doesn't exist"),
-            // `docs/reference/errors.md` 1.3, 1.8 and 2.
+            // `docs/reference/errors.md` §1.3, 1.8 and 2.
             (HsmError::QuorumMissing, "RET_MXN_AUTH_FAILED"),
             (HsmError::BadUserType, "invalid user type"),
             (

@@ -1,5 +1,5 @@
 //! Client SDK 3's names, numbers, and output formats for key attributes, shared by CMU and KMU
-//! (`docs/reference/hsm-model.md` 6.3 and 6.4, `docs/reference/cmu.md` 9.13 to 9.16).
+//! (`docs/reference/hsm-model.md` §6.3 and 6.4, `docs/reference/cmu.md` §9.13 to 9.16).
 
 use dojo_base::{
     bytes::to_hex,

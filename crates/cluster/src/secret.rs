@@ -122,7 +122,7 @@ impl Secret {
     }
 
     /// Returns `true` if the password has only printable characters and no whitespace
-    /// (`docs/reference/cmu.md` 7.4).
+    /// (`docs/reference/cmu.md` §7.4).
     pub fn is_printable(&self) -> bool {
         self.printable
     }

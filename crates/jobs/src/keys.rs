@@ -1,5 +1,5 @@
 //! RSA and EC key files, in the PEM and DER formats that OpenSSL 1.0.2 and 3 use
-//! (`docs/reference/host.md` 7).
+//! (`docs/reference/host.md` §7).
 
 use aes::{Aes128, Aes192, Aes256};
 use cbc::cipher::{

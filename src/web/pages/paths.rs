@@ -27,7 +27,7 @@ struct LearningPath {
 }
 
 /// The learning paths in display order. The retirement date that their text mentions comes from
-/// `docs/reference/cloudhsm-cli.md` 14.
+/// `docs/reference/cloudhsm-cli.md` §14.
 const PATHS: [LearningPath; 4] = [
     LearningPath {
         name: "CMU",

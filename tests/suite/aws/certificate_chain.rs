@@ -15,7 +15,7 @@ use crate::support::{Terminal, load_lab, real_programs};
 
 const YEAR_SECONDS: u64 = 365 * 24 * 60 * 60;
 
-// The certificate type numbers that CMU's `getCert` accepts (`docs/reference/cmu.md` 9.22).
+// The certificate type numbers that CMU's `getCert` accepts (`docs/reference/cmu.md` §9.22).
 const MANUFACTURER_ROOT: u32 = 1;
 const CARD_CERT: u32 = 2;
 const CUSTOMER_ROOT: u32 = 4;
@@ -120,7 +120,7 @@ fn each_hsm_chains_to_the_manufacturer_through_its_own_card() {
 
 #[test]
 fn subjects_match_real_cards() {
-    // One RDN with five values, followed by the common name (`docs/reference/lifecycle.md` 9.2).
+    // One RDN with five values, followed by the common name (`docs/reference/lifecycle.md` §9.2).
     let subject = |name: &str| {
         format!("C=US+ST=CA+O=Cavium+OU=N3FIPS+L=SanJose,CN=HSM:{name}\\, for FIPS mode")
     };
@@ -157,7 +157,7 @@ fn subjects_match_real_cards() {
     );
 }
 
-/// The expected text is the subject from `docs/reference/host.md` 7.3, in OpenSSL 3.0's format.
+/// The expected text is the subject from `docs/reference/host.md` §7.3, in OpenSSL 3.0's format.
 #[test]
 fn one_line_subject_matches_the_reference() {
     let directory = OpensslDirectory::new();

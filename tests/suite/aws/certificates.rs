@@ -11,7 +11,7 @@ use crate::support::{
     real_programs,
 };
 
-const REFERENCE: &str = include_str!("../../../docs/reference/road-from-an-empty-account.md");
+const REFERENCE: &str = include_str!("../../../docs/reference/cluster-setup.md");
 
 /// Returns a shell for 2026 and one for 2023, each with a new cluster's CSR in `cluster.csr`.
 fn both_eras() -> [Shell; 2] {

@@ -1,12 +1,11 @@
-//! Compares the AWS CLI's output with `docs/reference/road-from-an-empty-account.md`.
+//! Compares the AWS CLI's output with `docs/reference/cluster-setup.md`.
 
 use hsm_dojo::host::{Flavour, Preset};
 use regex_lite::{Captures, Regex};
 
 use crate::support::aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, Shell};
 
-pub(super) const REFERENCE: &str =
-    include_str!("../../../docs/reference/road-from-an-empty-account.md");
+pub(super) const REFERENCE: &str = include_str!("../../../docs/reference/cluster-setup.md");
 
 /// Returns the command and output of each code block in `section` that starts with a shell prompt.
 fn examples(section: &str) -> Vec<(&'static str, &'static str)> {

@@ -292,7 +292,8 @@ fn invalid_sizes_curves_and_data_are_rejected() {
 }
 
 /// Checks which Boolean attributes can be changed against the "Set" column in
-/// `docs/reference/cloudhsm-cli-keys.md` 9. Each one is flipped and flipped back on both HSM types.
+/// `docs/reference/cloudhsm-cli-keys.md` §9. Each one is flipped and flipped back on both HSM
+/// types.
 #[test]
 fn attributes_are_settable_as_documented() {
     let reference = include_str!("../../../docs/reference/cloudhsm-cli-keys.md");

@@ -1,5 +1,5 @@
 //! Tests that `hsm-dojo audit` prints every record, both in the published text format and as JSON
-//! (`docs/reference/hsm-model.md` 10).
+//! (`docs/reference/hsm-model.md` §10).
 
 use std::collections::BTreeMap;
 

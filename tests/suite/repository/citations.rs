@@ -90,7 +90,8 @@ fn citations(comment: &str) -> Vec<Citation<'_>> {
 /// `4, user-busy`. Stops at the first text that isn't a section.
 fn parse_sections(mut text: &str) -> Vec<Section<'_>> {
     // The first match wins, so longer separators must come before their prefixes.
-    const SEPARATORS: [&str; 8] = [
+    const SEPARATORS: [&str; 9] = [
+        " §",
         ", sections ",
         ", section ",
         " sections ",
@@ -303,6 +304,10 @@ fn parses_each_citation_form() {
     for (text, sections) in [
         ("Source: `docs/reference/cmu.md`.", vec![None]),
         ("(`docs/reference/cmu.md` 6.4)", numbers(&["6.4"])),
+        (
+            "(`docs/reference/cmu.md` §6.4 and 7)",
+            numbers(&["6.4", "7"]),
+        ),
         (
             "docs/reference/cmu.md 6.4, for two reasons",
             numbers(&["6.4"]),

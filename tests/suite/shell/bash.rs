@@ -1,5 +1,5 @@
 //! Tests the exact output of Bash and the file commands on the Linux instance
-//! (`docs/reference/host.md` 4 and 5).
+//! (`docs/reference/host.md` §4 and 5).
 
 use hsm_dojo::host::Preset;
 

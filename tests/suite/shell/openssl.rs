@@ -1,4 +1,4 @@
-//! Tests the output of the emulated `openssl` command (`docs/reference/host.md` 7 and 19).
+//! Tests the output of the emulated `openssl` command (`docs/reference/host.md` §7 and 19).
 
 mod interop;
 mod key_search;

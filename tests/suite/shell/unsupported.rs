@@ -83,7 +83,7 @@ fn message_explains_why_a_command_is_unavailable() {
 }
 
 /// A command that exists on the real machine must never be reported as unknown
-/// (`docs/reference/host.md` 5 and 14.4).
+/// (`docs/reference/host.md` §5 and 14.4).
 #[test]
 fn commands_are_recognized_only_on_their_own_operating_system() {
     let linux_commands = "mv rm mkdir chmod chown echo head tail wc grep cut rev tr sed tee diff \

@@ -1,4 +1,4 @@
-//! Runs the end-to-end walkthroughs for Linux and Windows (`docs/reference/host.md` 15 and 16).
+//! Runs the end-to-end walkthroughs for Linux and Windows (`docs/reference/host.md` §15 and 16).
 
 use hsm_dojo::host::Preset;
 

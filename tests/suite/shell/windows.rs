@@ -1,4 +1,4 @@
-//! Replays transcripts of the Windows shells (`docs/reference/host.md` 14 and 16).
+//! Replays transcripts of the Windows shells (`docs/reference/host.md` §14 and 16).
 //!
 //! Each file in `tests/suite/shell/windows` is a session on the client instance. The text after
 //! each prompt is the input, and everything else is the expected output.

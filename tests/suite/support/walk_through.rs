@@ -1,4 +1,4 @@
-//! Types the walk-throughs in `docs/reference/host.md` 15 and 16 and checks their output. The
+//! Types the walk-throughs in `docs/reference/host.md` §15 and 16 and checks their output. The
 //! journey tests use this file to do the same in a browser.
 //!
 //! Where the reference has a note in parentheses instead of output, only the next prompt is

@@ -393,7 +393,7 @@ fn prompts_accept_only_valid_answers() {
             cmu.enter(&mut world, answer);
             let trimmed = answer.trim_matches(' ');
             // Retry and rollback prompts ignore case, but a confirmation must be lowercase
-            // (`docs/reference/cmu.md` 6.3, 6.4).
+            // (`docs/reference/cmu.md` §6.3, 6.4).
             let letter = if kind == "confirm" {
                 trimmed.to_owned()
             } else {

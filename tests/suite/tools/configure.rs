@@ -1,5 +1,5 @@
 //! Tests repairing a client instance with `configure` and by copying files into place
-//! (`docs/reference/host.md` 5, 9 and 14.4).
+//! (`docs/reference/host.md` §5, 9 and 14.4).
 
 use hsm_dojo::{
     cloud::Fault,
@@ -182,7 +182,7 @@ fn cp_restores_the_issuing_certificate_and_ends_limited_mode() {
             .ends_with("E2E Session failed: E2E setup failed\nEnabling E2E failed\naws-cloudhsm>")
     );
 
-    // Restore the certificate from a second terminal, as in `docs/reference/host.md` 11.2.
+    // Restore the certificate from a second terminal, as in `docs/reference/host.md` §11.2.
     let second = terminal.lab.open_shell();
     let at = terminal.lab.world().clock;
     terminal.lab.apply(

@@ -1,5 +1,5 @@
 //! Tests CMU's end-to-end encryption and its handling of lost connections (`docs/reference/cmu.md`
-//! 3.4 and 9.6, `docs/reference/errors.md` 4 and 6).
+//! §3.4 and 9.6, `docs/reference/errors.md` §4 and 6).
 
 use hsm_dojo::{
     cloud::Fault,

@@ -1,7 +1,7 @@
 //! Tests each CMU error: the message that's printed, the reason ID that's reported to lessons, and
 //! the audit records that are written.
 //!
-//! The cases come from `docs/reference/errors.md` 1, 2 and 4, for the commands that are simulated.
+//! The cases come from `docs/reference/errors.md` §1, 2 and 4, for the commands that are simulated.
 
 use std::fs;
 
@@ -687,7 +687,7 @@ fn every_rejection_is_printed_reported_and_audited() {
 }
 
 /// The ID, message, and response code of errors that these tests trigger by injecting a fault. The
-/// messages come from `docs/reference/errors.md` 1, 2 or 4.
+/// messages come from `docs/reference/errors.md` §1, 2 or 4.
 const FAULT_ERRORS: &[(&str, &str, u16)] = &[
     (
         "user-not-initialized",
@@ -790,7 +790,7 @@ fn every_documented_error_can_be_injected_as_a_fault() {
 }
 
 /// In global mode, each command has its own failure message and prompt (`docs/reference/errors.md`
-/// 6, and 1.17 to 1.19).
+/// §6, and 1.17 to 1.19).
 #[test]
 fn each_command_has_its_own_failure_message_and_prompt() {
     let reasons = [

@@ -1,5 +1,5 @@
 //! Tests CloudHSM CLI's mutual TLS commands: registering trust anchors and enforcing client
-//! certificates (`docs/reference/cloudhsm-cli-keys.md` 4.14, 6, 7.1 and 8).
+//! certificates (`docs/reference/cloudhsm-cli-keys.md` §4.14, 6, 7.1 and 8).
 
 use hsm_dojo::host::Preset;
 

@@ -21,7 +21,7 @@ fn reference(name: &str) -> String {
     .unwrap()
 }
 
-/// Parses the table in `docs/reference/cloudhsm-cli.md` 16 into command lines and their documented
+/// Parses the table in `docs/reference/cloudhsm-cli.md` §16 into command lines and their documented
 /// outcomes, such as `works`.
 fn documented_commands() -> Vec<(String, String)> {
     let text = reference("cloudhsm-cli");

@@ -2,7 +2,7 @@
 //! in one terminal and OpenSSL in another.
 //!
 //! The sessions are `docs/reference/transcripts/quorum.txt` and `2fa.txt` (`docs/reference/cmu.md`
-//! 11.1).
+//! §11.1).
 
 use std::fs;
 
@@ -129,7 +129,7 @@ fn register_other_officers(session: &mut Session) {
     }
 }
 
-/// Returns the text of the published approval file (`docs/reference/hsm-model.md` 7.5).
+/// Returns the text of the published approval file (`docs/reference/hsm-model.md` §7.5).
 fn approval_file() -> String {
     let reference = fs::read_to_string("docs/reference/hsm-model.md").unwrap();
     let start = reference.find("Multi Token File Path = ").unwrap();

@@ -7,7 +7,7 @@
 //! - `hidden` supplies the input for a password prompt, and `press` presses a key such as `^D`.
 //! - `fault`, `file`, `text`, and `elsewhere` change the world mid-session (see [`Player`]).
 //! - `compare: page` allows the output to have extra result lines that the AWS documentation omits
-//!   (`docs/reference/cmu.md` 1.2). Without it, the output must match exactly.
+//!   (`docs/reference/cmu.md` §1.2). Without it, the output must match exactly.
 
 use std::{
     fs,
@@ -322,7 +322,7 @@ fn is_shell_command(line: &str) -> bool {
 }
 
 /// Returns `true` for a result line that the real CMU prints but the AWS documentation omits
-/// (`docs/reference/cmu.md` 1.2).
+/// (`docs/reference/cmu.md` §1.2).
 fn is_undocumented_result(line: &str) -> bool {
     let commands = ["createUser", "changePswd", "setMValue"];
     line.starts_with("E2E enabled on server ")

@@ -13,7 +13,7 @@ use hsm_dojo::{
 use crate::support::{Terminal, read_instance_file};
 
 /// The CAUTION box, from the blank line before it through the confirmation prompt
-/// (`docs/reference/cmu.md` 6.1).
+/// (`docs/reference/cmu.md` §6.1).
 const BOX: &str = "
 *************************CAUTION********************************
 This is a CRITICAL operation, should be done on all nodes in the
@@ -107,7 +107,7 @@ fn the_activation_page_on_windows() {
         r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg";
     terminal.play(&[start]);
     terminal.play(ACTIVATION_INPUT);
-    // cmd prints a blank line before its prompt (`docs/reference/host.md` 16).
+    // cmd prints a blank line before its prompt (`docs/reference/host.md` §16).
     assert_eq!(
         terminal.screen,
         format!(
@@ -207,7 +207,7 @@ aws-cloudhsm>"
 
 #[test]
 fn confirmation_repeats_until_y_or_n() {
-    // Based on transcripts/confirm-answers.txt and `docs/reference/cmu.md` 6.3.
+    // Based on transcripts/confirm-answers.txt and `docs/reference/cmu.md` §6.3.
     let screen = cmu_screen(
         Preset::Activation,
         &[
@@ -265,7 +265,7 @@ fn password_prompts_come_before_the_caution_box() {
 #[test]
 fn failure_on_one_server_leaves_the_others_changed() {
     // Servers that succeeded keep the change, and Retry resumes at the server that failed
-    // (`docs/reference/cmu.md` 6.5).
+    // (`docs/reference/cmu.md` §6.5).
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     let config = r#"{"servers": [{"name": "10.0.3.11", "hostname": "10.0.3.11"}]}"#;
     let mut effects = terminal.lab.open_cmu(2, Client(2), &["one.cfg".to_owned()]);
@@ -497,7 +497,7 @@ fn help_lists_and_describes_the_commands() {
         assert!(screen.contains("\nDescription\n***********\n"), "{screen}");
     }
 
-    // This wording comes from the help of a related tool (`docs/reference/cmu.md` 9.1).
+    // This wording comes from the help of a related tool (`docs/reference/cmu.md` §9.1).
     let help = "help [Command]\nDescription\n***********\n\
                 Lists all commands or syntax for specific command.\n";
     assert_eq!(
@@ -601,7 +601,7 @@ fn start_with_config(config: &str) -> (String, Option<i32>) {
 
 #[test]
 fn cmu_exits_if_any_server_is_unreachable() {
-    // See `docs/reference/host.md` 11.1 and `docs/reference/cmu.md` 3.5.
+    // See `docs/reference/host.md` §11.1 and `docs/reference/cmu.md` §3.5.
     let servers = concat!(
         r#"{"servers": [{"name": "a", "hostname": "10.0.2.9"}, "#,
         r#"{"name": "b", "hostname": "10.0.9.9"}]}"#,

@@ -61,7 +61,7 @@ pub struct KeyMaterial {
     /// The public exponent of an RSA key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub exponent: Bytes,
-    /// The three-byte key check value (`docs/reference/hsm-model.md` 6.3).
+    /// The three-byte key check value (`docs/reference/hsm-model.md` §6.3).
     #[serde(rename = "check", default, skip_serializing_if = "saved::is_default")]
     pub check_value: Bytes,
 }

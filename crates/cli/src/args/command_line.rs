@@ -210,7 +210,7 @@ fn parse_subcommand(
     Ok(Action::Command(command, command_args))
 }
 
-/// Validates the format of a cluster ID (`docs/reference/hsm-model.md` 1).
+/// Validates the format of a cluster ID (`docs/reference/hsm-model.md` §1).
 fn parse_cluster_id(id: &str) -> Result<String, Failure> {
     let is_valid = id.strip_prefix("cluster-").is_some_and(|suffix| {
         (11..=16).contains(&suffix.len()) && suffix.chars().all(|c| c.is_ascii_alphanumeric())

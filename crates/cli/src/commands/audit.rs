@@ -1,5 +1,5 @@
 //! `hsm-dojo audit`: prints the HSM audit logs as JSON, or in the format used by CloudWatch Logs
-//! (`docs/reference/hsm-model.md` 10).
+//! (`docs/reference/hsm-model.md` §10).
 
 use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{

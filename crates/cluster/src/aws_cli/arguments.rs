@@ -1,5 +1,5 @@
 //! Splits a command line into global options, the command, and the options of an operation
-//! (`docs/reference/road-from-an-empty-account.md` 11.2).
+//! (`docs/reference/cluster-setup.md` §11.2).
 //!
 //! Like the real AWS CLI, the parser makes three passes. The first takes the global options and the
 //! service name, the second takes the operation name, and the third parses what's left. As a

@@ -1,5 +1,5 @@
 //! `aws configure` and its `get` and `set` subcommands
-//! (`docs/reference/road-from-an-empty-account.md` 4).
+//! (`docs/reference/cluster-setup.md` §4).
 
 use super::{
     Exit, Home, Replay, Stop,

@@ -1,5 +1,5 @@
 //! Errors from `aws` commands, and the message that each AWS CLI version prints for them
-//! (`docs/reference/host.md` 6.1, `docs/reference/road-from-an-empty-account.md` 4).
+//! (`docs/reference/host.md` §6.1, `docs/reference/cluster-setup.md` §4).
 
 use dojo_base::{SIMULATOR, event::ToolEvent};
 

@@ -1,5 +1,5 @@
 //! The AWS CLI: parses a command line, calls the [service](crate::service), and prints the response
-//! (`docs/reference/host.md` 6, `docs/reference/road-from-an-empty-account.md`).
+//! (`docs/reference/host.md` §6, `docs/reference/cluster-setup.md`).
 //!
 //! [`AwsCli`] is one run of the `aws` command. The caller passes it each event along with a
 //! [`Context`], which provides the AWS account and the user's settings ([`Home`]), until it returns

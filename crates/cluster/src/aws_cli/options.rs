@@ -1,5 +1,5 @@
 //! Derives an operation's options from its row in the operation table and parses them
-//! (`docs/reference/road-from-an-empty-account.md` 11.2).
+//! (`docs/reference/cluster-setup.md` §11.2).
 
 use super::{
     Version,

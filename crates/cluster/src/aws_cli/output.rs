@@ -1,5 +1,5 @@
 //! `--output`: formats a result as JSON, text, or a table
-//! (`docs/reference/road-from-an-empty-account.md` 6).
+//! (`docs/reference/cluster-setup.md` §6).
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
 //! The CLI's side of pagination: it requests page after page until the service has no more or
-//! `--max-items` is reached (`docs/reference/road-from-an-empty-account.md` 11.4).
+//! `--max-items` is reached (`docs/reference/cluster-setup.md` §11.4).
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::saved;

@@ -1,5 +1,5 @@
 //! The shorthand syntax for structures, such as `Name=vpc-id,Values=a,b` or
-//! `IpRanges=[{CidrIp=10.0.0.0/16}]` (`docs/reference/road-from-an-empty-account.md` 11.3).
+//! `IpRanges=[{CidrIp=10.0.0.0/16}]` (`docs/reference/cluster-setup.md` §11.3).
 //!
 //! The parser knows nothing about the API, so every scalar that it returns is a string.
 

@@ -1,4 +1,4 @@
-//! `--output table` (`docs/reference/road-from-an-empty-account.md` 6.2).
+//! `--output table` (`docs/reference/cluster-setup.md` §6.2).
 //!
 //! Each object or list becomes a section with a title. The sections for its nested members follow
 //! it, indented by one more `|` on each side.

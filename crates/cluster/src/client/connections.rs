@@ -34,7 +34,7 @@ pub enum Encryption {
 /// A tool's servers in configuration order, each with the tool's session on it.
 ///
 /// Methods identify a server by its index, and panic if the index is out of range. A lost
-/// connection is closed and never reopened automatically (`docs/reference/errors.md` 4).
+/// connection is closed and never reopened automatically (`docs/reference/errors.md` §4).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Connections {

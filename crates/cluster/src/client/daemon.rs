@@ -1,5 +1,5 @@
 //! Client SDK 3, whose applications reach the cluster through the client daemon
-//! (`docs/reference/kmu.md` 2 and 6).
+//! (`docs/reference/kmu.md` §2 and 6).
 //!
 //! Unlike Client SDK 5, the daemon picks up new HSMs while an application is running, has no key
 //! availability check, and reports each HSM's result separately. A key operation succeeds if it

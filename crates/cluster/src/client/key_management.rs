@@ -1,5 +1,5 @@
 //! Finding, creating, changing, and deleting keys, with the key availability check
-//! (`docs/reference/cloudhsm-cli-keys.md` 3 and 4).
+//! (`docs/reference/cloudhsm-cli-keys.md` §3 and 4).
 
 use dojo_base::{
     crypto::keys::KeyMaterial,

@@ -1,5 +1,5 @@
 //! Signing, verifying, wrapping, and unwrapping
-//! (`docs/reference/cloudhsm-cli-keys.md` 4.12, 4.13 and 5).
+//! (`docs/reference/cloudhsm-cli-keys.md` §4.12, 4.13 and 5).
 //!
 //! Each computation runs as a job, and the calling command reruns from the start when the job
 //! finishes. To keep the HSM from seeing an operation twice, the result is computed first and only
@@ -231,7 +231,7 @@ impl ClusterClient<'_> {
 }
 
 /// Returns `true` for ECDSA with a hash function that has fewer bits of security than its key
-/// (`docs/reference/cloudhsm-cli-keys.md` 2).
+/// (`docs/reference/cloudhsm-cli-keys.md` §2).
 fn is_weak_hash(scheme: Scheme, algorithm: Algorithm) -> bool {
     let Scheme::Ecdsa(hash) = scheme else {
         return false;

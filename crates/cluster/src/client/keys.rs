@@ -1,5 +1,5 @@
 //! Key handling that all tools share: finding a key's copies, generating key material, and copying
-//! a new key from the HSM that created it to the others (`docs/reference/kmu.md` 6.8).
+//! a new key from the HSM that created it to the others (`docs/reference/kmu.md` §6.8).
 
 use std::{cmp::Reverse, ops::RangeInclusive, rc::Rc};
 
@@ -19,7 +19,7 @@ use crate::{
     hsm::{Change, Class, Flag, Hsm, HsmError, Key, KeyOperation, Operation, Reply, Source},
 };
 
-/// The public exponents allowed for a new RSA key (`docs/reference/kmu.md` 6.10).
+/// The public exponents allowed for a new RSA key (`docs/reference/kmu.md` §6.10).
 const RSA_EXPONENTS: RangeInclusive<u32> = 65_537..=0x7fff_ffff;
 
 /// The result of an operation on each of several servers, paired with the server's index.

@@ -9,11 +9,11 @@ use crate::{
     hsm::{Hsm, HsmError, SessionHandle, User},
 };
 
-/// The port on which an HSM accepts connections from CMU (`docs/reference/cmu.md` 2.1).
+/// The port on which an HSM accepts connections from CMU (`docs/reference/cmu.md` §2.1).
 pub const CMU_PORT: u16 = 2225;
 
 /// The port on which an HSM accepts connections from Client SDK 5
-/// (`docs/reference/cloudhsm-cli.md` 2.4).
+/// (`docs/reference/cloudhsm-cli.md` §2.4).
 pub const SDK_PORT: u16 = 2223;
 
 /// The maximum length of a hostname, in bytes.
@@ -43,7 +43,7 @@ pub struct Server {
 
 impl Server {
     /// The standard path of the issuing certificate on Linux, which is also the default if the
-    /// configuration doesn't specify one (`docs/reference/cmu.md` 2.1).
+    /// configuration doesn't specify one (`docs/reference/cmu.md` §2.1).
     pub const OWNER_CERT_PATH: &'static str = "/opt/cloudhsm/etc/customerCA.crt";
 
     /// Returns [`Server::OWNER_CERT_PATH`] as a `String`, for use as a serde default.

@@ -216,7 +216,7 @@ impl ClusterClient<'_> {
     ///
     /// The password is checked on a single HSM first, so a wrong password counts against that HSM
     /// only. The `attempts` counter, which the client keeps between logins, picks that HSM in
-    /// round-robin order (`docs/reference/cloudhsm-cli.md` 6.4).
+    /// round-robin order (`docs/reference/cloudhsm-cli.md` §6.4).
     ///
     /// # Errors
     /// Fails if a user is already logged in, the user exists on only some HSMs, or any HSM rejects

@@ -2,7 +2,7 @@
 //!
 //! A *persistent* fault makes an HSM slow or unreachable until it's cleared. A *scheduled* fault
 //! affects upcoming operations, optionally only for one command and user, and is used up as it
-//! fires. See `docs/reference/errors.md` 4 (connection-lost) and 2 (codes).
+//! fires. See `docs/reference/errors.md` §4 (connection-lost) and 2 (codes).
 
 use std::fmt;
 

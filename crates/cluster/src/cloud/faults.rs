@@ -265,7 +265,7 @@ impl Node {
 
     /// Returns the HSM for a read-only `command`, subject to the same faults as any operation.
     ///
-    /// Reads aren't logged (`docs/reference/hsm-model.md` 10.6).
+    /// Reads aren't logged (`docs/reference/hsm-model.md` §10.6).
     pub(super) fn read(
         &mut self,
         at: LabTime,

@@ -1,5 +1,5 @@
 //! Cluster-wide key management: allocating handles, and copying token keys to the HSMs that don't
-//! have them (`docs/reference/hsm-model.md` 9).
+//! have them (`docs/reference/hsm-model.md` §9).
 
 use std::rc::Rc;
 
@@ -37,7 +37,7 @@ impl Cluster {
     /// Copies token keys that are at least [`SYNCHRONIZATION_MINUTES`] old between the reachable
     /// HSMs, skipping any key that was deleted from one of them.
     ///
-    /// AWS's own operations don't appear in the audit log (`docs/reference/hsm-model.md` 10.1).
+    /// AWS's own operations don't appear in the audit log (`docs/reference/hsm-model.md` §10.1).
     pub fn synchronize_keys(&mut self, now: LabTime) {
         let delay_micros = SYNCHRONIZATION_MINUTES * 60_000_000;
         let due_copies = self

@@ -6,7 +6,7 @@
 //! synchronizes token keys between its HSMs, but never users.
 //!
 //! The AWS API drives most [`ClusterState`] changes. The exception is activation, which happens
-//! when the PRECO's password is changed (`docs/reference/hsm-model.md` 2.2). This module doesn't
+//! when the PRECO's password is changed (`docs/reference/hsm-model.md` §2.2). This module doesn't
 //! depend on any tool or lesson.
 
 mod fault;
@@ -29,7 +29,7 @@ use crate::{
     },
 };
 
-/// The cluster lifecycle states that the simulator models (`docs/reference/lifecycle.md` 3).
+/// The cluster lifecycle states that the simulator models (`docs/reference/lifecycle.md` §3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum ClusterState {
@@ -124,7 +124,7 @@ impl Node {
     }
 }
 
-/// The maximum number of HSMs in a cluster (`docs/reference/hsm-model.md` 1).
+/// The maximum number of HSMs in a cluster (`docs/reference/hsm-model.md` §1).
 pub const HSMS_MAX: usize = 28;
 
 /// A CloudHSM cluster with up to [`HSMS_MAX`] HSMs, which are addressed by their ENI IP addresses.
@@ -134,7 +134,7 @@ pub struct Cluster {
     state: ClusterState,
     nodes: Vec<Node>,
     /// A backup of the last HSM, kept while the cluster is empty
-    /// (`docs/reference/lifecycle.md` 5.6).
+    /// (`docs/reference/lifecycle.md` §5.6).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     backup: Vec<Node>,
     /// The lowest session handle that a newly added HSM may assign, or 0 if no HSM has been

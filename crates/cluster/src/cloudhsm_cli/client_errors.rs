@@ -1,5 +1,5 @@
-//! CloudHSM CLI's messages for each [`ClientError`] (`docs/reference/cloudhsm-cli.md` 10,
-//! `docs/reference/cloudhsm-cli-keys.md` 3).
+//! CloudHSM CLI's messages for each [`ClientError`] (`docs/reference/cloudhsm-cli.md` §10,
+//! `docs/reference/cloudhsm-cli-keys.md` §3).
 
 use dojo_base::replay;
 

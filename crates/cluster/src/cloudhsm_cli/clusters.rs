@@ -1,5 +1,5 @@
 //! Switching between the clusters in the configuration file
-//! (`docs/reference/cloudhsm-cli-keys.md` 8).
+//! (`docs/reference/cloudhsm-cli-keys.md` §8).
 //!
 //! The tool works with one cluster at a time but keeps its sessions on the others open.
 
@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// The error for a command without `--cluster-id` when multiple clusters are configured
-/// (`docs/reference/cloudhsm-cli.md` 14).
+/// (`docs/reference/cloudhsm-cli.md` §14).
 pub const MULTIPLE_CLUSTERS_ERROR: &str =
     "multiple clusters provided in configuration file. Please specify `cluster-id`";
 

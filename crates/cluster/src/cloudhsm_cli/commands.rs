@@ -2,7 +2,7 @@
 //!
 //! A command goes to all connected HSMs at once, without a transaction. If it succeeds on only some
 //! of them, the user is left inconsistent across the cluster, and running the same command again
-//! finishes the change (`docs/reference/cloudhsm-cli.md` 6.6 and 14).
+//! finishes the change (`docs/reference/cloudhsm-cli.md` §6.6 and 14).
 
 use dojo_base::event::{HsmChange, ToolEvent};
 
@@ -27,7 +27,7 @@ use crate::{
 };
 
 /// The only user who can log in before activation. The tool has this user's credentials built in
-/// (`docs/reference/cloudhsm-cli.md` 5).
+/// (`docs/reference/cloudhsm-cli.md` §5).
 const PRECO_USERNAME: &str = "admin";
 const PRECO_PASSWORD: &str = "password";
 
@@ -221,7 +221,7 @@ impl CloudhsmCli {
     }
 
     /// Runs `cluster activate`, which creates the first admin by changing the PRECO's password
-    /// (`docs/reference/cloudhsm-cli.md` 5).
+    /// (`docs/reference/cloudhsm-cli.md` §5).
     fn activate(
         &mut self,
         password: &Secret,
@@ -382,7 +382,7 @@ impl CloudhsmCli {
     }
 
     /// Runs `user replicate`, which copies a user from the first source HSM that has it to every
-    /// destination HSM that doesn't (`docs/reference/cloudhsm-cli-keys.md` 7.1).
+    /// destination HSM that doesn't (`docs/reference/cloudhsm-cli-keys.md` §7.1).
     fn replicate_user(
         &mut self,
         request: &Request,

@@ -1,5 +1,5 @@
 //! The `cloudhsm-cli.cfg` file, which lists each cluster's HSM addresses and trust anchor
-//! (`docs/reference/cloudhsm-cli.md` 2.4).
+//! (`docs/reference/cloudhsm-cli.md` §2.4).
 
 use dojo_base::saved;
 use serde::{Deserialize, Serialize};
@@ -141,7 +141,7 @@ impl ClusterEntry {
     }
 }
 
-/// Formats the error for a bad configuration value (`docs/reference/cloudhsm-cli.md` 9).
+/// Formats the error for a bad configuration value (`docs/reference/cloudhsm-cli.md` §9).
 fn invalid_value(key: &str, value: &str) -> String {
     fill(
         "Config key {key} has invalid value {value}",

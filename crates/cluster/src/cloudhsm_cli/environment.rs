@@ -1,5 +1,5 @@
 //! The environment variables that supply login credentials in single command mode
-//! (`docs/reference/cloudhsm-cli.md` 3.2).
+//! (`docs/reference/cloudhsm-cli.md` §3.2).
 
 use serde::{Deserialize, Serialize};
 
@@ -38,7 +38,7 @@ pub const ROLE: &str = "CLOUDHSM_ROLE";
 pub const PIN: &str = "CLOUDHSM_PIN";
 
 /// The prefix that makes [`ROLE`] or [`PIN`] apply to the destination cluster of a replication
-/// (`docs/reference/cloudhsm-cli-keys.md` 4.14).
+/// (`docs/reference/cloudhsm-cli-keys.md` §4.14).
 const DESTINATION: &str = "DESTINATION_";
 
 /// A validated login from the environment.

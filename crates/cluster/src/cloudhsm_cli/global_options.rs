@@ -1,4 +1,4 @@
-//! The global options `--cluster-id` and `--config` (`docs/reference/cloudhsm-cli.md` 16).
+//! The global options `--cluster-id` and `--config` (`docs/reference/cloudhsm-cli.md` §16).
 //!
 //! The command tables follow Client SDK 5.8, which predates these options. Current scripts rely on
 //! them, so they're parsed separately and never rejected as unknown arguments.

@@ -1,5 +1,5 @@
 //! Help text that AWS has published, copied exactly except for trailing spaces
-//! (`docs/reference/cloudhsm-cli.md` 6).
+//! (`docs/reference/cloudhsm-cli.md` §6).
 
 pub(super) const CLUSTER_ACTIVATE: &str = "\
 Activate a cluster
@@ -283,7 +283,7 @@ Options:
           - all:  Deletes all token(s) on the HSM";
 
 /// The help for `crypto sign ml-dsa`. It's stored verbatim because its layout differs from the
-/// generated help of the other `crypto` commands (`docs/reference/cloudhsm-cli-keys.md` 5.1).
+/// generated help of the other `crypto` commands (`docs/reference/cloudhsm-cli-keys.md` §5.1).
 pub(super) const CRYPTO_SIGN_ML_DSA: &str = "\
 Signs data with a ML-DSA private key
 
@@ -312,7 +312,7 @@ Options:
           Print help";
 
 /// The help for deregistering a mutual TLS trust anchor
-/// (`docs/reference/cloudhsm-cli-keys.md` 6.2).
+/// (`docs/reference/cloudhsm-cli-keys.md` §6.2).
 pub(super) const MTLS_DEREGISTER: &str = "\
 Deregister a trust anchor for mtls
 
@@ -331,7 +331,7 @@ pub(super) const REGISTRATION_SERVICE: &str = "\
             Registration service is used for registering a public key for quorum authentication";
 
 /// The end of the service list in [`QUORUM_GENERATE`], as the 2026 tool prints it
-/// (`docs/reference/cloudhsm-cli-keys.md` 7.2).
+/// (`docs/reference/cloudhsm-cli-keys.md` §7.2).
 pub(super) const NEWER_SERVICES: &str = "\
 - cluster:
             Cluster management service is used for executing quorum for cluster wide configuration managements like mtls enforcement, mtls registration and mtls deregistration

@@ -43,7 +43,7 @@ pub fn words(line: &str) -> Result<Vec<String>, String> {
 }
 
 /// Returns `line` without its trailing backslash if the command continues on the next line
-/// (`docs/reference/cloudhsm-cli-keys.md` 2).
+/// (`docs/reference/cloudhsm-cli-keys.md` §2).
 ///
 /// The partial command is saved as plain text and must not contain a password, so only `key` and
 /// `crypto` commands can be continued.

@@ -67,7 +67,7 @@ use crate::{
 /// The program's name, which identifies it in events.
 pub const PROGRAM: &str = "cloudhsm-cli";
 
-/// The prompt in interactive mode (`docs/reference/cloudhsm-cli.md` 3.1).
+/// The prompt in interactive mode (`docs/reference/cloudhsm-cli.md` §3.1).
 const PROMPT: &str = "aws-cloudhsm > ";
 
 /// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
@@ -509,7 +509,7 @@ impl CloudhsmCli {
     }
 
     /// Closes all sessions and exits without printing anything
-    /// (`docs/reference/cloudhsm-cli.md` 3.3).
+    /// (`docs/reference/cloudhsm-cli.md` §3.3).
     fn quit(&mut self, status: i32, context: &mut Context) -> Outcome {
         self.exit(status, CloseReason::Quit, context)
     }
@@ -546,7 +546,7 @@ impl CloudhsmCli {
 }
 
 /// Returns the prompt to show after the password has been entered `entries` times
-/// (`docs/reference/cloudhsm-cli.md` 5).
+/// (`docs/reference/cloudhsm-cli.md` §5).
 fn password_prompt(entries: usize) -> &'static str {
     if entries == 0 {
         "Enter password:"

@@ -1,5 +1,5 @@
 //! Mutual TLS: the `cluster mtls` commands and client certificate validation
-//! (`docs/reference/cloudhsm-cli-keys.md` 6).
+//! (`docs/reference/cloudhsm-cli-keys.md` §6).
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{

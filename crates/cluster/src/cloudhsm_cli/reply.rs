@@ -1,5 +1,5 @@
 //! The JSON object that the tool prints after each command
-//! (`docs/reference/cloudhsm-cli.md` 4 and 10).
+//! (`docs/reference/cloudhsm-cli.md` §4 and 10).
 
 use dojo_base::{clock::LabTime, saved};
 use serde::Serialize;
@@ -94,7 +94,7 @@ pub(super) struct Hsms {
     pub hsms: Vec<HsmRow>,
 }
 
-/// A user as `user list` shows it (`docs/reference/cloudhsm-cli.md` 6.6).
+/// A user as `user list` shows it (`docs/reference/cloudhsm-cli.md` §6.6).
 #[derive(Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) struct UserRow {
@@ -103,7 +103,7 @@ pub(super) struct UserRow {
     pub locked: &'static str,
     pub mfa: Vec<Strategy>,
     /// Omitted unless at least one user has registered a quorum key or at least one quorum value is
-    /// above 1 (`docs/reference/cloudhsm-cli.md` 12).
+    /// above 1 (`docs/reference/cloudhsm-cli.md` §12).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quorum: Option<Vec<Strategy>>,
     pub cluster_coverage: &'static str,
@@ -140,7 +140,7 @@ pub(super) struct TokenRows {
     pub tokens: Vec<saved::Value>,
 }
 
-/// A quorum token as `quorum token-sign list` shows it (`docs/reference/cloudhsm-cli.md` 8.3).
+/// A quorum token as `quorum token-sign list` shows it (`docs/reference/cloudhsm-cli.md` §8.3).
 #[derive(Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) struct TokenRow {
@@ -185,7 +185,7 @@ impl TokenRow {
 }
 
 /// How many seconds a token stays valid, before and after it's approved
-/// (`docs/reference/cloudhsm-cli.md` 6.12).
+/// (`docs/reference/cloudhsm-cli.md` §6.12).
 #[derive(Serialize)]
 pub(super) struct Timeouts {
     generated: u64,
@@ -201,7 +201,7 @@ impl Default for Timeouts {
     }
 }
 
-/// An HSM as `cluster hsm-info` shows it (`docs/reference/cloudhsm-cli.md` 6.3).
+/// An HSM as `cluster hsm-info` shows it (`docs/reference/cloudhsm-cli.md` §6.3).
 #[derive(Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) struct HsmRow {
@@ -270,7 +270,7 @@ pub(super) fn failure(error: &CommandError) -> String {
 pub(super) const INCONSISTENT: &str = "inconsistent";
 
 /// Returns the role that CloudHSM CLI displays for a user type, such as `admin` for a CO
-/// (`docs/reference/cloudhsm-cli.md` 11).
+/// (`docs/reference/cloudhsm-cli.md` §11).
 pub const fn role_name(user_type: UserType) -> &'static str {
     match user_type {
         UserType::Preco => "unactivated-admin",

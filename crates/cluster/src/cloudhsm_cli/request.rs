@@ -21,7 +21,7 @@ pub const STARTUP_ONLY_OPTIONS: [&str; 1] = ["config"];
 /// The options that are stored in their own [`Request`] fields instead of in `options`.
 const FIELD_OPTIONS: [&str; 4] = ["username", "role", "password", "change-password"];
 
-/// The allowed length of a new password, in characters (`docs/reference/cloudhsm-cli.md` 14).
+/// The allowed length of a new password, in characters (`docs/reference/cloudhsm-cli.md` §14).
 pub(super) const PASSWORD_LENGTH: RangeInclusive<usize> = 8..=32;
 
 /// A CloudHSM CLI command that HSM Dojo simulates.
@@ -200,7 +200,7 @@ impl Action {
     }
 
     /// Returns `true` if the tool logs in before running this action in single command mode
-    /// (`docs/reference/cloudhsm-cli.md` 3.2).
+    /// (`docs/reference/cloudhsm-cli.md` §3.2).
     pub(super) fn needs_login(self) -> bool {
         !matches!(
             self,

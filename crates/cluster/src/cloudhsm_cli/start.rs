@@ -1,5 +1,5 @@
 //! Startup: parsing the arguments, loading the configuration, and opening an encrypted session on
-//! each HSM (`docs/reference/cloudhsm-cli.md` 2.4 and 9).
+//! each HSM (`docs/reference/cloudhsm-cli.md` §2.4 and 9).
 //!
 //! The configuration needs to list only one HSM, because the tool discovers the others through it.
 //! HSMs that don't respond are skipped, as long as at least one does.
@@ -29,15 +29,16 @@ use crate::{
 };
 
 /// The error when no configured HSM responds, or none matches the configuration
-/// (`docs/reference/cloudhsm-cli.md` 9).
+/// (`docs/reference/cloudhsm-cli.md` §9).
 const UNREACHABLE: &str = "Failed to initialize hsm1 context";
 
-/// The error when the configuration refers to a missing file (`docs/reference/cloudhsm-cli.md` 10).
+/// The error when the configuration refers to a missing file
+/// (`docs/reference/cloudhsm-cli.md` §10).
 // A test matches this literal against the reference, so it has to stay on one line.
 const MISSING_FILE: &str = "Could not read configuration-referenced file {key} at location {path}: No such file or directory";
 
 /// The error when an HSM enforces mutual TLS and doesn't accept the client
-/// (`docs/reference/cloudhsm-cli-keys.md` 6.6).
+/// (`docs/reference/cloudhsm-cli-keys.md` §6.6).
 const NOT_ADMITTED: &str = "Error: \"HSM is disconnected\"";
 
 /// The certificates that the tool needs to connect to one cluster.

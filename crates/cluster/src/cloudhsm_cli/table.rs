@@ -1,5 +1,5 @@
 //! The definitions of CloudHSM CLI's commands and options, which drive parsing, help, and
-//! completion (`docs/reference/cloudhsm-cli.md` 6).
+//! completion (`docs/reference/cloudhsm-cli.md` §6).
 
 use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 
@@ -80,7 +80,7 @@ const CLUSTER: CommandSpec = CommandSpec {
     ..plain("cluster", inferred::ABOUT_CLUSTER)
 };
 
-/// The `cluster mtls` commands (`docs/reference/cloudhsm-cli-keys.md` 6).
+/// The `cluster mtls` commands (`docs/reference/cloudhsm-cli-keys.md` §6).
 const MTLS: CommandSpec = CommandSpec {
     subcommands: &[
         with_usage(

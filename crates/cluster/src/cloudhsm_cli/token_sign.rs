@@ -1,5 +1,5 @@
 //! The `token-sign` strategy, in which users sign token files for multi-factor authentication (MFA)
-//! or quorum approval (`docs/reference/cloudhsm-cli.md` 6.10 to 8).
+//! or quorum approval (`docs/reference/cloudhsm-cli.md` §6.10 to 8).
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ use crate::{
     inferred,
 };
 
-/// The prompt for the signed MFA token file (`docs/reference/cloudhsm-cli.md` 6.10).
+/// The prompt for the signed MFA token file (`docs/reference/cloudhsm-cli.md` §6.10).
 const SIGNED_TOKEN_PROMPT: &str =
     "Enter signed token file path (press enter if same as the unsigned token file):";
 const PUBLIC_KEY_PROMPT: &str = "Enter public key PEM file path:";
@@ -34,7 +34,7 @@ const PUBLIC_KEY_PROMPT: &str = "Enter public key PEM file path:";
 const TOKEN_FILE_VERSION: &str = "2.0";
 
 /// The token file used for MFA and for registering a quorum key
-/// (`docs/reference/cloudhsm-cli.md` 7 and 8.1).
+/// (`docs/reference/cloudhsm-cli.md` §7 and 8.1).
 #[derive(Serialize, Deserialize)]
 struct TokenFile {
     version: String,
@@ -52,12 +52,12 @@ struct UnsignedToken {
     signed: String,
 }
 
-/// The token file that approvers add their signatures to (`docs/reference/cloudhsm-cli.md` 8.2).
+/// The token file that approvers add their signatures to (`docs/reference/cloudhsm-cli.md` §8.2).
 #[derive(Serialize, Deserialize)]
 struct QuorumFile {
     version: String,
     /// The quorum service that the token authorizes. This field and `key_reference` are present
-    /// only in key quorum tokens (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    /// only in key quorum tokens (`docs/reference/cloudhsm-cli-keys.md` §7.3).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     service: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -540,7 +540,7 @@ impl CloudhsmCli {
 
     /// Returns one row of key quorum tokens for each combination of user, service, and key. If the
     /// HSMs have different token counts, the row shows the lowest
-    /// (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    /// (`docs/reference/cloudhsm-cli-keys.md` §7.3).
     fn key_token_rows(&self, servers: &[usize], context: &Context) -> Vec<saved::Value> {
         let tokens_by_hsm: Vec<_> = servers
             .iter()

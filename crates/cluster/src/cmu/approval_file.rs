@@ -1,5 +1,5 @@
 //! Parses the `approveToken` input file, which lists a quorum token and its approvers' signatures
-//! (`docs/reference/hsm-model.md` 7.5).
+//! (`docs/reference/hsm-model.md` §7.5).
 
 use crate::hsm::UserType;
 
@@ -77,7 +77,7 @@ impl ApprovalFile {
 mod tests {
     use super::*;
 
-    /// The example from the AWS documentation (`docs/reference/hsm-model.md` 7.5).
+    /// The example from the AWS documentation (`docs/reference/hsm-model.md` §7.5).
     const EXAMPLE: &str = "\
 Multi Token File Path = officer1.token;
 Token File Path = ;

@@ -1,5 +1,5 @@
 //! Parses CMU's configuration file, which lists the servers to connect to
-//! (`docs/reference/cmu.md` 2.2).
+//! (`docs/reference/cmu.md` §2.2).
 
 use dojo_base::saved;
 use serde::Deserialize;

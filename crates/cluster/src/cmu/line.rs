@@ -1,5 +1,5 @@
 //! Parses CMU command lines, including abbreviated command names, and locates the passwords in them
-//! (`docs/reference/cmu.md` 5).
+//! (`docs/reference/cmu.md` §5).
 
 use std::ops::Range;
 
@@ -228,7 +228,7 @@ fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
     }
 }
 
-/// Parses a decimal number with no sign (`docs/reference/cmu.md` 5).
+/// Parses a decimal number with no sign (`docs/reference/cmu.md` §5).
 pub fn number(word: &str) -> Option<u32> {
     if !word.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;

@@ -188,7 +188,7 @@ impl Cmu {
     }
 
     /// Returns the name of the current mode: `limited` if any session is unencrypted, and otherwise
-    /// `global` or `server` (`docs/reference/cmu.md` 4).
+    /// `global` or `server` (`docs/reference/cmu.md` §4).
     pub fn mode(&self, cluster: &Cluster) -> &'static str {
         if self.connections.has_unencrypted_session(cluster) {
             "limited"
@@ -262,7 +262,7 @@ impl Cmu {
         }
     }
 
-    /// Closes every session and exits (`docs/reference/cmu.md` 9.5).
+    /// Closes every session and exits (`docs/reference/cmu.md` §9.5).
     fn quit(&mut self, context: &mut Context) -> Outcome {
         context.console.print(wording::DISCONNECTING);
         self.connections

@@ -1,5 +1,5 @@
 //! Runs a command: steps through its stages, visits each server in turn, and handles the answers to
-//! its prompts (`docs/reference/cmu.md` 6.3 to 6.6).
+//! its prompts (`docs/reference/cmu.md` §6.3 to 6.6).
 //!
 //! Commands aren't transactional. A failure on one server doesn't undo what the command has already
 //! done on earlier servers.
@@ -381,7 +381,7 @@ impl Cmu {
     }
 
     /// Parses a server number, or returns `None` if there's no such server
-    /// (`docs/reference/cmu.md` 5).
+    /// (`docs/reference/cmu.md` §5).
     pub(super) fn server_number(&self, word: &str) -> Option<usize> {
         line::number(word)
             .and_then(|number| usize::try_from(number).ok())
@@ -416,7 +416,7 @@ impl Cmu {
 }
 
 /// Prompts for the password if the command line has `-hpswd`. Commands that confirm the password
-/// prompt twice (`docs/reference/cmu.md` 6.6).
+/// prompt twice (`docs/reference/cmu.md` §6.6).
 fn enter_password(task: &mut Task, context: &mut Context) -> Next {
     let request = &task.request;
     if !request.needs_password_prompt() {

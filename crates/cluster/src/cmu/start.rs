@@ -1,5 +1,5 @@
 //! CMU's startup: reading the configuration, opening a session on each server, and enabling
-//! end-to-end encryption (`docs/reference/cmu.md` 3).
+//! end-to-end encryption (`docs/reference/cmu.md` §3).
 //!
 //! CMU exits if it can't connect to a server. If it connects but can't verify the cluster
 //! certificate, it continues in limited commands mode until `enable_e2e` succeeds.

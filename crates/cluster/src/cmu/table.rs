@@ -24,10 +24,10 @@ pub struct CmuCommand {
     /// The function that checks arguments or reads input files before the CAUTION box is shown.
     pub(super) prepare: StageFn,
     /// The text to print before the CAUTION box, either a blank line or nothing
-    /// (`docs/reference/cmu.md` 6.2). `None` if the command doesn't show the box.
+    /// (`docs/reference/cmu.md` §6.2). `None` if the command doesn't show the box.
     pub caution_prefix: Option<&'static str>,
     /// Whether the command works without end-to-end encryption, in limited commands mode
-    /// (`docs/reference/cmu.md` 3.4).
+    /// (`docs/reference/cmu.md` §3.4).
     pub(super) works_unencrypted: bool,
     pub(super) availability: Availability,
     pub(super) run: Run,
@@ -49,7 +49,7 @@ pub(super) enum Availability {
     Everywhere,
     /// Server mode only. In global mode, the command prints an error saying so.
     RejectedInGlobalMode,
-    /// Server mode only. In global mode, it's an unknown command (`docs/reference/cmu.md` 9.4).
+    /// Server mode only. In global mode, it's an unknown command (`docs/reference/cmu.md` §9.4).
     UnknownInGlobalMode,
 }
 
@@ -147,7 +147,7 @@ pub(super) struct ServerStages {
     pub failure_prompt: FailurePrompt,
 }
 
-/// The prompt that a command shows after it fails on a server (`docs/reference/cmu.md` 6.4).
+/// The prompt that a command shows after it fails on a server (`docs/reference/cmu.md` §6.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FailurePrompt {
     /// No prompt. The command continues with the next server.
@@ -200,7 +200,7 @@ impl CmuCommand {
     }
 }
 
-/// Every CMU command, in the order that `help` lists them (`docs/reference/cmu.md` 9.1).
+/// Every CMU command, in the order that `help` lists them (`docs/reference/cmu.md` §9.1).
 pub static COMMANDS: &[&CmuCommand] = &[
     &help::HELP,
     &login::INFO,

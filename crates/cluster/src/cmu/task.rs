@@ -236,7 +236,7 @@ pub(super) enum Next {
 /// The reason that CMU or an HSM rejected a command.
 #[derive(Debug)]
 pub(super) struct CommandError {
-    /// The ID that events use for this kind of error (`docs/reference/errors.md` 4).
+    /// The ID that events use for this kind of error (`docs/reference/errors.md` §4).
     pub id: &'static str,
     /// The message to print. For a failure on a server, it follows `<command> failed: `.
     pub reason: String,
@@ -256,7 +256,7 @@ impl From<HsmError> for CommandError {
 }
 
 impl CommandError {
-    /// Replaces the error's ID with a more specific one (`docs/reference/errors.md` 4).
+    /// Replaces the error's ID with a more specific one (`docs/reference/errors.md` §4).
     pub fn with_id(self, id: &'static str) -> Self {
         Self { id, ..self }
     }
@@ -405,7 +405,7 @@ impl Target<'_> {
     }
 }
 
-/// An answer to `Do you want to continue(y/n)?` (`docs/reference/cmu.md` 6.3).
+/// An answer to `Do you want to continue(y/n)?` (`docs/reference/cmu.md` §6.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ConfirmAnswer {
     Yes,
@@ -431,7 +431,7 @@ impl ConfirmAnswer {
     }
 }
 
-/// An answer to the prompt that follows a failure on a server (`docs/reference/cmu.md` 6.4).
+/// An answer to the prompt that follows a failure on a server (`docs/reference/cmu.md` §6.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FailureAnswer {
     Retry,

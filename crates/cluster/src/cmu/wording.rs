@@ -11,19 +11,19 @@ use crate::{
     inferred,
 };
 
-/// Returns the main prompt for global mode or server mode (`docs/reference/cmu.md` 4).
+/// Returns the main prompt for global mode or server mode (`docs/reference/cmu.md` §4).
 pub fn prompt(server_mode: Option<usize>) -> String {
     server_mode.map_or_else(|| "aws-cloudhsm>".to_owned(), |i| format!("server{i}>"))
 }
 
-/// The first lines that CMU prints at startup (`docs/reference/cmu.md` 3.2).
+/// The first lines that CMU prints at startup (`docs/reference/cmu.md` §3.2).
 pub const START: &str = "Connecting to the server(s), it may take time\n\
                          depending on the server(s) load, please wait...\n";
 
-/// The cause of a connection failure when the HSM is unreachable (`docs/reference/host.md` 11.1).
+/// The cause of a connection failure when the HSM is unreachable (`docs/reference/host.md` §11.1).
 pub const TIMED_OUT: &str = "Connection timed out";
 
-/// The warning before a command that should run on every HSM (`docs/reference/cmu.md` 6.1).
+/// The warning before a command that should run on every HSM (`docs/reference/cmu.md` §6.1).
 pub const CAUTION: &str = "\
 *************************CAUTION********************************
 This is a CRITICAL operation, should be done on all nodes in the
@@ -37,10 +37,11 @@ ensure this operation is executed on all nodes in the cluster.
 /// The prompt after the CAUTION box. It has no trailing space.
 pub const CONFIRM: &str = "Do you want to continue(y/n)?";
 
-/// Printed when the answer to [`CONFIRM`] isn't `y` or `n` (`docs/reference/cmu.md` 6.3).
+/// Printed when the answer to [`CONFIRM`] isn't `y` or `n` (`docs/reference/cmu.md` §6.3).
 pub const INVALID_ANSWER: &str = "Invalid option, please type 'y' or 'n'\n\n";
 
-/// Returns the text of the prompt that follows a failure on a server (`docs/reference/cmu.md` 6.4).
+/// Returns the text of the prompt that follows a failure on a server
+/// (`docs/reference/cmu.md` §6.4).
 pub const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
     match prompt {
         FailurePrompt::RetryRollBackIgnore => "Retry/rollBack/Ignore?(R/B/I):",
@@ -48,7 +49,7 @@ pub const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
     }
 }
 
-/// The `-hpswd` prompt for `loginHSM` and `createUser` (`docs/reference/cmu.md` 6.6).
+/// The `-hpswd` prompt for `loginHSM` and `createUser` (`docs/reference/cmu.md` §6.6).
 pub const ENTER_PASSWORD: &str = "Enter password: ";
 /// The first `-hpswd` prompt for `changePswd`.
 pub const ENTER_NEW_PASSWORD: &str = "Enter new password: ";
@@ -56,38 +57,40 @@ pub const ENTER_NEW_PASSWORD: &str = "Enter new password: ";
 pub const REENTER_NEW_PASSWORD: &str = "Re-enter new password: ";
 
 /// Printed when the certificate at `owner_cert_path` didn't sign the cluster certificate
-/// (`docs/reference/cmu.md` 3.5).
+/// (`docs/reference/cmu.md` §3.5).
 pub const CERTIFICATE_SIGNATURE_FAILURE: &str =
     "Certificate ERROR: [Certificate signature failure]";
-/// Printed last if any server's session is still unencrypted (`docs/reference/cmu.md` 3.4).
+/// Printed last if any server's session is still unencrypted (`docs/reference/cmu.md` §3.4).
 pub const ENABLING_FAILED: &str = "Enabling E2E failed";
 
-/// Printed after `getCert` has saved its file (`docs/reference/cmu.md` 9.22).
+/// Printed after `getCert` has saved its file (`docs/reference/cmu.md` §9.22).
 pub const GET_CERT_SUCCESS: &str = "getCert Success";
-/// Printed by `syncUser` after the source HSM has exported the user (`docs/reference/cmu.md` 9.20).
+/// Printed by `syncUser` after the source HSM has exported the user
+/// (`docs/reference/cmu.md` §9.20).
 pub const EXTRACTED: &str = "ExtractMaskedObject: 0x0 !";
 /// Printed by `syncUser` after the destination HSM has imported the user.
 pub const INSERTED: &str = "InsertMaskedObject: 0x0 !";
-/// Printed by `syncUser` if the destination already has the user (`docs/reference/errors.md` 1.12).
+/// Printed by `syncUser` if the destination already has the user
+/// (`docs/reference/errors.md` §1.12).
 pub const NOT_INSERTED: &str = "user already created, unable to insert object";
 
-/// The second line of a `createUser` failure (`docs/reference/errors.md` 6).
+/// The second line of a `createUser` failure (`docs/reference/errors.md` §6).
 pub const CREATING_FAILED: &str = "creating user on server {i}({name}) failed";
-/// The second line of a `changePswd` failure (`docs/reference/errors.md` 1.17).
+/// The second line of a `changePswd` failure (`docs/reference/errors.md` §1.17).
 pub const CHANGING_FAILED: &str = "Changing password on node {i}({name}) failed";
-/// The second line of a `deleteUser` failure (`docs/reference/errors.md` 1.4). Most other commands
-/// are assumed to print it too (`docs/reference/errors.md` 6).
+/// The second line of a `deleteUser` failure (`docs/reference/errors.md` §1.4). Most other commands
+/// are assumed to print it too (`docs/reference/errors.md` §6).
 pub const FAILED_ON_SERVER: &str = "{cmd} failed on server {i}({name})";
-/// Printed on entering server mode with an encrypted session (`docs/reference/cmu.md` 9.3).
+/// Printed on entering server mode with an encrypted session (`docs/reference/cmu.md` §9.3).
 pub const SERVER_MODE: &str = "Server is in 'E2' mode...";
 
-/// The error for a password that's too short or too long (`docs/reference/errors.md` 1.7).
+/// The error for a password that's too short or too long (`docs/reference/errors.md` §1.7).
 pub const PASSWORD_LENGTH: &str = "min pswd len 7 and max pswd len 32";
 
-/// Printed by `quit` (`docs/reference/cmu.md` 9.5).
+/// Printed by `quit` (`docs/reference/cmu.md` §9.5).
 pub const DISCONNECTING: &str = "\ndisconnecting from servers, please wait...\n";
 
-/// The column headings for `listUsers` (`docs/reference/cmu.md` 9.9).
+/// The column headings for `listUsers` (`docs/reference/cmu.md` §9.9).
 pub const USERS_HEADING: &str = concat!(
     "    User Id             User Type       User Name                          ",
     "MofnPubKey    LoginFailureCnt         2FA",
@@ -120,7 +123,7 @@ pub fn encrypted(index: usize, server: &Server) -> String {
     format!("E2E enabled on server {index}({})\n", server.name)
 }
 
-/// Formats the error for a missing trust anchor file (`docs/reference/cmu.md` 3.4).
+/// Formats the error for a missing trust anchor file (`docs/reference/cmu.md` §3.4).
 pub fn missing_certificate(server: &Server) -> String {
     format!(
         "{},\npartition owner certificate not exist at given path",
@@ -150,7 +153,7 @@ pub fn unencrypted(
 }
 
 /// Formats the error that CMU prints before it exits because a connection failed
-/// (`docs/reference/host.md` 11.1).
+/// (`docs/reference/host.md` §11.1).
 pub fn connection_failed(server: &Server, cause: &str) -> String {
     let Server { hostname, port, .. } = server;
     format!(
@@ -180,7 +183,7 @@ pub fn failed_line(command: &str, reason: &str, index: usize, server: &Server) -
     )
 }
 
-/// Formats the one- or two-line message for a failure on a server (`docs/reference/errors.md` 6).
+/// Formats the one- or two-line message for a failure on a server (`docs/reference/errors.md` §6).
 pub fn failure_message(
     command: &str,
     second_line: Option<&str>,
@@ -231,7 +234,7 @@ pub fn users_header(target: &Target, count: usize) -> String {
 }
 
 /// Formats one `listUsers` row, using the layout `"%10u%14s%-16s%-31s%12s%16u%17s\n"` from
-/// `docs/reference/cmu.md` 9.9.
+/// `docs/reference/cmu.md` §9.9.
 pub fn user_row(user: &User) -> String {
     let yes_no = |value| if value { "YES" } else { "NO" };
 
@@ -266,7 +269,7 @@ fn push_padding(row: &mut String, text: &str, width: usize) {
 }
 
 /// Formats the heading and row for `info server`, using the layout
-/// `"%-8u%-24s%-16s%-8u%-16s%-24s%s\n"` from `docs/reference/cmu.md` 9.2.
+/// `"%-8u%-24s%-16s%-8u%-16s%-24s%s\n"` from `docs/reference/cmu.md` §9.2.
 pub fn server_info(
     index: usize,
     server: &Server,
@@ -303,7 +306,7 @@ const SERVER_INFO_HEADING: &str = concat!(
     "Partition               LoginState\n",
 );
 
-/// The `-2fa` prompt for the signed authentication data file (`docs/reference/cmu.md` 9.10.1).
+/// The `-2fa` prompt for the signed authentication data file (`docs/reference/cmu.md` §9.10.1).
 pub const ENTER_FILENAME: &str = "Enter filename:";
 
 /// Formats the signing instructions that `-2fa` prints after writing the authentication data file.
@@ -319,7 +322,7 @@ pub fn authentication_data(path: &str) -> String {
 }
 
 /// Formats the authentication data file from pairs of an HSM ID and a Base64 digest
-/// (`docs/reference/cmu.md` 9.10.1).
+/// (`docs/reference/cmu.md` §9.10.1).
 pub fn authentication_file(data: &[(String, String)]) -> String {
     let entry = |(hsm, digest): &(String, String)| {
         format!(
@@ -334,12 +337,12 @@ pub fn authentication_file(data: &[(String, String)]) -> String {
 }
 
 /// Formats the header line for `setMValue`, which echoes the arguments as they were typed
-/// (`docs/reference/cmu.md` 9.24).
+/// (`docs/reference/cmu.md` §9.24).
 pub fn set_m_value_header(m: &str, service: &str, nodes: usize) -> String {
     format!("Setting M Value({m}) for {service} on {nodes} nodes\n")
 }
 
-/// Formats one server's line for `getMValue` (`docs/reference/cmu.md` 9.25).
+/// Formats one server's line for `getMValue` (`docs/reference/cmu.md` §9.25).
 pub fn m_value(service: Service, index: usize, value: u32) -> String {
     let name = match service {
         Service::Users => "USER_MGMT",
@@ -351,7 +354,8 @@ pub fn m_value(service: Service, index: usize, value: u32) -> String {
     )
 }
 
-/// Formats a quorum token's details for `getToken` and `listTokens` (`docs/reference/cmu.md` 9.26).
+/// Formats a quorum token's details for `getToken` and `listTokens`
+/// (`docs/reference/cmu.md` §9.26).
 pub fn token_details(token: &Token, hsm: &Hsm) -> String {
     let user = hsm.user_by_id(token.user()).map_or("", User::name);
     format!(
@@ -363,7 +367,7 @@ pub fn token_details(token: &Token, hsm: &Hsm) -> String {
     )
 }
 
-/// Formats one server's section of `listTokens` (`docs/reference/cmu.md` 9.28).
+/// Formats one server's section of `listTokens` (`docs/reference/cmu.md` §9.28).
 pub fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
     let tokens = hsm.tokens();
     let rule = "=".repeat(21);
@@ -392,13 +396,13 @@ pub fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
 /// Printed at the end of `listTokens` if it succeeded on every server.
 pub const TOKENS_LISTED: &str = "\nlistTokens success\n";
 
-/// Formats the header line for `getHSMInfo` (`docs/reference/cmu.md` 9.21).
+/// Formats the header line for `getHSMInfo` (`docs/reference/cmu.md` §9.21).
 pub fn hsm_info_header(nodes: usize) -> String {
     format!("Getting HSM Info on {nodes} nodes\n")
 }
 
 /// Formats one server's section of `getHSMInfo`, with a blank line between servers
-/// (`docs/reference/cmu.md` 9.21).
+/// (`docs/reference/cmu.md` §9.21).
 pub fn hsm_info(target: &Target, serial: &str) -> String {
     let index = target.index;
     let separator = if index > 0 && !target.server_mode {

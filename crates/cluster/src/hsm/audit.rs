@@ -1,5 +1,5 @@
 //! Audit events, which record an operation, its session, and the HSM's response
-//! (`docs/reference/hsm-model.md` 10).
+//! (`docs/reference/hsm-model.md` §10).
 //!
 //! [`RawRecord`](crate::hsm_text::RawRecord) formats an event the way CloudHSM does.
 
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{HsmError, SessionHandle, UserType};
 
-/// The kind of operation that an audit event records (`docs/reference/hsm-model.md` 10.3).
+/// The kind of operation that an audit event records (`docs/reference/hsm-model.md` §10.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Opcode {
     /// The HSM started initializing. This is the first event in a new HSM's log.

@@ -1,5 +1,5 @@
 //! The certificates that identify an HSM's manufacturer, hardware card, and owner
-//! (`docs/reference/lifecycle.md` 9).
+//! (`docs/reference/lifecycle.md` §9).
 //!
 //! `scripts/chain` generates the certificates in advance, and an HSM refers to them by their names
 //! in [`assets`]. The card serial numbers and the digest of the owner's certificate are hard-coded
@@ -24,7 +24,7 @@ const PEM_END: &str = "-----END CERTIFICATE-----";
 pub struct Card(u8);
 
 /// The cards' serial numbers, enough for the largest cluster
-/// (`docs/reference/lifecycle.md` 9.2 and 11).
+/// (`docs/reference/lifecycle.md` §9.2 and 11).
 const SERIAL_NUMBERS: [&str; 28] = [
     "5.3G1953-ICM001225",
     "5.3G1941-ICM000590",
@@ -88,7 +88,7 @@ impl Card {
     }
 }
 
-/// One of the certificates that `getCert` can retrieve (`docs/reference/cmu.md` 9.22).
+/// One of the certificates that `getCert` can retrieve (`docs/reference/cmu.md` §9.22).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CertificateKind {
     /// The manufacturer's root certificate (type 1).
@@ -119,7 +119,7 @@ impl CertificateKind {
 }
 
 /// The result of comparing a client's certificate file with an HSM's trust anchor
-/// (`docs/reference/lifecycle.md` 10.4).
+/// (`docs/reference/lifecycle.md` §10.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TrustVerdict {
     /// The file contains the owner's certificate.
@@ -161,7 +161,7 @@ impl Hsm {
         self.card.serial_number()
     }
 
-    /// Returns the asset name of one of the HSM's certificates (`docs/reference/cmu.md` 9.22).
+    /// Returns the asset name of one of the HSM's certificates (`docs/reference/cmu.md` §9.22).
     ///
     /// The owner's root certificate and the cluster certificate are the same on every HSM in a
     /// cluster. For those two kinds, this returns `None` if the HSM has no owner yet.

@@ -8,7 +8,7 @@ use crate::inferred;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HsmError {
     /// The password is wrong or the user is locked out
-    /// (`docs/reference/errors.md` 2 and 4, locked).
+    /// (`docs/reference/errors.md` §2 and 4, locked).
     LoginFailure,
     /// No user has the given name and type.
     NoSuchUser,
@@ -18,11 +18,11 @@ pub enum HsmError {
     NotPermitted,
     /// The target user is logged in, so it can't be deleted or given a new password.
     UserBusy,
-    /// The password isn't 7 to 32 characters long (`docs/reference/cmu.md` 7.4).
+    /// The password isn't 7 to 32 characters long (`docs/reference/cmu.md` §7.4).
     PasswordLength,
     /// A user with the same name and type already exists.
     UserExists,
-    /// The name isn't 1 to 31 letters, digits, or underscores (`docs/reference/cmu.md` 7.3).
+    /// The name isn't 1 to 31 letters, digits, or underscores (`docs/reference/cmu.md` §7.3).
     BadUserName,
     /// The HSM already has [`USERS_MAX`](super::USERS_MAX) users.
     TooManyUsers,
@@ -32,20 +32,21 @@ pub enum HsmError {
     NotEncrypted,
     /// The session isn't open, or the connection to the HSM was lost.
     SessionLost,
-    /// Older firmware's error for a missing or uninitialized user (`docs/reference/errors.md` 2).
+    /// Older firmware's error for a missing or uninitialized user (`docs/reference/errors.md` §2).
     UserNotInitialized,
-    /// No key has the given handle (`docs/reference/errors.md` 2).
+    /// No key has the given handle (`docs/reference/errors.md` §2).
     BadObjectHandle,
-    /// The HSM's FIPS policy or configuration forbids the operation (`docs/reference/errors.md` 2).
+    /// The HSM's FIPS policy or configuration forbids the operation
+    /// (`docs/reference/errors.md` §2).
     PolicyViolation,
-    /// The key belongs to another user (`docs/reference/errors.md` 2).
+    /// The key belongs to another user (`docs/reference/errors.md` §2).
     KeyAccessDenied,
-    /// This type of user can't log in with this tool (`docs/reference/errors.md` 2).
+    /// This type of user can't log in with this tool (`docs/reference/errors.md` §2).
     UserTypeDenied,
     /// The operation doesn't have the quorum approval that it requires
-    /// (`docs/reference/errors.md` 1.3 and 1.4).
+    /// (`docs/reference/errors.md` §1.3 and 1.4).
     QuorumMissing,
-    /// The user type isn't recognized (`docs/reference/errors.md` 1.8).
+    /// The user type isn't recognized (`docs/reference/errors.md` §1.8).
     BadUserType,
     /// The user can't be deleted because it still owns keys.
     UserOwnsKeys,
@@ -82,7 +83,7 @@ pub enum HsmError {
 }
 
 impl HsmError {
-    /// Returns the response code for the audit log (`docs/reference/errors.md` 2), or `None` for a
+    /// Returns the response code for the audit log (`docs/reference/errors.md` §2), or `None` for a
     /// connection error, which the HSM doesn't log.
     pub const fn code(self) -> Option<u16> {
         match self {
@@ -122,7 +123,7 @@ impl HsmError {
         }
     }
 
-    /// Returns the error's stable ID, such as `user-missing` (`docs/reference/errors.md` 4).
+    /// Returns the error's stable ID, such as `user-missing` (`docs/reference/errors.md` §4).
     ///
     /// Lessons and saved faults refer to errors by ID, so an ID must never change. The ID for
     /// [`Self::NotEncrypted`] is `limited-mode`, after CMU's limited commands mode.
@@ -213,7 +214,7 @@ impl HsmError {
 
     /// Looks up an error by its ID, decimal response code, or published name (such as
     /// `RET_MXN_AUTH_FAILED`). Also accepts more specific IDs that share an error's response, such
-    /// as `locked` for `login-failure` (`docs/reference/errors.md` 4).
+    /// as `locked` for `login-failure` (`docs/reference/errors.md` §4).
     ///
     /// Returns `None` for connection errors, because they aren't responses from an HSM.
     pub fn from_name(name: &str) -> Option<Self> {

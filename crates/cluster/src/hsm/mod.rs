@@ -11,7 +11,7 @@
 //! reference-counted, which makes an HSM cheap to clone for an undo snapshot.
 //!
 //! The behavior follows `docs/reference/hsm-model.md`, sections 3 to 5, 10 and 12. For
-//! certificates, see `docs/reference/lifecycle.md` 9.
+//! certificates, see `docs/reference/lifecycle.md` §9.
 
 mod audit;
 mod audit_log;
@@ -112,7 +112,7 @@ fn is_encrypted_by_default() -> bool {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Policy {
     /// How many consecutive failed logins are allowed. One more locks the user out
-    /// (`docs/reference/cmu.md` 7.5). The limit is 5, or 20 in clusters from before February 2018.
+    /// (`docs/reference/cmu.md` §7.5). The limit is 5, or 20 in clusters from before February 2018.
     pub login_failures_max: u32,
     /// Determines the HSM's key capacity and the algorithms and features that it supports.
     #[serde(rename = "kind", default, skip_serializing_if = "saved::is_default")]
@@ -133,7 +133,7 @@ pub enum HsmType {
 }
 
 impl HsmType {
-    /// Returns how many keys this type of HSM can store (`docs/reference/hsm-model.md` 11).
+    /// Returns how many keys this type of HSM can store (`docs/reference/hsm-model.md` §11).
     pub const fn keys_max(self) -> usize {
         if matches!(self, Self::Hsm1) {
             3_300
@@ -194,7 +194,7 @@ pub struct Hsm {
     mutual_tls: Rc<MutualTls>,
 }
 
-/// The maximum number of users on one HSM (`docs/reference/hsm-model.md` 11).
+/// The maximum number of users on one HSM (`docs/reference/hsm-model.md` §11).
 pub const USERS_MAX: usize = 1_024;
 
 /// The number of consecutive user IDs or key handles in one page. Long lists of users and keys are
@@ -204,16 +204,16 @@ pub const USERS_MAX: usize = 1_024;
 /// New saves just couldn't reuse the existing pages.
 pub const PAGE_SIZE: u32 = 64;
 
-/// The maximum length of a user name, in characters (`docs/reference/cmu.md` 7.3). The audit log
+/// The maximum length of a user name, in characters (`docs/reference/cmu.md` §7.3). The audit log
 /// truncates longer names.
 const NAME_MAX: usize = 31;
 
 /// The first session handle that an HSM assigns, chosen to resemble the handles in published logs
-/// (`docs/reference/hsm-model.md` 5).
+/// (`docs/reference/hsm-model.md` §5).
 const FIRST_SESSION: u32 = 0x0201_0003;
 
 /// The session handle in the audit events for initializing or restoring an HSM
-/// (`docs/reference/hsm-model.md` 10.5).
+/// (`docs/reference/hsm-model.md` §10.5).
 const SETUP_SESSION: SessionHandle = SessionHandle(0x0100_4001);
 
 impl Hsm {
@@ -221,7 +221,7 @@ impl Hsm {
     ///
     /// `officer` gives the type, name, and password of user 1, and the appliance user is user 2.
     /// The audit log starts with the initialization events
-    /// (`docs/reference/hsm-model.md` 2.3 and 10.5).
+    /// (`docs/reference/hsm-model.md` §2.3 and 10.5).
     pub fn initialized(
         id: impl Into<String>,
         policy: Policy,
@@ -334,7 +334,7 @@ impl Hsm {
     }
 
     /// Finds a user by type and case-insensitive name. PCO and CO count as the same type
-    /// (`docs/reference/cmu.md` 7.1, 7.3).
+    /// (`docs/reference/cmu.md` §7.1, 7.3).
     pub fn user(&self, user_type: UserType, name: &str) -> Option<&User> {
         self.users
             .iter()

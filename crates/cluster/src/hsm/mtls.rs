@@ -1,5 +1,5 @@
 //! Mutual TLS, which lets an HSM require client certificates from CAs that it trusts
-//! (`docs/reference/cloudhsm-cli-keys.md` 6).
+//! (`docs/reference/cloudhsm-cli-keys.md` §6).
 //!
 //! No audit events have been published for these operations, so they aren't logged.
 

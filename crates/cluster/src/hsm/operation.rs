@@ -9,7 +9,7 @@ use crate::{hsm::Proof, secret::Secret};
 /// A request that a client sends on a session. See [`Hsm::perform`](super::Hsm::perform).
 #[derive(Clone, Debug)]
 pub enum Operation<'a> {
-    /// Logs a user in, replacing any current login on the session (`docs/reference/cmu.md` 8).
+    /// Logs a user in, replacing any current login on the session (`docs/reference/cmu.md` §8).
     Login {
         /// The type to log in as. A PCO can log in as a CO.
         user_type: UserType,
@@ -34,7 +34,7 @@ pub enum Operation<'a> {
         /// How to update the user's quorum and two-factor keys.
         keys: KeyChange<'a>,
     },
-    /// Creates a user (`docs/reference/cmu.md` 9.10).
+    /// Creates a user (`docs/reference/cmu.md` §9.10).
     CreateUser {
         /// Must be CO, PCO, or CU. A PCO is created as a CO.
         user_type: UserType,
@@ -54,9 +54,9 @@ pub enum Operation<'a> {
         /// The target user's name, which is case-insensitive.
         name: &'a str,
     },
-    /// Restores a deleted user when CMU rolls back the command (`docs/reference/cmu.md` 6.4).
+    /// Restores a deleted user when CMU rolls back the command (`docs/reference/cmu.md` §6.4).
     RestoreUser(&'a User),
-    /// Exports a user as a masked object, for `syncUser` (`docs/reference/cmu.md` 9.20).
+    /// Exports a user as a masked object, for `syncUser` (`docs/reference/cmu.md` §9.20).
     ExtractUser {
         /// The user's ID on the source HSM.
         id: u32,
@@ -64,9 +64,9 @@ pub enum Operation<'a> {
     /// Imports a user that was extracted from another HSM.
     InsertUser(&'a MaskedUser),
     /// Requests a challenge to sign for two-factor authentication
-    /// (`docs/reference/hsm-model.md` 8).
+    /// (`docs/reference/hsm-model.md` §8).
     Challenge,
-    /// Registers a user's public key for quorum approvals (`docs/reference/cmu.md` 9.23).
+    /// Registers a user's public key for quorum approvals (`docs/reference/cmu.md` §9.23).
     RegisterQuorumKey {
         /// Must match the logged-in user's type.
         user_type: UserType,

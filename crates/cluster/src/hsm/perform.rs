@@ -295,7 +295,7 @@ impl Hsm {
     }
 
     /// Logs a user in without checking credentials and resets the user's failure counter
-    /// (`docs/reference/cmu.md` 7.5).
+    /// (`docs/reference/cmu.md` §7.5).
     pub(super) fn log_in(&mut self, handle: SessionHandle, user_type: UserType, name: &str) {
         let Some(user) = self.user_mut(user_type, name) else {
             return;
@@ -366,7 +366,7 @@ pub(super) fn audit_identity(user: &User) -> (String, UserType) {
 }
 
 /// Returns the type that a new user actually gets. A requested PCO is created as a CO
-/// (`docs/reference/cmu.md` 9.10).
+/// (`docs/reference/cmu.md` §9.10).
 fn created_type(user_type: UserType) -> UserType {
     if user_type == UserType::Pco {
         UserType::Co
@@ -376,7 +376,7 @@ fn created_type(user_type: UserType) -> UserType {
 }
 
 /// Returns the opcode that's logged when this type of user is created
-/// (`docs/reference/cmu.md` 9.10).
+/// (`docs/reference/cmu.md` §9.10).
 const fn create_opcode(user_type: UserType) -> Opcode {
     match user_type {
         UserType::Cu => Opcode::CreateUser,

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::PublicKey;
 
 /// The only RSA key size that an HSM accepts for quorum and two-factor keys
-/// (`docs/reference/hsm-model.md` 7.3 and 8).
+/// (`docs/reference/hsm-model.md` §7.3 and 8).
 const KEY_BITS: u32 = 2_048;
 
 /// The result of verifying a signature against a particular key and digest.

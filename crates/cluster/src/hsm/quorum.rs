@@ -1,4 +1,4 @@
-//! Quorum (M of N) authentication (`docs/reference/hsm-model.md` 7).
+//! Quorum (M of N) authentication (`docs/reference/hsm-model.md` §7).
 //!
 //! Each [`Service`] has an M value, which is the number of approvals that its operations require.
 //! To perform one, a user requests a [`Token`], collects an [`Approval`] from each approver, and
@@ -11,14 +11,14 @@ use sha2::{Digest, Sha256};
 use super::{Hsm, HsmError, HsmType, Key, SessionHandle, User, UserType};
 use crate::hsm::{Proof, proof::SignatureVerdict};
 
-/// The maximum number of quorum tokens on one HSM (`docs/reference/hsm-model.md` 11).
+/// The maximum number of quorum tokens on one HSM (`docs/reference/hsm-model.md` §11).
 pub const TOKENS_MAX: usize = 1_024;
 
 /// The number of seconds before a newly issued quorum token expires.
 pub const TOKEN_LIFETIME_SECONDS: u64 = 600;
 
 /// The length in bytes of the binary record that identifies a quorum token
-/// (`docs/reference/cloudhsm-cli.md` 8.2).
+/// (`docs/reference/cloudhsm-cli.md` §8.2).
 pub const RECORD_LENGTH: usize = 80;
 
 /// The smallest M value that turns quorum authentication on.
@@ -27,7 +27,7 @@ const QUORUM_MIN: u32 = 2;
 /// The valid range for a service's M value (the number of approvals it requires).
 const M_VALUES: std::ops::RangeInclusive<u32> = QUORUM_MIN..=8;
 
-/// A group of operations that can require quorum approval (`docs/reference/hsm-model.md` 7.1).
+/// A group of operations that can require quorum approval (`docs/reference/hsm-model.md` §7.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Service {
@@ -161,7 +161,7 @@ impl Token {
     }
 
     /// Returns the 80-byte record that identifies the token to tools
-    /// (`docs/reference/cloudhsm-cli.md` 8.2).
+    /// (`docs/reference/cloudhsm-cli.md` §8.2).
     pub fn record(&self) -> &[u8] {
         &self.record.0
     }
@@ -318,7 +318,7 @@ impl Hsm {
         })
     }
 
-    /// Checks a request to change a service's M value (`docs/reference/hsm-model.md` 7.2).
+    /// Checks a request to change a service's M value (`docs/reference/hsm-model.md` §7.2).
     pub(super) fn check_m_value(
         &self,
         handle: SessionHandle,
@@ -404,7 +404,7 @@ impl Hsm {
 
         let mut record = self.build_record(at, handle, service.number(), id, &user_name);
         // If the token is for a key, its record has version 2 and includes the key handle
-        // (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+        // (`docs/reference/cloudhsm-cli-keys.md` §7.3).
         if let Some(key) = key {
             record[1] = 2;
             record[12..16].copy_from_slice(&key.to_be_bytes());
@@ -426,7 +426,7 @@ impl Hsm {
     }
 
     /// Builds the 80-byte, big-endian record for a token or a two-factor challenge
-    /// (`docs/reference/cloudhsm-cli.md` 8.2).
+    /// (`docs/reference/cloudhsm-cli.md` §8.2).
     pub(super) fn build_record(
         &self,
         at: LabTime,

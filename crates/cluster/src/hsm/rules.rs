@@ -1,4 +1,4 @@
-//! Authorization rules for HSM operations (`docs/reference/hsm-model.md` 12).
+//! Authorization rules for HSM operations (`docs/reference/hsm-model.md` §12).
 //!
 //! The order of the checks matters, because it decides which error a client sees when an operation
 //! breaks more than one rule.
@@ -125,7 +125,7 @@ impl Hsm {
     }
 
     /// Returns `true` if a password change targets someone other than the logged-in user. Changing
-    /// your own password never requires quorum approval (`docs/reference/hsm-model.md` 7.1).
+    /// your own password never requires quorum approval (`docs/reference/hsm-model.md` §7.1).
     pub(super) fn needs_quorum(
         &self,
         handle: SessionHandle,
@@ -155,7 +155,7 @@ impl Hsm {
         }
     }
 
-    /// Checks a request to register a quorum key (`docs/reference/hsm-model.md` 12).
+    /// Checks a request to register a quorum key (`docs/reference/hsm-model.md` §12).
     fn check_quorum_key_registration(
         &self,
         handle: SessionHandle,
@@ -280,7 +280,7 @@ impl Hsm {
 }
 
 /// Returns `true` if `name` is 1 to 31 ASCII letters, digits, or underscores
-/// (`docs/reference/cmu.md` 7.3).
+/// (`docs/reference/cmu.md` §7.3).
 pub fn is_valid_user_name(name: &str) -> bool {
     (1..=NAME_MAX).contains(&name.len())
         && name
@@ -288,7 +288,7 @@ pub fn is_valid_user_name(name: &str) -> bool {
             .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
-/// Checks that a new password is 7 to 32 printable characters (`docs/reference/cmu.md` 7.4).
+/// Checks that a new password is 7 to 32 printable characters (`docs/reference/cmu.md` §7.4).
 fn check_password(password: &Secret) -> Result<(), HsmError> {
     if !(7..=32).contains(&password.length()) {
         return Err(HsmError::PasswordLength);

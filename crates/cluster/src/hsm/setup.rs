@@ -61,7 +61,7 @@ impl Hsm {
     }
 
     /// Creates the HSM that restoring a backup of this one would produce
-    /// (`docs/reference/hsm-model.md` 2.4).
+    /// (`docs/reference/hsm-model.md` §2.4).
     ///
     /// It has the same users (with their IDs and failure counters), token keys, policy, and M
     /// values. It has no sessions, and its audit log starts with the restore.
@@ -110,7 +110,7 @@ impl Hsm {
     /// Simulates a login from another machine, without requiring a password.
     ///
     /// These logins all share one session, so each replaces the previous one
-    /// (`docs/reference/cmu.md` 8).
+    /// (`docs/reference/cmu.md` §8).
     ///
     /// # Errors
     /// Fails without changing anything, and returns:
@@ -118,7 +118,7 @@ impl Hsm {
     /// - [`HsmError::NoSuchUser`] if the user doesn't exist.
     /// - [`HsmError::LoginFailure`] if the user is locked out.
     /// - [`HsmError::NotPermitted`] for the appliance user, whose logins never appear in an audit
-    ///   log (`docs/reference/hsm-model.md` 10.1).
+    ///   log (`docs/reference/hsm-model.md` §10.1).
     /// - [`HsmError::UserBusy`] if the user is already logged in from another machine.
     pub fn log_in_elsewhere(
         &mut self,

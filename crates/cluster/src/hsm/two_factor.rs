@@ -1,4 +1,4 @@
-//! Two-factor authentication (`docs/reference/hsm-model.md` 8).
+//! Two-factor authentication (`docs/reference/hsm-model.md` §8).
 //!
 //! The HSM issues a challenge for a session, and the client proves that it has a private key by
 //! signing the challenge's digest.

@@ -1,4 +1,4 @@
-//! HSM users and their credentials (`docs/reference/hsm-model.md` 3, `docs/reference/cmu.md` 7).
+//! HSM users and their credentials (`docs/reference/hsm-model.md` §3, `docs/reference/cmu.md` §7).
 
 use serde::{Deserialize, Serialize};
 
@@ -30,7 +30,7 @@ impl UserType {
     }
 
     /// Returns the type's name and code as the audit log prints them
-    /// (`docs/reference/hsm-model.md` 3.1).
+    /// (`docs/reference/hsm-model.md` §3.1).
     pub const fn audit_name(self) -> &'static str {
         match self {
             Self::Cu => "CN_CRYPTO_USER (1)",
@@ -90,7 +90,7 @@ pub enum KeyChange<'a> {
     /// Leaves the quorum key and the two-factor key unchanged.
     Keep,
     /// If two-factor authentication is on, turns it off and removes the quorum key too. This is
-    /// CMU's behavior (`docs/reference/hsm-model.md` 3.3).
+    /// CMU's behavior (`docs/reference/hsm-model.md` §3.3).
     EndTwoFactor,
     /// Unregisters the two-factor key, the quorum key, or both.
     Remove {
@@ -291,7 +291,7 @@ impl User {
     }
 
     /// Sets the password, resets the failure counter, and promotes a PRECO to a CO
-    /// (`docs/reference/hsm-model.md` 3.3).
+    /// (`docs/reference/hsm-model.md` §3.3).
     pub(super) fn set_password(&mut self, password: Secret) {
         self.password = Some(password);
         self.login_failures = 0;

@@ -1,5 +1,5 @@
 //! Maintains an HSM's user list, which is sorted by ID. New users never get the ID of a deleted
-//! user (`docs/reference/hsm-model.md` 3.2).
+//! user (`docs/reference/hsm-model.md` §3.2).
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
 //! Commands that generate keys: `genSymKey`, `genRSAKeyPair`, and `genECCKeyPair`
-//! (`docs/reference/kmu.md` 6.8 to 6.11).
+//! (`docs/reference/kmu.md` §6.8 to 6.11).
 
 use dojo_base::{
     bytes::Bytes,
@@ -258,7 +258,7 @@ fn shared_users(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
 }
 
 /// Builds a key from the request's flags, with KMU's default usage attributes
-/// (`docs/reference/hsm-model.md` 6.5).
+/// (`docs/reference/hsm-model.md` §6.5).
 fn new_key(class: Class, material: &KeyMaterial, shared: &[String], request: &Request) -> Key {
     let mut key = Key::new(class, material.clone(), request.text("-l"));
     let uses: &[_] = match (material.algorithm, class) {

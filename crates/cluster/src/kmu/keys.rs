@@ -1,5 +1,5 @@
 //! Commands that find, inspect, change, and delete existing keys
-//! (`docs/reference/kmu.md` 6.12 to 6.18).
+//! (`docs/reference/kmu.md` §6.12 to 6.18).
 
 use dojo_base::{
     bytes::to_hex,

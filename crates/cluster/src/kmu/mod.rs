@@ -40,7 +40,7 @@ pub use crate::deprecated::kmu::*;
 /// The program name that identifies KMU in events.
 pub const PROGRAM: &str = "key_mgmt_util";
 
-/// The exit status when KMU can't connect to the client daemon (`docs/reference/kmu.md` 3).
+/// The exit status when KMU can't connect to the client daemon (`docs/reference/kmu.md` §3).
 const NO_DAEMON: i32 = 255;
 
 /// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").

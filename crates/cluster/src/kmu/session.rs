@@ -1,5 +1,5 @@
 //! `loginHSM`, `logoutHSM`, and the commands that work without a login
-//! (`docs/reference/kmu.md` 6.3 to 6.6).
+//! (`docs/reference/kmu.md` §6.3 to 6.6).
 
 use dojo_base::event::ToolEvent;
 

@@ -1,5 +1,5 @@
 //! The table of KMU commands and their flags, which drives parsing, help, and completion
-//! (`docs/reference/kmu.md` 4 and 6).
+//! (`docs/reference/kmu.md` §4 and 6).
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -53,7 +53,7 @@ const ATTRIBUTE: &[Flag] = &[
     required("-a", "attribute", "Attribute ID (-a) is missing."),
 ];
 
-/// The flags that all three key generation commands share (`docs/reference/kmu.md` 6.8).
+/// The flags that all three key generation commands share (`docs/reference/kmu.md` §6.8).
 const NEW_KEY: &[Flag] = &[
     required("-l", "label", "Key label (-l) is missing."),
     optional("-id", "key ID"),

@@ -1,4 +1,4 @@
-//! Formats KMU's output (`docs/reference/kmu.md` 5, 6 and 8).
+//! Formats KMU's output (`docs/reference/kmu.md` §5, 6 and 8).
 //!
 //! Most messages start with a blank line and end with a newline, so they can be concatenated. A
 //! `function` parameter is the name of the library call that KMU reports, without its `Cfm3`
@@ -316,7 +316,7 @@ pub fn attributes_dumped(count: Option<usize>, path: &str) -> String {
     let mut text = "\n".to_owned();
     if let Some(count) = count {
         // Only the sizes for 17, 19, and 20 attributes are confirmed. The formula is inferred
-        // (`docs/reference/kmu.md` 6.16).
+        // (`docs/reference/kmu.md` §6.16).
         let size = match count {
             19 => 529,
             20 => 731,

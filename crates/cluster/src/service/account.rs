@@ -137,7 +137,7 @@ impl HsmPhase {
     }
 }
 
-/// A backup of a cluster's users, keys, and certificates (`docs/reference/lifecycle.md` 12).
+/// A backup of a cluster's users, keys, and certificates (`docs/reference/lifecycle.md` §12).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backup {
     pub(super) id: String,
@@ -276,7 +276,7 @@ impl Account {
         }
     }
 
-    /// Generates a resource ID, such as `cluster-igklspoyj5v` (`docs/reference/lifecycle.md` 2.1).
+    /// Generates a resource ID, such as `cluster-igklspoyj5v` (`docs/reference/lifecycle.md` §2.1).
     pub(super) fn new_id(&mut self, kind: &str, salt: &Salt) -> String {
         const ALPHABET: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
         const SUFFIX_LENGTH: usize = 11;

@@ -1,4 +1,4 @@
-//! The operations on backups and their resource policies (`docs/reference/lifecycle.md` 12).
+//! The operations on backups and their resource policies (`docs/reference/lifecycle.md` §12).
 
 use dojo_base::clock::LabTime;
 use serde_json::{Value, json};

@@ -1,5 +1,5 @@
 //! The context that an operation's handler receives, and the errors that it can return
-//! (`docs/reference/road-from-an-empty-account.md` 8).
+//! (`docs/reference/cluster-setup.md` §8).
 
 use dojo_base::{
     clock::LabTime,

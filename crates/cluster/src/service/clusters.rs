@@ -1,5 +1,5 @@
 //! The operations that create, describe, modify, and delete clusters
-//! (`docs/reference/lifecycle.md` 5).
+//! (`docs/reference/lifecycle.md` §5).
 
 use std::ops::RangeInclusive;
 
@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{cloud::ClusterState, inferred, inferred::fill};
 
-/// The maximum number of clusters per account (`docs/reference/lifecycle.md` 2.2).
+/// The maximum number of clusters per account (`docs/reference/lifecycle.md` §2.2).
 const CLUSTERS_MAX: usize = 4;
 
 /// The valid range for a cluster's backup retention period, in days.

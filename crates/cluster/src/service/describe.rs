@@ -1,5 +1,5 @@
 //! Converts clusters, HSMs, and backups to the JSON that API responses contain. Members appear in
-//! the same order as in the service model (`docs/reference/road-from-an-empty-account.md` 3.3).
+//! the same order as in the service model (`docs/reference/cluster-setup.md` §3.3).
 
 use dojo_base::clock::{Era, LabTime};
 use serde_json::{Map, Value, json};

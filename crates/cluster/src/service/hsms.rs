@@ -1,4 +1,4 @@
-//! The operations that create and delete HSMs (`docs/reference/lifecycle.md` 5.2, 5.5 and 5.6).
+//! The operations that create and delete HSMs (`docs/reference/lifecycle.md` §5.2, 5.5 and 5.6).
 
 use serde_json::json;
 
@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{cloud::ClusterState, hsm::Card, inferred, inferred::fill};
 
-/// The maximum number of HSMs per account (`docs/reference/lifecycle.md` 2.2).
+/// The maximum number of HSMs per account (`docs/reference/lifecycle.md` §2.2).
 const HSMS_MAX: usize = 6;
 
 pub(super) fn create(call: &mut Call) -> ApiResult {

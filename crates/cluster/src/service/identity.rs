@@ -1,4 +1,4 @@
-//! The certificates that prove a new HSM's identity (`docs/reference/lifecycle.md` 9).
+//! The certificates that prove a new HSM's identity (`docs/reference/lifecycle.md` §9).
 //!
 //! `scripts/identities` generates them ahead of time, so creating a cluster doesn't have to wait
 //! for key generation.

@@ -1,5 +1,5 @@
 //! `InitializeCluster`, in which the owner claims a cluster by providing a signed certificate for
-//! its CSR (`docs/reference/lifecycle.md` 10).
+//! its CSR (`docs/reference/lifecycle.md` §10).
 
 use dojo_base::{
     bytes::Bytes,

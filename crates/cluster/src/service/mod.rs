@@ -1,5 +1,5 @@
 //! The simulated AWS APIs: CloudHSM, plus the parts of EC2, KMS, and STS that a cluster needs
-//! (`docs/reference/lifecycle.md`, `docs/reference/road-from-an-empty-account.md`).
+//! (`docs/reference/lifecycle.md`, `docs/reference/cluster-setup.md`).
 //!
 //! An [`Account`] holds all of the state: security groups, backups, key stores, and one
 //! [`ClusterRecord`] per cluster. A lab reaches its account and its current cluster through

@@ -1,5 +1,5 @@
 //! The building blocks of the operation table: members, shapes, and constraints, as the public
-//! service models define them (`docs/reference/road-from-an-empty-account.md` 11.1).
+//! service models define them (`docs/reference/cluster-setup.md` §11.1).
 
 use dojo_base::clock::Era;
 use regex_lite::Regex;

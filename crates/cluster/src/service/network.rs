@@ -1,4 +1,4 @@
-//! The account's VPC, subnets, and security groups (`docs/reference/lifecycle.md` 8). Everything
+//! The account's VPC, subnets, and security groups (`docs/reference/lifecycle.md` §8). Everything
 //! except the security groups is fixed.
 
 use std::net::Ipv4Addr;
@@ -26,7 +26,7 @@ pub const ZONES: [&str; 4] = ["us-west-2a", "us-west-2b", "us-west-2c", "us-west
 pub const HSM_PORTS: (u16, u16) = (2223, 2225);
 
 /// The public Regions, separated by whitespace
-/// (`docs/reference/road-from-an-empty-account.md` 11.2).
+/// (`docs/reference/cluster-setup.md` §11.2).
 const REGIONS: &str = "\
     af-south-1 ap-east-1 ap-east-2 ap-northeast-1 ap-northeast-2 ap-northeast-3 ap-south-1
     ap-south-2 ap-southeast-1 ap-southeast-2 ap-southeast-3 ap-southeast-4 ap-southeast-5

@@ -1,5 +1,5 @@
 //! Response fields that AWS returns but the simulator omits
-//! (`docs/reference/road-from-an-empty-account.md` 11.6).
+//! (`docs/reference/cluster-setup.md` §11.6).
 //!
 //! Fields that AWS would also omit for the lab's resources, such as `OutpostArn`, aren't listed.
 

@@ -1,5 +1,5 @@
 //! Server-side pagination: page sizes and continuation tokens
-//! (`docs/reference/road-from-an-empty-account.md` 11.4).
+//! (`docs/reference/cluster-setup.md` §11.4).
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::bytes::to_hex;

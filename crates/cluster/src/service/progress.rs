@@ -1,5 +1,5 @@
 //! Changes that take time, such as creating an HSM: how long each one takes and what happens when
-//! it finishes (`docs/reference/lifecycle.md` 6).
+//! it finishes (`docs/reference/lifecycle.md` §6).
 
 use dojo_base::clock::LabTime;
 

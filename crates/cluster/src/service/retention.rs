@@ -1,5 +1,5 @@
 //! Backup retention: the daily purge of backups that are older than their cluster's policy allows
-//! (`docs/reference/lifecycle.md` 12).
+//! (`docs/reference/lifecycle.md` §12).
 
 use dojo_base::clock::LabTime;
 

@@ -1,5 +1,5 @@
 //! The table of simulated operations, with their members and constraints as defined in the public
-//! service models (`docs/reference/road-from-an-empty-account.md` 11.1).
+//! service models (`docs/reference/cluster-setup.md` §11.1).
 //!
 //! Clients derive their options and validation from this table, which has nothing specific to any
 //! one client.

@@ -1,4 +1,4 @@
-//! The operations on cluster and backup tags (`docs/reference/road-from-an-empty-account.md` 3.4).
+//! The operations on cluster and backup tags (`docs/reference/cluster-setup.md` §3.4).
 
 use serde_json::json;
 

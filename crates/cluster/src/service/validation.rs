@@ -1,5 +1,5 @@
 //! Checks a request against the operation table
-//! (`docs/reference/road-from-an-empty-account.md` 11.1).
+//! (`docs/reference/cluster-setup.md` §11.1).
 //!
 //! [`violations`] finds every constraint violation. Clients report the kinds that AWS SDKs check
 //! before sending a request, and the service reports the rest.

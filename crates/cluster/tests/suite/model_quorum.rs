@@ -1,7 +1,7 @@
 //! A property test of quorum and two-factor authentication on one HSM.
 //!
 //! Four officers run random operations in three sessions, and a simplified model predicts each
-//! result (`docs/reference/hsm-model.md` 7, 8 and 13).
+//! result (`docs/reference/hsm-model.md` §7, 8 and 13).
 
 use dojo_base::{bytes::Bytes, clock::LabTime};
 use dojo_cluster::{
@@ -600,7 +600,7 @@ fn full_token_table_evicts_only_expired_tokens() {
     );
 }
 
-/// The expected offsets come from `docs/reference/cloudhsm-cli.md` 8.2.
+/// The expected offsets come from `docs/reference/cloudhsm-cli.md` §8.2.
 #[test]
 fn token_record_matches_published_layout() {
     let password = &Secret::new(&Salt::from_seed(1), "password1");

@@ -1,5 +1,5 @@
 //! The files that `key generate-file` writes, none of which contain secret key material
-//! (`docs/reference/cloudhsm-cli-keys.md` 4.10).
+//! (`docs/reference/cloudhsm-cli-keys.md` §4.10).
 
 use der::{
     Encode, Tag, TagNumber,

@@ -16,14 +16,14 @@ pub use crate::deprecated::authoring_script::*;
 /// The password that a script enters wherever a learner would choose their own.
 pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";
 
-/// The commands that start CMU on Linux and Windows, in that order (`docs/reference/cmu.md` 3.1).
+/// The commands that start CMU on Linux and Windows, in that order (`docs/reference/cmu.md` §3.1).
 pub const START_CMU: [&str; 2] = [
     "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
     r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
 ];
 
 /// The commands that start CloudHSM CLI on Linux and Windows, in that order
-/// (`docs/reference/cloudhsm-cli.md` 3.1).
+/// (`docs/reference/cloudhsm-cli.md` §3.1).
 const START_CLI: [&str; 2] = [
     "/opt/cloudhsm/bin/cloudhsm-cli interactive",
     r#""C:\Program Files\Amazon\CloudHSM\bin\cloudhsm-cli.exe" interactive"#,

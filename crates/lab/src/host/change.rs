@@ -122,7 +122,7 @@ impl World {
 
     /// Adds an HSM, restored from a backup of the first one. Returns a message with its IP address,
     /// without a final period. As in a real cluster, the client's configuration isn't updated
-    /// (`docs/reference/lifecycle.md` 5.5).
+    /// (`docs/reference/lifecycle.md` §5.5).
     ///
     /// # Errors
     /// Fails if the cluster is full or not yet active, or if the learner is expected to add HSMs

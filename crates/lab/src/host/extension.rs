@@ -50,7 +50,7 @@ impl dojo_machine::World for World {
     }
 
     /// The cluster's security group admits only the client instance, and only on the CloudHSM ports
-    /// (`docs/reference/lifecycle.md` 8).
+    /// (`docs/reference/lifecycle.md` §8).
     fn port(&self, from: MachineId, address: &str, port: u16) -> Port {
         let is_reachable = self
             .cluster

@@ -354,7 +354,7 @@ fn build_hsm(spec: &ClusterSpec, index: usize, seed: u64, salt: &Salt) -> Hsm {
         ..Policy::default()
     };
     // In the published example, the first HSM has the highest node ID
-    // (`docs/reference/cmu.md` 9.26).
+    // (`docs/reference/cmu.md` §9.26).
     let node_id = (spec.placements.len() - 1 - index) as u32;
 
     let mut hsm = Hsm::initialized(hsm_id(seed, index), policy, admin)
@@ -441,7 +441,7 @@ fn hsm_id(seed: u64, index: usize) -> String {
 }
 
 /// Derives the 11 base32 characters that follow the prefix of a cluster or HSM ID
-/// (`docs/reference/hsm-model.md` 1).
+/// (`docs/reference/hsm-model.md` §1).
 pub(super) fn generate_id(seed: u64, label: &str, number: u64) -> String {
     const ALPHABET: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
     const LENGTH: usize = 11;

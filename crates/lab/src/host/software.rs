@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// The CloudHSM client software on the client instance. The Client SDK 3 and Client SDK 5 packages
 /// conflict on a real machine, but the sandbox installs both anyway
-/// (`docs/reference/cloudhsm-cli.md` 2.1).
+/// (`docs/reference/cloudhsm-cli.md` §2.1).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Software {

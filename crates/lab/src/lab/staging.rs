@@ -28,7 +28,7 @@ const TYPING_MICROS: u64 = 20_000_000;
 const TICKS_MAX: usize = 100;
 
 /// The issuing certificate's name in current AWS documentation
-/// (`docs/reference/cloudhsm-cli.md` 14).
+/// (`docs/reference/cloudhsm-cli.md` §14).
 const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
 /// Applies the lesson's changes that are due.

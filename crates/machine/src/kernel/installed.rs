@@ -1,5 +1,5 @@
 //! Command lookup by name: installed programs, shell built-ins, and the commands that a real
-//! machine has but the simulator doesn't (`docs/reference/host.md` 4, 5 and 14.4).
+//! machine has but the simulator doesn't (`docs/reference/host.md` §4, 5 and 14.4).
 
 use crate::{
     Extension,

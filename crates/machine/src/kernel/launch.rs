@@ -33,7 +33,7 @@ pub enum LaunchError {
 }
 
 impl LaunchError {
-    /// Returns the exit status that a shell reports for this error (`docs/reference/host.md` 4).
+    /// Returns the exit status that a shell reports for this error (`docs/reference/host.md` §4).
     pub fn status(self) -> i32 {
         match self {
             Self::File(FileError::Denied | FileError::IsADirectory | FileError::NotADirectory)

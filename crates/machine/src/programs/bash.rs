@@ -1,5 +1,5 @@
 //! `bash` and `sh`: start a new shell, either interactive or to run a script
-//! (`docs/reference/host.md` 4).
+//! (`docs/reference/host.md` §4).
 
 use dojo_base::{
     bytes::Bytes,

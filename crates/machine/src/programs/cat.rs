@@ -1,4 +1,4 @@
-//! `cat`: concatenates files or standard input to standard output (`docs/reference/host.md` 5).
+//! `cat`: concatenates files or standard input to standard output (`docs/reference/host.md` §5).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! `chmod`: changes file permissions (`docs/reference/host.md` 5).
+//! `chmod`: changes file permissions (`docs/reference/host.md` §5).
 
 use serde::{Deserialize, Serialize};
 

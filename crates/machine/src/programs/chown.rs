@@ -1,4 +1,4 @@
-//! `chown`: changes the owner of files (`docs/reference/host.md` 5).
+//! `chown`: changes the owner of files (`docs/reference/host.md` §5).
 //!
 //! The emulated file system doesn't track groups, so a file's group always matches its owner.
 

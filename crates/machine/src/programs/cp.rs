@@ -1,4 +1,4 @@
-//! `cp`: copies files and directories (`docs/reference/host.md` 5).
+//! `cp`: copies files and directories (`docs/reference/host.md` §5).
 
 use serde::{Deserialize, Serialize};
 

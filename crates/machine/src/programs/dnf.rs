@@ -1,5 +1,5 @@
 //! `dnf`: installs and removes the simulator's packages on Amazon Linux 2023, where `yum` also runs
-//! this program (`docs/reference/host.md` 8.6).
+//! this program (`docs/reference/host.md` §8.6).
 
 use dojo_base::{
     console::Prompt,

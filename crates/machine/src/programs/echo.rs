@@ -1,4 +1,4 @@
-//! `echo`: prints its arguments (`docs/reference/host.md` 5).
+//! `echo`: prints its arguments (`docs/reference/host.md` §5).
 
 use serde::{Deserialize, Serialize};
 

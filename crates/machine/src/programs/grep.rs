@@ -1,5 +1,5 @@
 //! `grep`, `egrep`, and `fgrep`, which print the lines that match a pattern
-//! (`docs/reference/host.md` 5).
+//! (`docs/reference/host.md` §5).
 //!
 //! A line is *selected* if it matches or, with `-v`, if it doesn't.
 

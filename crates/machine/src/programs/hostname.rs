@@ -1,4 +1,4 @@
-//! `hostname`: prints the machine's name or IP address (`docs/reference/host.md` 2).
+//! `hostname`: prints the machine's name or IP address (`docs/reference/host.md` §2).
 
 use serde::{Deserialize, Serialize};
 

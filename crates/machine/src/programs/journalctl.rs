@@ -1,4 +1,4 @@
-//! `journalctl`: prints the system log (`docs/reference/host.md` 3.6 and 10).
+//! `journalctl`: prints the system log (`docs/reference/host.md` §3.6 and 10).
 //!
 //! The log isn't stored. It's generated from the services that are currently running.
 

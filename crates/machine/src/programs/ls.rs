@@ -1,4 +1,4 @@
-//! `ls`: lists files and directories (`docs/reference/host.md` 5).
+//! `ls`: lists files and directories (`docs/reference/host.md` §5).
 
 use std::{cmp::Reverse, fmt::Write};
 

@@ -1,4 +1,4 @@
-//! `mkdir`: creates directories (`docs/reference/host.md` 5).
+//! `mkdir`: creates directories (`docs/reference/host.md` §5).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! `mv`: moves or renames files and directories (`docs/reference/host.md` 5).
+//! `mv`: moves or renames files and directories (`docs/reference/host.md` §5).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,5 @@
 //! `nc -z`: tests whether a port is reachable. The output matches Ncat 7.50
-//! (`docs/reference/lifecycle.md` 8.3).
+//! (`docs/reference/lifecycle.md` §8.3).
 
 use dojo_base::{
     clock::LabTime,

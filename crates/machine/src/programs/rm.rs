@@ -1,4 +1,4 @@
-//! `rm`: removes files and directories (`docs/reference/host.md` 5).
+//! `rm`: removes files and directories (`docs/reference/host.md` §5).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,5 @@
 //! `service`: the legacy command for starting and stopping services, which forwards to `systemctl`
-//! (`docs/reference/host.md` 10).
+//! (`docs/reference/host.md` §10).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! `sudo`: runs a command as root or another user (`docs/reference/host.md` 4). Every account can
+//! `sudo`: runs a command as root or another user (`docs/reference/host.md` §4). Every account can
 //! use it without a password.
 
 use dojo_base::saved::Value;

@@ -1,4 +1,4 @@
-//! `systemctl`: starts, stops, enables, and inspects services (`docs/reference/host.md` 10).
+//! `systemctl`: starts, stops, enables, and inspects services (`docs/reference/host.md` §10).
 
 use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};

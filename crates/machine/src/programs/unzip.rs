@@ -1,4 +1,4 @@
-//! `unzip`: extracts an archive that the simulator provides (`docs/reference/host.md` 7.6). Real
+//! `unzip`: extracts an archive that the simulator provides (`docs/reference/host.md` §7.6). Real
 //! ZIP files aren't supported.
 
 use serde::{Deserialize, Serialize};

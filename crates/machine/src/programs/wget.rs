@@ -1,4 +1,4 @@
-//! `wget`: downloads the simulator's packages (`docs/reference/host.md` 8.2). No other URLs are
+//! `wget`: downloads the simulator's packages (`docs/reference/host.md` §8.2). No other URLs are
 //! reachable.
 
 use serde::{Deserialize, Serialize};

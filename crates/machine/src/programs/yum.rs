@@ -1,4 +1,4 @@
-//! `yum`: installs and removes the simulator's packages (`docs/reference/host.md` 8.3). On Amazon
+//! `yum`: installs and removes the simulator's packages (`docs/reference/host.md` §8.3). On Amazon
 //! Linux 2023, it runs `dnf` instead.
 
 use std::fmt::Write;

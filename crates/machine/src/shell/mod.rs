@@ -58,7 +58,7 @@ pub struct Shell {
     #[serde(default, skip_serializing)]
     program_user: Option<String>,
     /// Whether cmd still has to print the blank line that separates a command's output from the
-    /// next prompt (`docs/reference/host.md` 16).
+    /// next prompt (`docs/reference/host.md` §16).
     #[serde(rename = "owes_line")]
     newline_pending: bool,
     /// State that the simulator derives from environment variables. See [`World::variable_set`].

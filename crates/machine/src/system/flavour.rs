@@ -8,11 +8,11 @@ use crate::files::PathStyle;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Flavour {
-    /// Amazon Linux, which the learner connects to with `ssh` (`docs/reference/host.md` 2).
+    /// Amazon Linux, which the learner connects to with `ssh` (`docs/reference/host.md` §2).
     #[default]
     Linux,
     /// Windows Server 2019, which the learner connects to with Remote Desktop
-    /// (`docs/reference/host.md` 14).
+    /// (`docs/reference/host.md` §14).
     Windows,
 }
 

@@ -1,4 +1,4 @@
-//! Login banners and logout messages (`docs/reference/host.md` 2 and 14.1).
+//! Login banners and logout messages (`docs/reference/host.md` §2 and 14.1).
 
 use dojo_base::{clock::LabTime, console::Console, versions::AmazonLinux};
 

@@ -1,5 +1,5 @@
 //! Simulated downloads. Only the simulator's packages can be downloaded
-//! (`docs/reference/host.md` 8.1).
+//! (`docs/reference/host.md` §8.1).
 
 use dojo_base::SIMULATOR;
 

@@ -1,5 +1,5 @@
 //! The initial state of the Linux laptop and the Amazon Linux client instance
-//! (`docs/reference/host.md` 2 and 3).
+//! (`docs/reference/host.md` §2 and 3).
 
 use dojo_base::clock::LabTime;
 

@@ -56,14 +56,14 @@ pub struct Machine {
     pub start_time: LabTime,
 }
 
-/// The IP address of the Linux client instance (`docs/reference/host.md` 2).
+/// The IP address of the Linux client instance (`docs/reference/host.md` §2).
 pub const LINUX_ADDRESS: &str = "10.0.0.10";
 
 /// The IP address of the Windows client instance (`docs/reference/README.md`, "The learner's own
 /// computer").
 pub const WINDOWS_ADDRESS: &str = "10.0.0.11";
 
-/// The public IP address that the learner connects from (`docs/reference/host.md` 2).
+/// The public IP address that the learner connects from (`docs/reference/host.md` §2).
 pub const LEARNER_ADDRESS: &str = "203.0.113.25";
 
 /// The names and UIDs of the system accounts on every Linux machine.

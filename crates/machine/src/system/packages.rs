@@ -1,4 +1,4 @@
-//! Software packages (`docs/reference/host.md` 8).
+//! Software packages (`docs/reference/host.md` §8).
 //!
 //! There's no package database. A package counts as installed if the first program that it lists
 //! exists on the machine.

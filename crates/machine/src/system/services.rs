@@ -1,4 +1,4 @@
-//! A machine's services and their running state (`docs/reference/host.md` 10 and 14.3).
+//! A machine's services and their running state (`docs/reference/host.md` §10 and 14.3).
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
 //! The initial state of the Windows laptop and the Windows Server 2019 client instance
-//! (`docs/reference/host.md` 14).
+//! (`docs/reference/host.md` §14).
 
 use dojo_base::clock::LabTime;
 

@@ -411,7 +411,7 @@ fn reference_lists_exactly_the_inferred_messages() {
     // In `inferred.rs`, each message's name is on the line after its citation.
     let source = include_str!("../../../../crates/cluster/src/inferred.rs");
     let cited_names = source
-        .split("cloudhsm-cli-keys.md` 15:")
+        .split("cloudhsm-cli-keys.md` §15:")
         .skip(1)
         .filter_map(|rest| rest.lines().nth(1)?.split_whitespace().next());
     let messages: BTreeSet<_> = cited_names

@@ -2,7 +2,7 @@
 //!
 //! Three clients (two CMU processes and one CloudHSM CLI) share a cluster of one to three HSMs that
 //! can develop faults. After each random step, the tools' output and each HSM's users, sessions,
-//! and audit log must match the [`Model`], and the invariants in `docs/reference/hsm-model.md` 13
+//! and audit log must match the [`Model`], and the invariants in `docs/reference/hsm-model.md` §13
 //! must be true.
 
 mod cli;
@@ -291,7 +291,7 @@ impl Harness {
         Ok(())
     }
 
-    /// Checks that no password appears in saved state or output (`docs/reference/hsm-model.md` 13,
+    /// Checks that no password appears in saved state or output (`docs/reference/hsm-model.md` §13,
     /// invariant 9). It searches for the prefix that all of the `PASSWORDS` share.
     fn check_no_password_leaked(&self) -> TestCaseResult {
         let mut saved_state = saved::write(&self.world);
@@ -399,7 +399,7 @@ proptest! {
     #![proptest_config(effort::proptest_config(300))]
 
     /// A command in global mode has the same effect as running it in server mode on each server in
-    /// turn (`docs/reference/hsm-model.md` 13.1).
+    /// turn (`docs/reference/hsm-model.md` §13.1).
     #[test]
     fn global_mode_equals_server_mode_on_each_server(
         setup in prop::collection::vec(

@@ -1,5 +1,5 @@
 //! Parsing and formatting of key attributes and filters, as CloudHSM CLI spells them
-//! (`docs/reference/cloudhsm-cli-keys.md` 3.1, 3.2 and 9).
+//! (`docs/reference/cloudhsm-cli-keys.md` §3.1, 3.2 and 9).
 
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
@@ -207,7 +207,7 @@ impl Setting {
     }
 
     /// Returns the error message for a setting that isn't allowed
-    /// (`docs/reference/cloudhsm-cli-keys.md` 11).
+    /// (`docs/reference/cloudhsm-cli-keys.md` §11).
     pub(super) fn not_allowed_message(&self) -> String {
         let Self(attribute, json) = self;
         let name = name_of(&ATTRIBUTES, attribute);

@@ -1,5 +1,5 @@
 //! The commands that create keys: `key generate-symmetric`, `key generate-asymmetric-pair`, and
-//! `key import pem` (`docs/reference/cloudhsm-cli-keys.md` 4.2 to 4.6 and 4.11).
+//! `key import pem` (`docs/reference/cloudhsm-cli-keys.md` §4.2 to 4.6 and 4.11).
 
 use dojo_base::{
     bytes::Bytes,
@@ -29,7 +29,7 @@ use crate::{
     inferred,
 };
 
-/// The size limit for a generic secret key (`docs/reference/cloudhsm-cli-keys.md` 4.3).
+/// The size limit for a generic secret key (`docs/reference/cloudhsm-cli-keys.md` §4.3).
 const MAX_GENERIC_SECRET_BYTES: usize = 800;
 
 /// One of the keys that a generate command creates.

@@ -1,5 +1,5 @@
 //! The `key list` command, and the JSON object that all key commands use to describe a key
-//! (`docs/reference/cloudhsm-cli-keys.md` 3.1 and 4.1).
+//! (`docs/reference/cloudhsm-cli-keys.md` §3.1 and 4.1).
 
 use dojo_base::{event::ToolEvent, saved::Value};
 use serde_json::{Map, json};

@@ -1,5 +1,5 @@
 //! The commands that manage an existing key: `key delete`, `share`, `unshare`, `set-attribute`, and
-//! `generate-file` (`docs/reference/cloudhsm-cli-keys.md` 4.7 to 4.10).
+//! `generate-file` (`docs/reference/cloudhsm-cli-keys.md` §4.7 to 4.10).
 
 use dojo_base::{
     crypto::keys::{Algorithm, KeyFile, Task, TaskOutput},
@@ -73,7 +73,7 @@ impl CloudhsmCli {
         let mut change = setting.change();
         // The `derive` attribute of an RSA key is read-only on hsm1.medium. The check is here
         // because the restriction is documented only for CloudHSM CLI
-        // (`docs/reference/cloudhsm-cli-keys.md` 9).
+        // (`docs/reference/cloudhsm-cli-keys.md` §9).
         let is_hsm1_rsa = self.connections.hsm_type(context.network.cluster) == HsmType::Hsm1
             && key.material.algorithm == Algorithm::Rsa;
         if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {

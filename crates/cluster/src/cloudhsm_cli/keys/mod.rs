@@ -1,4 +1,4 @@
-//! The `key` and `crypto` commands (`docs/reference/cloudhsm-cli-keys.md` 3 to 5). They parse
+//! The `key` and `crypto` commands (`docs/reference/cloudhsm-cli-keys.md` §3 to 5). They parse
 //! options and files, call the [`ClusterClient`](crate::client::ClusterClient), and format its
 //! results.
 //!

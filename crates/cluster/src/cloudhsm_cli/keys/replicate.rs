@@ -1,5 +1,5 @@
 //! The `key replicate` command, which copies a key to a cloned cluster
-//! (`docs/reference/cloudhsm-cli-keys.md` 4.14).
+//! (`docs/reference/cloudhsm-cli-keys.md` §4.14).
 
 use serde_json::json;
 

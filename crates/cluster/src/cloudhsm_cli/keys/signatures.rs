@@ -1,4 +1,4 @@
-//! The `crypto sign` and `crypto verify` commands (`docs/reference/cloudhsm-cli-keys.md` 5).
+//! The `crypto sign` and `crypto verify` commands (`docs/reference/cloudhsm-cli-keys.md` §5).
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::crypto::keys::{Message, Scheme};

@@ -1,5 +1,5 @@
 //! The definitions of the `key` and `crypto` commands, with descriptions copied from their
-//! published help (`docs/reference/cloudhsm-cli-keys.md` 4 and 5).
+//! published help (`docs/reference/cloudhsm-cli-keys.md` §4 and 5).
 
 use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 

@@ -1,4 +1,4 @@
-//! The `key wrap` and `key unwrap` commands (`docs/reference/cloudhsm-cli-keys.md` 4.12 and 4.13).
+//! The `key wrap` and `key unwrap` commands (`docs/reference/cloudhsm-cli-keys.md` §4.12 and 4.13).
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{

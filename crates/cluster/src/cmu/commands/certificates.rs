@@ -1,5 +1,5 @@
 //! The `getCert` command, which saves one of the selected server's certificates to a file
-//! (`docs/reference/cmu.md` 9.22).
+//! (`docs/reference/cmu.md` §9.22).
 
 use dojo_base::event::ToolEvent;
 

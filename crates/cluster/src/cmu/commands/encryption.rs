@@ -1,4 +1,4 @@
-//! The `enable_e2e` command (`docs/reference/cmu.md` 9.6), and the encryption steps that it shares
+//! The `enable_e2e` command (`docs/reference/cmu.md` §9.6), and the encryption steps that it shares
 //! with CMU's startup.
 
 use dojo_base::{
@@ -86,7 +86,7 @@ pub fn encrypt(
 }
 
 /// Reports the overall result of enabling encryption, once every server has been tried. Prints an
-/// error if any session is still unencrypted (`docs/reference/cmu.md` 3.4).
+/// error if any session is still unencrypted (`docs/reference/cmu.md` §3.4).
 pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
     if failed {
         context.console.print_line(wording::ENABLING_FAILED);

@@ -1,4 +1,4 @@
-//! The `help` command (`docs/reference/cmu.md` 9.1).
+//! The `help` command (`docs/reference/cmu.md` §9.1).
 
 use super::{print_ambiguous, print_unknown};
 use crate::{

@@ -1,4 +1,4 @@
-//! Commands that inspect, change, and copy existing keys (`docs/reference/cmu.md` 9.13 to 9.19).
+//! Commands that inspect, change, and copy existing keys (`docs/reference/cmu.md` §9.13 to 9.19).
 //! CMU can't create keys.
 
 use dojo_base::event::{HsmChange, ToolEvent};

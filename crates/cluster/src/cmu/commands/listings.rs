@@ -1,4 +1,4 @@
-//! The `listUsers` and `getHSMInfo` commands (`docs/reference/cmu.md` 9.9 and 9.21).
+//! The `listUsers` and `getHSMInfo` commands (`docs/reference/cmu.md` §9.9 and 9.21).
 
 use dojo_base::event::ToolEvent;
 

@@ -1,5 +1,5 @@
 //! Commands for logins, modes, and connections: `info`, `server`, `exit`, `quit`, `loginHSM`, and
-//! `logoutHSM` (`docs/reference/cmu.md` 9.2 to 9.5, 9.7 and 9.8).
+//! `logoutHSM` (`docs/reference/cmu.md` §9.2 to 9.5, 9.7 and 9.8).
 
 use dojo_base::{event::ToolEvent, program::Outcome};
 
@@ -139,7 +139,7 @@ fn quit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop
     }
 }
 
-/// Prints the state of a connection without contacting the server (`docs/reference/cmu.md` 9.2).
+/// Prints the state of a connection without contacting the server (`docs/reference/cmu.md` §9.2).
 fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let Some((index, server)) = cmu.named_server(task.request.word(1)) else {
         return Ok(Next::Stop);

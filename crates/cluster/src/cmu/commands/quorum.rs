@@ -1,5 +1,5 @@
 //! Commands for quorum authentication: `registerQuorumPubKey`, `getToken`, `approveToken`,
-//! `listTokens`, `delToken`, `getMValue`, and `setMValue` (`docs/reference/cmu.md` 9.23 to 9.29).
+//! `listTokens`, `delToken`, `getMValue`, and `setMValue` (`docs/reference/cmu.md` §9.23 to 9.29).
 
 use dojo_base::{
     diagnosis::{self, Expected},
@@ -21,7 +21,7 @@ use crate::{
     inferred,
 };
 
-/// The maximum size of a registration token, in bytes (`docs/reference/hsm-model.md` 11).
+/// The maximum size of a registration token, in bytes (`docs/reference/hsm-model.md` §11).
 const MAX_REGISTRATION_TOKEN_SIZE: usize = 245;
 
 pub static REGISTER: CmuCommand = CmuCommand {

@@ -1,5 +1,5 @@
 //! The `syncUser` command, which copies a user from the selected server to another one
-//! (`docs/reference/cmu.md` 9.20).
+//! (`docs/reference/cmu.md` §9.20).
 //!
 //! Don't use this as a model for other commands. It sends one operation to each of two servers, so
 //! it runs once rather than looping, and it advances the clock past their latency instead of

@@ -1,5 +1,5 @@
 //! The `-2fa` option of `loginHSM`, `createUser`, and `changePswd`
-//! (`docs/reference/cmu.md` 9.7.1, 9.10.1 and 9.11; `docs/reference/hsm-model.md` 8).
+//! (`docs/reference/cmu.md` §9.7.1, 9.10.1 and 9.11; `docs/reference/hsm-model.md` §8).
 //!
 //! CMU requests a challenge from each server and writes the challenges' digests to a file. The user
 //! signs the digests and adds the signatures to the file. Each server then checks its own

@@ -1,5 +1,5 @@
 //! Commands that manage users: `createUser`, `deleteUser`, and `changePswd`
-//! (`docs/reference/cmu.md` 9.10 to 9.12).
+//! (`docs/reference/cmu.md` §9.10 to 9.12).
 
 use dojo_base::event::{HsmChange, ToolEvent};
 
@@ -112,7 +112,7 @@ fn create_user(target: &mut Target, task: &mut Task, context: &mut Context) -> R
         "CU" => UserType::Cu,
         "CO" | "PCO" => UserType::Co,
         _ => {
-            // The HSM checks the login before the arguments (`docs/reference/hsm-model.md` 12).
+            // The HSM checks the login before the arguments (`docs/reference/hsm-model.md` §12).
             target.require_login(true, context)?;
             return Err(bad_user_type().into());
         }
@@ -259,7 +259,7 @@ fn new_second_factor(
         return Ok(None);
     }
 
-    // In CMU, only officers can have a second factor (`docs/reference/errors.md` 4, 2fa-not-co).
+    // In CMU, only officers can have a second factor (`docs/reference/errors.md` §4, 2fa-not-co).
     if user_type == UserType::Cu {
         target.require_login(true, context)?;
         return Err(CommandError::from(HsmError::InvalidInput)
@@ -270,7 +270,7 @@ fn new_second_factor(
 }
 
 /// Parses a user type argument. `AU` is rejected like an unknown type, because customers can't act
-/// as the appliance user (`docs/reference/cmu.md` 7.2).
+/// as the appliance user (`docs/reference/cmu.md` §7.2).
 pub fn user_type(word: &str) -> Result<UserType, CommandError> {
     parse_user_type(word)
         .filter(|user_type| *user_type != UserType::Au)

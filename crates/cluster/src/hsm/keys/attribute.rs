@@ -50,7 +50,7 @@ pub enum Flag {
 
 impl Flag {
     /// Returns `false` if the flag can never be set on a key of this class
-    /// (`docs/reference/cloudhsm-cli-keys.md` 9).
+    /// (`docs/reference/cloudhsm-cli-keys.md` §9).
     pub fn applies_to(self, class: Class) -> bool {
         class.supports(self) && (self, class) != (Self::Derive, Class::Public)
     }

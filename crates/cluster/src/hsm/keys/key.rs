@@ -48,7 +48,7 @@ pub enum Lifetime {
 }
 
 /// The number of approvals required to use or manage a key
-/// (`docs/reference/cloudhsm-cli-keys.md` 3.4). A value below 2 means that none are required.
+/// (`docs/reference/cloudhsm-cli-keys.md` §3.4). A value below 2 means that none are required.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyQuorum {
     /// The approvals required to wrap, unwrap, share, or modify the key.
@@ -93,7 +93,7 @@ pub struct Key {
 
 impl Key {
     /// Creates a token key with CloudHSM CLI's default attributes
-    /// (`docs/reference/cloudhsm-cli-keys.md` 9).
+    /// (`docs/reference/cloudhsm-cli-keys.md` §9).
     ///
     /// The HSM fills in the owner, creation time, and origin attributes when it stores the key.
     pub fn new(class: Class, material: KeyMaterial, label: &str) -> Self {
@@ -180,7 +180,7 @@ impl Key {
     /// Returns the length in bytes that the tools report.
     ///
     /// For a public or private key, this differs from the nominal key size. For example, an RSA
-    /// public key reports twice its modulus length (`docs/reference/cloudhsm-cli-keys.md` 9).
+    /// public key reports twice its modulus length (`docs/reference/cloudhsm-cli-keys.md` §9).
     pub fn reported_length(&self) -> usize {
         let KeyMaterial {
             algorithm,

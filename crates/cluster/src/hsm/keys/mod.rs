@@ -1,5 +1,5 @@
-//! Key storage and access control on one HSM (`docs/reference/hsm-model.md` 6,
-//! `docs/reference/cloudhsm-cli-keys.md` 9).
+//! Key storage and access control on one HSM (`docs/reference/hsm-model.md` §6,
+//! `docs/reference/cloudhsm-cli-keys.md` §9).
 //!
 //! The HSM model does no cryptography. A tool runs a job to compute key material or a signature,
 //! then sends a [`KeyOperation`] for the HSM to authorize. If the HSM rejects it, the job's result
@@ -27,7 +27,7 @@ use sha2::{Digest, Sha256};
 
 use super::{Hsm, HsmError, PAGE_SIZE, SessionHandle, User, UserType};
 
-/// The lowest handle that an HSM assigns to a key (`docs/reference/hsm-model.md` 6.1).
+/// The lowest handle that an HSM assigns to a key (`docs/reference/hsm-model.md` §6.1).
 const FIRST_KEY: u32 = 6;
 
 /// Groups keys by handle into pages that are saved separately, so that changing a key only requires
@@ -142,7 +142,7 @@ impl Hsm {
     }
 
     /// Hashes the handle, owner, and shared users of every token key, so that HSMs can be compared
-    /// (`docs/reference/hsm-model.md` 9).
+    /// (`docs/reference/hsm-model.md` §9).
     pub fn key_hash(&self) -> String {
         let mut hash = Sha256::new();
         for key in self.keys().iter().filter(|key| key.is_token()) {

@@ -1,5 +1,5 @@
 //! Applies key operations and describes them for the audit log
-//! (`docs/reference/hsm-model.md` 10.3 and 10.5).
+//! (`docs/reference/hsm-model.md` §10.3 and 10.5).
 
 use std::rc::Rc;
 

@@ -11,18 +11,19 @@ use dojo_base::{
 use super::{Change, Class, Flag, Key, KeyOperation, Lifetime, MaskedKey, Source};
 use crate::hsm::{Hsm, HsmError, HsmType, Service, SessionHandle, UserType};
 
-/// The maximum length of a key's label or ID, in bytes (`docs/reference/cloudhsm-cli-keys.md` 4.2).
+/// The maximum length of a key's label or ID, in bytes
+/// (`docs/reference/cloudhsm-cli-keys.md` §4.2).
 pub const LABEL_MAX: usize = 127;
 
 /// The maximum number of users that a key can be shared with
-/// (`docs/reference/cloudhsm-cli-keys.md` 4.8).
+/// (`docs/reference/cloudhsm-cli-keys.md` §4.8).
 const SHARES_MAX: usize = 7;
 
-/// The maximum length of a generic secret, in bytes (`docs/reference/kmu.md` 6.9).
+/// The maximum length of a generic secret, in bytes (`docs/reference/kmu.md` §6.9).
 const SECRET_MAX: usize = 3_583;
 
 /// January 1, 2024, when clusters in FIPS mode dropped Triple DES key generation and PKCS #1 v1.5
-/// key wrapping (`docs/reference/cloudhsm-cli-keys.md` 4.15).
+/// key wrapping (`docs/reference/cloudhsm-cli-keys.md` §4.15).
 const FIPS_DEPRECATION: LabTime = LabTime::from_unix_seconds(1_704_067_200);
 
 fn require(condition: bool, error: HsmError) -> Result<(), HsmError> {
@@ -269,7 +270,7 @@ impl Hsm {
         )
     }
 
-    /// Checks that a key's owner can make this change (`docs/reference/cloudhsm-cli-keys.md` 9).
+    /// Checks that a key's owner can make this change (`docs/reference/cloudhsm-cli-keys.md` §9).
     fn check_attribute(&self, key: &Key, change: &Change) -> Result<(), HsmError> {
         let is_hsm2m = self.policy.hsm_type != HsmType::Hsm1;
         let is_allowed = match *change {

@@ -1,4 +1,4 @@
-//! The filters of EC2's describe operations (`docs/reference/road-from-an-empty-account.md` 11.5).
+//! The filters of EC2's describe operations (`docs/reference/cluster-setup.md` §11.5).
 //!
 //! Every filter in the service model is listed here, but a filter is simulated only if the
 //! simulated response includes the attribute it matches against.

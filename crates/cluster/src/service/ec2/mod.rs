@@ -1,5 +1,5 @@
 //! The EC2 and STS operations that cluster setup needs: describing the network and opening a
-//! cluster's ports (`docs/reference/lifecycle.md` 8).
+//! cluster's ports (`docs/reference/lifecycle.md` §8).
 
 mod filters;
 mod instance;

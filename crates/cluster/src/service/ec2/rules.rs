@@ -1,4 +1,4 @@
-//! Adds and removes the inbound rules of security groups (`docs/reference/lifecycle.md` 8).
+//! Adds and removes the inbound rules of security groups (`docs/reference/lifecycle.md` §8).
 
 use std::ops::RangeInclusive;
 

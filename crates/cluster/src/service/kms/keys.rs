@@ -1,5 +1,5 @@
 //! KMS keys in a CloudHSM key store, from creation to scheduled deletion
-//! (`docs/reference/road-from-an-empty-account.md` 12).
+//! (`docs/reference/cluster-setup.md` §12).
 
 use std::{collections::BTreeMap, ops::RangeInclusive, rc::Rc};
 

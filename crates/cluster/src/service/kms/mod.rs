@@ -1,5 +1,5 @@
 //! The parts of AWS KMS that use a cluster as a CloudHSM key store
-//! (`docs/reference/cloudhsm-cli-keys.md` 10, `docs/reference/road-from-an-empty-account.md` 12).
+//! (`docs/reference/cloudhsm-cli-keys.md` §10, `docs/reference/cluster-setup.md` §12).
 
 pub(super) mod keys;
 pub(super) mod stores;

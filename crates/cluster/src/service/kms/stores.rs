@@ -1,5 +1,5 @@
 //! The operations that create, connect, update, and delete a CloudHSM key store
-//! (`docs/reference/road-from-an-empty-account.md` 12).
+//! (`docs/reference/cluster-setup.md` §12).
 
 use dojo_base::{
     bytes::to_hex,

@@ -1,6 +1,6 @@
 //! Drills about the `cluster-coverage` field. In each one, an HSM was added while the cluster was
 //! in use, which left the users out of sync. The learner diagnoses and repairs them with CloudHSM
-//! CLI (`docs/reference/cloudhsm-cli.md` 14).
+//! CLI (`docs/reference/cloudhsm-cli.md` §14).
 
 use dojo_lesson::{Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserState};
 

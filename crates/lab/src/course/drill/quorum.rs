@@ -1,5 +1,5 @@
 //! Quorum drills, in which a colleague has prepared a quorum approval for creating a user, but the
-//! HSMs reject it (`docs/reference/hsm-model.md` 7).
+//! HSMs reject it (`docs/reference/hsm-model.md` §7).
 
 use dojo_lesson::{
     Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserKind, WorldChange,

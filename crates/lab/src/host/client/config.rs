@@ -1,5 +1,5 @@
 //! Generates the client's configuration files as `configure` writes them
-//! (`docs/reference/host.md` 3).
+//! (`docs/reference/host.md` §3).
 
 use dojo_base::saved;
 use dojo_cluster::cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config};
@@ -13,7 +13,7 @@ pub fn cli(flavour: Flavour, addresses: &[&str]) -> Config {
 }
 
 /// Returns the configuration file that ships with CloudHSM CLI, which has a placeholder instead of
-/// an IP address (`docs/reference/cloudhsm-cli.md` 2.4).
+/// an IP address (`docs/reference/cloudhsm-cli.md` §2.4).
 pub fn cli_as_installed(flavour: Flavour) -> String {
     cli(flavour, &[ADDRESS_PLACEHOLDER]).to_json()
 }
@@ -24,7 +24,7 @@ fn json(text: &str) -> String {
 }
 
 /// Returns CMU's configuration file for a list of server names and IP addresses. Like the real
-/// file, it has four-space indentation and no trailing newline (`docs/reference/host.md` 3.3).
+/// file, it has four-space indentation and no trailing newline (`docs/reference/host.md` §3.3).
 pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
     let server = |(name, hostname): &(String, String)| {
         format!(
@@ -70,7 +70,7 @@ pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
 }
 
 /// Returns the daemon's configuration file, which lists only the first server
-/// (`docs/reference/host.md` 3.2). `sucess_rate_weight` is misspelled in the real file too.
+/// (`docs/reference/host.md` §3.2). `sucess_rate_weight` is misspelled in the real file too.
 pub fn daemon(flavour: Flavour, servers: &[(String, String)]) -> String {
     let hostname = servers.first().map_or("", |(_, hostname)| hostname);
     let socket = match flavour {

@@ -1,5 +1,5 @@
 //! The Client SDK 3 daemon, which runs as a service on the client instance
-//! (`docs/reference/host.md` 10 and 14.3).
+//! (`docs/reference/host.md` §10 and 14.3).
 
 use dojo_base::saved;
 use dojo_cluster::{
@@ -49,7 +49,7 @@ pub const SERVICES: &[(Flavour, Service)] = &[
 ];
 
 /// Writes `cluster.info`, the list of HSMs that the daemon discovers when it starts
-/// (`docs/reference/host.md` 3.4). Does nothing if the daemon can't connect.
+/// (`docs/reference/host.md` §3.4). Does nothing if the daemon can't connect.
 pub fn write_cluster_info(world: &mut World, id: MachineId) {
     let Some(cluster) = connected_cluster(world, id) else {
         return;
@@ -74,7 +74,7 @@ pub fn write_cluster_info(world: &mut World, id: MachineId) {
 }
 
 /// Returns the line that the daemon writes to the system log once it has connected, or `None` if it
-/// can't connect (`docs/reference/host.md` 3.6).
+/// can't connect (`docs/reference/host.md` §3.6).
 pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
     connected_cluster(world, id).map(|_| "libevmulti_init: Ready !")
 }

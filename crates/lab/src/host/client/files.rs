@@ -25,7 +25,7 @@ pub trait ClientFiles {
     fn daemon_config(&self) -> &'static str;
 
     /// Returns the path of the `cluster.info` file, where a daemon lists the HSMs that it has
-    /// discovered (`docs/reference/host.md` 3.4). Daemon IDs start at 1.
+    /// discovered (`docs/reference/host.md` §3.4). Daemon IDs start at 1.
     fn cluster_info_path(&self, daemon: &str) -> String;
 
     /// Generates the daemon's configuration file for the HSM at this IP address.

@@ -1,5 +1,5 @@
 //! Defines the CloudHSM client packages and builds a lab's machines with them installed
-//! (`docs/reference/host.md` 3.1, 8 and 14, `docs/reference/cloudhsm-cli.md` 2.1).
+//! (`docs/reference/host.md` §3.1, 8 and 14, `docs/reference/cloudhsm-cli.md` §2.1).
 
 use dojo_base::{
     clock::{Era, LabTime},
@@ -209,7 +209,7 @@ fn set_up_sdk_5(machine: &mut Machine, at: LabTime) {
 }
 
 /// Creates the directories and files that a Linux package installs. Existing configuration files
-/// are kept, and new ones list no HSMs (`docs/reference/host.md` 3.3).
+/// are kept, and new ones list no HSMs (`docs/reference/host.md` §3.3).
 fn set_up_on_linux(machine: &mut Machine, configurations: &[(&str, String)], at: LabTime) {
     let files = &mut machine.files;
     for (directory, owner) in [
@@ -313,7 +313,7 @@ fn put_windows_programs(machine: &mut Machine, software: Software, at: LabTime) 
         ("cloudhsm_mgmt_util", 2_093_568),
         ("configure", 7_140_864),
         ("key_mgmt_util", 1_898_496),
-        // AWS's documentation from 2023 uses this path (`docs/reference/host.md` 17).
+        // AWS's documentation from 2023 uses this path (`docs/reference/host.md` §17).
         (r"bin\configure", 7_140_864),
     ];
     let sdk_5 = [

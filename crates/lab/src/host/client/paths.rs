@@ -5,14 +5,14 @@ use dojo_machine::Flavour;
 
 /// Extends [`Flavour`] with the standard locations of the CloudHSM client's files.
 pub trait ClientPaths {
-    /// Returns the path of CMU's configuration file (`docs/reference/cmu.md` 2.1).
+    /// Returns the path of CMU's configuration file (`docs/reference/cmu.md` §2.1).
     fn cmu_config(self) -> &'static str;
 
-    /// Returns the path of the daemon's configuration file (`docs/reference/host.md` 3.2).
+    /// Returns the path of the daemon's configuration file (`docs/reference/host.md` §3.2).
     fn daemon_config(self) -> &'static str;
 
     /// Returns the path of CloudHSM CLI's configuration file
-    /// (`docs/reference/cloudhsm-cli.md` 2.1).
+    /// (`docs/reference/cloudhsm-cli.md` §2.1).
     fn cli_config(self) -> &'static str;
 
     /// Returns the default path of CloudHSM CLI's log file.

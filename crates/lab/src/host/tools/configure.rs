@@ -1,5 +1,5 @@
 //! The Client SDK 3 `configure` tool. Only the options that set which HSMs the client connects to
-//! are simulated (`docs/reference/cmu.md` 2.3, `docs/reference/host.md` 9).
+//! are simulated (`docs/reference/cmu.md` §2.3, `docs/reference/host.md` §9).
 
 use dojo_cluster::{client::CMU_PORT, inferred, inferred::fill};
 use dojo_machine::{ProgramContext, SimpleProgram};
@@ -12,7 +12,7 @@ use crate::host::ClientFiles;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Configure;
 
-/// The usage text, printed for `--help` and for invalid arguments (`docs/reference/host.md` 9.1).
+/// The usage text, printed for `--help` and for invalid arguments (`docs/reference/host.md` §9.1).
 const SYNTAX: &str = "\
 configure -h | --help
           -a <ENI IP address>

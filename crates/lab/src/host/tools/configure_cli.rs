@@ -1,5 +1,5 @@
 //! The `configure-cli` tool, which edits CloudHSM CLI's configuration file
-//! (`docs/reference/cloudhsm-cli.md` 2.3).
+//! (`docs/reference/cloudhsm-cli.md` §2.3).
 
 use dojo_base::{
     arguments,
@@ -27,7 +27,7 @@ use crate::host::{ClientPaths, client::config};
 pub struct ConfigureCli;
 
 /// The published usage text for all of the Client SDK 5 configure tools, with trailing spaces
-/// removed (`docs/reference/cloudhsm-cli.md` 2.3).
+/// removed (`docs/reference/cloudhsm-cli.md` §2.3).
 const SYNTAX: &str = "\
 configure-[ pkcs11 | dyn | jce | cli ][ .exe ]
                    -a <ENI IP address>
@@ -67,7 +67,7 @@ const CLIENT_CERTIFICATE: Opt = option(
 const CLIENT_KEY: Opt = option("client-key-hsm-tls-file", "CLIENT KEY HSM TLS FILE");
 
 /// The subcommand that adds another cluster to the configuration
-/// (`docs/reference/cloudhsm-cli-keys.md` 8.2).
+/// (`docs/reference/cloudhsm-cli-keys.md` §8.2).
 const ADD_CLUSTER: CommandSpec = CommandSpec {
     name: "add-cluster",
     about: inferred::ABOUT_ADD_CLUSTER,
@@ -95,7 +95,7 @@ const REMOVE_CLUSTER: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// The tool's options (`docs/reference/cloudhsm-cli.md` 2.3). Options from later versions (section
+/// The tool's options (`docs/reference/cloudhsm-cli.md` §2.3). Options from later versions (section
 /// 16) come after the ones in the published usage text.
 pub static TABLE: CommandSpec = CommandSpec {
     name: "configure-cli",
@@ -143,7 +143,7 @@ pub static TABLE: CommandSpec = CommandSpec {
 };
 
 /// The error for `--cluster-id` without AWS credentials, which the tool needs to look up the
-/// cluster's IP addresses (`docs/reference/cloudhsm-cli.md` 2.3).
+/// cluster's IP addresses (`docs/reference/cloudhsm-cli.md` §2.3).
 const NO_CREDENTIALS: &str = "No credentials in the property bag";
 
 impl SimpleProgram for ConfigureCli {

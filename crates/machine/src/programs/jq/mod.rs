@@ -1,4 +1,4 @@
-//! `jq`, the JSON processor, modeled on jq 1.5 in Amazon Linux 2 (`docs/reference/host.md` 5).
+//! `jq`, the JSON processor, modeled on jq 1.5 in Amazon Linux 2 (`docs/reference/host.md` §5).
 //!
 //! [`Jq`] handles the command line, reads input values with [`json`], and runs the [`filter`] on
 //! each one. Built-in functions are written either in Rust ([`functions`]) or in jq's own language

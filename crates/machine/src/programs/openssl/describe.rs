@@ -1,5 +1,5 @@
 //! Formats certificates and CSRs for display, including names, dates, and the output of `-text`
-//! (`docs/reference/road-from-an-empty-account.md` 7.4).
+//! (`docs/reference/cluster-setup.md` §7.4).
 
 use dojo_base::{
     bytes::to_hex,

@@ -1,5 +1,5 @@
 //! Error messages from the OpenSSL library. The error codes, source files, and line numbers match
-//! OpenSSL 1.0.2k (`docs/reference/host.md` 7 and 19).
+//! OpenSSL 1.0.2k (`docs/reference/host.md` §7 and 19).
 
 use crate::{files::FileError, support::wording};
 

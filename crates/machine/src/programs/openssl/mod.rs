@@ -1,6 +1,6 @@
 //! The `openssl` program, which handles keys, signatures, digests, and certificates
-//! (`docs/reference/host.md` 7). It behaves like OpenSSL 1.0.2 in the 2023 era and like OpenSSL 3.2
-//! in the 2026 era.
+//! (`docs/reference/host.md` §7). It behaves like OpenSSL 1.0.2 in the 2023 era and like OpenSSL
+//! 3.2 in the 2026 era.
 //!
 //! Each command, such as `genrsa`, is a plain function that takes a [`Call`]. When it needs a
 //! passphrase, a job's output, or the rest of standard input, it returns early with a [`Need`].

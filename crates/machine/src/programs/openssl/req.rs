@@ -1,5 +1,5 @@
 //! `openssl req`, which creates a certificate signing request (CSR) or a self-signed certificate,
-//! or displays an existing CSR (`docs/reference/host.md` 7.2).
+//! or displays an existing CSR (`docs/reference/host.md` §7.2).
 
 use dojo_base::{
     bytes::{Bytes, to_hex},

@@ -1,5 +1,5 @@
 //! The subject of a new certificate or CSR, which `req` takes from `-subj` or prompts for field by
-//! field (`docs/reference/host.md` 7.2).
+//! field (`docs/reference/host.md` §7.2).
 
 use dojo_base::crypto::x509::{ATTRIBUTES, Name};
 

@@ -1,5 +1,5 @@
 //! `openssl verify`, which checks the chain from a certificate to a trusted root
-//! (`docs/reference/host.md` 7.5 and 7.6).
+//! (`docs/reference/host.md` §7.5 and 7.6).
 
 use dojo_base::{
     crypto::x509::{Certificate, Chain, ChainError, Kind, Task, TaskOutput},

@@ -1,5 +1,5 @@
 //! Messages from OpenSSL 3, the version installed on machines in the 2026 era
-//! (`docs/reference/road-from-an-empty-account.md` 7).
+//! (`docs/reference/cluster-setup.md` §7).
 
 use crate::{files::FileError, support::wording};
 

@@ -1,5 +1,5 @@
 //! `openssl x509`, which signs a certificate signing request (CSR) or displays a certificate
-//! (`docs/reference/host.md` 7.3 and 7.4).
+//! (`docs/reference/host.md` §7.3 and 7.4).
 
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},

@@ -1,4 +1,4 @@
-//! `sed`, the stream editor, modeled on GNU sed (`docs/reference/host.md` 5).
+//! `sed`, the stream editor, modeled on GNU sed (`docs/reference/host.md` §5).
 //!
 //! [`Sed`] runs one *cycle* per line: it reads the line into the pattern space, runs the commands
 //! that [`script`] parsed, and prints the result. A `$` address and the `n` and `N` commands depend

@@ -1,5 +1,5 @@
 //! The cmd built-in `copy`, which copies files or concatenates them with `+`
-//! (`docs/reference/host.md` 14.4).
+//! (`docs/reference/host.md` §14.4).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! The cmd built-in `dir`, which lists the contents of folders (`docs/reference/host.md` 14.4).
+//! The cmd built-in `dir`, which lists the contents of folders (`docs/reference/host.md` §14.4).
 
 use std::cmp::Ordering;
 

@@ -1,5 +1,5 @@
 //! The Windows `msiexec /i` command, which installs one of the simulator's packages
-//! (`docs/reference/host.md` 14.3).
+//! (`docs/reference/host.md` §14.3).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,5 @@
 //! The Windows `net start` and `net stop` commands, which list, start, and stop services
-//! (`docs/reference/host.md` 14.3).
+//! (`docs/reference/host.md` §14.3).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! The cmd built-in `type`, which prints files (`docs/reference/host.md` 14.4).
+//! The cmd built-in `type`, which prints files (`docs/reference/host.md` §14.4).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! The Bash built-ins that need access to the shell's state (`docs/reference/host.md` 4).
+//! The Bash built-ins that need access to the shell's state (`docs/reference/host.md` §4).
 //!
 //! Other built-ins of the real shell, such as `echo`, are implemented as ordinary programs. Most of
 //! the `run_*` methods here return the command's exit status.

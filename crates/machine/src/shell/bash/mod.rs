@@ -1,4 +1,4 @@
-//! Bash 4.2, as shipped with Amazon Linux 2 (`docs/reference/host.md` 4 and 5).
+//! Bash 4.2, as shipped with Amazon Linux 2 (`docs/reference/host.md` §4 and 5).
 //!
 //! Errors use the real shell's wording, and features that aren't simulated produce a notice.
 //!

@@ -1,5 +1,5 @@
 //! The cmd built-ins that change the shell's state or parse their own command line
-//! (`docs/reference/host.md` 14.4).
+//! (`docs/reference/host.md` §14.4).
 //!
 //! Other built-ins of the real shell, such as `dir`, are implemented as ordinary programs. In this
 //! module, `tail` is the text that follows the command's name.

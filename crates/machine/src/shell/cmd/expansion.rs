@@ -1,5 +1,5 @@
 //! Variable expansion in cmd: `%NAME%`, `!NAME!`, batch file arguments, and `for` variables
-//! (`docs/reference/host.md` 14).
+//! (`docs/reference/host.md` §14).
 //!
 //! Each kind of expansion stops substituting once its result is longer than [`LINE_MAX`], which
 //! limits how much memory a line can use.

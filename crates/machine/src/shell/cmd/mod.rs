@@ -1,5 +1,5 @@
 //! Emulates cmd on Windows Server 2019, and the subset of PowerShell that setup guides use
-//! (`docs/reference/host.md` 14).
+//! (`docs/reference/host.md` §14).
 //!
 //! Both shells parse a line into a [`Node`] and push it onto a stack of [`Task`]s. The
 //! [`Interpreter`] pops and runs tasks, which can push more, until it has to wait for a program or

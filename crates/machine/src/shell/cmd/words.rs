@@ -1,4 +1,4 @@
-//! Splits a cmd command into its name and arguments (`docs/reference/host.md` 14).
+//! Splits a cmd command into its name and arguments (`docs/reference/host.md` §14).
 
 /// A simple command, split into its name and the rest of the line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

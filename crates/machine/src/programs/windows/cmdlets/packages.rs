@@ -1,4 +1,4 @@
-//! Cmdlets that download, extract, and install packages (`docs/reference/host.md` 14.3).
+//! Cmdlets that download, extract, and install packages (`docs/reference/host.md` §14.3).
 
 use super::{
     definition::{Definition, Parameters},

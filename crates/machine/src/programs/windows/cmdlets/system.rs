@@ -1,4 +1,4 @@
-//! Cmdlets that manage services and display the date (`docs/reference/host.md` 14.3).
+//! Cmdlets that manage services and display the date (`docs/reference/host.md` §14.3).
 
 use super::{
     definition::{Definition, Parameters},

@@ -1,5 +1,5 @@
 //! Word expansion: braces, tildes, parameters, command substitution, arithmetic, field splitting,
-//! globbing, and quote removal (`docs/reference/host.md` 4).
+//! globbing, and quote removal (`docs/reference/host.md` §4).
 //!
 //! A command substitution has to run as a child process, and the shell can't block while it waits.
 //! Instead, expansion stops with [`Halt::NeedsOutput`]. The interpreter runs the command, stores

@@ -1,5 +1,5 @@
 //! The subset of PowerShell that setup guides use: commands, quotes, variables, pipes,
-//! redirections, and assignments (`docs/reference/host.md` 14.3 to 14.6).
+//! redirections, and assignments (`docs/reference/host.md` §14.3 to 14.6).
 //!
 //! The rest of the language produces a notice. Statements are parsed into the same tree as cmd's
 //! and run by the same [`Interpreter`], so this module only adds the syntax and the simple
