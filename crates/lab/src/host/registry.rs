@@ -50,15 +50,15 @@ mod lookup {
 mod lookup {
     use std::cell::{Cell, RefCell};
 
-    use dojo_machine::Code;
+    use dojo_machine::ProgramCode;
 
     thread_local! {
-        static GROUPS: RefCell<Vec<&'static [Code]>> = const { RefCell::new(Vec::new()) };
+        static GROUPS: RefCell<Vec<&'static [ProgramCode]>> = const { RefCell::new(Vec::new()) };
         static MISSES: Cell<u64> = const { Cell::new(0) };
     }
 
-    pub fn code(id: &str) -> Option<&'static Code> {
-        let code = GROUPS.with_borrow(|groups| Code::find(groups, id));
+    pub fn code(id: &str) -> Option<&'static ProgramCode> {
+        let code = GROUPS.with_borrow(|groups| ProgramCode::find(groups, id));
         if code.is_none() {
             MISSES.set(MISSES.get() + 1);
         }
@@ -66,7 +66,7 @@ mod lookup {
     }
 
     /// Makes a group of programs available.
-    pub fn register(group: &'static [Code]) {
+    pub fn register(group: &'static [ProgramCode]) {
         GROUPS.with_borrow_mut(|groups| groups.push(group));
     }
 
