@@ -33,8 +33,8 @@ use crate::{
 /// Properties for [`Workspace`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct WorkspaceProps {
-    /// The lab to open. It's read only on the first render, so to open a different lab, give the
-    /// component a new `key`.
+    /// The lab to open. Changes after the first render are ignored, so give the component a new
+    /// `key` to open a different lab.
     pub address: LabAddress,
     /// The lab's built-in lesson, or `None` for a sandbox, task, or custom lesson.
     pub lesson: Option<Rc<Lesson>>,

@@ -72,8 +72,8 @@ fn recovers_from_redirect_with_empty_cache() {
     check_redirects(redirect_with_empty_cache, 3);
 }
 
-/// Runs `scenario` once for each way of redirecting the main page and checks that the app recovers.
-/// Except under `make test-long`, this tries only the redirect that `shard` selects.
+/// Runs `scenario` with the main page redirected and checks that the app recovers. `make test-long`
+/// tries every kind of redirect. Other runs try only the one that `shard` selects.
 fn check_redirects(scenario: Scenario, shard: usize) {
     let page = Page::start_nonblocking();
     let redirects = [

@@ -231,7 +231,8 @@ fn optional_suffix(step: &Step) -> &'static str {
     if step.optional { " (optional)" } else { "" }
 }
 
-/// Announces the end of a lesson, with the next lesson, a drill's findings, and a summary.
+/// Formats the message for a completed lesson. It suggests the next lesson, explains what was wrong
+/// if this was a drill, and summarizes the attempt.
 fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
     if let Some(next) = &lesson.next {

@@ -428,7 +428,8 @@ impl<'a> DaemonClient<'a> {
         DaemonError::Failed(self.reported_error(error), self.node_results(&results))
     }
 
-    /// Contacts each HSM in turn for a read-only `command`.
+    /// Checks which HSMs can serve a read-only command. `command` is the name that scheduled faults
+    /// are matched against. Fails if any HSM rejects the command or none is connected.
     fn read(&mut self, command: &str) -> Result<ServerResults, DaemonError> {
         let ClusterClient {
             connections,

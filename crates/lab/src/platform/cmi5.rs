@@ -195,10 +195,9 @@ impl Statement {
         }
     }
 
-    /// Builds the statement for a mistake or drill.
-    ///
-    /// cmi5 allows such statements but doesn't define them (section 7.1.3), so this one uses the
-    /// platform's context without adding a category.
+    /// Builds the xAPI `answered` statement that reports a mistake or a completed drill. This is a
+    /// "cmi5 allowed" statement (section 7.1.3), so it uses the platform's context template but
+    /// omits the cmi5 category activity.
     pub fn answered(
         interaction: &Interaction,
         (launch, data): (&Launch, &LaunchData),

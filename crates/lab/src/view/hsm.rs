@@ -105,7 +105,6 @@ pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
     }
 }
 
-/// Returns `true` if the diagram highlights `user` because they're locked out or logged in.
 pub(super) fn is_highlighted(hsm: &Hsm, user: &User) -> bool {
     hsm.is_locked(user) || is_logged_in(hsm, user)
 }

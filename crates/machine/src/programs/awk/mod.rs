@@ -38,7 +38,6 @@ const EXIT_FATAL: i32 = 2;
 /// The maximum size, in bytes, of a string value, the buffered input, or the buffered output.
 const MAX_STRING_LEN: usize = 16 << 20;
 
-/// The initial values of the special variables that hold separators.
 const DEFAULT_SEPARATORS: [(&str, &str); 5] = [
     ("FS", " "),
     ("OFS", " "),

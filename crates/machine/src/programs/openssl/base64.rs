@@ -1,4 +1,4 @@
-//! `openssl base64` and `openssl enc -base64`. The ciphers of `enc` aren't simulated.
+//! `openssl base64` and `openssl enc -base64`. Encryption with `enc` isn't simulated.
 
 use super::{
     call::{Call, Stop},

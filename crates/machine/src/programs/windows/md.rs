@@ -1,4 +1,4 @@
-//! The cmd built-in `md` (or `mkdir`), which creates folders along with any missing parents.
+//! The cmd built-in `md` (or `mkdir`), which creates directories, including any missing parents.
 
 use serde::{Deserialize, Serialize};
 
