@@ -54,6 +54,8 @@ fn no_inferred_message_is_duplicated_elsewhere() {
         .replacen("(\"Connection refused.\", context)", "", 1)
         // The AWS CLI has the same message, but there it comes from Python and isn't inferred.
         .replacen("argument --{}: expected one argument", "", 1)
+        // cmd has an unrelated message that starts like one of CloudHSM CLI's.
+        .replacen("Environment variable {prefix} not defined", "", 1)
         // Public sources confirm these messages for KMU and the AWS API.
         .replace("(-e) is missing or invalid", "")
         .replace("'{id}' was not found.", "");
