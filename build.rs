@@ -1,5 +1,5 @@
-//! Keeps relocations in the web app's release build, because `scripts/seal` needs them to split the
-//! app into chunks.
+//! Tells the linker to keep relocations in the web app's release build. `scripts/seal` needs them
+//! to split the WebAssembly module into separately downloaded chunks.
 
 #![allow(
     clippy::disallowed_macros,

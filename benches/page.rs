@@ -2,8 +2,9 @@
 //! `docs/benchmarks.md` for the results.
 //!
 //! Sizes are the bytes that the browser receives, compressed with `gzip -9`. Times are measured
-//! inside the page, against a warm server. Because they depend on the machine, missing a budget
-//! doesn't fail the run. `make bench` builds the app, fetches the tools, and runs this benchmark.
+//! inside the page, after the server has warmed up. They vary with the machine, so exceeding a
+//! budget doesn't fail the run. `make bench` builds the app, fetches the tools, and runs this
+//! benchmark.
 
 #![allow(
     clippy::disallowed_macros,
@@ -44,10 +45,11 @@ const FRAME_BUDGET_MS: f64 = 16.0;
 const LARGE_OUTPUT_BUDGET_MS: f64 = 100.0;
 const MEMORY_BUDGET_MB: f64 = 100.0;
 
-/// The maximum ratio of the time per command at the end of a long session to that in a new session.
+/// How many times slower a command may be at the end of a long session than in a new session.
 const SLOWDOWN_BUDGET: f64 = 1.5;
 
-/// The budget for a first visit's load time, as a fraction of learnGitBranching's load time.
+/// The budget for a first visit's load time, as a fraction of the load time for learnGitBranching
+/// (a comparable in-browser tutorial).
 const FIRST_VISIT_BUDGET: f64 = 0.5;
 
 /// How many page loads to measure. One extra load runs first to warm up the server and browser.
@@ -130,7 +132,7 @@ const RUN_FIRST_COMMAND: &str = "
     }).observe(document, { childList: true, subtree: true, characterData: true });";
 
 /// A script that sets `window.promptAt` when the first prompt appears and `window.wholeAt` when the
-/// Users table appears. That table needs the last chunk, so it marks the end of loading.
+/// Users table appears. The table's code is downloaded last, so it marks the end of loading.
 const WATCH_PAGE_LOAD: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
@@ -326,7 +328,6 @@ fn command_response() {
     time_list_users(&page, SCROLLBACK_RUNS, FRAME_BUDGET_MS);
 }
 
-/// Runs `listUsers` `runs` times and reports how long each phase takes.
 fn time_list_users(page: &Page, runs: usize, budget: f64) {
     println!(
         "listUsers with {} lines of scrollback",
@@ -441,7 +442,6 @@ fn time_per_command(rounds: &[Vec<Timing>]) -> f64 {
     (0..ROUND.len()).map(fastest).sum::<f64>() / ROUND.len() as f64
 }
 
-/// Prints the number of DOM nodes and the size of the WebAssembly memory.
 fn report_memory(page: &Page, label: &str) {
     let nodes: u32 = page.eval("document.evaluate('count(//node())', document).numberValue");
     println!("{label}: {nodes} DOM nodes");
@@ -573,7 +573,6 @@ fn report_percentiles(label: &str, times: &mut [f64], budget: f64) {
     }
 }
 
-/// Prints a measurement and the fraction of its budget that it uses.
 fn report(label: &str, value: f64, unit: &str, budget: f64) {
     println!(
         "{label:36} {value:8.1} {unit}  {:5.2} of the budget",

@@ -49,7 +49,7 @@ fn main() {
     {
         return measure_one_run(Path::new(state), line);
     }
-    // `cargo test --all-targets` runs benchmarks without this flag.
+    // Only `cargo bench` passes `--bench`. Skip the slow run under `cargo test --all-targets`.
     if !args.iter().any(|arg| arg == "--bench") {
         return;
     }

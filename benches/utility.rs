@@ -86,7 +86,6 @@ fn run_to_completion(lab: &mut Lab, line: &str) {
     black_box(effects);
 }
 
-/// Calls `operation` `runs` times and returns its fastest time in nanoseconds.
 fn fastest_nanos<T>(runs: usize, mut operation: impl FnMut() -> T) -> f64 {
     (0..runs)
         .map(|_| {
@@ -97,7 +96,6 @@ fn fastest_nanos<T>(runs: usize, mut operation: impl FnMut() -> T) -> f64 {
         .fold(f64::INFINITY, f64::min)
 }
 
-/// Measures CMU commands that don't change any state.
 fn read_only_commands(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("commands");
     group.throughput(Throughput::Elements(1));
@@ -218,8 +216,8 @@ fn activation(criterion: &mut Criterion) {
     });
 }
 
-/// Measures saving a lab, which the web app does after every command, and checks that it doesn't
-/// slow down much as more commands are run.
+/// Measures saving a lab, which the web app does after every command. Also checks that saving
+/// doesn't get much slower as the session gets longer.
 fn saving(criterion: &mut Criterion) {
     let lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
     println!(
