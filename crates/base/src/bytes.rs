@@ -56,8 +56,8 @@ pub fn to_hex(bytes: &[u8]) -> String {
     digits
 }
 
-/// Decodes hex in either case. Returns `None` if `digits` has an odd length or contains anything
-/// but hex digits.
+/// Decodes uppercase or lowercase hex. Returns `None` if `digits` has an odd length or contains
+/// anything but hex digits.
 pub fn from_hex(digits: &str) -> Option<Vec<u8>> {
     digits.as_bytes().chunks(2).map(decode_hex_pair).collect()
 }

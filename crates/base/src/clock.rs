@@ -13,7 +13,7 @@ const EPOCH_UNIX_SECONDS: u64 = 1_683_900_131;
 const MICROS_PER_SECOND: u64 = 1_000_000;
 const SECONDS_PER_DAY: u64 = 86_400;
 
-/// The number of days from the lab epoch to 2026-09-14.
+/// The number of days from the lab epoch to 2026-09-14, when the 2026 era starts.
 const DAYS_UNTIL_2026_ERA: u64 = 1_221;
 
 /// A point in simulated time, in microseconds since the lab epoch (2023-05-12T14:02:11Z).

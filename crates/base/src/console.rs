@@ -26,8 +26,8 @@ pub enum Effect {
     },
     /// Prints a program's output. The front end doesn't add a line break.
     Print(Text),
-    /// Prints to the standard error of a standalone tool. In a shell, both output streams go to the
-    /// terminal.
+    /// Prints to standard error when a tool runs standalone (outside the emulated shell). Inside
+    /// the shell, both output streams go to the terminal.
     PrintError(Text),
     /// Shows a message from the simulator itself, set apart from program output.
     Notice(String),
@@ -59,15 +59,16 @@ pub enum Effect {
     },
     /// Runs a cryptographic job. The front end sends the job's output back as an input.
     RunJob(Job),
-    /// Signals that the program's code hasn't been downloaded yet. The web app detects this by
-    /// trying an input on a throwaway copy of the lab, so the real lab never produces this effect.
+    /// Signals that the program's code hasn't been downloaded yet. Only a throwaway copy of the lab
+    /// produces this effect: the web app tries an input on the copy first, then holds the input
+    /// back until the code has loaded.
     AwaitCode,
-    /// Opens a file in the front end's editor. The front end sends back an input with the saved
-    /// text, or a failure if the learner quit without saving.
+    /// Opens a file in the front end's editor. The front end replies with the saved text, or with a
+    /// failure if the learner quit without saving.
     Edit(EditRequest),
     /// Signals that the learner's progress through the lesson has changed.
     Progress,
-    /// Shows the coach note that has this ID in the current lesson.
+    /// Shows the current lesson's coach note with this ID.
     Coach(String),
     /// Signals that the terminal's last program exited with this status.
     Exit(i32),
@@ -93,7 +94,7 @@ pub struct Prompt {
     pub kind: PromptKind,
 }
 
-/// How a front end treats the input at a [`Prompt`].
+/// How the front end reads and echoes the input at a [`Prompt`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PromptKind {
     /// A command, which starts a new block on the screen and is added to the history.
@@ -116,7 +117,7 @@ impl Prompt {
         }
     }
 
-    /// Creates a prompt for a question that a running command asks.
+    /// Creates a prompt for a question from the running command.
     pub fn answer(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -247,7 +248,7 @@ fn output(text: &str) -> Text {
     Text::of(Meaning::Output, escape_output(text))
 }
 
-/// Converts `text` to terminal output, marking each of the `passwords` in it as a secret.
+/// Converts `text` to terminal output, marking any occurrence of `passwords` as a secret.
 ///
 /// Use this for error messages that quote a command line, so that the passwords are masked when the
 /// screen is saved. Control characters are escaped as in [`Console::print`].

@@ -1,7 +1,7 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each submodule holds the deprecated aliases for one of this crate's modules, which re-exports
-//! them at their original paths.
+//! Each submodule holds the deprecated aliases for one of this crate's modules. That module
+//! re-exports the aliases, so their original paths still work.
 
 use crate::{
     console::{Console, Effect},

@@ -1,8 +1,8 @@
 //! Explains why a tool rejected a file.
 //!
 //! The real tools report a file in the wrong encoding or format with a generic error. A simulated
-//! tool prints that same error and then adds a notice from this module. Call it only after a file
-//! has been rejected: it names the likely cause and doesn't decide what a tool accepts.
+//! tool prints that same error and then adds a notice from this module. These functions only
+//! identify the likely cause, so call them after a tool rejects a file, not to validate the file.
 
 use std::fmt;
 
@@ -57,8 +57,8 @@ pub enum Cause {
 
 /// The reason a file isn't what a tool expected.
 ///
-/// It displays as the rest of a sentence that starts with the file's name, followed by the fix: "is
-/// in UTF-16. Save it as UTF-8 without a byte-order mark."
+/// The `Display` output is meant to follow the file's name. It states the problem and then suggests
+/// a fix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnosis {
     /// What the file should have been.
@@ -74,7 +74,7 @@ pub fn diagnose(bytes: &[u8], expected: Expected) -> Option<Diagnosis> {
 }
 
 /// Builds a notice that explains why the file `name` was rejected, or returns `None` if
-/// [`diagnose`] finds nothing wrong. Any command that the notice suggests uses `name` as its file.
+/// [`diagnose`] finds nothing wrong. `name` is also substituted into any suggested command.
 pub fn explain(name: &str, bytes: &[u8], expected: Expected) -> Option<String> {
     let explanation = diagnose(bytes, expected)?.to_string().replace("FILE", name);
     Some(format!("{name} {explanation}"))
@@ -247,7 +247,6 @@ impl fmt::Display for Diagnosis {
     }
 }
 
-/// Returns a plain-English description of a PEM block with this label.
 fn describe(label: &str) -> &'static str {
     match label {
         "CERTIFICATE" => "a certificate",

@@ -46,7 +46,7 @@ pub enum ToolEvent {
     /// `openssl verify` accepted a chain of `length` certificates. `root` is the common name of the
     /// last one.
     ChainVerified { root: String, length: usize },
-    /// An `aws` command succeeded.
+    /// An `aws` command succeeded. `operation` is the command's name, such as `create-hsm`.
     #[strum(serialize = "service-answered")]
     ServiceResponded { operation: String },
     /// A shell command contained a literal placeholder, such as `<NewPassword>`.
@@ -54,7 +54,7 @@ pub enum ToolEvent {
     /// A password is visible on screen. `alone` is `true` if it was typed on a line by itself, or
     /// `false` if it followed `--password`.
     PasswordShown { alone: bool },
-    /// A shell command was entered in an HSM tool.
+    /// The learner typed a shell command at an HSM tool's prompt.
     ShellCommandTyped,
     /// The learner answered a prompt. For a multiple-choice prompt, `answer` is the choice in
     /// lowercase, or `"invalid"`. For a free-text prompt, it's `"given"` or `"blank"`.
@@ -80,7 +80,7 @@ pub enum ToolEvent {
     },
     /// CMU turned on end-to-end encryption.
     E2eEnabled,
-    /// A tool listed the users of one HSM.
+    /// A tool listed the users on one HSM.
     UsersListed {
         program: &'static str,
         address: String,
@@ -91,14 +91,14 @@ pub enum ToolEvent {
     HsmInfoShown,
     /// CMU saved a certificate. `kind` is the certificate type number that was passed to `getCert`.
     CertificateSaved { kind: u32 },
-    /// A tool printed the quorum minimum value of a service on one HSM.
+    /// A tool printed a service's quorum minimum value (the M in M of N) for one HSM.
     MValueShown { service: u16, address: String },
-    /// A tool listed the quorum tokens of one HSM.
+    /// A tool listed the quorum tokens on one HSM.
     TokensListed {
         program: &'static str,
         address: String,
     },
-    /// The terminal had a quorum token, but that token no longer exists on any HSM.
+    /// The terminal's quorum token no longer exists on any HSM.
     TokenGone,
     /// A tool listed keys. For CMU, `verbose` is `true` if the list included each key's hash.
     KeysListed {
@@ -166,7 +166,7 @@ pub enum HsmChange {
     KeySigned(EventKey),
     KeyVerified(EventKey),
     KeyWrapped(EventKey),
-    /// A key file was written.
+    /// A tool wrote the key's PEM file.
     KeySaved(EventKey),
 }
 
@@ -180,7 +180,7 @@ pub struct EventKey {
     pub class: &'static str,
 }
 
-/// The tool and user that made an [`HsmChange`], and the HSM that it was made on.
+/// Which tool and user made an [`HsmChange`], and on which HSM.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EventOrigin {
     /// The tool that made the change.
@@ -189,7 +189,7 @@ pub struct EventOrigin {
     pub by: String,
     /// The HSM's IP address.
     pub address: String,
-    /// Whether the command went to only this HSM, in CMU's server mode.
+    /// Whether the command targeted only this HSM because CMU was in server mode.
     pub alone: bool,
     /// Whether the tool ran in single command mode instead of interactively.
     pub single: bool,
@@ -201,7 +201,7 @@ pub struct EventOrigin {
 pub struct Rejection {
     /// The program that rejected the command.
     pub program: &'static str,
-    /// The name of the command, or an empty string if the failure wasn't about a particular one.
+    /// The command's name, or an empty string if the failure isn't tied to a specific command.
     pub command: String,
     /// The error's ID, as listed in section 4 of `docs/reference/errors.md`.
     pub reason: &'static str,

@@ -7,7 +7,7 @@
 //!
 //! - [`program`], [`console`], [`event`], and [`replay`] make up the interface between programs,
 //!   front ends, and lessons.
-//! - [`clock`] has simulated time, and [`versions`] lists the software of each era.
+//! - [`clock`] provides simulated time, and [`versions`] lists the software versions for each era.
 //! - [`text`], [`arguments`], and [`diagnosis`] help programs format output, parse command lines,
 //!   and explain why they rejected a file.
 //! - [`crypto`] describes cryptographic jobs, which the `dojo-jobs` crate runs.

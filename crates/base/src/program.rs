@@ -1,11 +1,12 @@
 //! The interface between a simulated program and the session that runs it.
 //!
 //! A program is a state machine that handles one [`Event`] at a time. It's a plain value, so it can
-//! be saved at any point. Its state also determines what it's [`Waiting`] for, so a front end can
-//! redraw the terminal after a reload.
+//! be saved at any point. What it's [`Waiting`] for is derived from its state, which lets a front
+//! end show the right prompt after restoring a saved session.
 //!
-//! A program never opens a file that might be on the real machine. It makes a [`FileRequest`] and
-//! receives the result as an event. Slow computations work the same way, as a [`Job`].
+//! A program never opens a file itself if the file might be on the user's real computer. Instead,
+//! it makes a [`FileRequest`] and receives the result as an event. It requests a slow computation
+//! the same way, as a [`Job`].
 
 use serde::Serialize;
 use strum::IntoStaticStr;
@@ -31,7 +32,7 @@ pub enum Event {
     Interrupt,
     /// The program can resume after [`Waiting::Time`] or [`Waiting::Turn`].
     Time,
-    /// All of the program's child processes have exited. The value is the last one's exit status.
+    /// All of the program's child processes have exited. The value is the last child's exit status.
     ChildrenExited(i32),
     /// A [`FileRequest`] finished. On success, the value is the file's contents or digest, or empty
     /// for a write.

@@ -64,7 +64,7 @@ impl From<Need> for Waiting {
     }
 }
 
-/// The reason that a command returned early.
+/// Why a command returned early.
 #[derive(Debug, PartialEq)]
 pub enum Stop<E, N = Need> {
     /// The command is waiting for input, such as a line, a file, or a job's result. Call it again
@@ -82,8 +82,8 @@ impl<E> From<Need> for Stop<E> {
 
 /// The response to a [`Need`], in the form that's saved.
 ///
-/// `T` is the type of any extra, program-specific responses. `B` is the type that holds a file's
-/// contents, which determines how they're serialized.
+/// `T` is the type of any extra, program-specific responses. `B` holds a file's contents, so a
+/// program can choose how they're serialized.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RecordedResponse<T = NoExtra, B = Bytes> {
@@ -140,10 +140,11 @@ impl<'a, R> Replay<'a, R> {
         self.responses.len() == 0
     }
 
-    /// Consumes the next response that `extract` accepts.
+    /// Consumes responses until `extract` returns `Some`, and returns that value. Returns `None` if
+    /// the responses run out first, which means that the command has to make its request.
     ///
-    /// Other responses are skipped, so that corrupt saved data can't make a command repeat the same
-    /// request forever.
+    /// Responses of the wrong kind are skipped. Otherwise, one unexpected response in corrupt saved
+    /// data would block all later ones, and the command would repeat the same request forever.
     pub fn take<T>(&mut self, extract: impl FnMut(&'a R) -> Option<T>) -> Option<T> {
         self.responses.find_map(extract)
     }

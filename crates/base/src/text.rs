@@ -28,7 +28,7 @@ pub enum Meaning {
 /// A run of text that has a single [`Meaning`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
-    /// Determines how the text is styled and whether it's masked.
+    /// The text's role, which determines how it's styled and whether it's masked.
     pub meaning: Meaning,
     /// The text to display. Bidirectional formatting characters are escaped on deserialization.
     #[serde(deserialize_with = "deserialize_escaped")]
@@ -45,7 +45,7 @@ fn deserialize_escaped<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Str
 pub struct Text(pub Vec<Span>);
 
 impl Text {
-    /// Creates text that has the same meaning throughout.
+    /// Creates a `Text` in which all of `text` is tagged with `meaning`.
     pub fn of(meaning: Meaning, text: impl Into<String>) -> Self {
         Self::default().with(meaning, text)
     }
@@ -135,7 +135,7 @@ impl Text {
     }
 }
 
-/// Returns `true` if the text in `range` has no ASCII letter, digit, or hyphen on either side.
+/// Returns `true` unless an ASCII letter, digit, or hyphen immediately precedes or follows `range`.
 fn is_whole_word(text: &str, range: Range<usize>) -> bool {
     let is_word_char = |c: char| c.is_ascii_alphanumeric() || c == '-';
     !text[..range.start].ends_with(is_word_char) && !text[range.end..].starts_with(is_word_char)

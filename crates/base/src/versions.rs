@@ -16,7 +16,7 @@ pub struct Versions {
     pub linux_aws_cli: AwsCli,
     /// The AWS CLI release on Windows machines.
     pub windows_aws_cli: AwsCli,
-    /// The only HSM type that new clusters can have.
+    /// The HSM type for new clusters. No other type can be created in this era.
     pub hsm_type: &'static str,
 }
 

@@ -21,8 +21,8 @@ pub(super) fn tool(root: &'static CommandSpec, name: BinName) -> Command {
         .propagate_version(true)
         .subcommand_required(false)
         .no_binary_name(true)
-        // Some published help pages leave out `--version`, so the `command` function defines the
-        // help and version flags itself instead of using clap's.
+        // The real tools leave `--version` out of some help pages. `command` defines its own help
+        // and version flags so that it can match those pages.
         .disable_help_flag(true)
         .disable_version_flag(true);
     match name {

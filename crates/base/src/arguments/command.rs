@@ -16,14 +16,14 @@ pub struct CommandSpec {
     pub options: &'static [Opt],
     /// The real tool's published help text, which is printed verbatim instead of generated help.
     pub help: Option<&'static str>,
-    /// Adjustments that make the generated help match the published help. Setting this also hides
+    /// Adjustments that make the generated help match the real tool's. Setting this also hides
     /// `--version` from the help.
     pub layout: Option<HelpLayout>,
     /// The version that `--version` prints. Only the root needs one.
     pub version: &'static str,
 }
 
-/// The ways in which a command's published help differs from what clap generates by default.
+/// How a command's help in the real tool differs from what clap generates by default.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct HelpLayout {
     /// A replacement for the generated usage line, without the `Usage: ` prefix.
@@ -56,10 +56,10 @@ pub struct Opt {
     pub requires: Option<&'static str>,
     /// A single-character alias for a long option.
     pub short: Option<char>,
-    /// Validates each value. It's ignored if the option has a list of allowed values.
+    /// A function that validates each value. Ignored unless `possible_values` is empty.
     pub validator: Option<ValueValidator>,
     /// A one-sentence description for the generated help, optionally followed by a blank line and
-    /// an explanation of the allowed values. It's empty if the command has published help text.
+    /// an explanation of the allowed values. Empty if the command sets `CommandSpec::help`.
     pub help: &'static str,
 }
 

@@ -1,4 +1,4 @@
-//! Parses a command line.
+//! Parses a tool's arguments with clap and collects the selected command and its options.
 
 use clap::{ArgMatches, parser::ValueSource};
 
@@ -90,7 +90,8 @@ impl Matches {
     }
 }
 
-/// Parses `args`, which don't include the tool's name.
+/// Parses `args`, which don't include the tool's name, against the command table `root`. `name`
+/// controls whether usage lines start with the tool's name.
 ///
 /// # Errors
 /// Returns the text to print if the arguments are invalid or request the help or version.
@@ -102,8 +103,8 @@ pub fn parse(
     let parsed = build::tool(root, name)
         .try_get_matches_from(args)
         .map_err(|error| EarlyExit {
-            // clap indents the blank lines in an option's description, but the published help pages
-            // don't.
+            // clap indents the blank lines in an option's description. Remove that indentation to
+            // match the real tools' published help.
             text: error
                 .to_string()
                 .replace("\n          \n          ", "\n\n          "),

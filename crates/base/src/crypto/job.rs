@@ -9,7 +9,7 @@ use crate::{bytes::Bytes, saved::embedded};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Job {
-    /// Runs the next step of RSA key generation. Each step is short so that the user can interrupt.
+    /// Runs the next step of RSA key generation. Steps are short so that Ctrl-C works promptly.
     Search(RsaKeySearch),
     /// Generates an EC key from a seed. The curve is P-256 for a 32-byte seed or P-384 for a
     /// 48-byte seed.
@@ -96,7 +96,7 @@ pub enum JobOutput {
         kind: KeyKind,
         /// The key in DER format. A private key is unencrypted PKCS #8.
         key: Bytes,
-        /// The modulus, if it's an RSA key.
+        /// The modulus of an RSA key. Empty for an EC key.
         modulus: Bytes,
     },
     /// A new EC key, a converted key file, or a signature.
@@ -141,7 +141,7 @@ pub enum KeyKind {
     P384,
 }
 
-/// The reason that a [`Job`] failed.
+/// Why a [`Job`] failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum JobError {

@@ -47,7 +47,7 @@ pub enum Curve {
 /// The cryptographic contents of a key. Fields that don't apply to the key are empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyMaterial {
-    /// Determines which of the other fields are set and how they're encoded.
+    /// The key's algorithm, which determines which other fields are set and how they're encoded.
     pub algorithm: Algorithm,
     /// The raw bytes of a secret key, a private key in PKCS #8 DER format, or an ML-DSA seed.
     #[serde(default, skip_serializing_if = "saved::is_default")]
@@ -136,8 +136,8 @@ pub struct Message {
 }
 
 impl Message {
-    /// Creates a message from a digest that was computed with the scheme's [`Scheme::prehash`]
-    /// function.
+    /// Creates a message from a precomputed digest. The digest must come from the hash function
+    /// that [`Scheme::prehash`] returns for `scheme`.
     pub fn from_digest(scheme: Scheme, digest: Vec<u8>) -> Self {
         let data = match scheme {
             Scheme::RsaPkcs(hash) => hash.digest_info(&digest),
@@ -209,7 +209,7 @@ pub enum KeyFile {
     CloudHsmReference(u32),
 }
 
-/// A key operation to run as a [`Job`]. Each seed is 32 random bytes.
+/// A key operation to run as a [`Job`]. Operations that need randomness take a 32-byte seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Task {
@@ -226,7 +226,7 @@ pub enum Task {
     Verify(KeyMaterial, Message, Bytes),
     /// Encrypts a key, given `(wrapping key, mechanism, payload, seed)`.
     Wrap(KeyMaterial, Wrapping, Bytes, Bytes),
-    /// Decrypts and parses a key, given `(unwrapping key, mechanism, wrapped bytes, key type)`.
+    /// Decrypts and parses a key, given `(unwrapping key, mechanism, wrapped bytes, format)`.
     Unwrap(KeyMaterial, Wrapping, Bytes, ImportFormat),
 }
 

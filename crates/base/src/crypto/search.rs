@@ -24,7 +24,8 @@ pub struct RsaKeySearch {
 
 impl RsaKeySearch {
     /// The smallest and largest supported modulus sizes, in bits. OpenSSL allows a wider range, but
-    /// smaller keys aren't accepted anywhere and larger ones take minutes to generate.
+    /// smaller keys are too weak to be accepted in practice, and larger ones take minutes to
+    /// generate.
     pub const BITS_RANGE: [u32; 2] = [1_024, 4_096];
 
     /// Returns `true` if `bits` is an even number in the supported range, [`Self::BITS_RANGE`].

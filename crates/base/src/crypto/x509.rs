@@ -21,7 +21,7 @@ pub enum Task {
     Read {
         /// The contents of the file to parse.
         file: Bytes,
-        /// What to look for. PEM blocks of other types are skipped.
+        /// Whether to look for certificates or CSRs. PEM blocks of any other type are skipped.
         kind: Kind,
         /// Whether the file is in PEM format instead of DER.
         is_pem: bool,
@@ -141,8 +141,8 @@ impl Name {
     }
 }
 
-/// The key usage flags in bit order, as `(name in an OpenSSL configuration file, name that OpenSSL
-/// prints)` pairs.
+/// The key usage flags, in bit order. Each entry has the flag's name in an OpenSSL configuration
+/// file, followed by its name in OpenSSL's output.
 pub const KEY_USAGES: [(&str, &str); 9] = [
     ("digitalSignature", "Digital Signature"),
     ("nonRepudiation", "Non Repudiation"),
@@ -201,7 +201,7 @@ pub struct Certificate {
     pub fingerprint: Bytes,
     /// The version as OpenSSL displays it, from 1 to 3.
     pub version: u8,
-    /// The name of the public key's owner.
+    /// The distinguished name of the entity that owns the public key.
     pub subject: Name,
     /// The issuer, serial number, and validity period, or `None` for a CSR.
     pub issuance: Option<Issuance>,
@@ -218,7 +218,7 @@ pub struct Certificate {
     pub extensions: Vec<(bool, Extension)>,
     /// OpenSSL's name for the signature algorithm, such as `sha256WithRSAEncryption`.
     pub algorithm: String,
-    /// The issuer's signature. A CSR is signed by its subject instead.
+    /// The signature, made with the issuer's key for a certificate or the subject's key for a CSR.
     pub signature: Bytes,
     /// The digest that was signed. It's empty if the signature algorithm isn't simulated.
     pub digest: Bytes,
@@ -259,7 +259,7 @@ pub struct Template {
     pub key: Bytes,
     /// The size in bits of the SHA-2 digest to sign: 256, 384, or 512.
     pub digest_bits: u16,
-    /// The name of the public key's owner.
+    /// The distinguished name of the entity that owns the public key.
     pub subject: Name,
     /// The subject's public key in DER format, or `None` to use the signing key's public key.
     pub public_key: Option<Bytes>,
@@ -301,7 +301,7 @@ pub enum ChainError {
     SelfSigned = 18,
     /// The chain ends in a root that isn't trusted.
     UntrustedRoot = 19,
-    /// The issuer of an untrusted certificate wasn't found.
+    /// No issuer was found for an untrusted certificate.
     NoLocalIssuer = 20,
     /// The issuer isn't allowed to sign certificates.
     #[serde(rename = "no-ca")]

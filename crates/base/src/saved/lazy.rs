@@ -6,9 +6,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// A large, rarely changing part of the saved state, such as an HSM's keys or a backup's contents.
 ///
-/// Clones share the value until one of them changes it. A value that came from storage remembers
-/// the content digest it was stored under, so it can be compared and saved again without ever being
-/// parsed. Plain serde serialization writes the value inline.
+/// Clones share the value until one of them changes it. A value loaded from storage keeps the
+/// content digest that identifies it there, so it can be compared and saved again without being
+/// parsed. Serializing a `Lazy` directly with serde writes the full value, not the digest.
 pub struct Lazy<T>(Rc<Shared<T>>);
 
 struct Shared<T> {

@@ -1,16 +1,17 @@
 //! Writes saved state as JSON and reads it back from untrusted text.
 //!
-//! A record can come from browser storage, a file, or a text editor, so reading checks its size
-//! first, then its depth and syntax, and only then its types. Reading never modifies the record,
-//! and an error gives the path to the invalid value. If a field appears twice, the last value wins.
+//! A record can come from browser storage or a file, and it might have been edited by hand. Reading
+//! therefore checks its size first, then its depth and syntax, and only then its types. Reading
+//! never modifies the record, and an error gives the path to the invalid value. If a field appears
+//! twice, the last value wins.
 //!
 //! # When to change a format version
 //!
 //! A reader supports every format version up to its own and rejects newer ones, so saved work opens
 //! in every later release. **Increase a record's version only if an older release would misread the
 //! new form.** Adding a field with `#[serde(default)]` normally doesn't qualify, because an older
-//! release ignores the unknown field and drops it the next time it saves. If a record has both a
-//! single-document format and a chunked one, write the single document whenever it's sufficient.
+//! release ignores the unknown field and drops it the next time it saves. If a record can be saved
+//! either as a single document or in chunks, use a single document whenever possible.
 //!
 //! `docs/saving.md` lists the current versions.
 
@@ -25,14 +26,14 @@ use serde_path_to_error::Segment;
 
 pub use self::lazy::Lazy;
 
-/// The maximum size of a JSON document, in bytes. Audit logs grow with every operation, so this
-/// leaves room for many thousands of operations.
+/// The maximum size of a JSON document, in bytes. It's large enough for a saved lab whose audit
+/// logs have recorded many thousands of operations.
 pub const BYTES_MAX: usize = 32 << 20;
 
 /// The maximum nesting depth of arrays and objects. It matches `serde_json`'s recursion limit.
 const DEPTH_MAX: u32 = 127;
 
-/// The reason that a JSON document couldn't be read.
+/// Why a JSON document couldn't be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error {
     /// The document is larger than [`BYTES_MAX`].
@@ -214,7 +215,6 @@ mod tests {
         );
     }
 
-    /// Combines optional, skipped, renamed, and defaulted fields.
     #[derive(Debug, PartialEq, Deserialize)]
     struct Fields {
         first: Option<u8>,
