@@ -17,13 +17,14 @@ pub(crate) enum Failure {
     Usage(String),
     /// The state file can't be read, locked, or saved, or it doesn't match the options.
     State(FileError),
-    /// A file or link that belongs to an installation can't be read or written.
+    /// A file or link managed by `hsm-dojo install` can't be read or written.
     Installation {
         path: PathBuf,
-        /// The explanation that's printed after the path, without a final period.
+        /// The explanation to print after the path, without a final period.
         reason: String,
     },
-    /// A command isn't simulated and `--strict` is set, or a link names an unsupported tool.
+    /// A command isn't simulated and `--strict` is set, or `hsm-dojo` was run through a link named
+    /// after a tool that it doesn't simulate.
     NotSimulated(String),
     /// Input was rejected, for example because it's over a size limit. The message names the input
     /// and the cause.

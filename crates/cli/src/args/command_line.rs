@@ -1,5 +1,5 @@
-//! Parses the command line and generates shell completions, using a clap definition that's built
-//! from [`FLAGS`].
+//! Parses the command line and generates shell completions. Both use a clap definition built from
+//! [`FLAGS`].
 
 use std::ffi::{OsStr, OsString};
 
@@ -22,7 +22,6 @@ use crate::{failure::Failure, world::lookup};
 
 const PROGRAM: &str = "hsm-dojo";
 
-/// The name of both the `help` subcommand and the `--help` option.
 const HELP: &str = "help";
 
 /// The clap ID of the positional arguments.
@@ -68,8 +67,8 @@ fn definition(to_arg: fn(&Flag) -> Arg) -> clap::Command {
         .subcommand(help)
 }
 
-/// Converts an option to a clap argument that accepts any value. There are too many drill IDs to
-/// give clap a list of allowed values, so [`lookup`] validates values later.
+/// Converts a flag to a clap argument that accepts any value. [`lookup`] validates the value later,
+/// because some lists of allowed values, such as the drill IDs, are too long to give to clap.
 fn clap_arg(flag: &Flag) -> Arg {
     let arg = Arg::new(flag.name)
         .long(flag.name)
@@ -97,7 +96,6 @@ fn clap_arg(flag: &Flag) -> Arg {
     }
 }
 
-/// Generates the completion script for `shell`.
 pub(crate) fn completions(shell: Shell) -> String {
     let with_choices = |flag: &Flag| match flag.value {
         Value::Choice(_, choices) | Value::OptionalChoice(_, choices) => {
@@ -224,7 +222,6 @@ fn parse_cluster_id(id: &str) -> Result<String, Failure> {
     Ok(id.to_owned())
 }
 
-/// Returns the name of every subcommand, including the tools and `help`.
 fn command_names() -> Vec<&'static str> {
     Subcommand::ALL
         .map(Subcommand::name)
@@ -283,7 +280,8 @@ fn find_subcommand(args: &[OsString]) -> Option<Subcommand> {
     Subcommand::from_name(matches.subcommand_name()?)
 }
 
-/// Rejects combinations of options that don't make sense for the shell.
+/// Rejects conflicting options when `hsm-dojo` runs without a subcommand. `json` is whether
+/// `--json` was passed.
 fn check_shell_options(options: &ShellOptions, json: bool) -> Result<(), Failure> {
     let ShellOptions {
         lesson,
@@ -364,8 +362,8 @@ fn parse_generate_format(format: &str) -> Result<Option<Shell>, Failure> {
         .ok_or_else(|| lookup::unknown_error("format", format, generate_format_names()))
 }
 
-/// Rewords a clap error. CloudHSM CLI also uses clap, so the default wording would make HSM Dojo's
-/// errors look like the tool's.
+/// Rewords a clap error. The simulated CloudHSM CLI also uses clap, so with the default wording,
+/// users could mistake an `hsm-dojo` usage error for one from that tool.
 fn translate_error(error: &clap::Error, args: &[OsString]) -> Failure {
     let argument = error
         .get(ContextKind::InvalidArg)

@@ -42,12 +42,14 @@ pub(crate) fn seed() -> Result<Option<u64>, Failure> {
         .map_err(|reason| Failure::Usage(format!("HSM_DOJO_SEED: {reason}")))
 }
 
-/// Reads the strict mode setting from `HSM_DOJO_STRICT`. Any value other than `0` turns it on.
+/// Returns whether `HSM_DOJO_STRICT` turns on strict mode, or `None` if it's unset. Any value other
+/// than `0` turns it on.
 pub(crate) fn strict() -> Option<bool> {
     variable("HSM_DOJO_STRICT").map(|value| value != "0")
 }
 
-/// Collects the variables that the simulated tools read. `salt` is the world's password salt.
+/// Collects the variables that the simulated tools read. The password in `CLOUDHSM_PIN` is hashed
+/// with `salt`.
 pub(crate) fn tool_variables(salt: &Salt) -> Environment {
     let mut variables = Environment::default();
     for (name, value) in env::vars_os() {
@@ -83,7 +85,7 @@ pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
         .collect()
 }
 
-/// Parses a seed. The error message doesn't say which option or variable the text came from.
+/// Parses a seed. The caller should prefix an error with the name of the option or variable.
 pub(crate) fn parse_seed(text: &str) -> Result<u64, String> {
     text.parse()
         .map_err(|_| format!("{text:?} isn't a whole number from 0 to {}.", u64::MAX))
@@ -100,7 +102,8 @@ pub(crate) fn find_program(name: &Path) -> Option<PathBuf> {
         .find(|path| path.is_file())
 }
 
-/// Returns the pace selected by `--real-time` or, failing that, by `HSM_DOJO_SPEED`.
+/// Returns how fast simulated delays should run, from `--real-time` or else `HSM_DOJO_SPEED`.
+/// Returns `None` if neither is set.
 pub(crate) fn pace(real_time: bool) -> Result<Option<Pace>, Failure> {
     if real_time {
         return Ok(Some(Pace::REAL_TIME));

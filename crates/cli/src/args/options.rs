@@ -31,7 +31,6 @@ pub(crate) enum Action {
     /// Run a simulated tool with these arguments.
     Tool(Tool, WorldOptions, Vec<OsString>),
     Command(Subcommand, CommandArgs),
-    /// Open the emulated shell.
     Shell(ShellOptions),
 }
 
@@ -91,7 +90,6 @@ pub(crate) const TOOLS: [ToolEntry; 6] = [
     ToolEntry::new(Tool::Aws, "aws", aws_cli::PROGRAM),
 ];
 
-/// Returns the one-line description of a tool's subcommand.
 pub(crate) fn tool_summary(tool: Tool) -> &'static str {
     match tool {
         Tool::Cmu => "Run the CloudHSM Management Utility (CMU)",
@@ -127,7 +125,7 @@ pub(crate) const GENERATE_FORMATS: [(&str, Option<Shell>); 5] = [
 pub(crate) struct Flag {
     /// The long name, without the leading `--`.
     pub name: &'static str,
-    /// The description, without a final period. Its first sentence has to work alone as a summary.
+    /// The help text, without a final period. The first sentence also serves as the summary.
     pub description: &'static str,
     pub value: Value,
     scope: Scope,
@@ -140,7 +138,8 @@ pub(crate) enum Value {
     File,
     /// Free-form text. The field is its placeholder in the help, such as `ID`.
     Text(&'static str),
-    /// A value from a list. The fields are its placeholder and a function that returns the list.
+    /// One of a fixed set of values. Holds the placeholder shown in the help and a function that
+    /// lists the allowed values.
     Choice(&'static str, fn() -> Vec<&'static str>),
     /// Like `Choice`, but the value can be omitted to select the first entry in the list. A value
     /// must be written as `--name=value`.
@@ -341,7 +340,6 @@ pub(crate) struct WorldOptions {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct CommandArgs {
     pub world_options: WorldOptions,
-    /// The positional arguments.
     pub operands: Vec<OsString>,
     pub json: bool,
     pub csv: bool,
@@ -419,7 +417,6 @@ impl Subcommand {
         Self::ALL.into_iter().find(|command| command.name() == name)
     }
 
-    /// Returns the name that's typed on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Audit => "audit",
@@ -434,7 +431,6 @@ impl Subcommand {
         }
     }
 
-    /// Returns the usage line for the help and for error messages.
     pub fn synopsis(self) -> &'static str {
         match self {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",

@@ -71,8 +71,8 @@ fn select_rows<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditR
     Ok(rows)
 }
 
-/// Formats records as they appear in CloudWatch Logs. Control characters other than tabs are
-/// escaped, since they can appear in usernames.
+/// Formats records as they appear in CloudWatch Logs. A username can contain control characters, so
+/// those are escaped, except for the tabs that align the fields.
 fn format_text(world: &World, rows: &[AuditRow]) -> String {
     view::raw_audit_log(world, rows)
         .trim_end()
@@ -87,7 +87,6 @@ fn format_text(world: &World, rows: &[AuditRow]) -> String {
         .collect()
 }
 
-/// Formats records as JSON, with one object per line.
 fn format_json(world: &World, rows: &[AuditRow]) -> String {
     let mut text = String::new();
     for AuditRow { hsm, event } in rows {

@@ -1,5 +1,5 @@
-//! `hsm-dojo certificate`, and other code that handles the cluster's trust anchor (its CA
-//! certificate): loading `--trust-anchor` and explaining why a certificate was rejected.
+//! Handles the cluster's trust anchor (its CA certificate): prints it for `hsm-dojo certificate`,
+//! loads it for `--trust-anchor`, and explains why a certificate was rejected.
 
 use std::path::Path;
 
@@ -39,8 +39,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 /// Removes private keys from PEM text, so that a key in the same file as a certificate doesn't end
 /// up in the state file.
 ///
-/// If the file has nothing but keys, this returns an empty key block, so that a notice can still
-/// explain that the file is a key rather than a certificate.
+/// If the text contains only keys, the result is an empty `PRIVATE KEY` block. That lets a later
+/// error message tell the user that they supplied a key instead of a certificate.
 pub(crate) fn without_private_keys(bytes: &[u8]) -> Vec<u8> {
     let is_marker = |line: &[u8], start: &[u8]| {
         line.trim_ascii_end().ends_with(b"PRIVATE KEY-----")
@@ -114,7 +114,7 @@ pub(crate) fn explain(path: &Path, contents: Option<&[u8]>, cluster: &Cluster) -
     let cause = match contents.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
         None => format!("{path} is missing or can't be read"),
         Some((_, TrustVerdict::Trusted)) => return None,
-        // The tool has already explained what's wrong with the format.
+        // The tool has already explained the format problem, so add only the advice.
         Some((bytes, TrustVerdict::NotACertificate))
             if diagnose(bytes, Expected::Certificate).is_some() =>
         {

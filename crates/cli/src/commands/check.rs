@@ -24,7 +24,8 @@ use crate::{
     world::{lookup, target::Target},
 };
 
-/// The syntax and description of each condition. Facts that depend on a terminal aren't available.
+/// The syntax and help text for each condition. Lesson facts that depend on a terminal session are
+/// left out, because `check` has no session.
 pub(crate) const FORMS: &[(&str, &str)] = &[
     (
         "state STATE",
@@ -114,10 +115,9 @@ const EXIT_FAILED: i32 = 1;
 /// A fact's field names and values, as [`Fact::parse`] expects them.
 type Fields = Vec<(String, String)>;
 
-/// A condition from the command line.
 struct Condition {
-    /// Alternatives, any one of which satisfies the condition. There's one for each user type that
-    /// the condition allows.
+    /// The condition is met if any of these facts is true. There can be several because a fact
+    /// names a single user type, while a condition such as `user bob` allows any type.
     facts: Vec<Fact>,
     /// The `NAME=VALUE` pairs of a `key` condition. Unlike in a lesson, values can contain spaces.
     key_conditions: Vec<String>,
@@ -183,10 +183,10 @@ fn describe_unsupported(calls: &UnsupportedCalls) -> String {
 }
 
 impl Condition {
-    /// Parses a condition.
+    /// Parses a condition, deciding whether any quotes are part of a value or surround it.
     ///
-    /// Passwords and labels can contain quotes, so this first treats quotes as ordinary characters.
-    /// It treats them as delimiters instead if that fails to parse, or if the result is a `key`
+    /// Passwords and labels can contain quotes, so quotes are first read as ordinary characters.
+    /// They're read as delimiters instead if that attempt fails, or if it produces a `key`
     /// condition that doesn't name an existing label.
     fn parse(text: &str, world: &World) -> Result<Self, String> {
         let unquoted = words::unquoted(text).and_then(|words| Self::from_words(&words, world));
@@ -288,8 +288,8 @@ impl Condition {
         self.facts.iter().any(is_true) != self.is_negated
     }
 
-    /// Returns the username in the condition if it doesn't exist on any HSM. Such a name is
-    /// probably a typo, so the condition fails even when it's negated.
+    /// Returns the condition's username if no HSM has that user and the condition assumes one does,
+    /// as `locked bob` does. The name is probably a typo, so the check fails even when negated.
     fn unknown_user(&self, world: &World) -> Option<&str> {
         let (Fact::PasswordIs { name, .. }
         | Fact::LockedOut { name, .. }
@@ -354,7 +354,7 @@ fn find_form(name: &str) -> Result<(&'static str, &'static FactKind), String> {
 }
 
 /// Parses arguments of the form `[VALUE] [FIELD VALUE]...`. A leading value belongs to the fact's
-/// first field, and `on` defaults to `all`.
+/// first field, and `on` defaults to `all`. `form` is the syntax to show in an error message.
 fn parse_fields(kind: &FactKind, form: &str, arguments: &[&str]) -> Result<Fields, String> {
     let mut fields = Fields::new();
     let pairs = match (kind.fields, arguments) {
@@ -446,7 +446,6 @@ fn field_value<'a>(fields: &'a Fields, name: &str) -> Option<&'a str> {
         .map(|(_, value)| value.as_str())
 }
 
-/// Returns a copy of `fields` in which `name` is set to `value`.
 fn with_field(fields: &Fields, name: &str, value: &str) -> Fields {
     let others = fields.iter().filter(|(field, _)| field != name).cloned();
     others

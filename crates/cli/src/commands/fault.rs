@@ -70,7 +70,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Ok(0)
 }
 
-/// Applies a change to the world in the state file, and returns the confirmation message.
+/// Applies a change to the world in the state file and returns the confirmation message.
 fn apply_and_save(settings: Settings, input: Input) -> Result<String, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     handle.update(&mut lab, |lab| {
@@ -114,7 +114,7 @@ struct Row<'a> {
     elsewhere: Option<OtherLogin<'a>>,
 }
 
-/// The user who's logged in from another simulated session, as set by `login TYPE NAME`.
+/// A user logged in from another simulated session by the `login TYPE NAME` change.
 #[derive(Serialize)]
 struct OtherLogin<'a> {
     #[serde(rename = "type")]
@@ -131,7 +131,6 @@ fn conditions(node: &Node) -> Vec<String> {
     }
 }
 
-/// Formats the HSMs as JSON, with one object per line.
 fn list_json(world: &World) -> String {
     let mut output = String::new();
     for node in world.cluster.nodes() {

@@ -1,5 +1,5 @@
-//! `hsm-dojo init` and `hsm-dojo install`. The first creates a state file. The second creates links
-//! and a configuration directory so that the simulated tools use that file.
+//! `hsm-dojo init`, which creates a state file, and `hsm-dojo install`, which creates the links and
+//! configuration directory that let scripts run the simulated tools against that file.
 
 use std::path::PathBuf;
 
@@ -175,14 +175,16 @@ fn set_up_client_directory(
         return Ok(None);
     }
 
-    // The directory is the source of truth, so don't reset one that already belongs to this world.
+    // The user may have edited the files in the directory, and those edits take precedence over the
+    // state file. If the directory already belongs to this world, keep it instead of resetting it.
     let existing = ClientDirectory::for_state_file(installation.clone(), file.path())
         .filter(|directory| directory.is_linked_from(file.path(), state));
     let directory = if let Some(existing) = existing
         && let Some(State::World(shared)) = state
     {
-        // Restore any files that the user deleted to their original contents. The current world
-        // only has copies of the deleted files, so use the world as it was first created.
+        // If the user has deleted a file that predates the installation, replace it with the
+        // simulator's version. Take that from the world's initial state, because the current world
+        // holds a synced copy of the user's file.
         let initial_world = shared.origin.as_ref().map_or(world, Origin::world);
         existing.replace_missing(&initial_world)?
     } else {
@@ -196,7 +198,7 @@ fn set_up_client_directory(
     };
 
     // Record this installation in the state file so that the shell can find the directory. If the
-    // file can't be locked now, the first tool that uses it does this instead.
+    // file can't be locked now, the first installed tool to run records it instead.
     if matches!(state, Some(State::World(_)))
         && let Ok(lock) = file.lock()
         && let Some(mut state) = lock.read()?

@@ -1,4 +1,4 @@
-//! Reads a result file or lesson file that's named on the command line.
+//! Reads a result file or lesson file specified on the command line.
 
 use std::{fs::File, io::Read, path::Path};
 

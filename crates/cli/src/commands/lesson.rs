@@ -1,4 +1,4 @@
-//! `hsm-dojo lesson`: tests custom lessons, and prints the lesson template, the lesson schema, or a
+//! `hsm-dojo lesson`: tests custom lessons or prints the lesson template, the lesson schema, or a
 //! drill's answer key.
 
 use std::{path::Path, rc::Rc};
@@ -60,8 +60,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Screen::new().print(&text).map(|()| 0)
 }
 
-/// Validates a lesson file and runs its tests, printing any problems in the style of a compiler.
-/// Returns `true` if there were none.
+/// Validates a lesson file and runs its tests, printing each problem with its file and line.
+/// Returns `true` if there were no problems.
 fn check(path: &Path) -> Result<bool, Failure> {
     let file = escape_control(&path.display().to_string()).into_owned();
     let print = |text: &str| Screen::new().print(&format!("{}\n", escape_bidi(text)));

@@ -4,7 +4,6 @@ use dojo_base::saved;
 use dojo_lab::{course, host::Preset};
 use serde::Serialize;
 
-/// The minimum width of the ID column.
 const MIN_ID_WIDTH: usize = 12;
 
 /// Formats the lessons and presets as two aligned tables.

@@ -29,8 +29,8 @@ struct Row<'a> {
     locked: bool,
     quorum_key: bool,
     two_factor: bool,
-    /// The number of sessions in which the user is logged in, not counting a session that
-    /// `hsm-dojo fault` simulates.
+    /// The number of sessions in which the user is logged in, excluding the one that `elsewhere`
+    /// reports.
     sessions: usize,
     /// Whether `hsm-dojo fault` has logged the user in from another simulated session.
     elsewhere: bool,
@@ -62,7 +62,6 @@ impl<'a> Row<'a> {
         }
     }
 
-    /// Formats the row as a line of text, including the newline.
     fn to_text(&self) -> String {
         let Self {
             address,

@@ -25,7 +25,7 @@ const EXIT_FAILED: i32 = 1;
 /// Exit status if no file failed, but this version of HSM Dojo couldn't replay one of them.
 const EXIT_UNVERIFIED: i32 = 3;
 
-/// Runs `hsm-dojo verify`. An unreadable file is reported, and the others are still verified.
+/// Runs `hsm-dojo verify`. If a file can't be read, prints a notice and continues with the rest.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let CommandArgs {
         operands,
@@ -83,7 +83,6 @@ fn escape(line: &str) -> String {
     escape_bidi(&escape_control(line)).into_owned()
 }
 
-/// Formats one file's verdict, followed by a line for each attempt.
 fn report_lines(report: &CheckedResult) -> Vec<String> {
     let CheckedResult {
         file,
@@ -119,7 +118,8 @@ fn report_lines(report: &CheckedResult) -> Vec<String> {
     lines
 }
 
-/// Formats the summary for the whole class: the most common mistakes, followed by any remarks.
+/// Formats the class summary: the most common mistakes, followed by notes for the instructor, such
+/// as which duplicate files were skipped.
 fn class_lines(reports: &[CheckedResult]) -> Vec<String> {
     let ClassReport {
         mistakes, remarks, ..

@@ -7,7 +7,7 @@ use dojo_lab::{
     view::{AuditColumns, AuditFilter, AuditRow},
 };
 
-/// The argument that prints every field of each record.
+/// The `:audit` argument that selects complete records instead of one-line summaries.
 const FULL: &str = "full";
 
 /// Formats the matching records from all HSMs, oldest first.
@@ -28,7 +28,7 @@ pub(crate) fn format_records(world: &World, arguments: &str) -> Vec<String> {
 
     match rows.as_slice() {
         [] => vec!["No matching audit records.".to_owned()],
-        // The raw log is aligned with tabs, which would otherwise be escaped.
+        // Remove the raw log's alignment tabs, or `escape_control` would show them as `^I`.
         rows if full => view::raw_audit_log(world, rows)
             .lines()
             .map(|line| escape_control(&line.replace('\t', "")).into_owned())

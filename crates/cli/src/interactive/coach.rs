@@ -24,13 +24,13 @@ pub(crate) struct Coach {
     hints: HintLadder,
     /// Whether the lesson was complete at the last update.
     is_complete: bool,
-    /// The lines most recently printed to list the current step's unmet requirements.
+    /// The most recently printed list of unmet requirements, kept to avoid repeating it.
     last_missing: Vec<String>,
 }
 
 impl Coach {
-    /// Returns the lesson's introduction and current step, for when the shell starts. Returns
-    /// nothing in a sandbox.
+    /// Returns the lesson's introduction and current step, which the shell prints at startup. The
+    /// result is empty in a sandbox.
     pub fn introduction(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         if lab.lesson().is_none() {
             return Vec::new();
@@ -135,14 +135,13 @@ impl Coach {
     }
 }
 
-/// An overview of the simulator commands, which follows every lesson's introduction.
 const COMMANDS_OVERVIEW: &str = "Simulator commands start with a colon and work at any command \
     prompt. Use :connect to connect to the client instance, :hint to get a hint, :step to see the \
     current step again, and :done to check your work. Use :terminal to switch between two \
     terminals and :sheet to see this introduction again. Run :help for the full list.";
 
-/// Announces a completed step. If the learner finished the step early, this also includes the
-/// instructions that they never saw.
+/// Announces a completed step. If the learner completed it before it became the current step, they
+/// never saw its instructions, so those are included too.
 fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Done: {}", step.title)];
     if lab
@@ -181,8 +180,8 @@ pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String>
     lines
 }
 
-/// Lists the current step's unmet requirements. The list is empty until the learner attempts the
-/// step, unless `requested` is `true` because they typed `:done`.
+/// Lists the current step's unmet requirements. `requested` means that the learner asked for the
+/// list with `:done`. Otherwise, the list stays empty until they've attempted the step.
 pub(crate) fn missing(
     lab: &Lab,
     terminal: TerminalId,
@@ -204,7 +203,8 @@ pub(crate) fn missing(
     lines
 }
 
-/// Formats the lesson's title and introduction. In a drill, this includes the handoff sheet.
+/// Formats the lesson's title and introduction for `:sheet`. In a drill, the introduction includes
+/// the handoff sheet, which describes what the cluster should look like.
 pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
     let Some(lesson) = lab.lesson() else {
         return vec![no_step_message(lab)];
@@ -248,7 +248,6 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     lines
 }
 
-/// Formats the attempt's statistics and the takeaways from the learner's mistakes.
 fn summary(lab: &Lab, width: usize) -> Vec<String> {
     let Some(summary) = view::summary(lab) else {
         return Vec::new();
@@ -308,7 +307,6 @@ fn completed_step_ids(lab: &Lab) -> BTreeSet<String> {
         .collect()
 }
 
-/// Explains why there's no current step.
 fn no_step_message(lab: &Lab) -> String {
     let message = match lab.lesson() {
         Some(_) => "You've completed every step in this lesson.",

@@ -23,7 +23,7 @@ use crate::{
 #[derive(Debug)]
 pub(crate) struct ConfigFile {
     pub tool: Tool,
-    /// The path as the tool requests it.
+    /// The path that the tool will request, such as `/opt/cloudhsm/etc/cloudhsm-cli.cfg`.
     pub path: String,
     /// The file's location on this computer, which may be in the configuration directory. If the
     /// file only exists in the lab or is missing, this is the same as `path`.
@@ -97,7 +97,8 @@ impl ConfigFile {
 
         paths.iter().find_map(|path| {
             let real_path = locate(path, directory);
-            // The tool has already consumed a pipe, so it can't be read again.
+            // Skip anything that isn't a regular file. It could be a pipe that the tool has already
+            // drained.
             if real_path.as_ref().is_some_and(|path| !path.is_file()) {
                 return None;
             }

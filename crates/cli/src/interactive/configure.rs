@@ -42,8 +42,8 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     } else {
         flavour.cli_config()
     };
-    // Without a configuration directory, this tool only updates the file in the lab. A real file at
-    // the same path would take precedence when the other tools read their configuration.
+    // Without a configuration directory, this tool updates only the lab's copy of the file. If a
+    // real file exists at the same path, the other tools would read it and never see the change.
     let shadowing_file = if handle.directory().is_none() {
         locate(config_path, None)
     } else {
@@ -56,7 +56,7 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     let (effects, elapsed) = handle.update(&mut lab, |lab| {
         let before = lab.world().clock;
         let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, Environment::default());
-        // These tools never prompt. They only wait for an HSM to respond.
+        // These tools never prompt for input, so they finish once any simulated delay has passed.
         let effects = run_until_idle(lab, FIRST_TERMINAL, effects, Pace::Skip);
         if let Some(path) = &shadowing_file
             && !is_help_or_version

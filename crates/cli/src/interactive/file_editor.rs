@@ -1,4 +1,4 @@
-//! Opens a simulated file in the user's real text editor, by way of a temporary file.
+//! Copies a simulated file to a temporary file and opens it in the user's real text editor.
 
 use std::{
     fs, io,
@@ -10,8 +10,8 @@ use dojo_lab::lab::EditRequest;
 
 use crate::{args::environment, terminal::screen::print_notice};
 
-/// Runs the editor and returns the new text, or `None` if the user didn't save any changes. An I/O
-/// error is printed as a notice and also returns `None`.
+/// Runs the editor and returns the new text, or `None` if the user didn't save any changes. On an
+/// I/O error, prints a notice and returns `None`.
 pub(crate) fn edit(editing: &EditRequest) -> Option<String> {
     try_edit(editing).unwrap_or_else(|error| {
         print_notice(&format!(
@@ -31,8 +31,8 @@ fn try_edit(editing: &EditRequest) -> io::Result<Option<String>> {
         .filter(|name| !name.is_empty())
         .unwrap_or("text");
     let file = directory.path().join(name);
-    // For an empty file, leave it to the editor to create the temporary file. If that file exists
-    // afterward, the user saved it.
+    // If the text is empty, don't create the temporary file. The file then exists afterward only if
+    // the user saved, which distinguishes saving an empty file from quitting.
     if !editing.text.is_empty() {
         fs::write(&file, &editing.text)?;
     }

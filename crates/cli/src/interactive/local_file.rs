@@ -28,7 +28,6 @@ use crate::{
 /// limit doesn't apply to hashing, which streams the file.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// The size of the read buffer for hashing a file, in bytes.
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// The result of reading a real file.
@@ -40,7 +39,8 @@ pub(crate) enum LocalFile {
 }
 
 impl LocalFile {
-    /// Reads the file at a path from [`locate`], where `None` means that the file is missing.
+    /// Reads the file at `path`. If `path` is `None` because [`locate`] found no file, the result
+    /// is `Missing`.
     pub fn read(path: Option<&Path>) -> Self {
         let Some(path) = path else {
             return Self::Missing;
@@ -52,8 +52,7 @@ impl LocalFile {
         }
     }
 
-    /// Returns the error message for a file that's over the size limit, or `None` for any other
-    /// file.
+    /// Returns an error message if the file couldn't be read because it exceeds the size limit.
     pub fn size_error(&self, path: &str) -> Option<String> {
         match self {
             Self::Unreadable(error) if error.kind() == io::ErrorKind::FileTooLarge => {
@@ -104,8 +103,8 @@ fn read_whole(stream: impl Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Hashes a stream in constant memory. Returns `None` if `is_canceled` becomes true first, since a
-/// stream such as `/dev/zero` never ends.
+/// Hashes a stream in constant memory. A stream such as `/dev/zero` never ends, so this calls
+/// `is_canceled` after each read and returns `None` if the user has canceled.
 pub(crate) fn digest(
     mut stream: impl Read,
     hash: Hash,
@@ -131,8 +130,8 @@ pub(crate) fn digest(
 
 /// Returns the real path for a file that a tool requests, or `None` if there's no real file.
 ///
-/// A path in `/opt/cloudhsm/etc` is looked up in the configuration directory first. The file isn't
-/// opened, because it could be a pipe.
+/// A path in `/opt/cloudhsm/etc` is looked up in the configuration directory first. This never
+/// opens the file, because opening a named pipe can block.
 pub(crate) fn locate(path: &str, directory: Option<&ClientDirectory>) -> Option<PathBuf> {
     let etc_name = path.strip_prefix(ETC);
     if let Some(directory) = directory
@@ -161,8 +160,8 @@ pub(crate) fn is_in_lab(path: &str, directory: Option<&ClientDirectory>, world: 
     (is_synced && world.instance.read_file(path).is_some()) || locate(path, directory).is_none()
 }
 
-/// Writes a real file, and prints a notice if that fails. On success, returns the empty response
-/// that the tool expects.
+/// Writes a real file and prints a notice if that fails. On success, returns an empty `Vec`, which
+/// is how `Input::File` reports a completed write.
 pub(crate) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
     if let Err(error) = fs::write(path, bytes) {
         screen::print_notice(&format!("Can't write to {path} on this computer: {error}."));

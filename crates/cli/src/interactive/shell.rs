@@ -1,4 +1,4 @@
-//! Runs the emulated shell, and handles simulator commands such as `:hint` at any command prompt.
+//! Runs the emulated shell and handles simulator commands such as `:hint` at any command prompt.
 //!
 //! Shell prompts use the line editor. Prompts from programs such as CMU and `ssh` use the terminal
 //! driver's basic line editing, as they do on a real machine.
@@ -74,7 +74,7 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     (":reset", "Start over (you can reverse this with :undo)"),
 ];
 
-/// Runs the emulated shell until it exits, and returns its exit status.
+/// Runs the emulated shell and returns its exit status.
 pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
     let ShellOptions {
         mut lesson,
@@ -109,8 +109,8 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
             let lesson = load_lesson(lab.start());
             lab.open(lesson)
         }
-        // Create a private lab for a lesson, or if there's no state file. Otherwise, the state file
-        // holds only a world, which other processes can share.
+        // A lesson, or a sandbox without a state file, gets a lab that only this process uses. A
+        // sandbox with a state file saves only its world, which other processes can share.
         None if lesson.is_some() || file.is_none() => new_lab(&settings, lesson)?,
         _ => {
             drop(lock);
@@ -166,7 +166,6 @@ fn new_lab(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure
     Ok(Lab::new(start, lesson))
 }
 
-/// Loads the built-in lesson that `start` refers to, if any.
 fn load_lesson(start: &Start) -> Option<Rc<Lesson>> {
     start
         .lesson
@@ -195,7 +194,7 @@ struct Shell<'a> {
     terminal: TerminalId,
     keyboard: Keyboard,
     screen: Screen,
-    /// `None` unless both input and output use a terminal that supports line editing.
+    /// The line editor, or `None` if stdin or stdout isn't a terminal that supports line editing.
     editor: Option<LineEditor>,
     coach: Coach,
     clock: LabClock,
@@ -291,8 +290,8 @@ impl<'a> Shell<'a> {
         }
     }
 
-    /// Opens a simulated file in the user's real editor, and passes the result to the lab. If the
-    /// previous attempt couldn't be saved, offers to reopen that text.
+    /// Opens a simulated file in the user's real editor and passes the result to the lab. If the
+    /// previous edit couldn't be saved, offers to reopen the editor with the unsaved text.
     fn edit_file(&mut self, editing: EditRequest) -> Result<Vec<Effect>, Failure> {
         let unsaved = self.unsaved_text.take();
         let edited = if !self.keyboard.is_terminal() || !self.screen.is_terminal() {
@@ -327,7 +326,7 @@ impl<'a> Shell<'a> {
         Ok(matches!(answer, KeyboardInput::Line(line) if line.trim().starts_with('y')))
     }
 
-    /// Sleeps until the simulated time `due`, or returns the signal that interrupted the sleep.
+    /// Sleeps until the simulated time `due`. Returns the signal if one interrupts the sleep.
     fn sleep_until(&mut self, due: LabTime) -> Option<KeyboardInput> {
         match due.micros().saturating_sub(self.clock.now().micros()) {
             0 => self.keyboard.take_signal(),
@@ -399,10 +398,10 @@ impl<'a> Shell<'a> {
         Ok(KeyboardInput::Line(first))
     }
 
-    /// Runs a simulator command, or passes any other line to the lab.
+    /// Runs `line` if it's a simulator command such as `:hint`. Otherwise, passes it to the lab.
     fn handle_line(&mut self, line: String, prompt: &Prompt) -> Result<Vec<Effect>, Failure> {
-        // `:terminal` works at any visible prompt, because a tool may be waiting for a file that
-        // has to be created in the other terminal.
+        // Unlike the other commands, `:terminal` works at any prompt that echoes input. A tool may
+        // be asking for a file that the user first has to create in the other terminal.
         if line.trim() == ":terminal" && prompt.echoes() {
             return self.switch_terminal();
         }
@@ -474,7 +473,7 @@ impl<'a> Shell<'a> {
         Ok(effects)
     }
 
-    /// Prints a notice, and returns the effects that show the current prompt again.
+    /// Prints `lines` as a notice and returns the effects that redisplay the current prompt.
     fn print_and_resume(&self, lines: Vec<String>) -> Vec<Effect> {
         print_notices(&lines);
         self.lab().resume(self.terminal)
@@ -488,7 +487,7 @@ impl<'a> Shell<'a> {
             return Ok(self.print_and_resume(vec![message.to_owned()]));
         }
 
-        // Keep this a separate statement, so that the borrow ends before `borrow_mut` is called.
+        // Use a separate statement so that this borrow ends before the `borrow_mut` below.
         let existing = self.lab().terminals().find(|id| *id != self.terminal);
         let other = existing.unwrap_or_else(|| self.lab.borrow_mut().open_shell());
         self.set_terminal(other);
@@ -510,6 +509,7 @@ impl<'a> Shell<'a> {
     }
 
     /// Switches back to the first terminal if the second one has exited or was closed by an undo.
+    /// In that case, the exit in `effects` is replaced with the first terminal's prompt.
     fn leave_closed_terminal(&mut self, mut effects: Vec<Effect>) -> Result<Vec<Effect>, Failure> {
         let terminal = self.terminal;
         let is_closed = effects

@@ -33,7 +33,7 @@ use crate::{
 const NOT_UTF_8: &str =
     "A line on standard input isn't valid UTF-8, so it wasn't run. Convert the input to UTF-8.";
 
-/// Runs a tool until it exits, and returns its exit status.
+/// Runs a standalone tool and returns its exit status.
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let mut process = Process::new(tool, settings, args)?;
     let mut keyboard = Keyboard::open()?;
@@ -47,14 +47,13 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         let _ = process.apply(process.clock.now(), Input::Interrupt);
     }
     match outcome {
-        // An interactive tool exits with 0 even if a command failed. Exit with 1 instead, so that a
-        // script can tell that an oversized file wasn't read.
+        // In interactive mode, a tool exits with 0 even if a command failed. If a script is driving
+        // the tool, exit with 1 instead so that it can tell that a file was too large to read.
         Ok(0) if process.has_oversized_file && !keyboard.is_terminal() => Ok(1),
         outcome => outcome,
     }
 }
 
-/// Alternates between printing the tool's effects and passing it input, until it exits.
 fn run_until_exit(
     process: &mut Process,
     keyboard: &mut Keyboard,
@@ -183,7 +182,7 @@ impl Process {
             if has_failed {
                 explanation = config.explain(world);
             }
-            // CMU starts even without a valid CA certificate, so always check its certificate.
+            // CMU starts even if its CA certificate is invalid, so check it on success too.
             if explanation.is_none() && (has_failed || tool == Tool::Cmu) {
                 explanation = config.explain_trust_anchor(world, directory.as_ref());
             }
@@ -203,7 +202,8 @@ impl Process {
         self.serve_file_requests(effects, None)
     }
 
-    /// Applies one input with the world locked, stopping early if the tool needs a real file.
+    /// Applies one input while holding the state file's lock. Returns early if the tool requests a
+    /// real file.
     fn step(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
         let pace = self.clock.pace();
         let directory = self.handle.directory().cloned();
@@ -219,9 +219,9 @@ impl Process {
 
     /// Reads and writes the real files that the tool requests, until it prompts, waits, or exits.
     ///
-    /// The world isn't locked during file access, because a file could be a pipe that blocks until
-    /// its other end is opened. The configuration file could also be a pipe, which can only be read
-    /// once, so the first request for it is served from `config`.
+    /// The state file isn't locked during file access, because opening a named pipe can block
+    /// indefinitely. The configuration file might be a pipe too, and a pipe can't be read twice, so
+    /// the first request for that file gets the contents already stored in `config`.
     fn serve_file_requests(
         &mut self,
         mut effects: Vec<Effect>,
@@ -240,7 +240,8 @@ impl Process {
                 }
                 Some(Effect::DigestFile { path, hash }) => {
                     let Some(digest) = self.digest(&path, hash) else {
-                        // Return to the main loop, which handles the signal.
+                        // A signal interrupted hashing. Request an immediate wake-up so that the
+                        // main loop regains control and handles the signal.
                         effects.push(Effect::WakeAt(now));
                         return Ok(effects);
                     };
@@ -256,8 +257,8 @@ impl Process {
         }
     }
 
-    /// Reads a real file. An oversized file adds a notice to `effects`, or is a fatal error for the
-    /// AWS CLI.
+    /// Reads a real file. If it exceeds the size limit, this adds a notice to `effects`, except
+    /// that for the AWS CLI it returns a fatal error.
     fn read_local_file(
         &mut self,
         path: &str,
@@ -294,9 +295,9 @@ impl Process {
     }
 }
 
-/// Runs the tool until it prompts, waits, exits, or needs a real file. Reads from the simulated
-/// instance are handled here, because the world can stay locked for those. `config` is the
-/// configuration file, if it has already been read.
+/// Runs the tool until it prompts, waits, exits, or needs a real file. Reading a simulated file
+/// can't block, so those requests are answered here without releasing the state file's lock.
+/// `config` is the configuration file, if it has already been read.
 fn run_in_lab(
     lab: &mut Lab,
     effects: Vec<Effect>,
@@ -322,7 +323,6 @@ fn run_in_lab(
     effects
 }
 
-/// Guesses the operating system from a path. A drive letter or a backslash means Windows.
 fn guess_flavour(path: &str) -> Flavour {
     let has_drive = matches!(path.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
     if has_drive || path.contains('\\') {

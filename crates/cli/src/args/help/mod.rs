@@ -15,7 +15,6 @@ const COMMON_OPTIONS: [&str; 7] = [
     "list", "lesson", "drill", "preset", "state", "help", "version",
 ];
 
-/// Formats a help page for the terminal.
 pub(crate) fn help(topic: Topic) -> String {
     let page = match topic {
         Topic::Overview => overview(),
@@ -125,7 +124,6 @@ fn manual() -> Vec<(String, Page)> {
     sections
 }
 
-/// Lists the options that match `filter`, with their full descriptions.
 fn option_table(filter: impl Fn(&Flag) -> bool) -> Block {
     Block::table(
         FLAGS

@@ -12,7 +12,7 @@ pub(super) enum Block {
     /// A label for the block that follows.
     Heading(&'static str),
     Text(String),
-    /// Terms and their descriptions.
+    /// Rows of `(term, description)` pairs.
     Table(Vec<(String, String)>),
     /// Command lines, which aren't wrapped.
     Code(Vec<String>),
@@ -36,7 +36,7 @@ impl Block {
     }
 }
 
-/// Formats a page for the terminal.
+/// Formats a page as plain text, wrapping paragraphs and tables to `WIDTH` columns.
 pub(super) fn text(page: &[Block]) -> String {
     let mut lines = Vec::new();
     for block in page {

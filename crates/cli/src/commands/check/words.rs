@@ -64,8 +64,8 @@ pub(super) fn unquoted(condition: &str) -> Result<Vec<Word>, String> {
     Ok(words)
 }
 
-/// Parses the quoted value at the start of `text`, and returns it with the text that follows. As in
-/// a shell, `\"` and `\\` are escapes inside double quotes, and single quotes have no escapes.
+/// Parses the quoted value at the start of `text` and returns it along with the remaining text. As
+/// in a shell, `\"` and `\\` are escapes inside double quotes, and single quotes have no escapes.
 fn parse_quoted(text: &str) -> Result<(String, &str), String> {
     let mut characters = text.chars();
     let quote = characters.next();
