@@ -110,7 +110,8 @@ fn link_settings(path: &OsStr) -> Result<Settings, Failure> {
     Settings::new(WorldOptions::default(), installation)
 }
 
-/// Logs a call to an unsupported tool in the world, so that `hsm-dojo check` can report it.
+/// Records in the state file that an unsupported tool was run through the link at `path`, so that
+/// `hsm-dojo check` can report it.
 fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
     let settings = link_settings(path)?;
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
@@ -182,8 +183,8 @@ impl Invocation {
             return Self::Tool(entry.tool);
         }
 
-        // A link with an unknown name is an unsupported tool, but the user may have renamed the
-        // executable itself.
+        // An unknown name usually means a link to an unsupported tool. The exception is the
+        // executable's own name, since the user may have renamed it.
         let is_executable = executable.is_some_and(|path| path.file_name() == file_name);
         if is_executable || stem.is_empty() || stem.starts_with("hsm-dojo") {
             Self::Dojo

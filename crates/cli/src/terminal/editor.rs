@@ -32,7 +32,6 @@ const ERASE_ROW: &str = "\r\x1b[K";
 /// is a soft wrap, so the rows are still copied as one line.
 const WRAP: &str = " \r";
 
-/// A line editor whose history is kept in memory.
 pub(crate) struct LineEditor {
     lab: Rc<RefCell<Lab>>,
     /// The simulated terminal that provides completions.
@@ -74,7 +73,7 @@ impl LineEditor {
         self.terminal = terminal;
     }
 
-    /// Prints a prompt and reads a line. The result can contain newlines if text was pasted.
+    /// Prints a prompt and reads a line. The line can contain newlines if text was pasted.
     pub fn read(
         &mut self,
         keyboard: &mut Keyboard,
@@ -99,8 +98,9 @@ impl LineEditor {
         input
     }
 
-    /// Reads a single key for a pager, then erases the prompt. If the key is `/` or `:`, this also
-    /// reads the rest of the line.
+    /// Prints a pager's prompt, reads a single key, and erases the prompt. The key is returned as a
+    /// [`KeyboardInput::Line`]. `/` and `:` start longer pager commands, so after either one, this
+    /// reads the rest of the line too.
     pub fn read_key(
         &self,
         keyboard: &mut Keyboard,
@@ -298,7 +298,6 @@ impl LineEditor {
 }
 
 impl LineView<'_> {
-    /// Redraws the prompt and the line if they've changed.
     fn draw(&mut self) -> Result<(), Failure> {
         if !self.needs_redraw {
             return Ok(());
@@ -314,8 +313,8 @@ impl LineView<'_> {
         }
     }
 
-    /// Replaces the prompt and the line on the screen with `text`. The cursor ends up after the
-    /// prefix `before_cursor`, or at the end if that's `None`.
+    /// Replaces the displayed prompt and line with `text`. `before_cursor` is the part of `text`
+    /// that should be to the left of the cursor, or `None` to leave the cursor at the end.
     fn draw_text(&mut self, text: &str, before_cursor: Option<&str>) -> Result<(), Failure> {
         let columns = self.screen.columns();
         let end = position_after(text, columns);
@@ -366,7 +365,8 @@ impl LineView<'_> {
         self.screen.print(&text)
     }
 
-    /// Moves the cursor to the end of the line, updates the display, and prints `suffix`.
+    /// Moves the cursor past the end of the line and prints `suffix` there, so that later output
+    /// doesn't overwrite what was typed.
     fn finish(&mut self, suffix: &str) -> Result<(), Failure> {
         self.needs_redraw |= !self.line.is_at_end();
         self.line.end();
@@ -392,7 +392,8 @@ impl LineView<'_> {
         }
         rows.push(row);
 
-        // `finish` moves the cursor to the end of the line, so call it on a temporary copy.
+        // `finish` moves the cursor to the end of the line. Give it a copy of the line so that the
+        // user's cursor position is preserved.
         let line = mem::take(&mut self.line);
         self.line = Line::new(line.text().to_owned());
         self.finish(&format!("\n{}\n", rows.join("\n")))?;

@@ -20,7 +20,7 @@ impl ByteSource for Keyboard {
     }
 }
 
-/// The largest paste that's accepted, in bytes.
+/// The maximum size of a paste, in bytes.
 pub(crate) const PASTE_BYTES_MAX: usize = 4 << 20;
 /// The sequence that ends a bracketed paste.
 const PASTE_END: &[u8] = b"\x1b[201~";
@@ -31,7 +31,7 @@ pub(crate) enum Key {
     Character(char),
     /// Pasted text, which can contain several lines.
     Paste(String),
-    /// A paste over [`PASTE_BYTES_MAX`], which is discarded as a whole.
+    /// A paste larger than [`PASTE_BYTES_MAX`]. None of its text is kept.
     OversizedPaste,
     Enter,
     Complete,
@@ -53,7 +53,7 @@ pub(crate) enum Key {
     CutToEnd,
     CutWordBefore,
     CutWordAfter,
-    /// Ctrl-Y, which inserts the text that was cut most recently.
+    /// Ctrl-Y, which inserts the most recently cut text.
     Yank,
     Clear,
     Search,
@@ -73,7 +73,7 @@ pub(crate) fn read(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
         b'\t' => Key::Complete,
         0x08 | 0x7f => Key::Backspace,
         0x1b => return read_escape_sequence(bytes),
-        // Adding `@` converts a control character to its letter, such as 0x01 (Ctrl-A) to `A`.
+        // Adding 0x40 (`@`) converts a control character to its letter: 0x01 (Ctrl-A) becomes `A`.
         byte @ 0x01..=0x1f => match byte + b'@' {
             b'A' => Key::Home,
             b'B' => Key::Left,
@@ -138,7 +138,7 @@ fn read_control_sequence(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInp
         (b"5", b'~') => Key::PageUp,
         (b"6", b'~') => Key::PageDown,
         (_, b'~') => Key::Unknown,
-        // A modifier, such as Ctrl or Alt, is the second parameter.
+        // With a modifier such as Ctrl or Alt, there's a second parameter, as in `ESC [1;5D`.
         (parameters, final_byte) => cursor_key(final_byte, parameters.contains(&b';')),
     })
 }

@@ -54,7 +54,7 @@ const DRIVER_BYTES_MAX: usize = 4095;
 /// How many bytes to read at a time when it's safe to read ahead.
 const READ_SIZE: usize = 1 << 16;
 
-/// A process that's terminated by a signal exits with this status plus the signal's number.
+/// By shell convention, a process killed by a signal has this exit status plus the signal number.
 const SIGNAL_STATUS_BASE: i32 = 128;
 
 // Control characters that the terminal driver handles in line mode.
@@ -119,10 +119,10 @@ impl Shared {
         }
     }
 
-    /// Handles job control signals, and forwards all others to the main thread.
+    /// Handles job control signals and forwards all others to the main thread through `sender`.
     ///
-    /// If the previous signal is still pending, the main thread is probably blocked on output, so
-    /// this exits immediately.
+    /// If the main thread hasn't taken the previous signal yet, it's probably blocked on output and
+    /// won't see this one either, so the process exits immediately.
     fn handle_signal(&self, signal: i32, sender: &mut UnixStream) {
         match signal {
             SIGTSTP => self.suspend(),
@@ -141,8 +141,8 @@ impl Shared {
     /// Suspends the process for Ctrl-Z, restoring the terminal's original settings until it
     /// resumes.
     fn suspend(&self) {
-        // The process can't be suspended unless a shell started it as a job. Return early so that
-        // echo isn't turned back on, even briefly.
+        // If this process is in the session leader's process group, no shell started it as a job,
+        // so it can't be suspended. Return early so that echo isn't turned back on, even briefly.
         if getsid(None) == Ok(getpgrp()) {
             return;
         }
@@ -237,8 +237,8 @@ impl Keyboard {
         })
     }
 
-    /// Switches to key mode, in which even Ctrl-C arrives as an ordinary key. The terminal stays in
-    /// key mode until something needs line mode.
+    /// Switches to key mode, in which each key (even Ctrl-C) is delivered as it's pressed, without
+    /// echo. The mode stays in effect until a method such as `read_line` or `sleep` ends it.
     pub fn enter_key_mode(&mut self) {
         if self.key_mode.is_some() {
             self.adjust_settings(|settings| deliver_control_keys(&mut settings.changed));
@@ -352,8 +352,8 @@ impl Keyboard {
         self.lines.extend(lines);
     }
 
-    /// Returns the next line of a multiline paste. A terminal delivers typed lines one at a time,
-    /// so any queued lines must have been pasted. Always returns `None` for a pipe.
+    /// Returns the next queued line of a multiline paste, or `None` if there isn't one. Always
+    /// returns `None` for a pipe, where queued lines come from reading ahead rather than pasting.
     pub fn next_pasted_line(&mut self) -> Option<String> {
         if self.is_terminal {
             self.lines.pop_front()
@@ -372,8 +372,8 @@ impl Keyboard {
             return None;
         }
 
-        // The signal thread writes the byte right after it sets the flag, so this only fails if the
-        // thread has died.
+        // The signal thread sends the signal number right after it sets `pending`, so this read
+        // fails only if that thread has died.
         let mut byte = [0];
         let signal = self
             .signal_receiver
@@ -498,13 +498,13 @@ impl Keyboard {
         }))
     }
 
-    /// Sleeps for `duration`, or returns early with the signal that interrupted the sleep.
+    /// Sleeps for `duration` and returns `None`. If a signal arrives first, returns it right away.
     pub fn sleep(&mut self, duration: Duration) -> Option<KeyboardInput> {
         if duration.is_zero() {
             return None;
         }
 
-        // Switch to line mode so that Ctrl-C raises a signal and interrupts the sleep.
+        // The terminal driver turns Ctrl-C into `SIGINT` in line mode, which interrupts the sleep.
         self.enter_line_mode();
         let deadline = Instant::now().checked_add(duration);
         loop {
@@ -517,13 +517,12 @@ impl Keyboard {
             if let Some(input) = self.take_signal() {
                 return Some(input);
             }
-            // `poll` limits the length of a timeout, so split a long wait into hours.
+            // `poll` has a maximum timeout, so wait at most an hour at a time.
             let timeout = remaining.clamp(Duration::from_millis(1), Duration::from_secs(3_600));
             let _ = poll(&mut [readable(&self.signal_receiver)], Some(timeout));
         }
     }
 
-    /// Waits for a line or a signal.
     fn read(&mut self) -> KeyboardInput {
         loop {
             if let Some(input) = self.take_signal() {
@@ -533,8 +532,8 @@ impl Keyboard {
                 return KeyboardInput::Line(line);
             }
 
-            // A stream without line breaks may never end, so don't wait for the rest of a line
-            // that's too long anyway.
+            // Piped input might never contain a newline. Once the line is too long to be accepted,
+            // stop waiting for the rest of it.
             let is_overlong = !self.is_terminal && self.partial.len() == LINE_BYTES_MAX;
             if is_overlong || (self.wait() && !self.fill_lines()) {
                 let rest = mem::take(&mut self.partial);
@@ -614,12 +613,10 @@ fn handled_signals() -> Vec<i32> {
     signals
 }
 
-/// Returns `true` if standard input can be read without blocking.
 fn stdin_is_ready() -> bool {
     poll(&mut [readable(&io::stdin())], Some(Duration::ZERO)).is_ok_and(|count| count > 0)
 }
 
-/// Builds a `poll` entry that waits for `stream` to become readable.
 fn readable(stream: &impl AsRawFd) -> pollfd {
     pollfd {
         fd: stream.as_raw_fd(),

@@ -19,7 +19,6 @@ pub(crate) struct Position {
 }
 
 impl Position {
-    /// Returns the start of the row below this position.
     pub fn next_row(self) -> Self {
         Self {
             row: self.row + 1,
@@ -29,7 +28,7 @@ impl Position {
 }
 
 impl Line {
-    /// Returns a line with the cursor at its end.
+    /// Creates a line with the cursor at the end of `text`.
     pub fn new(text: String) -> Self {
         Self {
             cursor: text.len(),

@@ -19,7 +19,6 @@ use dojo_lab::lab::{Effect, Prompt};
 use super::wrap;
 use crate::failure::Failure;
 
-/// The prefix on each line of a notice.
 const NOTICE_PREFIX: &str = "hsm-dojo: ";
 /// Marks a line of a notice as code. Code isn't wrapped, so it can be copied and pasted.
 pub(crate) const CODE_INDENT: &str = "    ";
@@ -64,13 +63,14 @@ impl Screen {
         }
     }
 
-    /// Sets whether [`Self::print_effects`] fails at a command that isn't simulated.
+    /// Sets whether [`Self::print_effects`] returns an error when a command isn't simulated,
+    /// instead of printing a notice and continuing.
     pub fn strict(self, strict: bool) -> Self {
         Self { strict, ..self }
     }
 
-    /// Sets whether the output is meant to be parsed, like JSON. If so, password prompts go to
-    /// standard error unless standard output is a terminal.
+    /// Sets whether the output is meant to be parsed, as JSON is. If it is and standard output is
+    /// redirected, password prompts go to standard error instead.
     pub fn machine_readable(self, machine_readable: bool) -> Self {
         Self {
             machine_readable,
@@ -162,7 +162,6 @@ impl Screen {
         Ok(Waiting::Exit(1))
     }
 
-    /// Clears the screen if standard output is a terminal.
     fn clear(&mut self) -> Result<(), Failure> {
         if self.is_terminal {
             self.print(CLEAR)
@@ -214,7 +213,7 @@ fn with_prefix(row: &str) -> String {
     format!("{NOTICE_PREFIX}{row}").trim_end().to_owned()
 }
 
-/// Returns the width to wrap lesson text to so that it fits in a notice.
+/// Returns the column width at which to wrap lesson text so that it fits after the notice prefix.
 pub(crate) fn prose_width() -> usize {
     width_after_prefix(columns(io::stderr()).min(MAX_WIDTH)).max(MIN_PROSE_WIDTH)
 }

@@ -23,8 +23,8 @@ pub(crate) fn rows(line: &str, width: usize) -> Vec<String> {
     rows
 }
 
-/// Returns the byte offset at which to break `row`, at most `limit`. The break goes at the last
-/// space if there is one, then after the last slash, and as a last resort at `limit` itself.
+/// Returns the byte offset at which to break `row`, between `indent` and `limit`. Prefers the last
+/// space, then the position after the last slash, and falls back to `limit` itself.
 fn break_offset(row: &str, indent: usize, limit: usize) -> usize {
     let space = row.as_bytes()[indent..=limit]
         .iter()

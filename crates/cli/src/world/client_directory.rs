@@ -57,7 +57,8 @@ pub(crate) fn is_synced(name: &str) -> bool {
     CONFIG_FILES.contains(&name) || (name.ends_with(".crt") && !name.contains('/'))
 }
 
-/// Returns `true` if a file can be overwritten or deleted when the directory is repopulated.
+/// Returns `true` if reinstalling is allowed to overwrite or delete the file `name` in `directory`.
+/// `manifest` comes from the previous installation.
 fn is_replaceable(manifest: &EtcManifest, name: &str, directory: &Path) -> bool {
     match manifest.created.get(name) {
         // Scripts are expected to edit synced files, so replace them even if they've changed.
@@ -65,8 +66,8 @@ fn is_replaceable(manifest: &EtcManifest, name: &str, directory: &Path) -> bool 
         Some(original) => {
             fs::read(directory.join(name)).is_ok_and(|bytes| digest(&bytes) == *original)
         }
-        // Clear a CA certificate left by an earlier script. Otherwise, a script that forgets to
-        // install its own would still pass.
+        // A CA certificate that `install` didn't create was probably left by an earlier script. If
+        // it stayed, a script that forgets to install its own certificate would still pass.
         None => name == TRUST_ANCHOR && manifest.preexisting.is_empty(),
     }
 }
@@ -173,8 +174,8 @@ impl ClientDirectory {
         Self::populate(self.installation, &etc_files(world))
     }
 
-    /// Checks whether the user has removed any files that were there before `install` ran, and
-    /// replaces each one with `world`'s version. Those files then count as created by `install`.
+    /// Fills in any preexisting files that the user has since removed, using `world`'s version of
+    /// each. From then on, the manifest lists those files as created by `install`.
     pub fn replace_missing(mut self, world: &World) -> Result<Self, Failure> {
         let on_disk = self.file_names();
         let files = etc_files(world);
@@ -210,8 +211,9 @@ impl ClientDirectory {
             .is_some_and(|linked| is_same_file(&linked.file, &self.installation.file))
     }
 
-    /// Records this installation in `state`, so that the shell can find the directory. With
-    /// `keep_existing`, a valid link to another installation is left as is.
+    /// Records this installation's path in `state` (the contents of the state file at `file`), so
+    /// that the emulated shell can find the configuration directory. If `keep_existing` is `true`
+    /// and `state` already links to a valid installation, that link is kept.
     ///
     /// Returns `true` if `state` changed.
     pub fn link_from(&self, file: &Path, state: &mut State, keep_existing: bool) -> bool {
@@ -314,8 +316,8 @@ impl ClientDirectory {
             self.check_size(name)?;
         }
 
-        // Preexisting files suggest that a real client uses this directory. In that case, files
-        // that were added after `install` ran are protected too.
+        // Files that predate `install` suggest that a real CloudHSM client uses this directory. In
+        // that case, also protect files that were added later, since they may belong to it too.
         let may_have_real_client = !self.manifest.preexisting.is_empty();
         for &name in &changed {
             let was_added_later =

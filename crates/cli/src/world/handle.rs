@@ -25,13 +25,12 @@ pub(crate) struct WorldHandle {
     settings: Settings,
     /// The settings that the world was created with, or `None` if the file doesn't record them.
     pub origin: Option<Origin>,
-    /// Holds the lock that tells other processes that this one is still running.
+    /// A lock that's held until this process exits, so other processes can tell that it's running.
     slot: Option<ProcessSlot>,
     /// The configuration directory, if the state file belongs to an installation.
     directory: Option<ClientDirectory>,
     /// Whether there was no saved world when this handle was opened.
     is_new: bool,
-    /// Whether [`Self::update`] has been called.
     has_updated: bool,
 }
 
@@ -55,8 +54,8 @@ impl WorldHandle {
         let state = lock.as_ref().map(|lock| lock.read()).transpose()?.flatten();
 
         let origin = settings.origin(default_flavour);
-        // If a world is saved, it replaces the preset, so don't build the requested one. Building
-        // the largest preset takes longer than running a command.
+        // A saved world will replace the lab's world below, so build only the default preset in
+        // that case. Building the largest preset takes longer than running a command.
         let preset = if state.is_some() {
             Preset::default()
         } else {
@@ -175,14 +174,15 @@ impl WorldHandle {
         }
 
         // If another process changed the world, clear the undo history so that undo can't revert
-        // that change. Skip the comparison if there's no history: a standalone tool has none, and
-        // it couldn't compare the worlds anyway because it doesn't load backups.
+        // that change. Standalone tools have no history, so they skip the comparison. They couldn't
+        // do it anyway, because they don't load the contents of backups.
         let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
         if has_history && world != *lab.world() {
             lab.clear_undo_history();
         }
 
-        // A script may sleep between commands to wait for an AWS operation, so count that time.
+        // A script may sleep between commands to wait for a pending AWS operation. Advance the
+        // simulated clock by the real time since the last save so that the operation can finish.
         if is_first_update
             && !self.has_fixed_clock()
             && world

@@ -1,8 +1,8 @@
 //! The links and the settings file that `hsm-dojo install` creates.
 //!
-//! Each link is named after a real tool and points to `hsm-dojo`. A tool that's started through a
-//! link finds its state file in the settings file next to the link, so it doesn't need any
-//! environment variables.
+//! Each link is named after a real tool and points to `hsm-dojo`. When a tool is started through a
+//! link, it reads the state file's path from the settings file next to the link, so it doesn't need
+//! any environment variables.
 
 use std::{
     collections::BTreeMap,
@@ -191,8 +191,8 @@ impl Installation {
 
 /// Fails if one of `links` or the settings `file` exists but wasn't created by `install`.
 ///
-/// If there's a valid settings file, any link can be replaced, because the executable may have had
-/// a different name when it was installed.
+/// If there's a valid settings file, any symbolic link can be replaced regardless of its target,
+/// because the executable may have had a different name when it was installed.
 fn check_can_overwrite(links: &[PathBuf], file: &Path, executable: &Path) -> Result<(), Failure> {
     const REASON: &str = "can't overwrite this file because 'hsm-dojo install' didn't create it. \
         Install into a different directory";
@@ -211,7 +211,8 @@ fn check_can_overwrite(links: &[PathBuf], file: &Path, executable: &Path) -> Res
     Ok(())
 }
 
-/// Builds a [`Failure::Installation`]. `reason` shouldn't end with a period.
+/// Builds a [`Failure::Installation`] for `path`. `reason` shouldn't end with a period, because one
+/// is added when the error is displayed.
 pub(crate) fn path_error(path: &Path, reason: &str) -> Failure {
     Failure::Installation {
         path: path.to_owned(),

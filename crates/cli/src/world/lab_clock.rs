@@ -41,7 +41,6 @@ impl Pace {
     }
 }
 
-/// Returns the real Unix time in seconds.
 pub(crate) fn unix_now() -> u64 {
     UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }
@@ -99,10 +98,11 @@ impl LabClock {
     }
 }
 
-/// Fast-forwards through a program's timers if `pace` is [`Pace::Skip`], appending to `effects`.
+/// Skips a program's delays if `pace` is [`Pace::Skip`]. While `effects` ends with a timer, this
+/// advances the clock to that timer and replaces it with the program's next effects.
 ///
-/// Stops at a timer that's already due, because a program sets one only to yield. Returning at that
-/// point lets the caller check for Ctrl-C.
+/// A timer that's already due isn't a delay: the program is yielding. It's left at the end of the
+/// result so that the caller can check for Ctrl-C before resuming the program.
 pub(crate) fn run_until_idle(
     lab: &mut Lab,
     terminal: TerminalId,

@@ -64,7 +64,7 @@ pub(crate) fn hsm_index(world: &World, address: &str) -> Result<usize, Failure> 
         })
 }
 
-/// Lists the IP addresses of a cluster's HSMs in a sentence.
+/// Returns a sentence that lists the HSMs' IP addresses, for use in an error message.
 pub(crate) fn available_hsms(addresses: &[&str]) -> String {
     match addresses {
         [] => "The cluster has no HSMs.".to_owned(),
@@ -73,7 +73,6 @@ pub(crate) fn available_hsms(addresses: &[&str]) -> String {
     }
 }
 
-/// Wraps [`unknown_message`] in a usage error.
 pub(crate) fn unknown_error(kind: &str, value: &str, valid: Vec<&str>) -> Failure {
     Failure::Usage(unknown_message(kind, value, &valid))
 }

@@ -29,7 +29,8 @@ pub(crate) struct Settings {
     /// The path of the state file, or `None` to keep the world in memory.
     pub state: Option<PathBuf>,
     pub preset: Option<Preset>,
-    /// The seed, if the user chose one. Choosing a seed also fixes the simulated clock.
+    /// The random seed, if the user chose one. With a seed, the simulated clock also stands still
+    /// between commands, so output is reproducible.
     pub seed: Option<u64>,
     /// Whether to exit at the first command that isn't simulated.
     pub strict: bool,
