@@ -24,7 +24,8 @@ pub const CLIENT_KEY: &str = "client.key";
 /// The bundle entry for the SSH key that the learner uses to connect to the client instance.
 pub const LEARNER_KEY: &str = "cloudhsm-client.pem";
 
-/// The name and contents of each entry that the build script extracts from the bundle.
+/// The name and PEM text of each bundle entry that's installed on an emulated machine. `build.rs`
+/// extracts them from the bundle.
 const INSTALLED: [(&str, &str); 4] = [
     (
         CUSTOMER_CA,

@@ -1,4 +1,4 @@
-//! Splits a command line into global options, the command, and the options of an operation
+//! Splits a command line into global options, the command, and the operation's options
 //! (`docs/reference/cluster-setup.md` §11.2).
 //!
 //! Like the real AWS CLI, the parser makes three passes. The first takes the global options and the
@@ -21,7 +21,6 @@ pub(super) struct CommandLine {
     pub command: Command,
 }
 
-/// The action that a command line requests.
 pub(super) enum Command {
     Version,
     /// `aws configure`, with the arguments that follow it.
@@ -69,11 +68,12 @@ const GLOBALS: [(&str, Arity, Support); 19] = [
 /// (CloudHSM Classic), which is easy to type by mistake for `cloudhsmv2`.
 const SERVICES: [&str; 6] = ["cloudhsmv2", "cloudhsm", "ec2", "kms", "sts", "configure"];
 
-/// The list of supported commands, for the notice about a command that isn't simulated.
+/// The commands that the "not simulated" notice lists as supported.
 const SUPPORTED_COMMANDS: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
 
 impl CommandLine {
-    /// Returns the last value of a global option.
+    /// Returns a global option's value, or `None` if the option is absent. If the option is
+    /// repeated, the last value wins. A flag's value is the empty string.
     pub fn global(&self, name: &str) -> Option<&str> {
         self.globals
             .iter()
@@ -98,7 +98,8 @@ impl CommandLine {
     }
 }
 
-/// Parses the arguments that follow `aws`. With `--version`, the command isn't checked.
+/// Parses the arguments that follow `aws`. If `--version` is present, the service and operation
+/// names are ignored, so they can be missing or invalid.
 pub(super) fn parse(arguments: &[String], version: Version) -> Result<CommandLine, Failure> {
     let specs = GLOBALS.map(|(name, arity, meaning)| Spec {
         name: name.to_owned(),
@@ -176,7 +177,7 @@ fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Fa
     if name == "help" {
         return Err(help(&names.join(", ")));
     }
-    // The table has every CloudHSM operation, so an unknown one is a usage error. For the other
+    // `OPERATIONS` has every CloudHSM operation, so an unknown one is a usage error. For other
     // services, a plausible name may be a real operation that isn't simulated.
     if service == "cloudhsmv2" || !is_name(&name) {
         let valid: Vec<&str> = names.iter().map(String::as_str).chain(["help"]).collect();

@@ -18,7 +18,7 @@ use crate::service::{
 /// The maximum length of one label in a DNS host name.
 const HOST_LABEL_MAX: usize = 63;
 
-/// Sends all of the requests for one command, which can be several if the response is paginated.
+/// Sends one command's requests. There can be several if the response is paginated.
 pub(super) struct Client {
     operation: &'static Operation,
     region: String,
@@ -27,7 +27,7 @@ pub(super) struct Client {
     before: Option<Before>,
 }
 
-/// The parts of the lab's state that [`Client::finish`] checks for side effects.
+/// A snapshot that [`Client::finish`] compares with the current state to detect side effects.
 struct Before {
     clock: LabTime,
     allowed_remote_access: bool,
@@ -67,7 +67,6 @@ impl Client {
         })
     }
 
-    /// Validates a request, sends it, and returns the response.
     pub fn send(
         &mut self,
         request: &Request,

@@ -7,7 +7,7 @@ use super::{
     home::{DEFAULT_PROFILE, KEY_ID, SECRET_KEY, is_secret},
 };
 
-/// The settings that `aws configure` prompts for, each with its label.
+/// The settings that `aws configure` prompts for, as `(setting name, prompt label)` pairs.
 const PROMPTS: [(&str, &str); 4] = [
     (KEY_ID, "AWS Access Key ID"),
     (SECRET_KEY, "AWS Secret Access Key"),
@@ -15,7 +15,7 @@ const PROMPTS: [(&str, &str); 4] = [
     ("output", "Default output format"),
 ];
 
-/// Runs `aws configure` with the arguments that follow it.
+/// Runs `aws configure`. `words` holds the arguments after `configure`, such as `get region`.
 pub(super) fn run(
     words: &[String],
     profile: &str,

@@ -13,7 +13,7 @@ const STATUS_SERVICE_ERROR: i32 = 254;
 const STATUS_GENERAL_ERROR: i32 = 255;
 const STATUS_NOT_SIMULATED: i32 = 127;
 
-/// The similarity threshold, in percent, for suggesting a valid choice in place of a mistyped one.
+/// How similar a valid choice must be to a mistyped value, in percent, to be suggested.
 const SUGGESTION_THRESHOLD: u32 = 78;
 
 /// Returns what `aws --version` prints.
@@ -40,7 +40,7 @@ To see help text, you can run:
   aws <command> <subcommand> help
 ";
 
-/// The reason that an `aws` command failed.
+/// Why an `aws` command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
     /// The command line is malformed. The message is printed with the usage text.
@@ -57,12 +57,12 @@ pub(super) enum Failure {
     Value(String),
     NoRegion,
     NoCredentials,
-    /// The service returned an error for the operation with this API name.
+    /// The service returned an error. The string is the API operation name, such as `CreateHsm`.
     Service(String, ApiError),
     /// A general error, such as an unknown profile or an unreachable endpoint.
     Other(String),
-    /// The command needs something that isn't simulated. The text completes the sentence "HSM Dojo
-    /// doesn't simulate ...".
+    /// The command needs something that isn't simulated. The text is a noun phrase that names the
+    /// missing feature in the notice.
     NotSimulated(String),
     /// The `--query` expression needs something that isn't simulated. Unlike with `NotSimulated`,
     /// the operation has already run.
@@ -84,6 +84,7 @@ impl Failure {
     }
 
     /// Prints the error or notice, reports it as a tool event, and returns the exit status.
+    /// `command` is the subcommand to name in the event, such as `create-hsm`.
     pub fn report(self, command: &str, context: &mut Context) -> Exit {
         let (status, reason) = match &self {
             Self::Usage(_) | Self::Choice { .. } => (STATUS_USAGE, "usage"),

@@ -14,8 +14,8 @@ pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_SECRET_ACCESS_KEY", SECRET_KEY),
 ];
 
-/// The prefix of an argument that encodes an environment variable. No operating system allows a NUL
-/// character in a real argument.
+/// The prefix that marks an argument as an encoded environment variable. Real arguments can't
+/// contain NUL, so they're never mistaken for one.
 const VARIABLE_MARK: char = '\0';
 
 pub(super) const KEY_ID: &str = "aws_access_key_id";
@@ -30,8 +30,8 @@ pub struct Home {
     pub config: String,
     /// The contents of `~/.aws/credentials`. It's empty if the file doesn't exist.
     pub credentials: String,
-    /// The names and values of the settings from environment variables, in the order of
-    /// [`VARIABLES`].
+    /// The settings that come from environment variables, as `(setting name, value)` pairs in the
+    /// order of [`VARIABLES`].
     pub variables: Vec<(&'static str, String)>,
     /// Whether the machine has an IAM role, so that requests don't need an access key.
     pub has_role: bool,
@@ -63,14 +63,15 @@ impl Home {
             || contains_line(&self.credentials, &section_header(profile, true))
     }
 
-    /// Returns `true` if both parts of an access key are set. The service accepts any values.
+    /// Returns `true` if both the access key ID and the secret access key are set. The simulated
+    /// service doesn't check their values.
     pub(super) fn has_key(&self, profile: &str) -> bool {
         [KEY_ID, SECRET_KEY]
             .iter()
             .all(|name| self.setting(profile, name).is_some())
     }
 
-    /// Returns a setting from the environment, falling back to the files.
+    /// Looks up a setting in the environment variables, then in `config` or `credentials`.
     pub(super) fn setting(&self, profile: &str, name: &str) -> Option<String> {
         self.variable(name)
             .or_else(|| self.file_setting(profile, name))
@@ -112,7 +113,7 @@ impl Home {
         // Outside a lab's shell, save only settings that are known to be harmless. Any others could
         // hold real credentials.
         if !self.in_lab_shell && !["region", "output", "cli_pager"].contains(&name) {
-            // Create the profile anyway, because the script will expect it to exist.
+            // Create the profile anyway, because a script's later commands may select it.
             if !self.has_profile(profile) {
                 self.write_setting(profile, "region", REGION);
             }
@@ -171,7 +172,6 @@ pub(super) fn is_secret(name: &str) -> bool {
     [KEY_ID, SECRET_KEY, "aws_session_token"].contains(&name)
 }
 
-/// Returns the value from a `key = value` line if its key is `name`.
 fn setting_value<'a>(line: &'a str, name: &str) -> Option<&'a str> {
     let (key, value) = line.split_once('=')?;
     (key.trim() == name).then(|| value.trim())

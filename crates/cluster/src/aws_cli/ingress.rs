@@ -1,5 +1,5 @@
 //! The options that the AWS CLI adds to EC2's security group operations, such as `--protocol` and
-//! `--port`. They aren't part of the API, so the CLI turns them into one item of `IpPermissions`.
+//! `--port`. They aren't part of the API, so the CLI combines them into one `IpPermissions` entry.
 
 use serde_json::{Map, Value, json};
 

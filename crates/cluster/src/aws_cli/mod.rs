@@ -3,7 +3,7 @@
 //!
 //! [`AwsCli`] is one run of the `aws` command. The caller passes it each event along with a
 //! [`Context`], which provides the AWS account and the user's settings ([`Home`]), until it returns
-//! an [`Exit`]. The options of each operation are derived from the service's
+//! an [`Exit`]. Each operation's options are derived from the service's
 //! [operation table](crate::service::table), and the wording of errors depends on the [`Version`].
 //!
 //! A command never blocks. When it needs a file, a line of input, or a cryptographic job, it stops
@@ -65,9 +65,9 @@ const INTERRUPTED: i32 = 130;
 pub struct Context<'a> {
     /// The AWS account that requests are sent to.
     pub account: &'a mut Account,
-    /// The lab's clock. Polling a resource that's still changing advances it.
+    /// The lab's clock. A request that polls a pending AWS operation moves the clock forward.
     pub clock: &'a mut LabTime,
-    /// The Unix time, in seconds, if the program runs on a real computer instead of one in the lab.
+    /// The real Unix time in seconds, or `None` if the command is running on an emulated machine.
     pub real_time: Option<u64>,
     /// The lab's salt, from which resource IDs and other random values are derived.
     pub salt: &'a Salt,
@@ -181,8 +181,8 @@ pub fn may_read_backups(arguments: &[String]) -> bool {
         .any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
 }
 
-/// Runs a parsed command line. Notices about its input files are added to `file_notices` and shown
-/// only if the command fails.
+/// Runs a parsed command line. If an input file has the wrong encoding or format, an explanation is
+/// added to `file_notices`, which the caller shows only if the command fails.
 fn run(
     line: &CommandLine,
     replay: &mut Replay,
@@ -301,7 +301,7 @@ fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
         return Ok(());
     }
     if !context.home.in_lab_shell {
-        // The profile may well exist on the user's computer, where the real CLI would succeed.
+        // The profile may exist on the user's real computer, so explain why it isn't found here.
         context.console.not_simulated(format!(
             "{SIMULATOR} doesn't read the AWS CLI profiles on this computer. To create this \
              profile in the state file, run: hsm-dojo aws configure set region {REGION} --profile \

@@ -16,7 +16,7 @@ pub(super) type Options = Vec<Parsed<Meaning>>;
 /// What an option does, such as setting a request member or controlling pagination.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Meaning {
-    /// Sets a request member to the option's value. Without a value, it sets a Boolean to true.
+    /// Sets a request member to the option's value, or to `true` if the option is a Boolean flag.
     Member(&'static Member),
     /// The `--no-` form of a Boolean member.
     Negated(&'static Member),
@@ -105,7 +105,8 @@ pub(super) fn help(supported: &str) -> Failure {
     Failure::NotSimulated(format!("the AWS CLI help pages. It supports {supported}"))
 }
 
-/// Lists the options that work in the simulator, without the `--no-` forms.
+/// Returns a one-line usage summary of `operation`, leaving out the `--no-` forms and any options
+/// that aren't simulated.
 fn synopsis(operation: &Operation, specs: &[Spec<Meaning>]) -> String {
     let options = specs
         .iter()
@@ -126,7 +127,8 @@ pub(super) fn not_simulated(option: &str) -> Failure {
     Failure::NotSimulated(format!("the AWS CLI option --{option}"))
 }
 
-/// Parses the arguments that are left after the global options and the service and operation names.
+/// Parses an operation's options. `words` is the command line without the global options, the
+/// service name, or the operation name.
 pub(super) fn parse(
     operation: &Operation,
     words: &[String],
@@ -188,7 +190,6 @@ pub(super) fn parse(
     Ok(options)
 }
 
-/// Returns the value of the last option with this meaning.
 pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
     options
         .iter()
@@ -196,8 +197,8 @@ pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
         .map(Parsed::value)
 }
 
-/// Builds the notice text for an unsimulated `feature` that `member` needs. The text names the
-/// option that set the member.
+/// Builds the notice text for a request that sets `member` and therefore needs `feature`, which
+/// isn't simulated. The text names the command-line option that set the member.
 pub(super) fn describe_missing_feature(
     options: &Options,
     member: &Member,

@@ -19,7 +19,7 @@ pub(super) enum Format {
 }
 
 impl Format {
-    /// Parses the name of a format. The default is JSON.
+    /// Parses an `--output` value. `None` selects the default format, JSON.
     pub fn from_name(name: Option<&str>, version: Version) -> Result<Self, Failure> {
         match name.unwrap_or("json") {
             "json" => Ok(Self::Json),
@@ -137,8 +137,8 @@ pub(super) fn row(object: &Value, columns: &[&str]) -> Vec<String> {
 
 /// Formats a value as tab-separated lines, for `--output text`.
 ///
-/// `label` is the name of the member that holds the value. `columns` is set for the objects in a
-/// list, so that they all have the same columns.
+/// `label` is the name of the member that holds the value, or `None` at the top level. For an
+/// object in a list, `columns` names the members to print, so that all of the list's rows line up.
 fn render_text(value: &Value, label: Option<&str>, columns: Option<&[&str]>) -> String {
     match value {
         Value::Object(members) => {

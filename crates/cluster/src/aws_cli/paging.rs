@@ -1,5 +1,5 @@
-//! The CLI's side of pagination: it requests page after page until the service has no more or
-//! `--max-items` is reached (`docs/reference/cluster-setup.md` §11.4).
+//! Client-side pagination, which requests pages until the service has no more or `--max-items` is
+//! reached (`docs/reference/cluster-setup.md` §11.4).
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::saved;
@@ -16,7 +16,8 @@ use crate::service::{
     table::{Operation, Paging},
 };
 
-/// The field of a resume token that holds the number of items already printed from its page.
+/// The resume token field that says how many items to skip, because `--max-items` stopped partway
+/// through a page and those items were already printed.
 const SKIP_FIELD: &str = "boto_truncate_amount";
 
 /// An option that the CLI adds to every paginated operation.

@@ -1,8 +1,8 @@
 //! `--query`: JMESPath as the AWS CLI evaluates it (`docs/reference/jmespath.md`).
 //!
-//! The AWS CLI uses the Python library, which differs from the specification in what it parses,
-//! what it computes, and how it words errors. Scripts depend on the library's behavior, so that's
-//! what this module follows.
+//! The AWS CLI uses Python's `jmespath` library, whose syntax, results, and error messages differ
+//! in places from the JMESPath specification. This module follows the library, because that's the
+//! behavior that scripts depend on.
 
 mod evaluator;
 mod fields;
@@ -22,7 +22,7 @@ use super::failure::Failure;
 /// Maximum length of an expression, in bytes.
 const LENGTH_MAX: usize = 32_768;
 
-/// Maximum nesting of an expression or a result. It bounds recursion.
+/// Maximum nesting depth of an expression or a result, so that recursion can't overflow the stack.
 const DEPTH_MAX: usize = 128;
 
 /// A parsed `--query` expression.
@@ -30,13 +30,12 @@ pub(super) struct Query {
     root: Node,
 }
 
-/// An error from parsing or evaluating an expression.
 #[derive(Debug, PartialEq, Eq)]
 enum Error {
     /// The Python library raises an exception with this message.
     Raised(String),
-    /// The Python library supports the expression, but the simulator doesn't. The text completes
-    /// the sentence "HSM Dojo doesn't simulate ...".
+    /// The Python library supports the expression, but the simulator doesn't. The text is a noun
+    /// phrase that names the missing feature in the notice.
     Unsupported(String),
 }
 
@@ -74,8 +73,8 @@ impl Query {
         }
     }
 
-    /// Fails if the expression reads one of the `omitted` fields, which the simulator leaves out of
-    /// its response. Otherwise, the query would return a misleading null.
+    /// Fails if the expression reads a field that real AWS returns but the simulator omits, since
+    /// the result would be a misleading null. Each entry in `omitted` is a path of member names.
     pub fn check_fields(&self, omitted: &[Vec<&str>]) -> Result<(), Failure> {
         match fields::first_read(&self.root, omitted)? {
             Some(name) => Err(Failure::NotSimulated(format!(
@@ -85,7 +84,6 @@ impl Query {
         }
     }
 
-    /// Evaluates the expression against a response.
     pub fn search(&self, response: &Value) -> Result<Value, Failure> {
         Ok(Evaluator::search(&self.root, response)?)
     }

@@ -1,5 +1,5 @@
-//! Picks options out of a command line in the same way as Python's `argparse`, which the real AWS
-//! CLI is built on.
+//! Extracts options from a command line the way Python's `argparse` does. The real AWS CLI is built
+//! on `argparse`.
 
 use super::failure::Failure;
 

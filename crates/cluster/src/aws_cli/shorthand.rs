@@ -10,17 +10,17 @@ use super::Version;
 /// How deeply brackets can be nested. No simulated operation needs more than three levels.
 const DEPTH_MAX: usize = 32;
 
-/// Why shorthand couldn't be parsed.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Error<E> {
-    /// The text is malformed, as this message explains.
+    /// The text is malformed. The string is the error message to print.
     Syntax(String),
     TooDeep,
     /// A file named after `@=` couldn't be loaded.
     Load(E),
 }
 
-/// Parses `text`. `load` resolves each value that follows `@=`, which may name a file.
+/// Parses shorthand into a JSON object. For a pair such as `Key@=file://path`, the value is passed
+/// to `load`, which returns the text to use instead.
 pub(super) fn parse<E>(
     text: &str,
     version: Version,
@@ -102,7 +102,7 @@ struct Parser<'a, E> {
     /// A byte offset into `text`.
     position: usize,
     depth: usize,
-    /// Whether the most recent key was followed by `@=`.
+    /// Whether the current key was followed by `@=`, in which case its values go through `load`.
     loads_files: bool,
     version: Version,
     load: &'a mut dyn FnMut(String) -> Result<String, E>,
@@ -241,7 +241,7 @@ impl<'a, E> Parser<'a, E> {
 
     fn scalar(&mut self, place: Place) -> Result<Value, Problem<E>> {
         let text = match self.peek() {
-            // "singled" is the real AWS CLI's spelling.
+            // The typo in this label is deliberate. It matches the real AWS CLI's error message.
             Some('\'') => self
                 .quoted('\'')
                 .ok_or_else(|| self.no_match("singled quoted"))?,
@@ -301,7 +301,7 @@ impl<'a, E> Parser<'a, E> {
         &self.text[start..self.position]
     }
 
-    /// Reads `wanted` and any whitespace around it.
+    /// Consumes `wanted` and any surrounding whitespace. Fails if it isn't the next character.
     fn expect_padded(&mut self, wanted: char) -> Result<(), Problem<E>> {
         self.skip_whitespace();
         if self.peek() != Some(wanted) {

@@ -11,7 +11,7 @@ use super::output::{is_scalar, nested_names, row, scalar_names, scalar_text};
 /// vertically.
 const SCREEN_WIDTH: usize = 80;
 
-/// The width that a cell needs in addition to its text.
+/// The number of characters that a cell needs for padding and borders.
 const PADDING: usize = 4;
 
 /// The number of spaces before the text of a left-aligned cell.
@@ -26,7 +26,7 @@ struct Section {
     rows: Vec<Vec<String>>,
 }
 
-/// Formats a result as a table that's titled `operation`. An empty result produces no output.
+/// Formats a result as a table with `operation` as its title. An empty result produces no output.
 pub(super) fn render(operation: &str, result: &Value) -> String {
     let mut sections = Vec::new();
     add_sections(&mut sections, operation, result, 0);
@@ -194,7 +194,7 @@ impl Section {
         (0..).map_while(column_width).collect()
     }
 
-    /// Returns the width of the narrowest table that this section fits in.
+    /// Returns the minimum table width that fits this section, including the borders on each side.
     fn width(&self) -> usize {
         let contents = text_width(&self.title).max(self.min_column_widths().iter().sum());
         contents + 2 + 2 * self.depth

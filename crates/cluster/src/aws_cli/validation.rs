@@ -1,6 +1,6 @@
 //! The checks that the AWS CLI makes before it sends a request: required and unknown members,
-//! types, and minimums (`docs/reference/cluster-setup.md` §11.1). Maximums, patterns,
-//! and enums are left to the service.
+//! types, and minimums (`docs/reference/cluster-setup.md` §11.1). Maximums, patterns, and enums are
+//! left to the service.
 
 use serde_json::Value;
 

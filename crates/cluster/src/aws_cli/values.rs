@@ -22,7 +22,7 @@ use crate::service::{
 
 /// Builds the request without validating it. If an option is repeated, its last value is used.
 ///
-/// A file in the wrong encoding or format adds an explanation to `file_notices`.
+/// If an input file has the wrong encoding or format, an explanation is added to `file_notices`.
 pub(super) fn request(
     options: &Options,
     version: Version,
@@ -30,8 +30,8 @@ pub(super) fn request(
     file_notices: &mut Vec<String>,
 ) -> Result<Request, Stop> {
     let mut request = Request::new();
-    // Read files in command-line order, even for overridden options, because saved commands replay
-    // them in that order.
+    // Read files in command-line order, even for options that are overridden later. A command
+    // restored from a save replays its recorded file reads by position, so the order can't change.
     for (index, option) in options.iter().enumerate() {
         let Some(member) = option.meaning.member() else {
             continue;
@@ -64,7 +64,8 @@ pub(super) fn request(
     Ok(request)
 }
 
-/// Expands `~` to `home` in `file://` paths, because a shell doesn't expand it in that position.
+/// Replaces the `~` in arguments such as `file://~/ca.crt` with `home`. The AWS CLI has to do this
+/// itself, because a shell expands `~` only at the start of a word.
 pub fn expand_home(arguments: Vec<String>, home: &str) -> Vec<String> {
     let expand = |word: String| {
         let Some((before, path)) = word.split_once("file://~") else {
@@ -91,7 +92,7 @@ enum Loaded<'a> {
     Literal,
     Text(String),
     Binary(&'a [u8]),
-    /// The file can't be loaded, for this reason.
+    /// The file is missing or isn't valid text. The string is the error message to print.
     Unreadable(String),
 }
 
@@ -122,7 +123,7 @@ fn load<'a>(
         return Ok(Loaded::Binary(bytes));
     }
     Ok(match std::str::from_utf8(bytes) {
-        // Python converts every kind of line ending when it reads text.
+        // In text mode, Python converts CRLF and CR line endings to LF.
         Ok(text) => Loaded::Text(text.replace("\r\n", "\n").replace('\r', "\n")),
         Err(_) => Loaded::Unreadable(format!(
             "Unable to load paramfile ({path}), text contents could not be decoded.  If this is a \
@@ -131,9 +132,9 @@ fn load<'a>(
     })
 }
 
-/// Returns a notice if a certificate file also has a human-readable dump, such as `openssl ca` and
-/// `openssl x509 -text` produce. Other tools skip that text, but the CloudHSM API allows only PEM
-/// characters. The dump is detected by its colons, which aren't valid there.
+/// Returns a notice if a certificate file also has a human-readable dump, like the one that
+/// `openssl ca` or `openssl x509 -text` writes. Other tools skip that text, but the CloudHSM API
+/// rejects it. A colon signals a dump, because a PEM certificate never contains one.
 fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<String> {
     (expected == Expected::Certificate && bytes.contains(&b':')).then(|| {
         format!(

@@ -102,7 +102,9 @@ impl Connections {
     /// Enables end-to-end encryption on a server's session, if `file` contains the cluster's trust
     /// anchor.
     ///
-    /// `file` is the content of the server's `owner_cert_path`, or `None` if that couldn't be read.
+    /// `file` holds the contents of the server's `owner_cert_path`, or is `None` if that file
+    /// couldn't be read.
+    ///
     /// A session that's already encrypted stays encrypted regardless of the file.
     ///
     /// # Errors
@@ -156,8 +158,8 @@ impl Connections {
             .collect()
     }
 
-    /// Returns the indexes of the servers that the tool believes it's connected to. A lost
-    /// connection counts until an operation on it fails.
+    /// Returns the indexes of the servers that the tool believes it's connected to. A server whose
+    /// connection was lost stays in the list until an operation on it fails.
     pub fn connected(&self) -> Vec<usize> {
         (0..self.len())
             .filter(|index| self.servers[*index].session().is_some())
@@ -253,8 +255,8 @@ impl Connections {
             .unwrap_or(0)
     }
 
-    /// Advances the clock by a server's latency, so that the caller doesn't have to wait on a
-    /// timer.
+    /// Simulates waiting for a slow server by advancing the clock by its latency. This returns
+    /// immediately, so the caller doesn't need to set a timer.
     pub fn wait(&self, index: usize, network: &mut Network) {
         network.advance_clock(self.latency(index, network));
     }
@@ -273,7 +275,7 @@ impl Connections {
         }
     }
 
-    /// Passes `outcome` through, closing the server's connection first if the session was lost.
+    /// Closes the server's connection if `outcome` is a lost session. Returns `outcome` unchanged.
     fn close_if_lost<T>(
         &mut self,
         index: usize,

@@ -47,7 +47,7 @@ pub enum DaemonError {
 
 /// The outcome of [`DaemonClient::create_keys`].
 pub struct CreatedKeys {
-    /// Which HSMs received the keys.
+    /// Each HSM's node ID and whether the keys were stored on it.
     pub nodes: NodeResults,
     /// The number of HSMs that should have received the keys.
     pub targets: usize,
@@ -66,8 +66,8 @@ pub struct DaemonClient<'a> {
 }
 
 impl<'a> DaemonClient<'a> {
-    /// Creates a client for `program`. `single` is `true` if the program was started to run a
-    /// single command.
+    /// Creates a client for the tool named `program`. `single_command` is `true` if the tool was
+    /// started to run one command and exit, rather than interactively.
     pub fn new(
         connections: &'a mut Connections,
         credentials: &'a mut Option<(String, Secret)>,
@@ -147,11 +147,11 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Logs a crypto user in on every HSM.
+    /// Logs in to every HSM as a crypto user.
     ///
-    /// The password is checked on a single HSM first. The `attempts` counter, which the application
-    /// keeps between logins, picks that HSM in round-robin order. If possible, it skips HSMs that
-    /// don't have the user or have locked the user out.
+    /// The password is checked on a single HSM first, chosen in round-robin order by `attempts`, a
+    /// counter that the application keeps between logins. HSMs that don't have the user or have
+    /// locked the user out are skipped, unless that would leave none.
     ///
     /// # Errors
     /// Fails if the first HSM rejects the login or the user isn't a crypto user.
@@ -211,7 +211,7 @@ impl<'a> DaemonClient<'a> {
         Ok(self.node_results(&results))
     }
 
-    /// Logs out on every HSM.
+    /// Logs out of every HSM.
     ///
     /// # Errors
     /// Fails if the daemon isn't connected or no user is logged in.
@@ -281,7 +281,8 @@ impl<'a> DaemonClient<'a> {
         keys.iter().map(|found| found.key().handle).collect()
     }
 
-    /// Returns the first copy of a key and the HSM that has it, without contacting an HSM.
+    /// Finds the first HSM with a usable copy of key `handle` and returns the HSM and its copy.
+    /// This inspects the simulator's state directly instead of sending a request.
     ///
     /// # Errors
     /// Fails if no HSM has a copy that the user can use.
@@ -290,7 +291,7 @@ impl<'a> DaemonClient<'a> {
         self.copy_on(index, handle).map_err(DaemonError::Rejected)
     }
 
-    /// Checks that a key is on every HSM that responds, or on one HSM if it's a session key.
+    /// Checks that a token key is on every responding HSM. A session key only has to be on one.
     ///
     /// # Errors
     /// Fails if one of those HSMs doesn't have a copy that the user can use.
@@ -320,7 +321,7 @@ impl<'a> DaemonClient<'a> {
             .ok_or(DaemonError::NotConnected)
     }
 
-    /// Returns the HSM behind a server, and the application's session on it.
+    /// Returns the HSM for server `index` and the application's session on it.
     ///
     /// # Errors
     /// Returns [`HsmError::SessionLost`] if the session isn't open.
@@ -329,11 +330,11 @@ impl<'a> DaemonClient<'a> {
             .hsm_and_session(self.client.network.cluster)
     }
 
-    /// Assigns handles to a new key or key pair, stores it on `creator`, and copies token keys to
-    /// the other HSMs.
+    /// Assigns handles to a new key or key pair, stores it on the server at index `creator`, and
+    /// copies token keys to the other HSMs.
     ///
-    /// The keys are deleted again if they reach fewer than `min_copies` HSMs. If there aren't that
-    /// many HSMs to copy them to, reaching all of them is enough.
+    /// If the keys end up on fewer than `min_copies` HSMs, they're deleted and `rolled_back` is set
+    /// in the result. `min_copies` is capped at the number of HSMs that should receive the keys.
     ///
     /// # Errors
     /// Fails if the HSM at `creator` rejects the keys.
@@ -448,8 +449,8 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Checks each HSM for a key that the user can use. For a session key, only the HSM that has it
-    /// is listed.
+    /// Returns, for each server, whether it has a copy of key `handle` that the user can use. A
+    /// session key exists on only one HSM, so in that case only that server is listed.
     fn locate(&self, handle: u32) -> ServerResults {
         let check = |index| {
             self.copy_on(index, handle)
@@ -513,8 +514,8 @@ impl<'a> DaemonClient<'a> {
         nodes
     }
 
-    /// Maps an HSM's error to the one that the daemon reports. On an HSM that rejected the login,
-    /// every command fails with a login failure.
+    /// Maps an HSM's error to the one that the daemon reports. If the user logged in but this HSM
+    /// rejected the login, its `NotLoggedIn` errors are reported as `LoginFailure`.
     fn reported_error(&self, error: HsmError) -> HsmError {
         if error == HsmError::NotLoggedIn && self.credentials.is_some() {
             HsmError::LoginFailure
@@ -551,7 +552,8 @@ fn login_operation<'a>(user_type: UserType, name: &'a str, password: &'a Secret)
     }
 }
 
-/// Returns the first server that succeeded, or else the most specific error.
+/// Returns the index of the first server that succeeded. If none did, returns the most informative
+/// error: any other error is preferred over a missing key, and a missing key over a lost session.
 fn first_success(results: &ServerResults) -> Result<usize, HsmError> {
     if let Some((index, _)) = results.iter().find(|(_, result)| result.is_ok()) {
         return Ok(*index);

@@ -7,7 +7,7 @@ use crate::hsm::HsmError;
 /// An error from a [`ClusterClient`](super::ClusterClient).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientError {
-    /// The session is unusable, or an HSM rejected a step that leads up to the operation.
+    /// The session is unusable, or an HSM rejected a preliminary step, such as a key lookup.
     Hsm(HsmError),
     /// An HSM rejected the key operation itself.
     KeyOperation(HsmError),

@@ -60,7 +60,7 @@ impl ClusterClient<'_> {
         Ok(keys)
     }
 
-    /// Looks up a key that was found earlier, without contacting an HSM.
+    /// Looks up a previously found key by its handle, without contacting an HSM.
     ///
     /// # Errors
     /// Fails if the key or the session no longer exists.
@@ -76,7 +76,8 @@ impl ClusterClient<'_> {
             .ok_or(error)
     }
 
-    /// Checks that the client can create a key, before any time is spent generating it.
+    /// Checks that the client can create a key, before any time is spent generating it. `is_token`
+    /// is `true` for a token (persistent) key and `false` for a session key.
     ///
     /// # Errors
     /// Fails if no crypto user is logged in, or too few HSMs are connected for a token key to be
@@ -100,7 +101,7 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Generates key material for [`ClusterClient::store`] from 32 random bytes.
+    /// Generates key material from the random `seed`. Pass the result to [`ClusterClient::store`].
     ///
     /// # Errors
     /// Fails if the HSMs don't support the requested key. If the key generation job hasn't run yet,
@@ -121,7 +122,7 @@ impl ClusterClient<'_> {
         material.ok_or(ClientError::Hsm(HsmError::InvalidInput).into())
     }
 
-    /// Stores a key or a key pair on one HSM, and copies token keys to the others.
+    /// Stores a key or a key pair on one HSM and copies token keys to the others.
     ///
     /// # Errors
     /// Fails if the HSM rejects the keys. Also fails, and deletes the keys, if they don't reach
@@ -207,8 +208,8 @@ impl ClusterClient<'_> {
         self.perform_everywhere(&found.servers(), KeyOperation::Delete(found.key().handle))
     }
 
-    /// Shares a key with a user, or stops sharing it. Calling this again finishes a change that
-    /// reached only some HSMs.
+    /// Shares a key with `user`, or unshares it if `is_shared` is `false`. If an earlier attempt
+    /// reached only some HSMs, this updates the rest.
     ///
     /// # Errors
     /// Fails if the key's quorum isn't met or an HSM rejects the change.
@@ -247,7 +248,8 @@ impl ClusterClient<'_> {
             },
         )?;
 
-        // The HSMs that didn't need the change still have to spend their quorum tokens.
+        // A quorum token authorizes only one operation, so also spend it on the HSMs that were
+        // already up to date.
         let others: Vec<_> = all_servers
             .into_iter()
             .filter(|server| !outdated.contains(server))

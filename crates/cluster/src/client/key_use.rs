@@ -23,7 +23,8 @@ use crate::hsm::{Class, Flag, HsmError, HsmType, Key, KeyOperation, Operation, S
 /// A signature or wrapped key that has been computed, but that no HSM has authorized yet.
 #[must_use]
 pub struct Prepared<'k> {
-    /// The signature or wrapped key. Don't release it unless [`ClusterClient::authorize`] succeeds.
+    /// The signature or wrapped key. Don't print or save it until [`ClusterClient::authorize`]
+    /// succeeds.
     pub output: Vec<u8>,
     operation: KeyOperation<'static>,
     servers: Vec<usize>,
@@ -151,6 +152,7 @@ impl ClusterClient<'_> {
     }
 
     /// Decrypts `wrapped` and returns the key material for [`ClusterClient::store_unwrapped`].
+    /// `reading` specifies how to interpret the decrypted bytes.
     ///
     /// # Errors
     /// Fails if the key is unavailable or can't unwrap the data, or if the mechanism isn't allowed.

@@ -76,11 +76,11 @@ impl KeySpec {
 
     /// Generates the key material from `seed`, or returns `None` if a job doesn't produce a key.
     ///
-    /// The search for RSA primes can take several jobs. The calling program must run those itself
-    /// and record only the final output in `replay`.
+    /// The search for RSA primes can take several jobs. The calling program must keep running them
+    /// until the search finishes, and record only the last job's output in `replay`.
     ///
     /// # Errors
-    /// Returns a [`Need`] for each job that hasn't run yet.
+    /// Returns a [`Need`] for the next job if it hasn't run yet.
     pub fn generate_material<T>(
         self,
         seed: [u8; 32],
@@ -149,8 +149,8 @@ impl Connections {
         servers
     }
 
-    /// Copies several token keys from one server to the others. Returns one result per server: its
-    /// first error, or `Ok` if it had none.
+    /// Copies several token keys from the server at index `from` to the others. Each server's
+    /// result is its first error, or `Ok` if it now has every key.
     pub fn distribute_keys(
         &mut self,
         handles: impl IntoIterator<Item = u32>,
@@ -177,8 +177,8 @@ impl Connections {
         results
     }
 
-    /// Copies a token key from one server to every connected server that doesn't have it, and
-    /// returns the results from those servers.
+    /// Copies a token key from the server at index `from` to every connected server that doesn't
+    /// have it. Returns the results from only those servers.
     pub fn distribute_key(
         &mut self,
         handle: u32,
@@ -222,7 +222,8 @@ type KeyChangeKind = fn(EventKey) -> HsmChange;
 
 /// Returns the event to report if a key operation succeeds on `hsm`, or `None` if it has no event.
 ///
-/// Call this before performing the operation, because the event describes the key as it was.
+/// Call this before performing the operation, because the operation may change or delete the key
+/// that the event describes.
 pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Option<ToolEvent> {
     let stored = |handle| hsm.key(handle).map(|key| &**key);
     let (change, key): (KeyChangeKind, _) = match operation {

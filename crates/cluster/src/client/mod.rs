@@ -58,7 +58,8 @@ pub struct Network<'a> {
 }
 
 impl Network<'_> {
-    /// Borrows the network for a shorter lifetime.
+    /// Returns a `Network` that borrows from this one, so it can be passed by value without giving
+    /// up the original.
     pub fn reborrow(&mut self) -> Network<'_> {
         Network {
             cluster: self.cluster,
@@ -88,7 +89,6 @@ impl Network<'_> {
             .perform(&server.hostname, *self.clock, session, operation)
     }
 
-    /// Closes the session on a server, if there is one.
     fn close(&mut self, server: &mut Server, closing: CloseReason) {
         // This fails if the HSM has already lost the session, which leaves nothing to close.
         let _ = self.perform(server, &Operation::Close(closing));

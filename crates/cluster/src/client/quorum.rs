@@ -12,7 +12,8 @@ use crate::{
     },
 };
 
-/// The signatures on a token, checked against each HSM's copy of the approvers' public keys.
+/// The approvers' signatures on a quorum token. They're verified separately for each HSM, because
+/// each HSM has its own copy of the approvers' public keys.
 pub struct Approvals {
     records: Vec<u8>,
     by_server: Vec<(usize, Vec<Approval>)>,
@@ -20,10 +21,13 @@ pub struct Approvals {
 }
 
 impl Approvals {
-    /// Checks `signatures`, which are pairs of a username and a signature over `records`.
+    /// Verifies the signatures on a quorum token. `records` is the signed token data, and
+    /// `signatures` holds `(username, signature)` pairs from users of type `approvers`.
+    ///
+    /// An invalid signature isn't an error here. The HSM rejects it when it's submitted.
     ///
     /// # Errors
-    /// Returns a [`Need`] for each signature verification job that hasn't run yet.
+    /// Returns a [`Need`] for the next signature verification job if it hasn't run yet.
     pub fn check<T>(
         records: Vec<u8>,
         signatures: &[(&str, Vec<u8>)],
@@ -72,8 +76,8 @@ pub(super) struct GuardedKey<'a> {
 }
 
 impl ClusterClient<'_> {
-    /// Submits approvals to every HSM. A command restarts after each job, so call this only after
-    /// its last job has finished.
+    /// Submits approvals to every HSM. Call this only after the command's last job has finished.
+    /// The command reruns from the start after each job, which would submit them again.
     ///
     /// # Errors
     /// Fails if there are too few approvals, one is invalid, or no HSM has the token.
@@ -151,8 +155,9 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Performs an operation on the first of `servers` that responds, and returns that server's
-    /// index. A token is good for only one operation, so the other HSMs' tokens are spent too.
+    /// Performs an operation on the first of `servers` that responds and returns its index. A
+    /// quorum token authorizes only one operation, so this also spends the tokens for the keys in
+    /// `guards` on all the other HSMs.
     pub(super) fn perform_once(
         &mut self,
         servers: &[usize],

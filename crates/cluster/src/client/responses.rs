@@ -22,11 +22,12 @@ pub fn all_succeeded(responses: &Responses) -> Result<(), HsmError> {
     }
 }
 
-/// Like [`all_succeeded`], but tolerates HSMs that return `already_applied` because an earlier
-/// attempt made the change there.
+/// Like [`all_succeeded`], but ignores the error `already_applied`, which means that an earlier
+/// attempt already made the change on that HSM.
 ///
 /// # Errors
-/// Returns the first other error, or `already_applied` itself if every HSM returned it.
+/// Returns the first error other than `already_applied`. If every HSM returned `already_applied`,
+/// nothing was changed, so that error is returned.
 pub fn succeeded_or_already_applied(
     responses: &Responses,
     already_applied: HsmError,

@@ -84,7 +84,7 @@ impl Server {
             .is_ok_and(|(hsm, session)| !hsm.is_encrypted(session))
     }
 
-    /// Returns the HSM behind this server, and the tool's session on it.
+    /// Returns the HSM at this server's address and the tool's session on it.
     ///
     /// # Errors
     /// Returns [`HsmError::SessionLost`] if the session isn't open.

@@ -11,14 +11,15 @@ use super::{DEPTH_MAX, Error, functions, lexer::Comparison, parser::Node, python
 /// copying or comparing a value.
 const BASE_BUDGET: usize = 500_000;
 
-/// The extra work budget on top of [`BASE_BUDGET`], measured in copies of the whole response.
+/// Scales the work budget with the response's size. In addition to [`BASE_BUDGET`], a query can do
+/// as much work as it would take to copy the whole response this many times.
 const RESPONSE_COPIES: usize = 64;
 
 /// The number of bytes of text that cost one unit of work.
 const BYTES_PER_UNIT: usize = 32;
 
-/// The number of nesting levels that add one unit of work to a value's cost. This accounts for the
-/// indentation of deeply nested values in the output.
+/// Each time a value's nesting depth grows by this many levels, it costs one more unit of work,
+/// because deeper values are printed with more indentation.
 const LEVELS_PER_UNIT: usize = 8;
 
 /// The maximum recursion depth. It's twice [`DEPTH_MAX`] because one level of an expression, such
@@ -163,8 +164,8 @@ impl Evaluator {
         let mut left = self.evaluate(first, input)?;
         for (comparison, right) in rest {
             let right = self.evaluate(right, input)?;
-            // The smaller operand limits how much work a comparison takes, so the cost of either
-            // operand is an upper bound.
+            // A comparison never does more work than one pass over the smaller operand, so it's
+            // enough to charge for just one of the two.
             self.charge_for(&right)?;
             left = Cow::Owned(compare(&left, *comparison, &right)?);
         }
@@ -290,7 +291,8 @@ fn is_truthy(value: &Value) -> bool {
     }
 }
 
-/// Returns the units of work for one pass over a value that's nested `depth` levels deep.
+/// Returns the work needed to copy or compare `value`, in budget units. `depth` is the value's own
+/// nesting level. Fails if anything in it is nested deeper than `DEPTH_MAX`.
 fn cost(value: &Value, depth: usize) -> Result<usize, Error> {
     if depth > DEPTH_MAX {
         return Err(Error::too_deep());

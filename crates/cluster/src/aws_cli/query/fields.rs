@@ -1,5 +1,5 @@
-//! Determines whether an expression reads certain fields of a response, without having the
-//! response.
+//! Static analysis that determines whether a JMESPath expression could read certain response
+//! fields, before the request is sent.
 //!
 //! The analysis tracks which parts of the response each subexpression could return. It treats a
 //! list the same as its items and assumes that every branch is taken, so the result doesn't depend
@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 
 use super::{Error, parser::Node};
 
-/// The work limit for one analysis, roughly in [`Origin`]s visited. Nested multi-select hashes can
-/// make their number grow exponentially.
+/// The work limit for one analysis, measured roughly in [`Origin`]s visited. A limit is needed
+/// because nested multi-select hashes can make the number of origins grow exponentially.
 const BUDGET: usize = 200_000;
 
 /// A part of the response that could appear in a subexpression's result.
@@ -31,8 +31,8 @@ struct Analysis<'a> {
     budget: usize,
 }
 
-/// Returns the name of the first of `fields` that the expression reads. Each field is a path of
-/// member names.
+/// Returns the name of the first field in `fields` that the expression is found to read, or `None`
+/// if it reads none of them. Each field is a path of member names, starting at the response's root.
 pub(super) fn first_read<'a>(
     root: &'a Node,
     fields: &'a [Vec<&'a str>],
@@ -54,7 +54,8 @@ pub(super) fn first_read<'a>(
 }
 
 impl<'a> Analysis<'a> {
-    /// Returns the origins of a node's result, given the origins of its input.
+    /// Returns the parts of the response that `node` could produce, given the parts that could be
+    /// in its `input`. If it reads one of `self.fields`, that's recorded in `self.found`.
     fn visit(&mut self, node: &'a Node, input: &Origins<'a>) -> Result<Origins<'a>, Error> {
         let cost = input.iter().map(|origin| 1 + origin.keys.len()).sum();
         self.budget = self

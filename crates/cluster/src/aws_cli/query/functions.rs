@@ -12,7 +12,7 @@ use super::{
     python::{self, Number},
 };
 
-/// A type that a parameter accepts.
+/// A JMESPath data type, as used in function signatures.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Type {
     Null,
@@ -206,7 +206,6 @@ impl<'a> Call<'a> {
     }
 }
 
-/// Evaluates the arguments, checks them, and calls the function.
 pub(super) fn call(
     evaluator: &mut Evaluator,
     name: &str,
@@ -351,7 +350,8 @@ fn length(call: &mut Call) -> Result<Value, Error> {
     })
 }
 
-/// Returns the first item with the smallest or largest key, or null for an empty list.
+/// Implements `min` and `min_by` if `comparison` is `Less`, or else `max` and `max_by`. The first
+/// item wins a tie, and an empty list gives null.
 fn extreme(call: &mut Call, comparison: Comparison) -> Result<Value, Error> {
     let better = if comparison == Comparison::Less {
         Ordering::Less
@@ -402,7 +402,8 @@ fn reverse(call: &mut Call) -> Result<Value, Error> {
     })
 }
 
-/// Sorts a list stably. All keys must have the same type as the first.
+/// Implements `sort` and `sort_by` with a stable sort. Fails unless the sort keys are all strings
+/// or all numbers.
 fn sort(call: &mut Call) -> Result<Value, Error> {
     let items = call.items(0);
     let Some(first) = items.first() else {

@@ -5,7 +5,6 @@ use serde_json::Value;
 
 use super::{Error, python};
 
-/// The type of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Identifier,
@@ -34,7 +33,6 @@ pub(super) enum Kind {
     End,
 }
 
-/// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Comparison {
     Equal,
@@ -98,7 +96,6 @@ impl Kind {
     }
 }
 
-/// One token of an expression.
 #[derive(Clone, Debug)]
 pub(super) struct Token {
     pub kind: Kind,
@@ -154,8 +151,8 @@ fn read_token(first: char, rest: &str) -> Result<(Kind, Value, usize), Error> {
         '0'..='9' | '-' => match &rest[..length_while(u8::is_ascii_digit)] {
             "-" => Err(Error::Raised("Unknown token '-'".to_owned())),
             digits => {
-                // Numbers are used only as indexes and slice bounds, so one that overflows is past
-                // the end of any list.
+                // Clamp a number that overflows. Numbers are used only as indexes and slice bounds,
+                // and the clamped value is still out of range for any list.
                 let limit = if first == '-' { -i64::MAX } else { i64::MAX };
                 let number = digits.parse().unwrap_or(limit);
                 Ok((Kind::Number, number.into(), digits.len()))
@@ -206,7 +203,7 @@ fn literal(body: &str) -> Result<Value, Error> {
         .ok_or_else(|| Error::Raised(format!("Bad token {body}")))
 }
 
-/// Parses a JSON literal. Returns `None` if it's invalid even for Python, or an error if Python
+/// Parses a JSON literal. Returns `Ok(None)` if Python would reject it too, or an error if Python
 /// accepts it but `serde_json` can't represent it, as with `NaN`.
 fn json(text: &str) -> Result<Option<Value>, Error> {
     /// An integer with at least this many digits might not fit in 64 bits.
@@ -249,7 +246,7 @@ fn json(text: &str) -> Result<Option<Value>, Error> {
     }
 }
 
-/// Returns the reason that Python gives for rejecting the body of a JSON string.
+/// Returns Python's error message for an invalid JSON string. `body` is the text inside the quotes.
 fn string_error(body: &str) -> &'static str {
     let mut characters = body.chars();
     while let Some(character) = characters.next() {

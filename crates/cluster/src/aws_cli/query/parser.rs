@@ -80,7 +80,6 @@ fn precedence(kind: Kind) -> u8 {
     }
 }
 
-/// Parses a whole expression and fails if any tokens are left over.
 pub(super) fn parse(text: &str) -> Result<Node, Error> {
     if text.is_empty() {
         return Err(Error::Raised(
@@ -113,7 +112,7 @@ struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
-    /// Parses an expression up to the first operator that binds no tighter than `floor`.
+    /// Parses an expression, stopping at the first operator whose precedence is `floor` or lower.
     fn expression(&mut self, floor: u8) -> Result<Node, Error> {
         if self.depth == DEPTH_MAX {
             return Err(Error::too_deep());
@@ -127,7 +126,8 @@ impl<'a> Parser<'a> {
         Ok(left)
     }
 
-    /// Parses the start of an expression.
+    /// Parses an expression's first term, such as an identifier, a literal, or a prefix operator
+    /// with its operand.
     fn operand(&mut self) -> Result<Node, Error> {
         let token = self.advance();
         match token.kind {
@@ -361,7 +361,7 @@ impl<'a> Parser<'a> {
         token
     }
 
-    /// Consumes the next token if it has this type.
+    /// Consumes the next token and returns `true` if it's a `kind` token. Otherwise, leaves it.
     fn accept(&mut self, kind: Kind) -> bool {
         let is_next = self.peek().kind == kind;
         if is_next {
@@ -405,7 +405,7 @@ impl<'a> Parser<'a> {
         ))
     }
 
-    /// Returns the quoted expression with a caret under one column.
+    /// Returns the expression in quotes, followed by a line with a caret under `column`.
     fn pointer(&self, column: usize) -> String {
         format!("\"{}\"\n {}^", self.text, " ".repeat(column))
     }

@@ -1,5 +1,5 @@
-//! How Python compares, adds, parses, and prints JSON values. All of this is visible in the results
-//! of `--query`.
+//! Reproduces how Python compares, adds, parses, and prints JSON values, since those details affect
+//! `--query` results.
 
 use std::cmp::Ordering;
 
@@ -18,7 +18,7 @@ pub(super) enum Number {
 }
 
 impl Number {
-    /// Converts a number or a Boolean, which Python counts as 0 or 1.
+    /// Converts a JSON number or Boolean. As in Python, `false` is 0 and `true` is 1.
     pub fn of(value: &Value) -> Self {
         match value {
             Value::Number(number) => match number.as_i128() {
@@ -47,7 +47,7 @@ impl Number {
         }
     }
 
-    /// Rounds to an integer with `f64::ceil` or `f64::floor`.
+    /// Rounds to an integer. `direction` is `f64::ceil` or `f64::floor`.
     pub fn round(self, direction: fn(f64) -> f64) -> Self {
         match self {
             Self::Integer(_) => self,
@@ -154,7 +154,6 @@ pub(super) fn order(left: &Value, operator: Comparison, right: &Value) -> Result
     }
 }
 
-/// Returns the name of a value's Python type.
 pub(super) fn type_name(value: &Value) -> &'static str {
     match value {
         Value::Null => "NoneType",
@@ -167,7 +166,7 @@ pub(super) fn type_name(value: &Value) -> &'static str {
     }
 }
 
-/// Formats a value as `str()` does.
+/// Formats a value as Python's `str()` does.
 pub(super) fn str(value: &Value) -> String {
     value.as_str().map_or_else(|| repr(value), str::to_owned)
 }
@@ -214,7 +213,8 @@ fn repr_string(text: &str) -> String {
     quoted
 }
 
-/// Formats a value as `json.dumps` does, without spaces and with only ASCII characters.
+/// Formats a value as Python's `json.dumps` does with compact separators. Non-ASCII characters are
+/// escaped.
 pub(super) fn json(value: &Value) -> String {
     match value {
         Value::Number(number) if number.is_f64() => format_float(Number::of(value).as_float()),
