@@ -28,7 +28,7 @@ pub struct ClientOptions {
 
 /// A Client SDK 5 client, which presents a whole cluster to an application as a single HSM.
 ///
-/// This only borrows the client's state, so create one for each call.
+/// It borrows all of its state from the calling tool, so create a new one whenever it's needed.
 pub struct ClusterClient<'a> {
     /// The client's sessions, one for each HSM.
     pub connections: &'a mut Connections,
@@ -72,8 +72,8 @@ pub struct Login<'a> {
 
 /// An error from [`ClusterClient::log_in`].
 ///
-/// A real client can't tell a missing second factor or a lockout from any other
-/// [`HsmError::LoginFailure`].
+/// The simulator identifies a missing second factor or a lockout so that lessons can react to it.
+/// A real client sees both as an ordinary [`HsmError::LoginFailure`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LoginError {
     /// A user is already logged in and must log out first.
@@ -96,7 +96,7 @@ pub enum LoginError {
 }
 
 impl Connections {
-    /// Returns the HSM behind a server, if it still exists.
+    /// Returns the HSM that the server at `index` points to, or `None` if no HSM has that address.
     pub fn hsm<'c>(&self, index: usize, cluster: &'c Cluster) -> Option<&'c Hsm> {
         cluster.hsm_at(&self.servers()[index].hostname)
     }
@@ -142,8 +142,8 @@ impl Connections {
         count == 0 || count == servers.len()
     }
 
-    /// Creates unopened connections to every HSM in a cluster, as Client SDK 5 does after
-    /// discovery.
+    /// Creates an unopened connection to every HSM in `cluster`. Client SDK 5 uses all of a
+    /// cluster's HSMs, even those that its configuration file doesn't list.
     pub fn for_cluster(cluster: &Cluster) -> Self {
         let server = |ip: &String| Server::new(ip.clone(), ip.clone(), SDK_PORT, String::new());
         Self::new(
@@ -160,7 +160,8 @@ impl ClusterClient<'_> {
     /// Uses the configured servers to discover the cluster, then opens an encrypted session on each
     /// of its HSMs.
     ///
-    /// `issuers` are the mutual TLS trust anchors that issued the client's certificate.
+    /// `trust_anchor` is the contents of the configured CA certificate file. `issuers` are the
+    /// mutual TLS trust anchors that issued the client's certificate, in PEM format.
     ///
     /// # Errors
     /// Fails if no HSM responds, or if an encrypted session can't be established with one that
@@ -188,7 +189,8 @@ impl ClusterClient<'_> {
                 continue;
             }
             for issuer in issuers {
-                // An HSM that lacks this trust anchor treats the client as having no certificate.
+                // Ignore errors. An HSM that lacks this trust anchor treats the client as having no
+                // certificate, and `encrypt` fails below if that HSM requires one.
                 _ = connections.perform(
                     index,
                     &Operation::Mtls(MtlsOperation::Present(issuer)),
@@ -260,7 +262,7 @@ impl ClusterClient<'_> {
             outcome = if factors.is_empty() {
                 all_succeeded(&self.perform_on(&others, &operation(first)))
             } else {
-                // Each HSM needs its own signature.
+                // Each HSM issued its own challenge, so each one needs a different signature.
                 others.into_iter().try_for_each(|index| {
                     all_succeeded(&self.perform_on(&[index], &operation(index)))
                 })
@@ -297,7 +299,6 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Returns `true` if the user named in `login` exists on `server` and satisfies `predicate`.
     fn user_matches(
         &self,
         server: usize,
@@ -319,7 +320,11 @@ impl ClusterClient<'_> {
         all_succeeded(&self.perform_on(&self.connections.connected(), &Operation::Logout))
     }
 
-    /// Contacts every HSM for a read-only `command` and returns the servers that responded.
+    /// Contacts every HSM for a read-only command and returns the indexes of the servers that
+    /// responded.
+    ///
+    /// `command` is the name that scheduled faults are matched against, such as `listUsers`. Pass
+    /// an empty string if no command-specific fault should apply.
     ///
     /// # Errors
     /// Fails if an HSM rejects the command or none responds.

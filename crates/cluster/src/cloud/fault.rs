@@ -128,7 +128,6 @@ pub(super) fn command_of(operation: &Operation) -> &'static str {
 }
 
 impl Trigger {
-    /// The trigger that matches every operation.
     const ANY: Self = Self {
         command: None,
         user: None,
@@ -194,7 +193,7 @@ impl Trigger {
 
 /// The details of a client request that a [`Trigger`] is matched against.
 pub(super) struct Request<'a> {
-    /// The request's name in [`COMMANDS`].
+    /// The command name from [`COMMANDS`] that covers this request, or empty if none does.
     pub command: &'a str,
     /// The name of the user that the request targets, if any.
     pub user: Option<String>,
@@ -289,8 +288,8 @@ impl Fault {
         matches!(self, Self::Slow | Self::Unreachable)
     }
 
-    /// Returns `true` if setting this fault should replace `other`, because both are persistent or
-    /// they differ only in their count.
+    /// Returns `true` if setting this fault should replace `other`. That's the case if both are
+    /// persistent, or if they're identical apart from how many more times they'll fire.
     pub(super) fn replaces(&self, other: &Self) -> bool {
         self.eq_ignoring_count(other) || (self.is_persistent() && other.is_persistent())
     }

@@ -1,7 +1,7 @@
 //! The faults that are active on one HSM, and how they affect requests to it.
 //!
-//! Faults sit between the tools and the HSM. The HSM logs only the operations that reach it, so its
-//! audit log looks the way a real one would.
+//! Faults sit between the tools and the HSM. A request that's lost on the way never reaches the
+//! HSM, so it leaves no entry in the audit log, just as on a real cluster.
 
 use std::fmt;
 
@@ -17,8 +17,8 @@ use crate::hsm::{CloseReason, Hsm, HsmError, Operation, Reply, SessionHandle};
 /// The extra simulated time that a slow HSM takes to respond.
 const SLOW_MICROS: u64 = 4_000_000;
 
-/// How long a client waits for an unresponsive address, in simulated time. Real clients wait for
-/// minutes.
+/// How long a client waits for an unresponsive address, in simulated time. This is much shorter
+/// than a real client's timeout, which is several minutes.
 pub(super) const TIMEOUT_MICROS: u64 = 3_000_000;
 
 /// An HSM's active faults: at most one persistent fault, followed by any number of scheduled ones.
@@ -198,8 +198,8 @@ enum Delivery {
 impl Node {
     /// Performs an operation on the HSM, subject to its faults.
     ///
-    /// Session control operations never trigger a scheduled fault. Closing a session while the HSM
-    /// is unreachable counts as a lost connection.
+    /// Operations that only set up or close a session never trigger a scheduled fault. Closing a
+    /// session while the HSM is unreachable counts as a lost connection.
     pub(super) fn perform(
         &mut self,
         at: LabTime,
@@ -256,7 +256,8 @@ impl Node {
             };
         }
 
-        // Nothing would change, so avoid copying an HSM that's shared with snapshots.
+        // Encrypting an already encrypted session changes nothing. Return early, because `hsm_mut`
+        // would clone the HSM if an undo snapshot shares it.
         if matches!(operation, Operation::Encrypt) && self.hsm().is_encrypted(handle) {
             return Ok(Reply::Done);
         }
@@ -316,7 +317,6 @@ mod tests {
         Secret::new(&Salt::from_seed(1), text)
     }
 
-    /// Builds a one-HSM cluster, opens an encrypted session, and then sets `fault`.
     fn cluster(fault: Fault) -> (Cluster, SessionHandle) {
         let hsm = Hsm::initialized(
             "hsm-1",

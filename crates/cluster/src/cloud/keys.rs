@@ -21,23 +21,26 @@ impl Cluster {
             .unwrap_or_default()
     }
 
-    /// Returns `true` if any HSM has a key. This doesn't parse stored key lists.
+    /// Returns `true` if any HSM has a key. Saved keys are parsed lazily, and this check doesn't
+    /// trigger that parsing.
     pub fn has_keys(&self) -> bool {
         self.nodes
             .iter()
             .any(|node| !node.hsm().key_list().is_empty())
     }
 
-    /// Returns `true` if both clusters descend from the same initialization, which lets their HSMs
-    /// exchange masked objects.
+    /// Returns `true` if both clusters have the same cluster certificate and trust anchor, as they
+    /// do when one was created from the other's backup. Only such clones can exchange masked
+    /// objects (encrypted keys and users).
     pub fn is_clone_of(&self, other: &Self) -> bool {
         self.certificate == other.certificate && self.trust_anchor == other.trust_anchor
     }
 
-    /// Copies token keys that are at least [`SYNCHRONIZATION_MINUTES`] old between the reachable
-    /// HSMs, skipping any key that was deleted from one of them.
+    /// Copies each token key that's at least [`SYNCHRONIZATION_MINUTES`] old to the reachable HSMs
+    /// that don't have it. A key that has been deleted from any HSM is skipped.
     ///
-    /// AWS's own operations don't appear in the audit log (`docs/reference/hsm-model.md` §10.1).
+    /// AWS performs this synchronization itself, so it doesn't appear in the audit log
+    /// (`docs/reference/hsm-model.md` §10.1).
     pub fn synchronize_keys(&mut self, now: LabTime) {
         let delay_micros = SYNCHRONIZATION_MINUTES * 60_000_000;
         let due_copies = self
@@ -68,7 +71,8 @@ impl Cluster {
         }
     }
 
-    /// Records that a key was deleted from one HSM. The record is dropped once no HSM has the key.
+    /// Records that a key was deleted from one HSM, so that synchronization won't copy it back. The
+    /// record is dropped once no HSM has the key.
     pub(super) fn note_deleted(&mut self, key: u32) {
         self.deleted_keys.retain(|other| *other != key);
         if self.nodes.iter().any(|node| node.hsm().key(key).is_some()) {

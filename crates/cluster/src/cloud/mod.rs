@@ -6,8 +6,8 @@
 //! synchronizes token keys between its HSMs, but never users.
 //!
 //! The AWS API drives most [`ClusterState`] changes. The exception is activation, which happens
-//! when the PRECO's password is changed (`docs/reference/hsm-model.md` §2.2). This module doesn't
-//! depend on any tool or lesson.
+//! when the precrypto officer's (PRECO's) password is changed (`docs/reference/hsm-model.md` §2.2).
+//! This module doesn't depend on any tool or lesson.
 
 mod fault;
 mod faults;
@@ -82,7 +82,7 @@ impl fmt::Display for ClusterState {
 /// An HSM in a cluster, together with its network location and any simulated faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Node {
-    /// The IP that clients connect to, which belongs to the HSM's elastic network interface (ENI).
+    /// The IP address of the HSM's elastic network interface (ENI), which clients connect to.
     pub eni_ip: String,
     /// The Availability Zone that the HSM is in, such as `us-west-2a`.
     pub availability_zone: String,
@@ -133,8 +133,8 @@ pub struct Cluster {
     id: String,
     state: ClusterState,
     nodes: Vec<Node>,
-    /// A backup of the last HSM, kept while the cluster is empty
-    /// (`docs/reference/lifecycle.md` §5.6).
+    /// A backup of the last HSM to be removed. It's kept while the cluster is empty, and the next
+    /// HSM is created from it (`docs/reference/lifecycle.md` §5.6).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     backup: Vec<Node>,
     /// The lowest session handle that a newly added HSM may assign, or 0 if no HSM has been
@@ -189,8 +189,8 @@ impl Cluster {
         }
     }
 
-    /// Returns a copy of the cluster that has no HSMs, only a backup of the first one. Returns
-    /// `None` if there's no HSM to back up.
+    /// Returns a copy of the cluster in which the HSMs are replaced by a backup of the first one,
+    /// or `None` if the cluster has no HSMs.
     pub(crate) fn to_backup(&self, at: LabTime) -> Option<Self> {
         let hsm = self
             .nodes
@@ -307,7 +307,7 @@ impl Cluster {
         self.node(eni_ip).map(Node::hsm)
     }
 
-    /// Returns the faults of the HSM at `eni_ip`, or `None` if there's no HSM there.
+    /// Returns the active faults for the HSM at `eni_ip`, or `None` if there's no HSM there.
     pub fn faults(&self, eni_ip: &str) -> Option<&Faults> {
         self.node(eni_ip).map(Node::faults)
     }
@@ -321,7 +321,7 @@ impl Cluster {
         true
     }
 
-    /// Replaces all faults of the HSM at `eni_ip`. Returns `false` if there's no HSM there.
+    /// Replaces all faults on the HSM at `eni_ip`. Returns `false` if there's no HSM there.
     pub fn set_faults(&mut self, eni_ip: &str, faults: Faults) -> bool {
         let Some(node) = self.node_mut(eni_ip) else {
             return false;
@@ -445,8 +445,8 @@ impl Cluster {
         Some(change(self.node_mut(eni_ip)?.hsm_mut()))
     }
 
-    /// Iterates mutably over every HSM, including the backup. Saving uses this to detach and
-    /// reattach the data that's stored separately.
+    /// Iterates mutably over every HSM, including the backup. The code that saves and loads a lab
+    /// uses this to reach the audit logs, users, and keys, which it stores separately.
     pub fn hsms_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.nodes
             .iter_mut()
@@ -475,7 +475,8 @@ impl Cluster {
     }
 
     /// Closes the sessions of every client for which `is_alive` returns `false`.
-    /// [`Client::ELSEWHERE`] is exempt because it has no process.
+    /// [`Client::ELSEWHERE`], which represents logins from another machine, has no process to check
+    /// and is never dropped.
     pub fn drop_lost_clients(&mut self, at: LabTime, is_alive: &dyn Fn(Client) -> bool) {
         for client in self.clients() {
             if client != Client::ELSEWHERE && !is_alive(client) {

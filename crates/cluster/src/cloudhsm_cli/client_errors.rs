@@ -40,7 +40,7 @@ impl From<ClientError> for CommandError {
 }
 
 fn too_few_approvals(approvals: usize, needed: u32) -> String {
-    // A test matches this literal against the reference, so it has to stay on one line.
+    // A test looks for this message in `docs/reference/`, so don't split the literal across lines.
     format!(
         "Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"
     )
@@ -52,7 +52,6 @@ impl From<ClientError> for Stop {
     }
 }
 
-/// Converts an error or pending job from the cluster client to CloudHSM CLI's own [`Stop`] type.
 pub(super) fn convert_stop(stop: replay::Stop<ClientError>) -> Stop {
     match stop {
         replay::Stop::Waiting(need) => need.into(),

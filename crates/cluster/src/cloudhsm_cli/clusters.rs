@@ -24,8 +24,8 @@ use crate::{
 pub const MULTIPLE_CLUSTERS_ERROR: &str =
     "multiple clusters provided in configuration file. Please specify `cluster-id`";
 
-/// The configuration keys for the paths of the mutual TLS client certificate and its private key,
-/// in that order.
+/// The configuration file's field names for the mutual TLS client certificate path and private key
+/// path, in that order.
 pub const CLIENT_FILE_KEYS: [&str; 2] = ["client_cert_hsm_tls_path", "client_key_hsm_tls_path"];
 
 /// A cluster's settings from the configuration file, other than its list of servers.
@@ -34,9 +34,9 @@ pub(super) struct ClusterConfig {
     /// The `cluster_id` setting or, if there isn't one, the ID of the cluster found at the
     /// configured addresses.
     pub id: String,
-    /// The path in `hsm_ca_file`.
+    /// The path of the cluster's CA certificate, from the `hsm_ca_file` setting.
     pub trust_anchor: String,
-    /// The values of [`CLIENT_FILE_KEYS`], or `None` if neither is set.
+    /// The paths of the mutual TLS client certificate and private key, or `None` if neither is set.
     #[serde(rename = "client")]
     pub client_files: Option<[String; 2]>,
     #[serde(rename = "skips_availability")]
@@ -46,7 +46,6 @@ pub(super) struct ClusterConfig {
 }
 
 impl ClusterConfig {
-    /// Reads the settings from a `cluster` object in the configuration file.
     pub fn new(cluster: &Value) -> Self {
         let string = |key: &str| cluster[key].as_str().unwrap_or_default().to_owned();
         let is_enabled = |option: &str| cluster["options"][option] == true;
@@ -66,7 +65,6 @@ impl ClusterConfig {
 }
 
 impl CloudhsmCli {
-    /// Returns a client for the current cluster.
     pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
         ClusterClient {
             connections: &mut self.connections,
@@ -87,7 +85,8 @@ impl CloudhsmCli {
             swap(&mut self.cluster_config, config);
             swap(&mut self.connections, connections);
             self.other_clusters.rotate_left(1);
-            // Select by ID, because a failed connection leaves no server addresses to select by.
+            // `select` finds the cluster by its server addresses, but a cluster that failed to
+            // connect has none, so select it by ID first.
             context.network.cluster.select_id(&self.cluster_config.id);
             context.network.select(&self.connections);
         }
@@ -144,11 +143,11 @@ impl CloudhsmCli {
         ))
     }
 
-    /// Switches from the source of a replication to its destination, logging in there if the tool
-    /// is in single command mode.
+    /// Makes the destination cluster of a `replicate` command current. In single command mode, this
+    /// also logs in there.
     ///
-    /// Returns `true` if the destination is a clone of the source, and so can read its masked
-    /// objects.
+    /// Returns `true` if the destination is a clone of the source. Only a clone can decrypt the
+    /// masked keys and users that the source exports.
     ///
     /// # Errors
     ///

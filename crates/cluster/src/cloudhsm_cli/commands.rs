@@ -39,8 +39,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        // Log in only on the command's first run. If there are recorded inputs to replay, this is a
-        // rerun and the login has already happened.
+        // Single command mode logs in automatically. A command restarts after each input that it
+        // waits for, so log in only on the first run, when there's nothing to replay.
         if self.single_command && request.action.needs_login() && replay.is_caught_up() {
             let environment = context.environment;
             if let Some(credentials) = environment.credentials()? {
@@ -134,7 +134,7 @@ impl CloudhsmCli {
         }))
     }
 
-    /// Performs an operation on every connected HSM. See [`Self::perform_on`].
+    /// Like [`Self::perform_on`], but for every connected HSM.
     pub(super) fn perform(&mut self, operation: &Operation, context: &mut Context) -> Responses {
         let servers = self.connections.connected();
         self.perform_on(&servers, operation, context)
@@ -165,8 +165,8 @@ impl CloudhsmCli {
         results
     }
 
-    /// Returns the event to report if a user or quorum operation succeeds, or `None` for any other
-    /// operation. The event uses this tool's role names.
+    /// Returns the event to report if a user or quorum operation succeeds on the server at `index`,
+    /// or `None` for any other operation. User types appear as CloudHSM CLI roles, such as `admin`.
     fn change_event(
         &mut self,
         index: usize,
@@ -503,7 +503,6 @@ impl CloudhsmCli {
 /// A user as one HSM reports it.
 struct UserCopy {
     rank: u8,
-    /// The username, converted to lowercase.
     username: String,
     role: &'static str,
     is_locked: bool,
@@ -523,14 +522,17 @@ impl UserCopy {
         }
     }
 
-    /// Returns the sort key for `user list`. Copies of a user on different HSMs have the same key.
+    /// Returns the sort key for `user list`, which also identifies the same user across HSMs.
     fn identity(&self) -> (u8, &str) {
         (self.rank, &self.username)
     }
 }
 
-/// Combines the copies of one user into a row, marking the values that differ as inconsistent.
-/// `copies` must not be empty.
+/// Combines one user's copies from different HSMs into a `user list` row, marking values that
+/// differ as inconsistent. `copies` must not be empty.
+///
+/// `hsm_count` is the number of HSMs that responded. The row has a `quorum` field only if
+/// `uses_quorum` is set.
 fn merge_copies(copies: &[UserCopy], hsm_count: usize, uses_quorum: bool) -> UserRow {
     let first = &copies[0];
     let role = if copies.iter().all(|copy| copy.role == first.role) {
@@ -574,7 +576,6 @@ fn rank(user_type: UserType) -> u8 {
     }
 }
 
-/// Returns `password` unchanged if its length is valid for a new password.
 fn check_length(password: &Secret) -> Result<&Secret, HsmError> {
     if PASSWORD_LENGTH.contains(&password.length()) {
         Ok(password)

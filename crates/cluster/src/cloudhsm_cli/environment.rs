@@ -24,10 +24,10 @@ pub struct Environment {
     destination_pin: Option<Pin>,
 }
 
-/// A parsed `<username>:<password>` value.
+/// A parsed `CLOUDHSM_PIN` value, which has the form `<username>:<password>`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Pin {
-    /// Empty if the value has no colon.
+    /// The username, or empty if the value has no colon.
     name: String,
     password: Secret,
 }
@@ -41,7 +41,6 @@ pub const PIN: &str = "CLOUDHSM_PIN";
 /// (`docs/reference/cloudhsm-cli-keys.md` §4.14).
 const DESTINATION: &str = "DESTINATION_";
 
-/// A validated login from the environment.
 pub(super) struct Credentials<'a> {
     pub role: Role,
     pub username: &'a str,
@@ -82,7 +81,7 @@ impl Environment {
         *self == Self::default()
     }
 
-    /// Returns the credentials to log in with, or `None` if neither variable is set.
+    /// Returns the credentials in `CLOUDHSM_ROLE` and `CLOUDHSM_PIN`, or `None` if neither is set.
     ///
     /// # Errors
     ///

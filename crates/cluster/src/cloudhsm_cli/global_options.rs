@@ -1,7 +1,8 @@
 //! The global options `--cluster-id` and `--config` (`docs/reference/cloudhsm-cli.md` §16).
 //!
-//! The command tables follow Client SDK 5.8, which predates these options. Current scripts rely on
-//! them, so they're parsed separately and never rejected as unknown arguments.
+//! The command tables follow Client SDK 5.8, which predates these options. Scripts written for
+//! newer releases rely on them, so they're removed from the line and parsed here. Otherwise, the
+//! main parser would reject them as unknown arguments.
 
 use dojo_base::arguments::{self, BinName, CommandSpec, EarlyExit, Matches, Opt, Value};
 
@@ -66,7 +67,8 @@ pub fn config_path_argument(arguments: &[String]) -> Option<String> {
     value(arguments, "config")
 }
 
-/// Returns a notice that the lab has only one cluster, or `None` if `id` is that cluster's ID.
+/// Returns a notice for a `--cluster-id` that doesn't match `cluster`, the lab's only cluster.
+/// Returns `None` if `id` matches.
 pub fn unknown_cluster_notice(id: &str, cluster: &Cluster) -> Option<String> {
     let actual_id = cluster.id();
     (id != actual_id).then(|| {

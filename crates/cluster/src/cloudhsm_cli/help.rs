@@ -330,7 +330,7 @@ pub(super) const REGISTRATION_SERVICE: &str = "\
 - registration:
             Registration service is used for registering a public key for quorum authentication";
 
-/// The end of the service list in [`QUORUM_GENERATE`], as the 2026 tool prints it
+/// The end of the service list in [`QUORUM_GENERATE`] for Client SDK 5.17 and later
 /// (`docs/reference/cloudhsm-cli-keys.md` §7.2).
 pub(super) const NEWER_SERVICES: &str = "\
 - cluster:

@@ -16,7 +16,6 @@ use crate::{
     secret::{self, Salt},
 };
 
-/// The options whose values are passwords.
 const PASSWORD_OPTIONS: [&str; 2] = ["password", "change-password"];
 
 /// The size limit, in bytes, for a command that spans multiple lines.
@@ -30,7 +29,7 @@ struct Word {
 
 /// Splits a line into words using POSIX shell quoting, where `#` starts a comment.
 ///
-/// This matches the behavior of the `shlex` crate, which is commonly used by interactive tools.
+/// The rules match the `shlex` crate's, which interactive tools commonly use.
 ///
 /// # Errors
 ///
@@ -45,8 +44,8 @@ pub fn words(line: &str) -> Result<Vec<String>, String> {
 /// Returns `line` without its trailing backslash if the command continues on the next line
 /// (`docs/reference/cloudhsm-cli-keys.md` §2).
 ///
-/// The partial command is saved as plain text and must not contain a password, so only `key` and
-/// `crypto` commands can be continued.
+/// Only `key` and `crypto` commands can be continued, because they never take a password. The
+/// partial command is saved as plain text, which would expose one.
 pub(super) fn strip_continuation(line: &str) -> Option<&str> {
     let start = line.trim_end_matches('\r').strip_suffix('\\')?;
     if words(line).is_ok() {
@@ -120,7 +119,7 @@ fn is_separator(c: char) -> bool {
     [' ', '\t', '\n'].contains(&c)
 }
 
-/// The command and option reached so far while reading a line word by word.
+/// Tracks the current subcommand and any option awaiting a value as a line is read word by word.
 #[derive(Default)]
 struct Position {
     /// The command and subcommands named so far.
@@ -141,7 +140,7 @@ impl Position {
             return true;
         }
         if let Some(command) = self.command().find(word) {
-            // `help` is followed by a command name, so it doesn't change the position.
+            // Skip `help`, so that `help user` ends up at the same position as `user`.
             if !command.is_help() {
                 self.path.push(command);
             }
@@ -166,8 +165,8 @@ impl Position {
             .any(|option| PASSWORD_OPTIONS.contains(&option.name))
     }
 
-    /// Returns the completion candidates at this position: simulated subcommands and unused
-    /// options. `words` is the line so far.
+    /// Returns the completion candidates at this position: the subcommands that HSM Dojo simulates
+    /// and the options that aren't already in `words`, the line so far.
     fn next_words(&self, words: &[String]) -> Vec<String> {
         let command = self.command();
         let mut candidates = Vec::new();
@@ -233,7 +232,8 @@ pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
         .collect()
 }
 
-/// Replaces each password in `line` with a stand-in that contains its digest.
+/// Replaces each password in `line` with a stand-in, a word that encodes the password's digest, so
+/// that the line can be recorded and replayed without revealing the password.
 ///
 /// The replacement doesn't change where the line splits into words, and a line with a quoting error
 /// still has one afterward.
@@ -249,8 +249,8 @@ pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
 
         let before = &masked[..range.start];
         let after = &masked[range.end..];
-        // A stand-in keeps the password's leading `#` but not its quotes, so escape a quoted `#` to
-        // keep it from starting a comment.
+        // If a password starts with a quoted `#`, its stand-in starts with an unquoted one. Escape
+        // that `#` so that it doesn't start a comment.
         let has_quoted_hash = text.starts_with('#') && line[range].starts_with(['"', '\'', '\\']);
         let escape = if has_quoted_hash { "\\" } else { "" };
         let prefix = format!("{before}{escape}{}", secret::stand_in(salt, &text));
@@ -319,7 +319,7 @@ fn password_words(line: &str) -> Vec<Word> {
             .find_map(|name| option.strip_prefix(name));
         match (suffix, option.split_once('=')) {
             (Some(""), _) => next_is_password = true,
-            // The space is missing, as in `--passwordhunter2`.
+            // The password is joined to the option name, as in `--passwordhunter2`.
             (Some(suffix), _) if !suffix.starts_with('=') => passwords.push(word),
             (_, Some((_, value))) if is_stray || suffix.is_some() => {
                 let raw = &line[word.range.clone()];

@@ -73,7 +73,7 @@ const PROMPT: &str = "aws-cloudhsm > ";
 /// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
 const INTERRUPTED: i32 = 130;
 
-/// Everything outside the tool that it can access while handling an event.
+/// The external state that the tool can access while it handles an event.
 pub struct Context<'a> {
     /// Access to the clusters and the clock, on behalf of the tool's process.
     pub network: Network<'a>,
@@ -101,8 +101,7 @@ pub struct CloudhsmCli {
     /// Whether the tool exits after running the command in its arguments.
     #[serde(rename = "single")]
     single_command: bool,
-    /// The number of login attempts so far. It determines which HSM is the first to check the next
-    /// password.
+    /// The number of login attempts so far, used to rotate which HSM checks the password first.
     #[serde(rename = "logins")]
     login_attempts: usize,
     /// The settings for the current cluster.
@@ -275,7 +274,6 @@ impl CloudhsmCli {
         }
     }
 
-    /// Parses and starts a command that was typed at the interactive prompt.
     fn handle_command(&mut self, line: &str, context: &mut Context) -> Outcome {
         if let Some(start) = line::strip_continuation(line) {
             return self.wait_in(State::Continuing(start.to_owned()));
@@ -301,7 +299,6 @@ impl CloudhsmCli {
         }
     }
 
-    /// Selects the cluster that `request` is for, then starts the command.
     fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
         match self.select_cluster(request.cluster_id(), context) {
             Ok(()) => self.read_password(request, Vec::new(), context),
@@ -358,7 +355,6 @@ impl CloudhsmCli {
         }
     }
 
-    /// Records the input that a command was waiting for and reruns the command.
     fn resume(
         &mut self,
         request: Request,
@@ -389,8 +385,8 @@ impl CloudhsmCli {
         }
 
         if !self.other_clusters.is_empty() {
-            // Return to the default cluster. If there isn't one, this command's cluster stays
-            // selected.
+            // Switch back to the cluster that `--cluster-id` named at startup. If none was named,
+            // this fails harmlessly and the current cluster stays selected.
             _ = self.select_cluster(None, context);
             self.prompt = self.connections.user(context.network.cluster).map(|user| {
                 let username = user.name().to_ascii_lowercase();
@@ -545,8 +541,8 @@ impl CloudhsmCli {
     }
 }
 
-/// Returns the prompt to show after the password has been entered `entries` times
-/// (`docs/reference/cloudhsm-cli.md` §5).
+/// Returns the password prompt if `entries`, the number of passwords entered so far, is 0, and the
+/// confirmation prompt otherwise (`docs/reference/cloudhsm-cli.md` §5).
 fn password_prompt(entries: usize) -> &'static str {
     if entries == 0 {
         "Enter password:"

@@ -27,14 +27,12 @@ use crate::{
     inferred,
 };
 
-/// The size limit for a trust anchor file.
 const MAX_ANCHOR_BYTES: usize = 6_980;
 
 /// The number of bytes that fill a 64-character line of Base64.
 const PEM_LINE_BYTES: usize = 48;
 
 impl CloudhsmCli {
-    /// Runs one of the `cluster mtls` commands.
     pub(super) fn mtls(
         &mut self,
         request: &Request,
@@ -95,8 +93,8 @@ impl CloudhsmCli {
             },
         )?;
         if existing_reference.is_some() {
-            // The HSMs that were missing the anchor now have it, but the tool still reports an
-            // error.
+            // The missing copies have now been added, but the real tool still reports an error in
+            // this case.
             return Err(CommandError::new(
                 "anchor-exists",
                 "Certificate error received from Hsm. Trust anchor is already installed in Hsm.",
@@ -186,7 +184,6 @@ impl CloudhsmCli {
         success(&json!({ "trust_anchors": rows }))
     }
 
-    /// Returns the mutual TLS settings of each connected HSM.
     fn mtls_states<'c>(&self, context: &'c Context) -> Vec<&'c MutualTls> {
         self.connections
             .connected()
@@ -327,8 +324,8 @@ pub(super) fn issuers(
             now,
         };
         let errors = TaskOutput::chain(replay.job(task.into_job())?).errors;
-        // A script may create certificates on a real machine whose clock is ahead of the lab's, so
-        // accept ones that aren't valid yet.
+        // Accept certificates that aren't valid yet. A script may have just created them on a real
+        // machine, whose clock can be ahead of the simulated one.
         if errors
             .iter()
             .all(|(_, error)| *error == ChainError::NotYetValid)

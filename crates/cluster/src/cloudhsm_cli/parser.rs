@@ -9,8 +9,9 @@ use dojo_base::{
 
 use super::{Context, PROGRAM, global_options, help, request::Request};
 
-/// Parses a command. Returns `None` for `interactive`, which has nothing to run.
+/// Parses a command. Returns `None` for `interactive`, which only starts the prompt.
 ///
+/// `name` is `BinName::Hidden` at the interactive prompt, where usage lines omit the program name.
 /// `passwords` lists the strings to mask if an error message repeats them.
 ///
 /// # Errors

@@ -50,7 +50,6 @@ impl From<HsmError> for Stop {
     }
 }
 
-/// Returns the contents of a file, or fails the command if the file can't be read.
 pub(super) fn read_file<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [u8], Stop> {
     replay
         .read(path)?
@@ -73,7 +72,6 @@ pub(super) fn digest_file(replay: &mut Replay, path: &str, hash: Hash) -> Result
     digest.ok_or_else(|| file_error("file-read", inferred::CLI_FILE_NOT_READ, path))
 }
 
-/// Writes a file, or fails the command if the file can't be written.
 pub(super) fn write_file(
     replay: &mut Replay,
     path: &str,

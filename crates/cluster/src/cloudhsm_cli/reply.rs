@@ -12,7 +12,7 @@ use crate::{
 /// The reason that a command failed.
 #[derive(Debug)]
 pub(super) struct CommandError {
-    /// A stable identifier, such as `no-key`, that events report as the reason.
+    /// A stable identifier for the error, such as `no-key`. Lessons see it in the rejection event.
     pub id: &'static str,
     /// The message that the tool prints.
     pub message: String,
@@ -29,7 +29,7 @@ impl CommandError {
         }
     }
 
-    /// Attaches a notice, which is shown after the tool's own error.
+    /// Attaches an explanation from the simulator, which is shown after the tool's own error.
     pub fn with_notice(self, notice: impl Into<Option<String>>) -> Self {
         Self {
             notice: notice.into(),
@@ -37,7 +37,6 @@ impl CommandError {
         }
     }
 
-    /// Returns the error for a password that doesn't match its confirmation.
     pub fn password_mismatch() -> Self {
         Self::new("password-mismatch", inferred::HPSWD_MISMATCH)
     }
@@ -49,8 +48,8 @@ impl From<HsmError> for CommandError {
     }
 }
 
-/// Returns CloudHSM CLI's message for an HSM error. If the tool has no wording of its own, this is
-/// the HSM's standard message without its prefix.
+/// Returns CloudHSM CLI's message for an HSM error. If the tool has no wording of its own, this
+/// falls back to the message that the other HSM tools share, minus its prefix.
 fn error_text(error: HsmError) -> &'static str {
     match error {
         HsmError::NoSuchUser => "Specified user does not exist",
@@ -170,7 +169,6 @@ impl TokenRow {
         }
     }
 
-    /// Returns `true` if both tokens are for the same user and service.
     pub fn has_same_user_and_service(&self, other: &Self) -> bool {
         self.username == other.username && self.service == other.service
     }

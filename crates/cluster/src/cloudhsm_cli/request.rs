@@ -109,7 +109,8 @@ pub enum Action {
 }
 
 impl Action {
-    /// Every action, paired with its command. Any other command in the tables isn't simulated.
+    /// Every action, paired with its command name. A command that isn't listed here isn't
+    /// simulated, even if the parser recognizes it.
     ///
     /// Some commands take an algorithm or mechanism as a final word, which isn't included here.
     pub const ALL: [(Self, &'static str); 38] = [
@@ -160,7 +161,7 @@ impl Action {
     ];
 
     /// Splits a command such as `key wrap aes-gcm` into its action and its algorithm or mechanism
-    /// (`aes-gcm`). The string is empty for a command that has neither.
+    /// (`aes-gcm`, or empty if it has neither). Returns `None` if the command isn't simulated.
     pub fn find(command: &str) -> Option<(Self, &str)> {
         if let Some(action) = Self::find_exact(command) {
             return Some((action, ""));
@@ -275,11 +276,11 @@ pub(super) struct Request {
 }
 
 impl Request {
-    /// Builds a request from the parser's matches.
+    /// Builds a request from parsed arguments, hashing any password with `salt`.
     ///
     /// # Errors
     ///
-    /// If the command or attribute isn't simulated, returns its name for use in a notice.
+    /// Returns the name of the command or key attribute if HSM Dojo doesn't simulate it.
     pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
         let Some((action, mechanism)) = Action::find(&command) else {
@@ -338,7 +339,6 @@ impl Request {
         self.option(SOURCE_CLUSTER_ID).or(self.option("cluster-id"))
     }
 
-    /// Returns the event that reports this command's failure.
     pub fn rejection_event(
         &self,
         program: &'static str,

@@ -28,13 +28,13 @@ use crate::{
     inferred::fill,
 };
 
-/// The error when no configured HSM responds, or none matches the configuration
+/// The error when no configured HSM responds or the configured trust anchor is wrong
 /// (`docs/reference/cloudhsm-cli.md` §9).
 const UNREACHABLE: &str = "Failed to initialize hsm1 context";
 
 /// The error when the configuration refers to a missing file
 /// (`docs/reference/cloudhsm-cli.md` §10).
-// A test matches this literal against the reference, so it has to stay on one line.
+// A test looks for this message in `docs/reference/`, so don't split the literal across lines.
 const MISSING_FILE: &str = "Could not read configuration-referenced file {key} at location {path}: No such file or directory";
 
 /// The error when an HSM enforces mutual TLS and doesn't accept the client
@@ -46,13 +46,12 @@ struct TlsCredentials<'a> {
     trust_anchor: &'a [u8],
     /// The mutual TLS trust anchors that validate the client certificate, in PEM format.
     issuers: Vec<String>,
-    /// A notice that explains a format problem in the client's certificate or key file. It's only
-    /// set when `issuers` is empty.
+    /// A notice that explains a format problem in the client's certificate or key file. It's always
+    /// `None` if a trust anchor validated the certificate.
     client_notice: Option<String>,
 }
 
 impl CloudhsmCli {
-    /// Parses the arguments and requests the configuration file.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let pending = match parser::parse(&table::PROGRAM, arguments, BinName::Shown, &[], context)
         {
@@ -67,8 +66,8 @@ impl CloudhsmCli {
         self.wait_in(State::ReadingConfig { path, pending })
     }
 
-    /// Parses the configuration file and starts connecting. `file` is `None` if it couldn't be
-    /// read.
+    /// Parses the configuration file and starts connecting. `file` is `None` if the file couldn't
+    /// be read, and `pending` is the command to run afterward in single command mode.
     pub(super) fn load_config(
         &mut self,
         path: &str,
@@ -119,7 +118,8 @@ impl CloudhsmCli {
         })
     }
 
-    /// If the configuration has no ID for the current cluster, infers it from the configured HSMs.
+    /// Fills in a missing `cluster_id` setting with the ID of the cluster that the configured HSMs
+    /// belong to.
     fn discover_cluster_id(&mut self, context: &Context) {
         let cluster = &context.network.cluster;
         let lists_an_hsm = self
@@ -188,8 +188,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<(), Stop> {
-        // Load the files for all clusters before opening any sessions. Waiting for a file reruns
-        // this function, which would otherwise open some sessions twice.
+        // Load the files for all clusters before opening any sessions. This function restarts each
+        // time a file arrives, so a session opened any earlier would be opened twice.
         let mut first_need = None;
         let loaded = self.map_clusters(context, |cli, context| {
             if first_need.is_some() {
@@ -273,7 +273,6 @@ impl CloudhsmCli {
         })
     }
 
-    /// Opens an encrypted session on each HSM in the current cluster.
     fn open_sessions(
         &mut self,
         credentials: &TlsCredentials,

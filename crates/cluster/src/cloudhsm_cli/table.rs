@@ -337,7 +337,6 @@ pub(super) const fn subcommand(
     }
 }
 
-/// Overrides the usage line in a command's generated help.
 pub(super) const fn with_usage(usage: &'static str, command: CommandSpec) -> CommandSpec {
     CommandSpec {
         layout: Some(HelpLayout {
@@ -352,7 +351,6 @@ pub(super) const fn with_help(option: Opt, help: &'static str) -> Opt {
     Opt { help, ..option }
 }
 
-/// Restricts an option's value to unsigned 32-bit integers.
 pub(super) const fn number(option: Opt) -> Opt {
     Opt {
         validator: Some(|text| {
@@ -406,8 +404,8 @@ pub(super) const fn required(name: &'static str, value: &'static str) -> Opt {
 mod tests {
     use super::*;
 
-    /// Recursively validates the options of the command at `path` and its subcommands. Returns the
-    /// number of simulated commands found.
+    /// Checks that the command at `path` and its subcommands have no duplicate options, and that
+    /// each exclusive group has two members. Returns how many of these commands are simulated.
     fn check_and_count(path: &[&'static CommandSpec], inherited_options: &[&str]) -> usize {
         let command = path[path.len() - 1];
         let names: Vec<&str> = inherited_options
@@ -449,8 +447,9 @@ mod tests {
 
     #[test]
     fn tables_define_every_simulated_command() {
-        // Seven actions expand to 34 commands, one per algorithm or mechanism. Both tables have the
-        // same total, because `PROGRAM` has `interactive` where `ROOT` has `quit`.
+        // Seven actions, such as `key wrap`, have a subcommand per algorithm or mechanism (34 in
+        // all). Both tables have the same total, because `PROGRAM` has `interactive` instead of
+        // `quit`.
         let expected = Action::ALL.len() - 7 + 34;
         assert_eq!(check_and_count(&[&ROOT], &[]), expected);
         assert_eq!(check_and_count(&[&PROGRAM], &[]), expected);

@@ -73,8 +73,8 @@ struct Signature {
     signature: String,
 }
 
-/// The fields by which `quorum token-sign list` groups key quorum tokens into rows. The order of
-/// the fields determines how the rows are sorted.
+/// The user, service, and key that identify a row of key quorum tokens in `quorum token-sign list`.
+/// The field order sets the rows' sort order.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct KeyTokenGroup {
     username: String,
@@ -157,12 +157,12 @@ impl CloudhsmCli {
         Ok(records)
     }
 
-    /// Runs the MFA exchange and returns a proof for each HSM. The result is empty if the command
-    /// has no `--token` option.
+    /// Has the user sign each HSM's MFA challenge and returns the resulting proofs, by server
+    /// index. The result is empty if the command has no `--token` option.
     ///
     /// This writes a challenge from each HSM to the token file, prompts for the signed file, and
-    /// checks the signatures. If `is_registration` is set, it also prompts for a new public key and
-    /// checks them against that. Otherwise, it uses the user's registered key on each HSM.
+    /// checks the signatures against the user's registered public key on each HSM. If
+    /// `is_registration` is set, it prompts for a new public key and uses that instead.
     pub(super) fn run_mfa_exchange(
         &mut self,
         request: &Request,
@@ -224,8 +224,8 @@ impl CloudhsmCli {
             factors.insert(server, Proof::new(&key, digest, output));
         }
 
-        // Reading an `--approval` file later replays this code, so show the notice only the first
-        // time.
+        // If the command goes on to read an `--approval` file, it restarts and reaches this point
+        // again. Show the notice only the first time.
         if replay.is_caught_up() {
             context.console.explain(notice);
         }
@@ -241,8 +241,8 @@ impl CloudhsmCli {
         user.two_factor()?.pem().map(str::to_owned)
     }
 
-    /// Submits the admins' approvals in the `--approval` file to the HSMs. Does nothing without
-    /// that option.
+    /// Submits the admins' approvals from the `--approval` file to the HSMs. Does nothing if that
+    /// option is absent.
     pub(super) fn approve(
         &mut self,
         request: &Request,
@@ -423,7 +423,6 @@ impl CloudhsmCli {
         Ok(success("Set Quorum Value successful"))
     }
 
-    /// Runs `quorum token-sign delete`.
     pub(super) fn delete_tokens(
         &mut self,
         request: &Request,
@@ -478,7 +477,6 @@ impl CloudhsmCli {
         Ok(success(&Timeouts::default()))
     }
 
-    /// Runs `quorum token-sign list`.
     pub(super) fn list_tokens(&mut self, context: &mut Context) -> Result<String, Stop> {
         self.connections
             .user(context.network.cluster)
@@ -497,7 +495,7 @@ impl CloudhsmCli {
         Ok(success(&TokenRows { tokens }))
     }
 
-    /// Returns a row for each token that isn't tied to a key.
+    /// Returns a `quorum token-sign list` row for each quorum token that isn't tied to a key.
     ///
     /// Tokens are matched up by position: a user's nth token for a service counts as the same token
     /// on every HSM.

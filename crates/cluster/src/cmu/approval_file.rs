@@ -3,7 +3,7 @@
 
 use crate::hsm::UserType;
 
-/// The maximum number of approvals in one file. No quorum needs more than 8.
+/// The maximum number of approvals in one file. This is well above the largest quorum, which is 8.
 const MAX_APPROVALS: usize = 64;
 
 /// A parsed approval file. Its paths are exactly as written, so they may be relative.

@@ -22,9 +22,9 @@ pub struct Request {
     pub command: &'static CmuCommand,
     /// The arguments in parameter order, excluding the password and optional flags such as `-k`.
     pub words: Vec<String>,
-    /// The password. `None` if the command takes none, or if `-hpswd` hasn't prompted for it yet.
+    /// The password, or `None` if the command takes none or the `-hpswd` prompt is still to come.
     pub secret: Option<Secret>,
-    /// Whether the line had `-hpswd` instead of a password.
+    /// Whether the line had `-hpswd`, which makes CMU prompt for the password with input hidden.
     pub hpswd: bool,
 }
 
@@ -62,7 +62,8 @@ impl Request {
         self.hpswd && self.secret.is_none()
     }
 
-    /// Returns the server number argument as typed, if the command takes one. It may not be valid.
+    /// Returns the server number exactly as typed, without validating it, or `None` if the command
+    /// doesn't take one.
     pub fn server_word(&self) -> Option<&str> {
         let param = self
             .command
@@ -76,7 +77,8 @@ impl Request {
     /// into [`CmuCommand::params`].
     ///
     /// # Panics
-    /// Panics if the argument is missing, which parsing and loading both rule out.
+    /// Panics if the argument is missing. That can't happen for a parsed or loaded request, because
+    /// its argument count has been checked.
     pub fn word(&self, param: usize) -> &str {
         &self.words[self.word_index(param)]
     }
@@ -176,7 +178,8 @@ pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
 /// If the line has too many arguments, everything from the password's position onward is included.
 /// If it has too few, the last argument is included unless it's the name of a user in the cluster.
 pub fn passwords(line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
-    // Unlike CMU itself, split at tabs too, because the user meant them as separators.
+    // CMU doesn't treat tabs as separators, but split at them here so that a password typed after
+    // a tab is still found.
     let (starts, words): (Vec<usize>, Vec<&str>) = text::words(line).unzip();
     let Some((command, param)) = command_with_password(&words) else {
         return Vec::new();
@@ -244,8 +247,8 @@ fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
         match (param.kind, arguments.get(bound.len())) {
             (kind, None) if kind.is_optional() => {}
             (_, None) => return None,
-            // Reject control characters. CMU doesn't split at tabs, so `name<Tab>password` would be
-            // stored as an ordinary argument. The HSM validates the password argument itself.
+            // Reject control characters, except in a password, which the HSM validates. CMU doesn't
+            // split at tabs, so `name<Tab>password` would otherwise be saved as plain text.
             (kind, Some(argument))
                 if kind != ParamKind::Password && argument.contains(char::is_control) =>
             {
@@ -262,7 +265,8 @@ fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
             {
                 return None;
             }
-            // `-2fa` takes a path as well. If that's missing, the final length check fails.
+            // `-2fa` consumes two arguments: the flag and a path. If the path is missing, the
+            // length check at the end fails.
             (ParamKind::TwoFactor, Some(&"-2fa")) => bound.extend([ParamKind::TwoFactor; 2]),
             (ParamKind::TwoFactor, Some(_)) => return None,
             (kind, Some(_)) => bound.push(kind),

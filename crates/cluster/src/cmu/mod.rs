@@ -51,7 +51,7 @@ pub const PROGRAM: &str = "cloudhsm_mgmt_util";
 /// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
 const INTERRUPTED: i32 = 130;
 
-/// Everything outside CMU that it needs while handling one event.
+/// The external state that CMU can access while it handles an event.
 pub struct Context<'a> {
     /// Access to the cluster and the simulated clock.
     pub network: Network<'a>,
@@ -85,7 +85,7 @@ enum State {
     Configuring { path: String },
     /// Connecting to server `next`. The attempt succeeds or fails at `due`.
     Connecting { next: usize, due: LabTime },
-    /// Waiting for the trust anchor file of server `next`, to encrypt its session during startup.
+    /// Waiting for server `next`'s trust anchor file, which startup needs to encrypt that session.
     Encrypting { next: usize },
     /// At the main prompt.
     Ready,
@@ -270,7 +270,6 @@ impl Cmu {
         Outcome::Exited(0)
     }
 
-    /// Returns the current state and replaces it with [`State::Ready`].
     fn take_state(&mut self) -> State {
         std::mem::replace(&mut self.state, State::Ready)
     }

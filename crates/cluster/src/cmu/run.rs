@@ -22,7 +22,6 @@ use super::{
 use crate::{client::Server, hsm::Operation, inferred, secret::Secret};
 
 impl Cmu {
-    /// Parses and runs a line that was entered at the main prompt.
     pub(super) fn run_line(&mut self, line: &str, context: &mut Context) -> Outcome {
         match line::parse(line, context.salt, self.server_mode.is_some()) {
             Parsed::Empty => {}
@@ -36,7 +35,6 @@ impl Cmu {
         Outcome::Running
     }
 
-    /// Starts a command, or rejects it if it fails the checks in [`Self::check`].
     pub(super) fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
         if let Err(error) = self.check(&request, context) {
             commands::reject(&request, &error, context);
@@ -104,7 +102,8 @@ impl Cmu {
             });
 
             match next {
-                // A command continues after a failure only if the failure was on a server.
+                // A failure on one server doesn't stop the command, but a failure in any other
+                // stage does.
                 Next::Failed if !matches!(task.stage, Stage::Server(_)) => return Outcome::Running,
                 Next::Done | Next::Failed => {}
                 Next::Wait(waits_for) => return self.wait(task, waits_for),
@@ -152,7 +151,6 @@ impl Cmu {
         true
     }
 
-    /// Moves `task` to its next stage, if there is one, and continues running the command.
     fn proceed_to_next(&mut self, mut task: Task, context: &mut Context) -> Outcome {
         if self.enter_next(&mut task, context) {
             self.proceed(task, context)
@@ -205,7 +203,6 @@ impl Cmu {
         next
     }
 
-    /// Handles a line that was entered while a command is running.
     pub(super) fn handle_answer(
         &mut self,
         task: Task,
@@ -249,8 +246,8 @@ impl Cmu {
         }
     }
 
-    /// Handles the end of input at a command's prompt. This answers no at the confirmation prompt
-    /// and aborts the command at any other.
+    /// Handles the end of input (Ctrl-D) while a command is at a prompt. It counts as "no" at the
+    /// confirmation prompt and aborts the command at any other prompt.
     pub(super) fn cancel_prompt(
         &mut self,
         task: Task,
@@ -354,7 +351,8 @@ impl Cmu {
         }
     }
 
-    /// Prints and reports a failure on one server. `second_line` is omitted in server mode.
+    /// Prints and reports a failure on the server at `index`. `second_line` is the template for an
+    /// extra line of the error message, which is printed only in global mode.
     pub(super) fn fail(
         &self,
         request: &Request,
@@ -388,7 +386,6 @@ impl Cmu {
             .filter(|index| *index < self.servers().len())
     }
 
-    /// Parses a server number and returns that server's index and configuration, if it exists.
     pub(super) fn named_server(&self, word: &str) -> Option<(usize, &Server)> {
         let index = self.server_number(word)?;
         Some((index, &self.servers()[index]))

@@ -42,8 +42,8 @@ enum SavedState {
         next: usize,
         due: LabTime,
     },
-    /// Waiting for a trust anchor file during startup. With `starting: false`, this is a legacy
-    /// state in which `enable_e2e` is waiting for the file.
+    /// Waiting for server `next`'s trust anchor file. `starting` is `true` during startup. Earlier
+    /// releases also used this state for `enable_e2e`, with `starting` set to `false`.
     Encrypting {
         next: usize,
         #[serde(default = "default_starting")]
@@ -61,7 +61,7 @@ enum SavedState {
         request: Request,
         entries: Vec<Secret>,
     },
-    /// Legacy: at the confirmation prompt after the CAUTION box.
+    /// Legacy: at the y/n prompt that follows CMU's caution message.
     Confirm {
         request: Request,
     },
@@ -89,7 +89,8 @@ enum SavedState {
     },
 }
 
-/// A user that `deleteUser` has deleted.
+/// In a legacy state, a user that `deleteUser` has removed from `server` and `rollBack` can
+/// restore.
 #[derive(Deserialize)]
 struct Removed {
     server: usize,

@@ -1,4 +1,4 @@
-//! Parsing and formatting of key attributes and filters, as CloudHSM CLI spells them
+//! Parses and formats key attributes and filters in CloudHSM CLI's syntax
 //! (`docs/reference/cloudhsm-cli-keys.md` §3.1, 3.2 and 9).
 
 use dojo_base::{
@@ -49,8 +49,8 @@ pub const ATTRIBUTES: [(&str, Attribute); 30] = [
 /// The template attributes, which the real tool accepts but HSM Dojo doesn't simulate.
 pub(in crate::cloudhsm_cli) const TEMPLATES: [&str; 2] = ["wrap-template", "unwrap-template"];
 
-/// The curve names, in the order that the help lists them. If a curve has two names, the tool
-/// prints the later one.
+/// The curve names, in the order that the help lists them. P-256 has two names, and the tool prints
+/// the second one (`secp256r1`).
 pub(super) const CURVES: [(&str, Curve); 7] = [
     ("prime256v1", Curve::P256),
     ("secp256r1", Curve::P256),
@@ -69,7 +69,6 @@ const CLASSES: [(&str, Class); 3] = [
     ("private-key", Class::Private),
 ];
 
-/// Returns the value for `name` in a table of names and values.
 pub(super) fn lookup<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
     table
         .iter()
@@ -97,7 +96,7 @@ pub fn attribute_json(key: &Key, attribute: Attribute, hsm_type: HsmType) -> Opt
         (AttributeValue::Bool(value), _) => value.into(),
         (AttributeValue::Number(number), _) => number.into(),
         (AttributeValue::Text(text), _) => text.into(),
-        // The newer HSM type wraps the point in a DER octet string.
+        // hsm2m.medium wraps the point in a DER OCTET STRING, but hsm1.medium doesn't.
         (AttributeValue::Bytes(point), Attribute::Point) if hsm_type != HsmType::Hsm1 => {
             let long_form = if point.len() > 127 { "81" } else { "" };
             format!("0x04{long_form}{:02x}{}", point.len(), to_hex(point)).into()
@@ -122,7 +121,6 @@ pub fn attribute_json(key: &Key, attribute: Attribute, hsm_type: HsmType) -> Opt
     })
 }
 
-/// Decodes hex digits, with or without a `0x` prefix.
 pub(super) fn parse_hex(text: &str) -> Result<Vec<u8>, String> {
     from_hex(strip_hex_prefix(text).unwrap_or(text))
         .ok_or_else(|| inferred::CLI_NOT_HEXADECIMAL.to_owned())

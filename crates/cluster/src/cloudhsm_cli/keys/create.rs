@@ -32,12 +32,12 @@ use crate::{
 /// The size limit for a generic secret key (`docs/reference/cloudhsm-cli-keys.md` §4.3).
 const MAX_GENERIC_SECRET_BYTES: usize = 800;
 
-/// One of the keys that a generate command creates.
+/// How one of a generate command's keys appears in the command's options and JSON response.
 struct GeneratedKey {
     class: Class,
     /// The prefix of the options that apply to this key, such as `public-` in `--public-label`.
     option_prefix: &'static str,
-    /// The field that holds this key in the response.
+    /// The name of this key's field in the JSON response.
     field: &'static str,
 }
 
@@ -60,7 +60,7 @@ const KEY_PAIR: &[GeneratedKey] = &[
     },
 ];
 
-/// Everything that the options specify about a new key, apart from its key material.
+/// A new key's class, label, and other settings: everything but the key material.
 pub(super) struct Template {
     class: Class,
     label: String,
@@ -131,8 +131,8 @@ impl Template {
     }
 }
 
-/// Reads a new key's quorum values. Each must be between 2 and `user_count`, which counts the owner
-/// and the users that the key is shared with.
+/// Reads a new key's management and usage quorum values. Each must be between 2 and `user_count`,
+/// which counts the key's owner and the users it's shared with.
 fn key_quorum(
     request: &Request,
     prefix: &str,
@@ -192,7 +192,6 @@ fn initial_change(setting: &Setting, class: Class) -> Result<Change, CommandErro
     }
 }
 
-/// Reads the algorithm, size, and public exponent of the key to generate.
 fn key_parameters(request: &Request) -> Result<KeySpec, HsmError> {
     let value = |option| request.option(option).unwrap_or_default();
     let size = request

@@ -66,7 +66,7 @@ impl CloudhsmCli {
         Ok(success(&data))
     }
 
-    /// Describes a key in full, including its users, quorum values, coverage, and attributes.
+    /// Builds the JSON that `key list --verbose` prints for a key.
     pub(super) fn key_json(&self, found: &FoundKey, context: &Context) -> Value {
         let key = found.key();
         let hsm_type = self.connections.hsm_type(context.network.cluster);
@@ -121,7 +121,7 @@ impl CloudhsmCli {
     }
 }
 
-/// Describes a key the way `key list` does without `--verbose`.
+/// Builds the JSON that `key list` prints for a key without `--verbose`.
 fn key_summary_json(found: &FoundKey, hsm_type: HsmType) -> Value {
     json!({
         "key-reference": format_key_reference(found.key().handle),
@@ -129,8 +129,8 @@ fn key_summary_json(found: &FoundKey, hsm_type: HsmType) -> Value {
     })
 }
 
-/// Returns an attribute's value, or [`INCONSISTENT`] if the key's copies disagree. Returns `None`
-/// if the key doesn't have the attribute.
+/// Returns an attribute's value, [`INCONSISTENT`] if the value differs between HSMs, or `None` if
+/// the key doesn't have the attribute.
 fn merged_attribute(found: &FoundKey, attribute: Attribute, hsm_type: HsmType) -> Option<Value> {
     let first = found.key().attribute(attribute)?;
     if found

@@ -71,9 +71,9 @@ impl CloudhsmCli {
 
         let key = found.key();
         let mut change = setting.change();
-        // The `derive` attribute of an RSA key is read-only on hsm1.medium. The check is here
-        // because the restriction is documented only for CloudHSM CLI
-        // (`docs/reference/cloudhsm-cli-keys.md` §9).
+        // An RSA key's `derive` attribute is read-only on hsm1.medium. That restriction is
+        // documented only for CloudHSM CLI, so it's enforced here rather than in the HSM model
+        // that all tools share (`docs/reference/cloudhsm-cli-keys.md` §9).
         let is_hsm1_rsa = self.connections.hsm_type(context.network.cluster) == HsmType::Hsm1
             && key.material.algorithm == Algorithm::Rsa;
         if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {

@@ -34,8 +34,8 @@ use crate::{
 };
 
 impl CloudhsmCli {
-    /// Returns the keys that match every criterion in `filter`. Admins can search only if
-    /// `allow_admins` is set.
+    /// Returns the keys that match every criterion in `filter`. The logged-in user must be a crypto
+    /// user or, if `allow_admins` is set, an admin.
     fn find_keys(
         &mut self,
         filter: &[String],
@@ -55,7 +55,8 @@ impl CloudhsmCli {
         Ok(self.client(context).find_keys(allow_admins, is_match)?)
     }
 
-    /// Returns the key that matches the filter in `option`. Reruns of the command get the same key.
+    /// Returns the one key that matches a filter option such as `--key-filter`. `option` is that
+    /// option's name. The choice is recorded, so replaying the command selects the same key.
     ///
     /// # Errors
     ///
@@ -94,8 +95,8 @@ impl CloudhsmCli {
         Ok(self.client(context).key(handle)?)
     }
 
-    /// Like [`Self::select_key`], but fails right away, before any file is read, if the key isn't
-    /// available.
+    /// Like [`Self::select_key`], but also checks that the key is on enough HSMs to be used. This
+    /// lets a command fail before it reads any files.
     fn select_available_key(
         &mut self,
         request: &Request,

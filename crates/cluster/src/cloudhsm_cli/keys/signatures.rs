@@ -16,10 +16,8 @@ use crate::{
     hsm::HsmError,
 };
 
-/// The longest message that the `ed25519` mechanism accepts.
 const MAX_ED25519_BYTES: usize = 16_000;
 
-/// Reads the data to sign or verify, along with its signature scheme.
 fn read_message(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
     let scheme = match request.mechanism.as_str() {
         "ecdsa" => Scheme::Ecdsa(hash_function(request)?),
@@ -36,8 +34,8 @@ fn read_message(request: &Request, replay: &mut Replay) -> Result<Message, Stop>
         .option("data-type")
         .is_some_and(|data_type| data_type != "raw");
 
-    // If the scheme hashes its input anyway, request only the digest so that the file can be any
-    // size.
+    // If the scheme hashes its input anyway, ask for the file's digest instead of its contents.
+    // The tool then never holds the whole file, so the file can be any size.
     let path = request.option("data-path");
     if !is_digest && let (Some(path), Some(hash)) = (path, scheme.prehash()) {
         let digest = replay::digest_file(replay, path, hash)?;

@@ -71,7 +71,7 @@ macro_rules! share_with {
     };
 }
 
-/// Defines a `key generate-symmetric` subcommand.
+/// Defines a `key generate-symmetric` subcommand. `$key` names the key type in the help text.
 macro_rules! generate_symmetric {
     ($name:literal, $about:literal, $key:literal) => {
         subcommand($name, $about, const { &[
@@ -90,8 +90,9 @@ macro_rules! generate_symmetric {
     };
 }
 
-/// Defines a `key generate-asymmetric-pair` subcommand. `$extra` lists the options specific to its
-/// algorithm.
+/// Defines a `key generate-asymmetric-pair` subcommand. `$key` names the key type in the help for
+/// the attribute options, and `$shared` names it in the help for `--share-crypto-users`. `$extra`
+/// lists the algorithm-specific options.
 macro_rules! generate_pair {
     ($name:literal, $about:literal, $key:literal, $shared:literal, $($extra:expr),*) => {
         subcommand($name, $about, const { &[
@@ -774,7 +775,6 @@ const fn quorum(name: &'static str, value: &'static str, counterpart: &'static s
     }
 }
 
-/// Restricts an option's value to hex-encoded bytes.
 const fn hex(option: Opt) -> Opt {
     Opt {
         validator: Some(|text| parse_hex(text).map(drop)),
@@ -782,8 +782,8 @@ const fn hex(option: Opt) -> Opt {
     }
 }
 
-/// Defines the `key wrap` or `key unwrap` subcommand for one mechanism. Its help omits `about`, as
-/// the published help does.
+/// Defines the `key wrap` or `key unwrap` subcommand for one mechanism. To match AWS's published
+/// help, the subcommand's own help page leaves out the `about` summary.
 const fn mechanism(
     name: &'static str,
     about: &'static str,

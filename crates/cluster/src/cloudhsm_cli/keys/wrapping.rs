@@ -54,7 +54,6 @@ fn wrapping_mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, CommandE
     })
 }
 
-/// Decodes an option's hex value. Returns an empty vector if the option is absent.
 fn hex_option(request: &Request, option: &str) -> Vec<u8> {
     request
         .option(option)

@@ -42,7 +42,8 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
     let path = request.word(0);
     let number = line::number(request.word(1));
 
-    // Contact the server only on the first call. On a replay, the file is already written.
+    // This function runs again after the file is written, so contact the server only the first
+    // time. On the second run, `replay.write` ignores `bytes` and returns the recorded result.
     let mut bytes = Vec::new();
     if replay.is_caught_up() {
         let kind = number

@@ -44,8 +44,8 @@ fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
     Ok(Next::Done)
 }
 
-/// Tries to encrypt a server's session using its trust anchor `file` and prints the outcome.
-/// Returns `true` if the session is now encrypted.
+/// Tries to encrypt a server's session and prints the outcome. `file` is the contents of the trust
+/// anchor file, or `None` if it couldn't be read. Returns `true` if the session is now encrypted.
 pub fn encrypt(
     target: &mut Target,
     file: Option<&[u8]>,
@@ -85,8 +85,8 @@ pub fn encrypt(
     Ok(encryption == Encryption::Established)
 }
 
-/// Reports the overall result of enabling encryption, once every server has been tried. Prints an
-/// error if any session is still unencrypted (`docs/reference/cmu.md` §3.4).
+/// Reports the overall result of enabling encryption, once every server has been tried. `failed`
+/// means that a session is still unencrypted, which prints an error (`docs/reference/cmu.md` §3.4).
 pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
     if failed {
         context.console.print_line(wording::ENABLING_FAILED);

@@ -169,7 +169,7 @@ pub static SYNC_KEY: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-/// Returns the value of a numeric argument, which the parser has already validated.
+/// Returns the numeric argument at index `param`, which the parser has already validated.
 fn number(request: &Request, param: usize) -> u32 {
     line::number(request.word(param)).unwrap_or_default()
 }
@@ -365,7 +365,6 @@ fn list_attributes(_: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<N
     Ok(Next::Done)
 }
 
-/// Performs a key operation and reports its event if it succeeds.
 fn perform_and_report(
     operation: KeyOperation,
     target: &mut Target,
@@ -453,8 +452,8 @@ fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Nex
     Ok(Next::Done)
 }
 
-/// Copies a key from one server to another as a masked object. An error includes the index of the
-/// server that returned it.
+/// Copies a key from one server to another as a masked (encrypted) object. An error is paired with
+/// the index of the server that failed.
 fn copy_key(
     cmu: &mut Cmu,
     handle: u32,

@@ -104,7 +104,8 @@ fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next,
         return Ok(Next::Stop);
     };
 
-    // A lost connection isn't reported here. The next command reports it.
+    // Selecting a server succeeds even if its connection is lost. The next command sent to that
+    // server reports the failure.
     let mode = if server.is_unencrypted(context.network.cluster) {
         inferred::SERVER_MODE_PLAIN
     } else {
@@ -215,8 +216,8 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
         });
     }
 
-    // CMU prints a generic login failure when only the second factor is missing, but the event
-    // gives the real reason.
+    // If only the second factor is missing, CMU prints the generic login failure. Give the error a
+    // more specific ID, so that lessons can tell this case from a wrong password.
     if response == Err(HsmError::LoginFailure)
         && !has_second_factor
         && !was_locked

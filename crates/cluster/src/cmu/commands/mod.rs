@@ -2,7 +2,7 @@
 //!
 //! Each submodule defines one or more [`CmuCommand`]s along with their stage functions, and
 //! [`table::COMMANDS`] lists them all. This module contains their shared parameters and helpers,
-//! along with the error output for lines that aren't valid commands.
+//! and prints the errors for lines that aren't valid commands.
 
 pub(super) mod certificates;
 pub(super) mod encryption;
@@ -48,13 +48,12 @@ const TWO_FACTOR_PARAM: Param = param(
 
 const SERVER_PARAM: Param = param(ParamKind::Server, "<server ID>", inferred::HELP_ARG_SERVER);
 
-/// An empty header, for commands that print nothing before running on the first server.
 pub(super) fn no_header(_: &Request, _: usize, _: bool) -> String {
     String::new()
 }
 
-/// The header for `loginHSM` and `logoutHSM`, which is a blank line. With `-2fa`, that line comes
-/// after the filename prompt instead.
+/// Returns the blank line that `loginHSM` and `logoutHSM` print first. With `-2fa`, this returns
+/// nothing, because the blank line is printed after the filename prompt instead.
 fn blank_line_header(request: &Request, _: usize, _: bool) -> String {
     if request.authdata_path().is_some() {
         String::new()
@@ -63,7 +62,7 @@ fn blank_line_header(request: &Request, _: usize, _: bool) -> String {
     }
 }
 
-/// A stage that does nothing.
+/// The default for a stage that a command doesn't need.
 pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     Ok(Next::Done)
 }
@@ -71,7 +70,7 @@ pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next
 /// Prints the error for an unknown command. If `word` is a real command typed in the wrong mode or
 /// with the wrong capitalization, the reported event includes that command's name.
 pub(super) fn print_unknown(word: &str, context: &mut Context) {
-    // A tab-separated line parses as a single word, so the word may contain a password.
+    // CMU doesn't split at tabs, so `word` may be a whole tab-separated line, password included.
     let passwords = super::passwords(word, context.network.cluster)
         .into_iter()
         .map(|range| &word[range]);
@@ -88,12 +87,10 @@ pub(super) fn print_unknown(word: &str, context: &mut Context) {
     report_rejection(command, reason, None, context);
 }
 
-/// Reports an event for an error that prevents CMU from starting.
 pub(super) fn report_startup_error(reason: &'static str, context: &mut Context) {
     report_rejection("", reason, None, context);
 }
 
-/// Prints the error for a prefix that matches several commands, followed by their names.
 pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Context) {
     context
         .console
@@ -104,7 +101,6 @@ pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Con
     report_rejection("", "ambiguous-command", None, context);
 }
 
-/// Prints the usage line for a command that was given invalid arguments.
 pub(super) fn print_usage(command: &CmuCommand, context: &mut Context) {
     context
         .console
@@ -127,14 +123,12 @@ fn file_error(id: &'static str, path: &str) -> CommandError {
     }
 }
 
-/// Reads a file, failing the command if it can't be read.
 fn read_file<'a>(replay: &mut Replay<'a, TaskInput>, path: &str) -> Result<&'a [u8], Stop> {
     replay
         .read(path)?
         .ok_or_else(|| file_error("file-read", path).into())
 }
 
-/// Writes a file, failing the command if it can't be written.
 fn write_file(replay: &mut Replay<TaskInput>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
     if replay.write(path, bytes)? {
         Ok(())
@@ -221,9 +215,9 @@ mod tests {
 
     /// A test command that uses every stage.
     ///
-    /// It reads a file before the CAUTION box, then prompts for a second file and a passphrase. On
-    /// each server, it shows a prompt that includes the server's response. Finally, it writes a
-    /// file.
+    /// It reads a file before CMU asks for confirmation, then prompts for a second file and a
+    /// passphrase. On each server, it shows a prompt that includes the server's response. Finally,
+    /// it writes a file.
     pub static COLLECT: CmuCommand = CmuCommand {
         name: "collect",
         prepare,

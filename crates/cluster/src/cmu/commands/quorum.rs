@@ -150,7 +150,6 @@ pub static SET_M_VALUE: CmuCommand = CmuCommand {
 
 const SERVICE_PARAM: Param = param(ParamKind::Number, "<service>", inferred::HELP_ARG_SERVICE);
 
-/// Reads the registration token, its signature, and the public key.
 fn read_registration(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     let mut replay = task.replay();
     let token = read_file(&mut replay, task.request.word(2))?;
@@ -182,8 +181,8 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         .job(Proof::job(&key, digest.clone(), signature.to_vec()))?;
     let proof = &Proof::new(&key, digest, output);
 
-    // An HSM would register a crypto user's key too, but the CMU documentation limits this command
-    // to officers.
+    // The HSM itself lets a crypto user register a key, but AWS documents this CMU command as being
+    // for crypto officers only.
     if let Some(user) = target.server().logged_in(context.network.cluster)
         && !user.user_type().is_officer()
     {
@@ -417,7 +416,7 @@ fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> R
     Ok(Next::Done)
 }
 
-/// The header for `setMValue`, which is omitted in server mode
+/// Returns the line that `setMValue` prints first, or nothing in server mode
 /// (`docs/reference/README.md`, "Words and checks").
 fn set_m_value_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {

@@ -1,9 +1,9 @@
 //! The `syncUser` command, which copies a user from the selected server to another one
 //! (`docs/reference/cmu.md` §9.20).
 //!
-//! Don't use this as a model for other commands. It sends one operation to each of two servers, so
-//! it runs once rather than looping, and it advances the clock past their latency instead of
-//! waiting.
+//! Most commands repeat one operation on every server, but this one sends different operations to
+//! two servers, so it isn't a good model for a new command. It uses `Run::Once`, and it simulates
+//! latency by advancing the clock directly instead of waiting for a timer.
 
 use dojo_base::event::{HsmChange, ToolEvent};
 
@@ -87,8 +87,8 @@ pub(super) fn source_and_destination(
     }
 }
 
-/// Copies a user from one server to another as a masked object, printing each step, and returns the
-/// username. An error includes the index of the server that returned it.
+/// Copies a user from one server to another as a masked (encrypted) object, printing each step, and
+/// returns the username. An error is paired with the index of the server that failed.
 fn copy_user(
     cmu: &mut Cmu,
     id: u32,
@@ -96,8 +96,8 @@ fn copy_user(
     to: usize,
     context: &mut Context,
 ) -> Result<String, (usize, HsmError)> {
-    // Check that both servers have a login before checking that either user is an officer, so that
-    // a missing login is the error that's reported.
+    // The first pass checks that someone is logged in on both servers, and the second checks that
+    // both users are officers. That way, a missing login is reported before a wrong user type.
     for officer_only in [false, true] {
         for index in [from, to] {
             cmu.connections
@@ -126,8 +126,8 @@ fn copy_user(
     Ok(name)
 }
 
-/// Advances the clock by a server's latency, then performs an operation on it. An error includes
-/// the server's index.
+/// Advances the clock by a server's latency, then performs an operation on that server. An error is
+/// paired with `index`.
 pub(super) fn perform(
     cmu: &mut Cmu,
     index: usize,

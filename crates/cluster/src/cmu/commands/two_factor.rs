@@ -50,8 +50,8 @@ impl Authdata {
     }
 }
 
-/// The stage that writes the digests to a file and then prompts for the signed file. It runs before
-/// the first server, and does nothing without `-2fa`.
+/// Writes each server's challenge digest to the `-2fa` file, then prompts for the signed file and
+/// reads it. This stage runs before the command's per-server work and does nothing without `-2fa`.
 pub fn collect_signatures(
     cmu: &mut Cmu,
     task: &mut Task,
@@ -61,11 +61,12 @@ pub fn collect_signatures(
         return Ok(Next::Done);
     };
 
-    // Request the challenges only on the first call. On a replay, the file is already written.
+    // This function restarts after each file or line that it waits for, so request the challenges
+    // only the first time. On later runs, the file is already written and `text` is ignored.
     let mut text = String::new();
     if task.replay().is_caught_up() {
         text = request_challenges(cmu, task, context);
-        // Record a marker, so that a replay skips this block.
+        // Record a dummy input so that `is_caught_up` returns `false` on later runs.
         task.inputs
             .push(TaskInput::Other(Recorded::Cached(Bytes(Vec::new()))));
     }

@@ -96,7 +96,7 @@ pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-/// The header for `createUser`, which is omitted in server mode
+/// Returns the line that `createUser` prints first, or nothing in server mode
 /// (`docs/reference/README.md`, "Words and checks").
 fn create_user_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
@@ -112,7 +112,8 @@ fn create_user(target: &mut Target, task: &mut Task, context: &mut Context) -> R
         "CU" => UserType::Cu,
         "CO" | "PCO" => UserType::Co,
         _ => {
-            // The HSM checks the login before the arguments (`docs/reference/hsm-model.md` §12).
+            // The HSM checks the login before the arguments, so report a missing login ahead of the
+            // bad user type (`docs/reference/hsm-model.md` §12).
             target.require_login(true, context)?;
             return Err(bad_user_type().into());
         }
@@ -153,8 +154,8 @@ fn delete_user(target: &mut Target, task: &mut Task, context: &mut Context) -> R
         return Err(bad_user_type().into());
     };
 
-    // Keep a full copy for `rollBack`, which restores data that no tool can read, such as the
-    // password.
+    // Copy the user directly from the HSM before deleting it. If a later server fails, `rollBack`
+    // has to restore the whole user, including data that a tool can't read, such as the password.
     let deleted = target.peek_user(user_type, name, context).cloned();
     target.perform(&Operation::DeleteUser { user_type, name }, context)?;
     context.console.report(ToolEvent::Changed(
@@ -189,7 +190,6 @@ fn collect_new_second_factor(
     }
 }
 
-/// The header for `changePswd`, which is omitted in server mode.
 fn change_password_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
         String::new()
@@ -222,8 +222,8 @@ fn change_password(
         None => KeyChange::EndTwoFactor,
     };
 
-    // Lessons can check whether the password actually changed, so record that in the event. A real
-    // tool can't compare the old and new passwords.
+    // A real tool can't compare the old and new passwords, but the simulator does so that lessons
+    // can check whether the password actually changed.
     let unchanged = target
         .peek_user(user_type, name, context)
         .is_some_and(|user| user.has_password(password));
