@@ -1,9 +1,9 @@
 //! Text that describes an HSM: error messages, user type names, hardware details, and raw audit log
 //! records.
 //!
-//! The HSM model deals only in enums and response codes. The tools and the audit log print the same
-//! messages for them, so the wording is defined once here. Messages that no public source confirms
-//! come from [`inferred`].
+//! The HSM model returns enums and response codes, not text. The tools and the audit log print the
+//! same messages for them, so the wording is defined once here. Messages that no public source
+//! confirms come from [`inferred`].
 
 use std::fmt;
 
@@ -225,8 +225,8 @@ mod tests {
 
     #[test]
     fn raw_record_matches_published_sample() {
-        // The sample is from `docs/reference/hsm-model.md` §10.2. Only the session handle and the
-        // date differ, since a lab's clock starts later.
+        // The sample is from `docs/reference/hsm-model.md` §10.2. The session handle and date have
+        // been changed to the simulator's, whose clock starts after the sample's date.
         let expected = "Time: 05/12/23 14:02:11.326973, usecs:1683900131326973\n\
                         Sequence No\t\t: 0xd\n\
                         Reboot counter\t\t: 0xd\n\

@@ -1,7 +1,7 @@
 //! Tool output that no public source confirms.
 //!
-//! These messages are best guesses at what the real tools print, and the reference tags them
-//! `[INF]`. Most of them are collected here so that each can be corrected in one place. Attested
+//! These messages are best guesses at what the real tools print, and `docs/reference` tags them
+//! `[INF]`. Most of them are collected here so that each can be corrected in one place. Confirmed
 //! messages live in the modules that print them. Use [`fill`] to substitute `{name}` placeholders.
 //!
 //! Inferred messages aren't marked on screen, since a marker would make the output unrealistic.
@@ -96,7 +96,7 @@ messages! {
     /// The error for a quorum service number that the HSM doesn't support
     /// (`docs/reference/errors.md` §4, bad-service).
     BAD_SERVICE = "HSM Error: Invalid service";
-    /// The error when `getToken` is run for a service whose M value is 1
+    /// The error when `getToken` is run for a service that doesn't require quorum approval
     /// (`docs/reference/errors.md` §4, token-not-needed).
     QUORUM_NOT_ENABLED = "HSM Error: Quorum is not enabled for this service";
     /// The error for `getToken` when the HSM already has 1,024 unexpired tokens
@@ -113,7 +113,7 @@ messages! {
     /// CMU's error when a command requires end-to-end encryption but it isn't enabled
     /// (`docs/reference/errors.md` §4, limited-mode).
     NOT_ENCRYPTED = "E2E is not enabled on server {i}({name})";
-    /// Printed in place of an HSM error when the session has been lost
+    /// Printed instead of an HSM error when the session has been lost
     /// (`docs/reference/errors.md` §4, connection-lost).
     CONNECTION_LOST = "connection to the server is lost";
     /// The confirmation prompt for `createUser` with `-hpswd` (`docs/reference/cmu.md` §6.6).
@@ -212,7 +212,7 @@ messages! {
     /// CMU's help for the two-factor authentication file (`docs/reference/cmu.md` §9.1).
     HELP_ARG_2FA = "-2fa: path of the authentication data file, for a CO with two-factor \
         authentication";
-    /// The description of `help` in CMU's help, borrowed from a related vendor's tool
+    /// The description of `help` in CMU's help. The wording comes from a similar HSM tool
     /// (`docs/reference/cmu.md` §9.1).
     HELP_HELP = "Lists all commands or syntax for specific command.";
     /// The description of `info` in CMU's help (`docs/reference/cmu.md` §9.1).
@@ -290,11 +290,13 @@ messages! {
     HELP_ARG_ATTRIBUTE = "attribute id: number of the attribute, see listAttributes";
     /// CMU's help for an optional output file (`docs/reference/cmu.md` §9.1).
     HELP_ARG_OUTPUT = "file: file to write in place of the screen";
-    /// CMU's help for the key hash switch in `findAllKeys` (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for the `findAllKeys` argument that turns on the key hash
+    /// (`docs/reference/cmu.md` §9.1).
     HELP_ARG_HASH = "key hash: 1 also shows the hash over all keys of each HSM";
     /// CMU's help for the new value in `setAttribute` (`docs/reference/cmu.md` §9.1).
     HELP_ARG_VALUE = "value: 0 or 1, or the text of a label";
-    /// CMU's help for the share or unshare switch in `shareKey` (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for the `shareKey` argument that selects sharing or unsharing
+    /// (`docs/reference/cmu.md` §9.1).
     HELP_ARG_SHARE = "share/unshare: 1 shares the key, 0 ends the share";
     /// The description of `findAllKeys` in CMU's help (`docs/reference/cmu.md` §9.1).
     HELP_FIND_ALL_KEYS = "Lists the keys that a user owns or shares. The user id 0 lists all keys.";
@@ -366,7 +368,7 @@ messages! {
     /// CloudHSM CLI's error for a key label that's too long
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_LONG_LABEL = "Key label must not exceed 127 bytes";
-    /// CloudHSM CLI's error for sharing a key using `--role admin`
+    /// CloudHSM CLI's error for trying to share a key with an admin instead of a crypto user
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_SHARE_WITH_ADMIN = "Keys can only be shared with crypto users";
     /// CloudHSM CLI's error when `key generate-file` can't write this kind of key in the chosen
@@ -491,7 +493,7 @@ messages! {
     /// The CloudHSM API's error when the address in `--ip-address` isn't available
     /// (`docs/reference/lifecycle.md` §10.3).
     API_ADDRESS = "The IP address {address} is not available in the subnet {subnet}.";
-    /// The CloudHSM API's error when `delete-hsm` doesn't have exactly one HSM identifier
+    /// The CloudHSM API's error when `delete-hsm` is given no HSM identifier or more than one
     /// (`docs/reference/lifecycle.md` §10.3).
     API_WHICH_HSM = "Exactly one of HsmId, EniId and EniIp must be given.";
     /// The CloudHSM API's error for `delete-cluster` on a cluster that still has HSMs
@@ -572,7 +574,7 @@ messages! {
     /// The KMS error for a deletion waiting period that's out of range
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_WAITING_PERIOD = "PendingWindowInDays must be between 7 and 30.";
-    /// EC2's error for an unknown resource ID. The wording is attested only for subnets
+    /// EC2's error for an unknown resource ID. A public source confirms it only for subnets
     /// (`docs/reference/lifecycle.md` §10.3).
     EC2_MISSING = "The {what} '{id}' does not exist";
     /// EC2's error for an invalid parameter value (`docs/reference/lifecycle.md` §10.3).
@@ -599,19 +601,19 @@ pub const NOT_PERMITTED_CODE: u16 = 0xd1;
 /// (`docs/reference/errors.md` §1.17).
 pub const USER_BUSY_CODE: u16 = 0xd2;
 
-/// The audit response code for `Invalid input data/params`. The message is attested, but its code
-/// isn't (`docs/reference/errors.md` §2).
+/// The audit response code for invalid input. A public source confirms the message but not its code
+/// (`docs/reference/errors.md` §2).
 pub const INVALID_INPUT_CODE: u16 = 0xd3;
 
-/// The audit response code for `This user is already created`. The message is attested, but its
-/// code isn't (`docs/reference/errors.md` §2).
+/// The audit response code for creating a user who already exists. A public source confirms the
+/// message but not its code (`docs/reference/errors.md` §2).
 pub const USER_EXISTS_CODE: u16 = 0xd4;
 
 /// The response code that the audit log records for [`TOO_MANY_USERS`].
 pub const TOO_MANY_USERS_CODE: u16 = 0xd5;
 
-/// The audit response code for `RET_MXN_AUTH_FAILED`. The message is attested, but its code isn't
-/// (`docs/reference/errors.md` §2).
+/// The audit response code for a missing quorum approval. A public source confirms the message but
+/// not its code (`docs/reference/errors.md` §2).
 pub const QUORUM_MISSING_CODE: u16 = 0xd6;
 
 /// The response code that the audit log records for [`USER_OWNS_KEYS`].
@@ -662,8 +664,8 @@ pub const TOO_MANY_KEYS_CODE: u16 = 0xe6;
 /// The response code that the audit log records for [`KEY_USE_DENIED`].
 pub const KEY_USE_DENIED_CODE: u16 = 0xe7;
 
-/// The base for KMU's made-up error codes. Errors whose real code is unknown are numbered
-/// consecutively from here (`docs/reference/kmu.md` §8).
+/// The first of several consecutive made-up codes, which KMU prints for errors whose real code
+/// hasn't been published (`docs/reference/kmu.md` §8).
 pub const KMU_FIRST_CODE: u32 = 0xf0;
 
 /// The code that KMU prints after the client daemon has stopped (`docs/reference/kmu.md` §3).

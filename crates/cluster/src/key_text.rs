@@ -65,7 +65,6 @@ pub fn attribute(number: u32) -> Option<Attribute> {
     find_attribute(number).map(|(_, attribute)| attribute)
 }
 
-/// Looks up a simulated attribute by number and returns it along with its name.
 fn find_attribute(number: u32) -> Option<(&'static str, Attribute)> {
     let (name, _, attribute) = ATTRIBUTES
         .iter()

@@ -2,7 +2,8 @@
 //! end-to-end encryption (`docs/reference/cmu.md` §3).
 //!
 //! CMU exits if it can't connect to a server. If it connects but can't verify the cluster
-//! certificate, it continues in limited commands mode until `enable_e2e` succeeds.
+//! certificate, it keeps running but rejects most commands until `enable_e2e` succeeds. CMU calls
+//! this "limited commands mode."
 
 use dojo_base::{
     diagnosis::{self, Expected},
@@ -22,7 +23,7 @@ use crate::{
 };
 
 impl Cmu {
-    /// Requests the configuration file, whose path must be the only argument.
+    /// Checks that the only argument is the configuration file's path, then waits for that file.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let [path] = arguments else {
             context.console.print_line(inferred::START_USAGE);
@@ -33,7 +34,8 @@ impl Cmu {
         Outcome::Running
     }
 
-    /// Parses the configuration file and starts connecting to the first server.
+    /// Parses the configuration file and starts connecting to the first server. `file` is `None` if
+    /// it couldn't be read.
     pub(super) fn load_config(
         &mut self,
         path: &str,
@@ -64,7 +66,7 @@ impl Cmu {
     /// Starts connecting to server `next`, or goes to the main prompt if there are no servers left.
     fn connect(&mut self, next: usize, context: &mut Context) -> Outcome {
         let Some(server) = self.servers().get(next) else {
-            // During startup, a session can only be unencrypted because its encryption failed.
+            // Startup has now tried to encrypt every session, so any unencrypted one is a failure.
             let failed = self
                 .connections
                 .has_unencrypted_session(context.network.cluster);
@@ -81,7 +83,8 @@ impl Cmu {
         Outcome::Running
     }
 
-    /// Completes a connection attempt once its delay has passed, and exits if it failed.
+    /// Opens the connection to server `next` once the simulated connection delay has passed. CMU
+    /// exits if the connection fails.
     pub(super) fn finish_connecting(&mut self, next: usize, context: &mut Context) -> Outcome {
         let outcome = self.connections.open(next, CMU_PORT, &mut context.network);
         let server = &self.servers()[next];
@@ -103,8 +106,8 @@ impl Cmu {
         Outcome::Running
     }
 
-    /// Encrypts the session on server `next` using its trust anchor file, then moves on to the
-    /// following server.
+    /// Encrypts the session on server `next`, then moves on to the following server even if that
+    /// fails. `file` is the server's trust anchor certificate, or `None` if it couldn't be read.
     pub(super) fn encrypt_and_continue(
         &mut self,
         next: usize,

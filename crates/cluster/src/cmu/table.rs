@@ -15,11 +15,12 @@ use super::{
 pub struct CmuCommand {
     /// The full name, such as `loginHSM`. Users can type any unambiguous prefix.
     pub name: &'static str,
-    /// The parameters, in the order that they're typed.
+    /// The parameters, in command-line order.
     pub params: &'static [Param],
     /// The one-sentence description that `help` prints.
     pub description: &'static str,
-    /// The password prompts that `-hpswd` shows. If there are two, both entries must match.
+    /// The password prompts to show when the user passes `-hpswd` instead of a password. If there
+    /// are two, the user must enter the same password at both.
     pub hidden_prompts: &'static [&'static str],
     /// The function that checks arguments or reads input files before the CAUTION box is shown.
     pub(super) prepare: StageFn,
@@ -45,7 +46,7 @@ impl Eq for CmuCommand {}
 /// The modes in which a command works.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Availability {
-    /// Both global mode and server mode.
+    /// Both global mode (commands go to every server) and server mode (they go to only one).
     Everywhere,
     /// Server mode only. In global mode, the command prints an error saying so.
     RejectedInGlobalMode,
@@ -75,7 +76,7 @@ pub enum ParamKind {
     User,
     /// The name of a user to create.
     NewUser,
-    /// Exactly this word.
+    /// A keyword that must be typed exactly, such as `server` in `info server 0`.
     Literal(&'static str),
     /// A decimal number.
     Number,
@@ -85,7 +86,7 @@ pub enum ParamKind {
     Server,
     /// A number that identifies a certificate type for `getCert`.
     Certificate,
-    /// A password, or `-hpswd`.
+    /// A password, or the `-hpswd` flag, which prompts for the password without echoing it.
     Password,
     /// An optional command name, as in `help loginHSM`.
     OptionalCommandName,
@@ -108,13 +109,14 @@ impl ParamKind {
         )
     }
 
-    /// Returns `true` if the argument is stored in [`Request::words`].
+    /// Returns `true` if arguments of this kind are stored in [`Request::words`]. Passwords have
+    /// their own field, and optional flags are ignored.
     pub(super) fn is_word(self) -> bool {
         !matches!(self, Self::Password | Self::OptionalLiteral(_))
     }
 }
 
-/// How a command runs.
+/// Whether a command runs once or once per server.
 #[derive(Debug)]
 pub(super) enum Run {
     /// Runs once rather than looping over the servers. It can still contact them, as `syncUser`
@@ -124,8 +126,8 @@ pub(super) enum Run {
     Servers(ServerStages),
 }
 
-/// The function for one stage of a command. Each time it stops to wait for input, it's called again
-/// from the start with all the input so far.
+/// A function that implements one stage of a command. When it needs input, it returns early. Once
+/// the input arrives, it's called again from the start with all the input so far.
 pub(super) type StageFn = fn(&mut Cmu, &mut Task, &mut Context) -> Result<Next, Stop>;
 
 /// The stages and output options of a command that runs on each server in turn.
@@ -136,7 +138,8 @@ pub(super) struct ServerStages {
     pub header: fn(&Request, usize, bool) -> String,
     /// Runs after the header and before the first server.
     pub before: StageFn,
-    /// Runs on each server, after waiting out its latency. It's replayed like a [`StageFn`].
+    /// Runs once per server, after any simulated network delay. Like a [`StageFn`], it's called
+    /// again from the start whenever it has had to wait for input.
     pub each: fn(&mut Target, &mut Task, &mut Context) -> Result<Next, Stop>,
     /// Runs after the last server.
     pub after: StageFn,
@@ -233,8 +236,9 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &quorum::SET_M_VALUE,
 ];
 
-/// The names of the [`COMMANDS`]. Use this when you need only the names. Referring to `COMMANDS`
-/// would link every command's implementation into the caller's chunk of the web app download.
+/// The names of the [`COMMANDS`]. Prefer this when you need only the names. The web app is
+/// downloaded in chunks, and referring to `COMMANDS` would link every command's implementation into
+/// the caller's chunk.
 pub static NAMES: [&str; COMMANDS.len()] = {
     let mut names = [""; COMMANDS.len()];
     let mut index = 0;
@@ -271,7 +275,7 @@ pub fn candidates(word: &str) -> Vec<&'static str> {
     }
 }
 
-/// Returns the command name that matches `word`, ignoring case.
+/// Returns the correct spelling of a command name that may have been typed in the wrong case.
 pub fn find_name_ignoring_case(word: &str) -> Option<&'static str> {
     names().find(|name| name.eq_ignore_ascii_case(word))
 }
@@ -293,8 +297,8 @@ pub fn likely_commands(word: &str) -> Vec<&'static str> {
 /// Returns `true` if `word` looks like a misspelling of `name`, such as `loginHMS` or
 /// `changePassword`.
 ///
-/// To count as a typo, `word` must be all letters, `name` must have at least 8 characters, and
-/// their common prefix and suffix together must cover nearly all of `name`.
+/// To count as a typo, `word` must be all letters and `name` must have at least 8 characters. The
+/// prefix and suffix that they share must cover all but 2 characters of `name`.
 fn is_typo_of(word: &str, name: &str) -> bool {
     const MIN_NAME_LENGTH: usize = 8;
     const MAX_UNMATCHED: usize = 2;
@@ -313,7 +317,7 @@ fn is_typo_of(word: &str, name: &str) -> bool {
         && prefix + suffix + MAX_UNMATCHED >= name.len()
 }
 
-/// Returns the command names that complete `line`, which may start with `help `.
+/// Returns the tab completions for a partial command name, typed either alone or after `help`.
 pub fn complete(line: &str) -> Vec<&'static str> {
     let line = line.trim_start();
     let word = line.strip_prefix("help ").unwrap_or(line);
@@ -392,7 +396,8 @@ mod tests {
             assert!(command.description.ends_with('.'), "{}", command.name);
 
             let optional = |param: &&Param| param.kind.is_optional();
-            // An optional literal such as `-k` can be recognized in any position.
+            // Optional parameters must come last, except for flags such as `-k`, which the parser
+            // recognizes by their text.
             let must_be_last = |param: &Param| {
                 optional(&param) && !matches!(param.kind, ParamKind::OptionalLiteral(_))
             };

@@ -1,8 +1,8 @@
 //! The state of a running command: the input it has received so far, and what it's waiting for.
 //!
-//! A command has one function for each [`Stage`]. A function that needs input returns, and is later
-//! [replayed](replay) with all the input for its stage. Data that a later stage needs goes in
-//! [`Task::collected`].
+//! A command has one function for each [`Stage`]. When a function needs input, it returns early.
+//! Once the input arrives, the function is [replayed](replay): called again from the start with all
+//! of its stage's input. Data that a later stage needs goes in [`Task::collected`].
 //!
 //! A function can signal failure in these ways:
 //!
@@ -41,7 +41,7 @@ use crate::{
     secret::Secret,
 };
 
-/// A running command and its progress.
+/// A CMU command in progress, with everything needed to resume it after it waits for input.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Task {
     pub request: Request,
@@ -57,7 +57,7 @@ pub(super) struct Task {
     pub collected: Vec<Collected>,
     /// Whether the command has failed on any server.
     pub failed: bool,
-    /// Whether the command has already waited out the current server's latency.
+    /// Whether the current server's simulated network delay has already passed.
     pub waited: bool,
 }
 
@@ -73,7 +73,7 @@ pub(super) enum Stage {
     /// Runs after the CAUTION box and the header line, but before the first server. A
     /// [`Run::Once`] command does its work here.
     Before,
-    /// Runs on the server with this index, after waiting out its latency.
+    /// Runs on the server with this index, after any simulated network delay.
     Server(usize),
     /// Runs after the last server.
     After,
@@ -83,14 +83,14 @@ pub(super) enum Stage {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum WaitsFor {
-    /// An answer to `Do you want to continue(y/n)?`.
+    /// The user's answer to the confirmation prompt that follows the CAUTION box.
     Confirm,
-    /// An answer to `Retry/Ignore/Abort?(R/I/A):` or `Retry/rollBack/Ignore?(R/B/I):`.
+    /// The user's choice of how to proceed after a failure on a server, such as retry or ignore.
     Failure,
     /// A slow server's response, which arrives at `due`.
     Latency { due: LabTime },
-    /// A line at a command-specific prompt. A hidden line isn't echoed, and is stored as a
-    /// [`Secret`].
+    /// A line of input at a command-specific prompt. If `hidden` is set, the line isn't echoed and
+    /// is stored as a [`Secret`].
     Line { prompt: String, hidden: bool },
     /// The contents of a file.
     Read { path: String },
@@ -125,14 +125,14 @@ pub(super) type TaskInput = replay::RecordedResponse<Recorded, Bytes>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Recorded {
-    /// A line that was entered at a hidden prompt.
+    /// A password entered at a prompt that doesn't echo input.
     Secret(Secret),
     /// The result of a step that must not be repeated on replay, such as an HSM's response.
     #[serde(rename = "kept")]
     Cached(Bytes),
 }
 
-/// An early return from a stage function, either to wait for input or because it failed.
+/// The reason that a stage function returned early: it either needs input or has failed.
 pub(super) type Stop = replay::Stop<CommandError>;
 
 impl From<CommandError> for Stop {
@@ -190,7 +190,7 @@ impl<'de> Visitor<'de> for BytesVisitor {
     }
 }
 
-/// Data that a command has saved from one server, along with that server's index.
+/// An item that a command collected from one server, tagged with that server's index.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Collected {
     pub server: usize,
@@ -201,7 +201,7 @@ pub(super) struct Collected {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Item {
-    /// A user that `deleteUser` has deleted, which `rollBack` can restore.
+    /// A copy of the user that `deleteUser` deleted, kept so that `rollBack` can restore it.
     User(User),
     /// Raw bytes, such as one server's part of an output file. The parts are combined and written
     /// after the last server.
@@ -236,7 +236,8 @@ pub(super) enum Next {
 /// The reason that CMU or an HSM rejected a command.
 #[derive(Debug)]
 pub(super) struct CommandError {
-    /// The ID that events use for this kind of error (`docs/reference/errors.md` §4).
+    /// The stable ID that lessons use to match this error, such as `user-missing`
+    /// (`docs/reference/errors.md` §4).
     pub id: &'static str,
     /// The message to print. For a failure on a server, it follows `<command> failed: `.
     pub reason: String,
@@ -275,7 +276,8 @@ impl Task {
         }
     }
 
-    /// Starts a stage. Passing the current stage restarts it, for a retry.
+    /// Starts `stage`, or restarts it if it's already the current stage. When leaving the password
+    /// stage or a server stage, this discards that stage's input.
     pub fn enter(&mut self, stage: Stage) {
         if matches!(self.stage, Stage::Password | Stage::Server(_)) {
             self.inputs.truncate(self.earlier_inputs);
@@ -290,13 +292,13 @@ impl Task {
         &self.inputs[self.earlier_inputs..]
     }
 
-    /// Returns a replay of the current stage's input, from the beginning.
+    /// Returns a cursor for reading the current stage's recorded input from the beginning.
     pub fn replay(&self) -> Replay<'_, TaskInput> {
         Replay::new(self.stage_inputs())
     }
 
-    /// Returns the contents of each file that the command has read so far, in order. Each file that
-    /// it has written appears as an empty slice.
+    /// Returns one entry for each file that the command has read or written so far, in order. The
+    /// entry is the file's contents for a read, or an empty slice for a write.
     pub fn files(&self) -> Vec<&[u8]> {
         self.inputs
             .iter()
@@ -310,7 +312,6 @@ impl Task {
         self
     }
 
-    /// Returns the prompt to show when this command fails on a server.
     pub fn failure_prompt(&self) -> FailurePrompt {
         match &self.request.command.run {
             Run::Servers(stages) => stages.failure_prompt,
@@ -392,8 +393,8 @@ impl Target<'_> {
     /// Checks that a user is logged in. If `officer_only` is set, the user must be a crypto
     /// officer.
     ///
-    /// This contacts the server, so it can trigger a simulated fault, but not a fault that targets
-    /// a specific command.
+    /// This contacts the server, so a simulated fault can make it fail. Faults that are limited to
+    /// a particular command don't apply, because no command name is sent.
     pub fn require_login(
         &mut self,
         officer_only: bool,
@@ -405,7 +406,7 @@ impl Target<'_> {
     }
 }
 
-/// An answer to `Do you want to continue(y/n)?` (`docs/reference/cmu.md` §6.3).
+/// An answer to the confirmation prompt after the CAUTION box (`docs/reference/cmu.md` §6.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ConfirmAnswer {
     Yes,
@@ -459,7 +460,7 @@ impl FailurePrompt {
         }
     }
 
-    /// Parses an answer, or returns `None` if this prompt doesn't offer it.
+    /// Parses the user's one-letter answer. Returns `None` if it isn't among this prompt's choices.
     pub fn parse(self, line: &str) -> Option<FailureAnswer> {
         match (line.trim_matches(' '), self) {
             ("R" | "r", _) => Some(FailureAnswer::Retry),

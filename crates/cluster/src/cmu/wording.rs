@@ -11,7 +11,8 @@ use crate::{
     inferred,
 };
 
-/// Returns the main prompt for global mode or server mode (`docs/reference/cmu.md` §4).
+/// Returns the main prompt (`docs/reference/cmu.md` §4). `server_mode` is the selected server's
+/// index, or `None` in global mode.
 pub fn prompt(server_mode: Option<usize>) -> String {
     server_mode.map_or_else(|| "aws-cloudhsm>".to_owned(), |i| format!("server{i}>"))
 }
@@ -56,11 +57,12 @@ pub const ENTER_NEW_PASSWORD: &str = "Enter new password: ";
 /// The second `-hpswd` prompt for `changePswd`.
 pub const REENTER_NEW_PASSWORD: &str = "Re-enter new password: ";
 
-/// Printed when the certificate at `owner_cert_path` didn't sign the cluster certificate
+/// Printed when the cluster certificate wasn't signed by the CA in the `owner_cert_path` file
 /// (`docs/reference/cmu.md` §3.5).
 pub const CERTIFICATE_SIGNATURE_FAILURE: &str =
     "Certificate ERROR: [Certificate signature failure]";
-/// Printed last if any server's session is still unencrypted (`docs/reference/cmu.md` §3.4).
+/// The last line of `enable_e2e` output if any session is still unencrypted
+/// (`docs/reference/cmu.md` §3.4).
 pub const ENABLING_FAILED: &str = "Enabling E2E failed";
 
 /// Printed after `getCert` has saved its file (`docs/reference/cmu.md` §9.22).
@@ -96,7 +98,6 @@ pub const USERS_HEADING: &str = concat!(
     "MofnPubKey    LoginFailureCnt         2FA",
 );
 
-/// Formats the line printed before each connection attempt, with a leading blank line.
 pub fn connecting(server: &Server) -> String {
     let Server {
         name,
@@ -107,7 +108,6 @@ pub fn connecting(server: &Server) -> String {
     format!("\nConnecting to server '{name}': hostname '{hostname}', port {port}...\n")
 }
 
-/// Formats the line printed after a successful connection.
 pub fn connected(server: &Server) -> String {
     let Server {
         name,
@@ -118,7 +118,6 @@ pub fn connected(server: &Server) -> String {
     format!("Connected to server '{name}': hostname '{hostname}', port {port}.\n")
 }
 
-/// Formats the line printed after end-to-end encryption is enabled on a server.
 pub fn encrypted(index: usize, server: &Server) -> String {
     format!("E2E enabled on server {index}({})\n", server.name)
 }
@@ -175,7 +174,8 @@ pub fn success(command: &str, target: &Target) -> String {
     }
 }
 
-/// Formats the `<command> failed: <reason>` line, without a trailing newline.
+/// Formats the first line of a failure message, without a trailing newline. `reason` may contain
+/// `{cmd}`, `{i}`, and `{name}` placeholders.
 pub fn failed_line(command: &str, reason: &str, index: usize, server: &Server) -> String {
     format!(
         "{command} failed: {}",
@@ -183,7 +183,8 @@ pub fn failed_line(command: &str, reason: &str, index: usize, server: &Server) -
     )
 }
 
-/// Formats the one- or two-line message for a failure on a server (`docs/reference/errors.md` §6).
+/// Formats the message for a failure on a server (`docs/reference/errors.md` §6). `second_line` is
+/// the template for an optional extra line, such as `FAILED_ON_SERVER`.
 pub fn failure_message(
     command: &str,
     second_line: Option<&str>,
@@ -199,7 +200,6 @@ pub fn failure_message(
     lines
 }
 
-/// Replaces the `{cmd}`, `{i}`, and `{name}` placeholders in `template`.
 fn fill_template(template: &str, command: &str, index: usize, server: &Server) -> String {
     inferred::fill(
         template,
@@ -226,7 +226,6 @@ pub fn change_password_header(user_type: &str, user: &str, nodes: usize) -> Stri
     format!("Changing password for {user}({user_type}) on {nodes} nodes\n")
 }
 
-/// Formats the lines above one server's rows in `listUsers`.
 pub fn users_header(target: &Target, count: usize) -> String {
     let index = target.index;
     let name = &target.server().name;
@@ -238,7 +237,7 @@ pub fn users_header(target: &Target, count: usize) -> String {
 pub fn user_row(user: &User) -> String {
     let yes_no = |value| if value { "YES" } else { "NO" };
 
-    // A full HSM has about a thousand rows, and `format!` is several times slower than this.
+    // An HSM can have 1,024 users, so pad by hand. Padding with `format!` is several times slower.
     let mut row = String::with_capacity(128);
     push_right_aligned(&mut row, &user.id().to_string(), 10);
     push_right_aligned(&mut row, "", 14);
@@ -321,8 +320,8 @@ pub fn authentication_data(path: &str) -> String {
     )
 }
 
-/// Formats the authentication data file from pairs of an HSM ID and a Base64 digest
-/// (`docs/reference/cmu.md` §9.10.1).
+/// Formats the JSON file that a user signs for two-factor authentication
+/// (`docs/reference/cmu.md` §9.10.1). `data` has one `(HSM ID, Base64 digest)` pair for each HSM.
 pub fn authentication_file(data: &[(String, String)]) -> String {
     let entry = |(hsm, digest): &(String, String)| {
         format!(
@@ -342,7 +341,8 @@ pub fn set_m_value_header(m: &str, service: &str, nodes: usize) -> String {
     format!("Setting M Value({m}) for {service} on {nodes} nodes\n")
 }
 
-/// Formats one server's line for `getMValue` (`docs/reference/cmu.md` §9.25).
+/// Formats one server's line for `getMValue`, where `value` is the number of approvals that
+/// `service` requires (`docs/reference/cmu.md` §9.25).
 pub fn m_value(service: Service, index: usize, value: u32) -> String {
     let name = match service {
         Service::Users => "USER_MGMT",

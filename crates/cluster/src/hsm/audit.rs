@@ -27,7 +27,7 @@ pub enum Opcode {
     RestoreBegin,
     /// The HSM finished restoring from a backup.
     RestoreEnd,
-    /// A login attempt. The event has the user name as it was entered.
+    /// A login attempt. The event records the user name exactly as it was entered.
     Login,
     /// An explicit logout, which leaves the session open.
     Logout,
@@ -47,9 +47,9 @@ pub enum Opcode {
     ApproveToken,
     /// A request to delete one or more quorum tokens.
     DeleteToken,
-    /// An export of a user or a key as a masked object.
+    /// A user or key was exported as a masked object (encrypted for transfer to another HSM).
     ExtractUser,
-    /// An import of a user or a key from a masked object.
+    /// A user or key was imported from a masked object that another HSM exported.
     InsertUser,
     /// A client closed its session while a user was still logged in.
     CloseSession,
@@ -67,9 +67,9 @@ pub enum Opcode {
     DestroyObject,
     /// A request to share or unshare a key.
     ShareObject,
-    /// An export of a key in wrapped form. The event has the exported key's handle.
+    /// A request to wrap a key for export. The event records the exported key's handle.
     WrapKey,
-    /// An import of a wrapped key. The event has the new key's handle.
+    /// A request to unwrap a key into the HSM. The event records the new key's handle.
     UnwrapKey,
 }
 
@@ -197,8 +197,8 @@ impl fmt::Display for Opcode {
 pub struct AuditResponse {
     /// The response code, which the log prints in decimal. Zero means success.
     pub code: u16,
-    /// The message that an older release saved with the event. If present, it's shown instead of
-    /// the standard message for `code`.
+    /// The message text, which is present only in events saved by older releases. It's shown
+    /// instead of the standard message for `code`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
 }

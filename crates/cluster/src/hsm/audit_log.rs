@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use super::{AuditEvent, Hsm};
 
-/// The number of events in a sealed chunk. Saved labs depend on this value, so it can't change.
+/// The number of events in a sealed chunk. Don't change it: a saved chunk of any other size would
+/// fail to load.
 pub const CHUNK_EVENTS: usize = 64;
 
 /// An immutable run of [`CHUNK_EVENTS`] consecutive audit events.
@@ -99,7 +100,7 @@ impl AuditLog {
         }
     }
 
-    /// Returns the sealed chunks, oldest first. They never change, so each only needs saving once.
+    /// Returns the full chunks, oldest first. They're immutable, so each only has to be saved once.
     pub fn sealed(&self) -> &[Rc<AuditChunk>] {
         &self.sealed
     }

@@ -59,8 +59,9 @@ const SERIAL_NUMBERS: [&str; 28] = [
 impl Card {
     /// Picks the card for the HSM at `index` in a new cluster.
     ///
-    /// The first HSM is always on the first card, because the cluster certificate names that card.
-    /// The other HSMs get consecutive cards, starting from an offset that depends on `seed`.
+    /// The first HSM is always on the first card, because the pregenerated cluster certificate
+    /// includes that card's serial number. The other HSMs get consecutive cards, starting from an
+    /// offset that depends on `seed`.
     pub fn for_hsm(seed: u64, index: usize) -> Self {
         if index == 0 {
             return Self(0);
@@ -197,7 +198,8 @@ impl Hsm {
         }
     }
 
-    /// Replaces the HSM's trust anchor with a DER-encoded certificate.
+    /// Replaces the HSM's trust anchor. `certificate` must be DER-encoded, and only its digest is
+    /// stored.
     pub(crate) fn trust(&mut self, certificate: &[u8]) {
         self.owner = Some(Bytes(Sha256::digest(certificate).to_vec()));
     }
@@ -290,7 +292,6 @@ mod tests {
                 let serials: std::collections::BTreeSet<_> =
                     cards.iter().map(|card| card.serial_number()).collect();
                 assert_eq!(serials.len(), 28, "{seed}");
-                // Replace one HSM with a new one.
                 cards.remove(seed as usize % 27);
                 cards.push(Card::next_free(&cards));
             }

@@ -7,8 +7,7 @@ use crate::inferred;
 /// The reason that an HSM rejected an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HsmError {
-    /// The password is wrong or the user is locked out
-    /// (`docs/reference/errors.md` §2 and 4, locked).
+    /// The password is wrong or the user is locked out (`docs/reference/errors.md` §2 and 4).
     LoginFailure,
     /// No user has the given name and type.
     NoSuchUser,
@@ -58,7 +57,7 @@ pub enum HsmError {
     AttributeReadOnly,
     /// The HSM already has a key with this handle, or already has this trust anchor.
     ObjectExists,
-    /// The masked object came from an unrelated cluster.
+    /// A user or key is being copied from an unrelated cluster, so this HSM can't decrypt it.
     ForeignMaskedObject,
     /// The HSM doesn't have the requested certificate or trust anchor.
     NoCertificate,
@@ -126,7 +125,8 @@ impl HsmError {
     /// Returns the error's stable ID, such as `user-missing` (`docs/reference/errors.md` §4).
     ///
     /// Lessons and saved faults refer to errors by ID, so an ID must never change. The ID for
-    /// [`Self::NotEncrypted`] is `limited-mode`, after CMU's limited commands mode.
+    /// [`Self::NotEncrypted`] is `limited-mode` because CMU calls running without encryption
+    /// "limited commands mode."
     pub const fn id(self) -> &'static str {
         match self {
             Self::LoginFailure => "login-failure",
@@ -167,8 +167,8 @@ impl HsmError {
         }
     }
 
-    /// Every error. Those in [`Self::INTRINSIC`] come first. The rest are produced only by an
-    /// injected fault or by a tool.
+    /// Every error, starting with the ones in [`Self::INTRINSIC`]. The rest come only from an
+    /// injected fault or from a tool's own checks.
     ///
     /// When several errors share a response code, a lookup by code finds the first one.
     pub const ALL: &[Self] = &[
@@ -213,8 +213,8 @@ impl HsmError {
     pub const INTRINSIC: &[Self] = Self::ALL.split_at(31).0;
 
     /// Looks up an error by its ID, decimal response code, or published name (such as
-    /// `RET_MXN_AUTH_FAILED`). Also accepts more specific IDs that share an error's response, such
-    /// as `locked` for `login-failure` (`docs/reference/errors.md` §4).
+    /// `RET_MXN_AUTH_FAILED`). Some IDs describe a specific cause and map to a more general error.
+    /// For example, `locked` maps to `login-failure` (`docs/reference/errors.md` §4).
     ///
     /// Returns `None` for connection errors, because they aren't responses from an HSM.
     pub fn from_name(name: &str) -> Option<Self> {

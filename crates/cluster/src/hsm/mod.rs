@@ -65,8 +65,8 @@ pub use crate::deprecated::hsm::*;
 pub struct SessionHandle(u32);
 
 impl SessionHandle {
-    /// Stands for the current session in a new session key's lifetime. When the HSM stores the key,
-    /// it substitutes the handle of the session that created it.
+    /// A placeholder for building a session key before its session is known. When the HSM stores
+    /// the key, it substitutes the handle of the session that created it.
     pub const CURRENT: Self = Self(0);
 }
 
@@ -81,8 +81,8 @@ impl fmt::Display for SessionHandle {
 pub struct Client(pub u32);
 
 impl Client {
-    /// The client for simulated logins from another machine. It has no process, so its sessions
-    /// are never cleaned up as abandoned.
+    /// The client ID for simulated logins from another machine. No process backs these sessions, so
+    /// they're exempt from the cleanup that closes a dead process's sessions.
     pub const ELSEWHERE: Self = Self(u32::MAX);
 }
 
@@ -157,19 +157,20 @@ impl Default for Policy {
 pub struct Hsm {
     id: String,
     policy: Policy,
-    /// Sorted by ID. Both the list and each user are shared with snapshots until they change.
+    /// Sorted by ID. Undo snapshots share the list and its users, which are copied on write.
     users: Rc<Vec<Rc<User>>>,
     sessions: Vec<Session>,
     next_session: u32,
     reboot_counter: u32,
     log: AuditLog,
-    /// The highest user ID that had been assigned when a user was last deleted, or 0 if none has
-    /// been deleted. New users get higher IDs, so a deleted user's ID is never reused.
+    /// The highest user ID assigned as of the most recent deletion, or 0 if no user has been
+    /// deleted. New users get higher IDs, so a deleted user's ID is never reused.
     #[serde(default)]
     last_user: u32,
     #[serde(default)]
     card: Card,
-    /// Whether the HSM has no owner yet. An unclaimed HSM has only manufacturer certificates.
+    /// Whether the HSM has no owner yet. If so, it has only the manufacturer's certificates and
+    /// doesn't trust any owner certificate.
     #[serde(default)]
     unclaimed: bool,
     /// The SHA-256 digest of the owner's DER certificate, or `None` for the built-in one.
@@ -184,7 +185,7 @@ pub struct Hsm {
     /// The ID of the most recently issued token.
     #[serde(default)]
     last_token: u32,
-    /// Sorted by handle, and shared with snapshots and other HSMs until they change.
+    /// Sorted by handle. Undo snapshots and other HSMs share the keys, which are copied on write.
     #[serde(default, skip_serializing_if = "KeyList::is_empty")]
     keys: KeyList,
     /// The highest key handle ever used, including by keys that have been deleted.
@@ -200,8 +201,8 @@ pub const USERS_MAX: usize = 1_024;
 /// The number of consecutive user IDs or key handles in one page. Long lists of users and keys are
 /// split into pages that are saved separately.
 ///
-/// Changing this value wouldn't break saved labs, because pages are identified by their content.
-/// New saves just couldn't reuse the existing pages.
+/// It's safe to change this value. Saved labs would still load, because they refer to pages by
+/// content rather than by position.
 pub const PAGE_SIZE: u32 = 64;
 
 /// The maximum length of a user name, in characters (`docs/reference/cmu.md` §7.3). The audit log
@@ -217,10 +218,10 @@ const FIRST_SESSION: u32 = 0x0201_0003;
 const SETUP_SESSION: SessionHandle = SessionHandle(0x0100_4001);
 
 impl Hsm {
-    /// Creates a newly initialized HSM on the first card.
+    /// Creates a newly initialized HSM with the default serial number.
     ///
-    /// `officer` gives the type, name, and password of user 1, and the appliance user is user 2.
-    /// The audit log starts with the initialization events
+    /// The HSM starts with two users: `officer` (a type, name, and password) as user 1, and the
+    /// appliance user as user 2. The audit log starts with the initialization events
     /// (`docs/reference/hsm-model.md` §2.3 and 10.5).
     pub fn initialized(
         id: impl Into<String>,
@@ -323,7 +324,7 @@ impl Hsm {
         size_of::<Self>() + (users + keys) * size_of::<Rc<User>>() + size_of_val(self.log.tail())
     }
 
-    /// Returns `true` if the HSM has more users or keys than fit on one saved page.
+    /// Returns `true` if the HSM has more than `PAGE_SIZE` users or more than `PAGE_SIZE` keys.
     pub fn exceeds_one_page(&self) -> bool {
         self.users.len().max(self.keys.len()) > PAGE_SIZE as usize
     }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Hsm, HsmError, HsmType, Service, SessionHandle};
 
-/// The valid trust anchor reference numbers. An HSM can have at most two trust anchors.
+/// The numbers that can identify a trust anchor. An HSM can have at most two trust anchors.
 const REFERENCES: [u32; 2] = [1, 2];
 
 /// A CA certificate that an HSM trusts to issue client certificates.

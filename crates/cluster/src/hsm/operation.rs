@@ -11,7 +11,7 @@ use crate::{hsm::Proof, secret::Secret};
 pub enum Operation<'a> {
     /// Logs a user in, replacing any current login on the session (`docs/reference/cmu.md` §8).
     Login {
-        /// The type to log in as. A PCO can log in as a CO.
+        /// The type to log in as. CO and PCO are interchangeable.
         user_type: UserType,
         /// The user name, which is case-insensitive.
         name: &'a str,
@@ -25,7 +25,8 @@ pub enum Operation<'a> {
     Logout,
     /// Sets a user's password. Only an officer can change another user's password.
     ChangePassword {
-        /// The target user's current type. Changing a PRECO's password turns that user into a CO.
+        /// The target user's current type. Changing the precrypto officer's (PRECO's) password
+        /// turns that user into a CO.
         user_type: UserType,
         /// The target user's name, which is case-insensitive.
         name: &'a str,
@@ -56,7 +57,8 @@ pub enum Operation<'a> {
     },
     /// Restores a deleted user when CMU rolls back the command (`docs/reference/cmu.md` §6.4).
     RestoreUser(&'a User),
-    /// Exports a user as a masked object, for `syncUser` (`docs/reference/cmu.md` §9.20).
+    /// Exports a user as a masked object (an encrypted copy), which `syncUser` sends to another HSM
+    /// (`docs/reference/cmu.md` §9.20).
     ExtractUser {
         /// The user's ID on the source HSM.
         id: u32,
@@ -79,7 +81,7 @@ pub enum Operation<'a> {
     SetMValue {
         /// The service to protect, which must be one that the HSM supports.
         service: Service,
-        /// The new minimum. It must be 2 to 8, and no more than the number of officers.
+        /// The number of approvals, which must be 2 to 8 and can't exceed the number of officers.
         value: u32,
     },
     /// Requests a quorum token, which the HSM returns in [`Reply::Token`].
@@ -89,7 +91,7 @@ pub enum Operation<'a> {
     },
     /// Submits approvals for one of this session's tokens.
     ApproveToken {
-        /// The token records from all of the HSMs, concatenated. Each approver signs the digest of
+        /// The token's binary record from each HSM, concatenated. Each approver signs the digest of
         /// these bytes.
         records: &'a [u8],
         /// One signature from each approver.
@@ -109,7 +111,7 @@ pub enum Operation<'a> {
 
 impl Operation<'_> {
     /// Returns `true` if the operation only sets up or closes the session. These operations don't
-    /// require encryption and never trigger a scheduled fault.
+    /// require encryption, and injected faults that reject upcoming operations skip them.
     pub fn is_session_control(&self) -> bool {
         matches!(
             self,

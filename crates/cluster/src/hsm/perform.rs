@@ -20,7 +20,6 @@ pub(super) struct AuditSubject {
 }
 
 impl AuditSubject {
-    /// Creates the subject for an operation that doesn't involve keys.
     pub fn new(opcode: Opcode, user: Option<(String, UserType)>) -> Self {
         Self {
             opcode,
@@ -57,7 +56,8 @@ impl Hsm {
         handle: SessionHandle,
         operation: &Operation,
     ) -> Result<Reply, HsmError> {
-        // Capture this first, because the log describes the user as it was before the operation.
+        // Do this first so that the audit event shows the user's state before the operation. For
+        // example, a password change turns a PRECO into a CO, but the event must say PRECO.
         let subject = self.audit_subject(handle, operation);
         let outcome = self
             .authorize(at, handle, operation)
@@ -91,7 +91,8 @@ impl Hsm {
 
     /// Logs an operation as rejected with `error`, without attempting it.
     ///
-    /// Nothing is logged for a session control operation or for an error with no response code.
+    /// Nothing is logged if the operation only sets up or closes the session, or if the error has
+    /// no response code.
     pub fn record_rejection(
         &mut self,
         at: LabTime,
@@ -360,13 +361,12 @@ impl Hsm {
     }
 }
 
-/// Returns the name and type that identify `user` in an audit event.
 pub(super) fn audit_identity(user: &User) -> (String, UserType) {
     (user.name().to_owned(), user.user_type())
 }
 
-/// Returns the type that a new user actually gets. A requested PCO is created as a CO
-/// (`docs/reference/cmu.md` §9.10).
+/// Returns the type to assign to a new user. Asking for a primary crypto officer (PCO) creates an
+/// ordinary CO (`docs/reference/cmu.md` §9.10).
 fn created_type(user_type: UserType) -> UserType {
     if user_type == UserType::Pco {
         UserType::Co

@@ -19,8 +19,8 @@ const KEY_BITS: u32 = 2_048;
 
 /// The result of verifying a signature against a particular key and digest.
 ///
-/// A valid proof isn't enough on its own. The HSM also checks that the proof is for the expected
-/// key and digest.
+/// The HSM accepts a proof only if the verdict is valid and the key and digest are the ones that it
+/// expects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proof {
     /// The public key that the signature was checked against, exactly as it appears in its file.

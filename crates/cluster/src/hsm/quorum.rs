@@ -1,8 +1,8 @@
 //! Quorum (M of N) authentication (`docs/reference/hsm-model.md` §7).
 //!
 //! Each [`Service`] has an M value, which is the number of approvals that its operations require.
-//! To perform one, a user requests a [`Token`], collects an [`Approval`] from each approver, and
-//! submits them. The operation then spends the token.
+//! To perform one of those operations, a user requests a [`Token`], collects an [`Approval`] from
+//! each approver, and submits them. The operation then spends the token, so it can't be reused.
 
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 use serde::{Deserialize, Serialize};
@@ -58,7 +58,7 @@ impl Service {
         }
     }
 
-    /// Looks up a service by number. Only the services in [`Service::ALL`] are recognized.
+    /// Looks up a service by its CMU number. Returns `None` unless it's in [`Service::ALL`].
     pub fn from_number(number: u32) -> Option<Self> {
         Self::ALL
             .into_iter()
@@ -71,8 +71,7 @@ impl Service {
 pub(super) struct MValues {
     users: u32,
     quorum: u32,
-    /// The M value for `Service::Cluster`. It defaults to 0 so that it's omitted from saved data
-    /// until it's set, and `get` reports 0 as 1.
+    /// The M value for `Service::Cluster`, or 0 if it has never been set, which `get` reports as 1.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     cluster: u32,
 }
@@ -246,14 +245,13 @@ impl Hsm {
         }
     }
 
-    /// Spends the session's approved token for `key`, if it has one.
+    /// Removes the session's approved token for `key`, if any, so that it can't be used again.
     pub(super) fn spend_key_token(&mut self, handle: SessionHandle, key: u32, service: Service) {
         if let Some(index) = self.find_key_token(handle, key, service) {
             self.tokens.remove(index);
         }
     }
 
-    /// Returns the index of the session's approved token for `key` and `service`.
     fn find_key_token(&self, handle: SessionHandle, key: u32, service: Service) -> Option<usize> {
         self.tokens.iter().position(|token| {
             token.session == handle
@@ -296,15 +294,13 @@ impl Hsm {
         }
     }
 
-    /// Spends the session's approved token for `service`, if it has one.
+    /// Removes the session's approved token for `service`, if any, so that it can't be used again.
     pub(super) fn spend_token(&mut self, handle: SessionHandle, service: Service) {
         if let Some(index) = self.find_approved_token(handle, service, self.m_value(service)) {
             self.tokens.remove(index);
         }
     }
 
-    /// Returns the index of the session's first token for `service` that has at least `approvals`
-    /// approvers.
     fn find_approved_token(
         &self,
         handle: SessionHandle,
@@ -520,7 +516,8 @@ impl Hsm {
         }
     }
 
-    /// Returns the index of the session's token whose record appears in `records`.
+    /// Returns the index of the session's token whose record is in `records`, a concatenation of
+    /// one record from each HSM.
     fn find_token_by_record(&self, handle: SessionHandle, records: &[u8]) -> Option<usize> {
         self.tokens.iter().position(|token| {
             token.session == handle
@@ -530,7 +527,8 @@ impl Hsm {
         })
     }
 
-    /// Returns `false` only if `scope` names a specific token that doesn't exist.
+    /// Returns `true` if the token that `scope` names exists. `Own` and `All` always return `true`,
+    /// because it isn't an error for them to match no tokens.
     pub(super) fn has_token(&self, scope: TokenScope) -> bool {
         match scope {
             TokenScope::One(id) => self.tokens.iter().any(|token| token.id == id),

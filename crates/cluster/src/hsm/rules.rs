@@ -146,7 +146,8 @@ impl Hsm {
         let has_two_factor = self.user(user_type, name).is_some_and(User::has_two_factor);
         match keys {
             KeyChange::Register { proof, .. } => self.check_challenge_signature(handle, proof),
-            // A user with two-factor authentication must always have a quorum key.
+            // A user with two-factor authentication must have a quorum key, so that key can't be
+            // removed on its own.
             KeyChange::Remove {
                 two_factor: false,
                 quorum: true,
@@ -257,7 +258,6 @@ impl Hsm {
         Ok(())
     }
 
-    /// Checks that a crypto officer is logged in on the session.
     pub(super) fn check_officer(&self, handle: SessionHandle) -> Result<(), HsmError> {
         if self.actor(handle)?.user_type().is_officer() {
             Ok(())
@@ -266,7 +266,6 @@ impl Hsm {
         }
     }
 
-    /// Returns the session's logged-in user, or fails with [`HsmError::NotLoggedIn`].
     pub(super) fn actor(&self, handle: SessionHandle) -> Result<&User, HsmError> {
         self.logged_in(handle).ok_or(HsmError::NotLoggedIn)
     }

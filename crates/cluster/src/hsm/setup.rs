@@ -16,8 +16,8 @@ use crate::secret::Secret;
 impl Hsm {
     /// Sets a user's password and turns off two-factor authentication, creating the user if needed.
     ///
-    /// This can't fail, so it always returns `true`. The return type matches the other setup
-    /// methods.
+    /// Always returns `true`, to match the other setup methods, which return whether they
+    /// succeeded.
     pub fn set_user_password(&mut self, user_type: UserType, name: &str, password: Secret) -> bool {
         match self.user_mut(user_type, name) {
             Some(user) => {
@@ -63,8 +63,8 @@ impl Hsm {
     /// Creates the HSM that restoring a backup of this one would produce
     /// (`docs/reference/hsm-model.md` §2.4).
     ///
-    /// It has the same users (with their IDs and failure counters), token keys, policy, and M
-    /// values. It has no sessions, and its audit log starts with the restore.
+    /// The new HSM has the same users (with their IDs and failure counters), token keys, policy,
+    /// and quorum settings. It has no sessions, and its audit log starts with the restore events.
     #[must_use]
     pub fn restored(&self, id: String, card: Card, at: LabTime) -> Self {
         let mut hsm = Self {

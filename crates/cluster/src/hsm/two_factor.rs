@@ -9,7 +9,8 @@ use sha2::{Digest, Sha256};
 use super::{Hsm, HsmError, Proof, SessionHandle, SignatureVerdict, User};
 
 impl Hsm {
-    /// Issues a challenge record and stores its digest in the session, replacing any earlier one.
+    /// Returns a new challenge for the client to sign. The session keeps the challenge's digest,
+    /// replacing any earlier one.
     pub(super) fn new_challenge(&mut self, at: LabTime, handle: SessionHandle) -> Vec<u8> {
         let user_name = self.logged_in(handle).map_or("", User::name);
         let record = self.build_record(at, handle, 0, 0, user_name);

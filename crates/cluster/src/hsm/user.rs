@@ -8,7 +8,7 @@ use crate::{hsm::Proof, secret::Secret};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum UserType {
-    /// The precrypto officer, which exists only until the cluster is activated.
+    /// The precrypto officer, a temporary user that becomes a CO when the cluster is activated.
     Preco,
     /// A crypto officer, who manages users.
     Co,
@@ -65,8 +65,7 @@ pub struct User {
 /// A public key that a user registered for quorum approvals or two-factor authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicKey {
-    /// The key file's exact contents. `None` if the key was loaded from a save that didn't include
-    /// them.
+    /// The key file's exact contents, or `None` if the saved data recorded only that a key exists.
     pem: Option<String>,
 }
 
@@ -78,7 +77,7 @@ impl PublicKey {
         }
     }
 
-    /// Returns the PEM text, or `None` if the key was loaded from a save that didn't include it.
+    /// Returns the PEM text, or `None` if the saved data recorded only that a key exists.
     pub fn pem(&self) -> Option<&str> {
         self.pem.as_deref()
     }
@@ -211,7 +210,8 @@ impl User {
         self.two_factor.as_ref()
     }
 
-    /// Returns `true` if the password is a placeholder in angle brackets, like `<NewPassword>`.
+    /// Returns `true` if the password is in angle brackets, which suggests that the learner copied
+    /// a placeholder such as `<NewPassword>` from the AWS documentation.
     pub fn has_placeholder_password(&self) -> bool {
         self.password.as_ref().is_some_and(Secret::is_placeholder)
     }

@@ -24,7 +24,8 @@ impl Hsm {
         self.users = users;
     }
 
-    /// Adds a restored or synchronized user, assigning a new ID if its original ID is taken.
+    /// Adds a user who was restored by a rollback or copied from another HSM. The user gets a new
+    /// ID if the original one is taken.
     pub(super) fn import_user(&mut self, user: User) {
         let is_taken = self.user_by_id(user.id()).is_some();
         let id = if is_taken {
@@ -35,7 +36,7 @@ impl Hsm {
         self.add_user(user.with_id(id));
     }
 
-    /// Deletes a user and unshares any keys that were shared with it. Its ID isn't reused.
+    /// Deletes a user and revokes their access to shared keys. The user's ID is never reused.
     pub(super) fn delete_user(&mut self, user_type: UserType, name: &str) {
         self.last_user = self.next_user_id() - 1;
         if user_type == UserType::Cu {

@@ -113,8 +113,8 @@ impl Kmu {
             Some(2) => Curve::P256,
             Some(14) => Curve::P384,
             Some(16) => Curve::K256,
-            // For the other known curves, KMU always reports node 0 as unavailable, regardless of
-            // that HSM's actual state.
+            // The remaining IDs up to 15 are curves that KMU recognizes but the HSM rejects. The
+            // real KMU reports this as node 0 being unavailable, even if that HSM is healthy.
             Some(1..=15) => {
                 let error = DaemonError::Failed(
                     HsmError::PolicyViolation,
@@ -134,7 +134,7 @@ impl Kmu {
     }
 
     /// Validates the flags common to all key generation commands and checks that a user is logged
-    /// in. Doesn't contact any HSM.
+    /// in, without contacting an HSM. `function` is the library function to name in a login error.
     fn check_flags(
         &mut self,
         function: &str,
@@ -257,8 +257,8 @@ fn shared_users(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
         .collect()
 }
 
-/// Builds a key from the request's flags, with KMU's default usage attributes
-/// (`docs/reference/hsm-model.md` §6.5).
+/// Builds a key from the request's flags, with KMU's defaults for the operations that it allows
+/// (`docs/reference/hsm-model.md` §6.5). `shared` lists the users to share it with.
 fn new_key(class: Class, material: &KeyMaterial, shared: &[String], request: &Request) -> Key {
     let mut key = Key::new(class, material.clone(), request.text("-l"));
     let uses: &[_] = match (material.algorithm, class) {

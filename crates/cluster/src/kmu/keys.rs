@@ -22,20 +22,19 @@ use crate::{
 /// The library function name that KMU prints in the result of a key search.
 const FIND_KEY: &str = "FindKey";
 
-/// The values that `findKey -c` accepts: public, private, and secret.
+/// The PKCS #11 object classes that `findKey -c` accepts: public (2), private (3), and secret (4).
 const KEY_CLASSES: &[u32] = &[2, 3, 4];
 
 /// The PKCS #11 key type numbers that `findKey -t` accepts.
 const KEY_TYPES: &[u32] = &[0, 1, 3, 16, 18, 21, 31];
 
-/// How many attributes `getAttribute` writes when all are requested. They're taken from the start
-/// of [`key_text::ATTRIBUTE_ORDER`].
+/// When all attributes are requested, `getAttribute` writes this many from the start of
+/// [`key_text::ATTRIBUTE_ORDER`].
 const ATTRIBUTE_COUNT: usize = 20;
 
 /// The ID of `OBJ_ATTR_TOKEN`, the only attribute that `setAttribute` can change.
 const TOKEN_ATTRIBUTE: u32 = 1;
 
-/// Returns the numeric value of a flag, or a usage error if it's missing or isn't a number.
 fn required_number(request: &Request, flag: &str) -> Result<u32, Failure> {
     request.number(flag).ok_or_else(|| Failure::help(request))
 }
@@ -146,7 +145,8 @@ impl Kmu {
         client.read_keys("getKeyInfo").map_err(failed)?;
         let (hsm, key) = client.key(handle).map_err(failed)?;
 
-        // The possible approvers are the owner and the users that the key is shared with.
+        // The quorum can't be met if it exceeds the number of possible approvers: the owner plus
+        // the users that the key is shared with.
         let is_unusable = key.quorum.usage as usize > key.shared_with.len() + 1;
         let warning = if is_unusable {
             "         This key is unusable as M > N. Better delete this.\n"
@@ -251,7 +251,8 @@ impl Kmu {
             .read_keys("")
             .map_err(|error| Failure::from_error(FUNCTION, error))?;
         let nodes = client.delete_key(handle).map_err(|error| match error {
-            // KMU prints the cluster status heading with nothing under it.
+            // Convert to `Failed` with no per-HSM results so that the output includes an empty
+            // cluster status section.
             DaemonError::Rejected(error) => {
                 Failure::from_error(FUNCTION, DaemonError::Failed(error, Vec::new()))
             }

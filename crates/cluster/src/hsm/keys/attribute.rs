@@ -1,5 +1,5 @@
-//! Key attributes, independent of how each tool names them. Client SDK 3's names and numbers are in
-//! [`crate::key_text`].
+//! Key attributes, in a form that all the tools share. For the names and numbers that Client SDK 3
+//! gives them, see [`crate::key_text`].
 
 use dojo_base::{bytes::Bytes, crypto::keys::Algorithm};
 use serde::{Deserialize, Serialize};
@@ -71,7 +71,7 @@ impl Flags {
         self.0 & Self::bit(flag) != 0
     }
 
-    /// Adds `flag` to the set if `is_on` is true, and removes it otherwise.
+    /// Adds `flag` to the set if `is_on` is `true` and removes it otherwise.
     pub fn set(&mut self, flag: Flag, is_on: bool) {
         if is_on {
             self.0 |= Self::bit(flag);
@@ -102,7 +102,7 @@ pub enum Attribute {
     Id,
     /// The key check value (KCV), a three-byte fingerprint of the key.
     CheckValue,
-    /// The length in bytes, as reported by [`Key::length`].
+    /// The key's length in bytes, as returned by `Key::reported_length`.
     Length,
     /// An RSA key's modulus, as big-endian bytes.
     Modulus,
@@ -146,7 +146,7 @@ pub enum Change {
     Id(Bytes),
     /// Converts a session key to a token key.
     Persist,
-    /// Represents any change to a read-only attribute. The HSM always rejects it.
+    /// An attempt to change a read-only attribute. The HSM always rejects it.
     ReadOnly,
 }
 

@@ -1,4 +1,4 @@
-//! A stored key, with its owner, sharing, and lifetime.
+//! A key stored on an HSM, including who can use it and how long it lasts.
 
 use std::rc::Rc;
 
@@ -26,8 +26,8 @@ pub enum Class {
 }
 
 impl Class {
-    /// Returns `true` if keys of this class support `flag`. The only exceptions are that a public
-    /// key can't unwrap and a private key can't wrap.
+    /// Returns `false` for the two unsupported combinations: unwrapping with a public key and
+    /// wrapping with a private key.
     pub fn supports(self, flag: Flag) -> bool {
         !matches!(
             (self, flag),
@@ -59,8 +59,8 @@ pub struct KeyQuorum {
 
 /// A key stored on an HSM.
 ///
-/// It refers to users by name because their IDs can differ between HSMs. That lets the HSMs in a
-/// cluster share one copy of the key in memory.
+/// Users are identified by name, because the same user can have a different ID on each HSM. That
+/// keeps the key identical on every HSM in a cluster, so they can all share one copy in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Key {
     /// The number that identifies the key, which is the same on every HSM in the cluster.
@@ -85,7 +85,8 @@ pub struct Key {
     /// Whether this is a token key or a session key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub lifetime: Lifetime,
-    /// The simulated creation time, which determines when the key is due for synchronization.
+    /// The simulated creation time, which determines when the key is automatically copied to HSMs
+    /// that don't have it.
     pub created: LabTime,
     /// The algorithm and key bytes. A public key's material has no private part.
     pub material: Rc<KeyMaterial>,
@@ -95,7 +96,8 @@ impl Key {
     /// Creates a token key with CloudHSM CLI's default attributes
     /// (`docs/reference/cloudhsm-cli-keys.md` §9).
     ///
-    /// The HSM fills in the owner, creation time, and origin attributes when it stores the key.
+    /// The HSM fills in the owner, the creation time, and attributes such as `local` when it stores
+    /// the key.
     pub fn new(class: Class, material: KeyMaterial, label: &str) -> Self {
         let mut flags = Flags::of(&[
             Flag::Destroyable,
@@ -189,7 +191,7 @@ impl Key {
             ..
         } = &*self.material;
         match (*algorithm, self.class) {
-            // These are the FIPS 204 key sizes. The third parameter set is ML-DSA-87.
+            // Key sizes from FIPS 204. The wildcard arms are for ML-DSA-87.
             (Algorithm::MlDsa(44), Class::Public) => 1_312,
             (Algorithm::MlDsa(44), _) => 2_560,
             (Algorithm::MlDsa(65), Class::Public) => 1_952,

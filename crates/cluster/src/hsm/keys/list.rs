@@ -29,7 +29,7 @@ pub struct KeyCounts {
 }
 
 impl KeyCounts {
-    /// Counts `keys` and the session keys among them.
+    /// Computes the total and session key counts for a parsed list.
     pub fn of(keys: &[Rc<Key>]) -> Self {
         Self {
             total: keys.len(),

@@ -30,8 +30,8 @@ use super::{Hsm, HsmError, PAGE_SIZE, SessionHandle, User, UserType};
 /// The lowest handle that an HSM assigns to a key (`docs/reference/hsm-model.md` §6.1).
 const FIRST_KEY: u32 = 6;
 
-/// Groups keys by handle into pages that are saved separately, so that changing a key only requires
-/// saving its page again.
+/// Splits a sorted key list into pages by handle range. Pages are saved separately, so changing a
+/// key rewrites only one page.
 pub fn key_pages(keys: &[Rc<Key>]) -> impl Iterator<Item = &[Rc<Key>]> {
     keys.chunk_by(|a, b| a.handle / PAGE_SIZE == b.handle / PAGE_SIZE)
 }
@@ -65,7 +65,8 @@ impl Hsm {
         self.last_key.saturating_add(1).max(FIRST_KEY)
     }
 
-    /// Returns the keys that the session's user can list, excluding other sessions' session keys.
+    /// Returns the keys that the logged-in user can list. A session key is visible only in the
+    /// session that created it.
     ///
     /// An officer sees everyone's keys, and a crypto user sees only the ones that it can use.
     ///
@@ -130,7 +131,8 @@ impl Hsm {
         self.user(UserType::Cu, &key.owner).map_or(0, User::id)
     }
 
-    /// Returns the IDs of the users that `key` is shared with, in ascending order.
+    /// Returns the IDs of the users that `key` is shared with, in ascending order. Users who don't
+    /// exist on this HSM are skipped.
     pub fn shared_ids(&self, key: &Key) -> Vec<u32> {
         let mut ids: Vec<_> = key
             .shared_with
@@ -141,8 +143,8 @@ impl Hsm {
         ids
     }
 
-    /// Hashes the handle, owner, and shared users of every token key, so that HSMs can be compared
-    /// (`docs/reference/hsm-model.md` §9).
+    /// Returns a hex digest for checking whether two HSMs have the same token keys. It covers each
+    /// key's handle, owner, and sharing list (`docs/reference/hsm-model.md` §9).
     pub fn key_hash(&self) -> String {
         let mut hash = Sha256::new();
         for key in self.keys().iter().filter(|key| key.is_token()) {

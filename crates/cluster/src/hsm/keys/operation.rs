@@ -10,13 +10,14 @@ use crate::hsm::Service;
 pub enum KeyOperation<'a> {
     /// Stores either one new key or a new key pair, with the public key first.
     Create(&'a [Key], Source),
-    /// Exports a token key as a masked object, for copying to another HSM.
+    /// Exports a token key as a masked object (an encrypted copy that a related HSM can import).
     Extract(u32),
     /// Imports a key that was extracted from another HSM.
     Insert(&'a MaskedKey),
     /// Deletes a key. The user must own it, and it must be destroyable.
     Delete(u32),
-    /// Rolls back a new key that didn't reach enough HSMs, even if it isn't destroyable.
+    /// Deletes a new key that couldn't be copied to enough HSMs. Unlike `Delete`, this works even
+    /// if the key isn't destroyable.
     Discard(u32),
     /// Shares a key with another crypto user, or unshares it.
     Share {
@@ -42,8 +43,8 @@ pub enum KeyOperation<'a> {
     },
     /// Requests a quorum token for using or managing a key.
     GetToken(u32, Service),
-    /// Discards this HSM's approved quorum token for a key, because another HSM performed the
-    /// approved operation. This isn't recorded in the audit log.
+    /// Discards this HSM's approved quorum token for a key after another HSM has performed the
+    /// operation, so that the approval can't be used twice. This isn't recorded in the audit log.
     SpendToken(u32, Service),
 }
 

@@ -117,7 +117,8 @@ impl Hsm {
         Ok(Reply::Done)
     }
 
-    /// Copies a new key and fills in the owner, creation time, session, and origin attributes.
+    /// Returns a copy of a new key with the fields that the HSM sets filled in, such as the owner
+    /// and creation time.
     fn finalize_key(
         &self,
         key: &Key,

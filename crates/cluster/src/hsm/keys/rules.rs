@@ -72,7 +72,8 @@ impl Hsm {
         )
     }
 
-    /// Returns `true` if the mechanisms that NIST disallowed after 2023 are available at time `at`.
+    /// Returns `true` if Triple DES key generation and PKCS #1 v1.5 wrapping are allowed at time
+    /// `at`. In FIPS mode, they're allowed only before 2024.
     pub fn allows_deprecated(&self, at: LabTime) -> bool {
         self.policy.hsm_type == HsmType::Hsm2mNonFips || at < FIPS_DEPRECATION
     }
@@ -262,7 +263,8 @@ impl Hsm {
         };
         require(key.shared_with.len() <= max_shares, HsmError::InvalidInput)?;
 
-        // Only the owner and the shared users can approve, so the quorum can't exceed their number.
+        // A larger quorum could never be met, because only the owner and the users that the key is
+        // shared with can approve.
         let approvals = key.quorum.management.max(key.quorum.usage) as usize;
         require(
             approvals <= key.shared_with.len() + 1,
@@ -310,7 +312,7 @@ impl Hsm {
         self.check_key_quorum(session, key, service)
     }
 
-    /// Returns a key if the session's crypto user owns it. Being a shared user isn't enough.
+    /// Looks up a key that the logged-in crypto user owns. Fails if it's only shared with them.
     fn owned_key(&self, session: SessionHandle, handle: u32) -> Result<&Key, HsmError> {
         let key = self.usable_key(session, handle)?;
         let user = self.actor(session)?;
@@ -318,7 +320,8 @@ impl Hsm {
         Ok(key)
     }
 
-    /// Returns a key if the session's user is either an officer or the key's owner.
+    /// Looks up a key that the logged-in user can manage. An officer can manage any key, and a
+    /// crypto user can manage only the keys that they own.
     fn managed_key(&self, session: SessionHandle, handle: u32) -> Result<&Key, HsmError> {
         if self.actor(session)?.user_type().is_officer() {
             self.key(handle)
