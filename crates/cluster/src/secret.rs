@@ -27,8 +27,8 @@ const SIGILS: [char; 3] = ['<', '-', '#'];
 #[serde(transparent)]
 pub struct Salt {
     bytes: Hex,
-    /// Whether a [`stand_in`] is accepted in place of its password. Set this only during replay,
-    /// or anyone could log in with a digest copied from a saved lab.
+    /// Whether a [`stand_in`] is accepted in place of its password. Set this only during replay.
+    /// Otherwise, anyone could log in with a digest copied from a saved lab.
     #[serde(skip)]
     pub accepts_stand_ins: bool,
 }
@@ -199,7 +199,7 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// A SHA-256 digest that's serialized as 64 hexadecimal digits.
+/// A SHA-256 digest, serialized as 64 hexadecimal digits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 struct Hex([u8; 32]);

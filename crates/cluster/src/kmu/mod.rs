@@ -103,7 +103,7 @@ enum State {
 
 type Replay<'a> = replay::Replay<'a, RecordedResponse>;
 
-/// A command's output, or the reason that it stopped early.
+/// A command's output, or why it stopped early: it either failed or is waiting for input.
 type CommandResult = Result<String, replay::Stop<Failure>>;
 
 impl Kmu {
@@ -151,7 +151,7 @@ impl Kmu {
         }
     }
 
-    /// Reruns a suspended command if `event` provides the input that it needs.
+    /// Reruns a suspended command if `event` satisfies its `need`. Otherwise, keeps waiting.
     fn resume(
         &mut self,
         request: Request,
@@ -166,8 +166,8 @@ impl Kmu {
                 RecordedResponse::File(file.ok().map(Bytes))
             }
             (Need::Job(_), Event::Job(output)) => {
-                // If the job has a follow-up job, wait for that too. Only the final output is
-                // recorded.
+                // Generating an RSA key takes a series of jobs. Keep waiting until the last one,
+                // because the command needs only the final output.
                 if let Some(job) = output.next_job() {
                     let need = Need::Job(job);
                     return self.wait_in(State::Replaying {
@@ -220,7 +220,7 @@ impl Kmu {
         self.connections.servers()
     }
 
-    /// Returns each connected HSM's address, along with the user who's logged in there.
+    /// Returns each connected HSM's address and its logged-in user, if any.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
         self.servers()
@@ -302,7 +302,7 @@ impl Kmu {
         }
     }
 
-    /// Runs a command with the input it has received so far, until it finishes or needs more.
+    /// Runs a command from the start, replaying `inputs`, until it finishes or needs more input.
     fn execute(
         &mut self,
         request: Request,

@@ -288,17 +288,14 @@ impl Request {
         self.flags.contains_key(flag)
     }
 
-    /// Returns a flag's value, or an empty string if the flag is missing.
     pub fn text(&self, flag: &str) -> &str {
         self.flags.get(flag).map_or("", String::as_str)
     }
 
-    /// Returns a flag's value as a number, or `None` if the flag is missing or isn't a number.
     pub fn number(&self, flag: &str) -> Option<u32> {
         parse_decimal(self.text(flag))
     }
 
-    /// Returns the help text for the request's command.
     pub fn help(&self) -> String {
         find(&self.command)
             .map(KmuCommand::help)
@@ -306,7 +303,7 @@ impl Request {
     }
 }
 
-/// Parses a decimal number with no sign.
+/// Parses a string of decimal digits. Unlike `str::parse`, this rejects a leading `+`.
 pub(super) fn parse_decimal(word: &str) -> Option<u32> {
     if !word.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
@@ -314,9 +311,7 @@ pub(super) fn parse_decimal(word: &str) -> Option<u32> {
     word.parse().ok()
 }
 
-/// The result of parsing a command line.
 pub(super) enum Parsed {
-    /// A command to run.
     Request(Request),
     /// Text to print without running anything, such as the help for `-h`.
     Text(String),
@@ -336,7 +331,6 @@ impl Parsed {
     }
 }
 
-/// Returns `true` if the output of `help` lists a command with this name.
 fn is_listed_in_help(name: &str) -> bool {
     wording::HELP
         .lines()
@@ -415,8 +409,8 @@ pub(super) fn split_login(words: &[String]) -> (&[String], &[String]) {
 
 /// Returns the byte ranges in `line` that may contain a password.
 ///
-/// This covers everything between `-p` and the next flag. In a login command that uses flags, any
-/// unrecognized word is also treated as a password. The values of `-u`, `-s`, and `-2fa` aren't.
+/// A password is everything between `-p` and the next flag. In a login command that uses flags, any
+/// word other than a known flag or the value of `-u`, `-s`, or `-2fa` also counts as a password.
 pub fn passwords(line: &str) -> Vec<Range<usize>> {
     const NON_SECRET_FLAGS: [&str; 3] = ["-u", "-s", "-2fa"];
 

@@ -32,7 +32,6 @@ pub type Status = Result<(), HsmError>;
 /// An HSM's node ID and its result.
 pub type NodeStatus = (u32, Status);
 
-/// The error from a failed KMU command.
 #[derive(Debug)]
 pub struct Failure {
     /// The ID that events use for this kind of error, such as `no-daemon`.
@@ -48,7 +47,7 @@ impl From<Failure> for Stop<Failure> {
 }
 
 impl Failure {
-    /// Formats an error that the library call `function` returned.
+    /// Formats `error` as the result of the library call `function`, such as `ListUsers`.
     pub fn from_error(function: &str, error: DaemonError) -> Self {
         match error {
             DaemonError::NotConnected => {
@@ -73,7 +72,7 @@ impl Failure {
         }
     }
 
-    /// Like [`Failure::from_error`], but doesn't indent the message if an HSM rejected the request.
+    /// Like [`Failure::from_error`], but unindents the message unless the daemon is disconnected.
     pub fn from_login_error(function: &str, error: DaemonError) -> Self {
         match error {
             DaemonError::NotConnected => Self::from_error(function, error),
@@ -81,7 +80,6 @@ impl Failure {
         }
     }
 
-    /// Returns a usage error that prints `message`, followed by the command's help.
     pub(super) fn usage(message: &str, request: &Request) -> Self {
         Self {
             reason: "usage",
@@ -89,7 +87,6 @@ impl Failure {
         }
     }
 
-    /// Returns a usage error that prints only the command's help.
     pub(super) fn help(request: &Request) -> Self {
         Self {
             reason: "usage",
@@ -114,7 +111,6 @@ pub fn error(message: &str) -> String {
     format!("\n        Error: {message}\n")
 }
 
-/// Returns the numeric code and the message that KMU prints for a result.
 fn code_and_message(status: Status) -> (u32, &'static str) {
     let Err(error) = status else {
         return (0, "HSM Return: SUCCESS");
@@ -134,13 +130,13 @@ fn code_and_message(status: Status) -> (u32, &'static str) {
     }
 }
 
-/// Formats the `Cfm3<function> returned` line.
+/// Formats the line that reports a library call's return code and message.
 pub fn result(function: &str, status: Status) -> String {
     let (code, message) = code_and_message(status);
     format!("\n        Cfm3{function} returned: {code:#04x} : {message}\n")
 }
 
-/// Formats the `Cluster Error Status` block, which has one line for each HSM.
+/// Formats the block that lists each HSM's result, one per line.
 fn cluster_status(nodes: &[NodeStatus]) -> String {
     let line = |(id, status): &NodeStatus| {
         let (code, message) = code_and_message(*status);
@@ -152,7 +148,6 @@ fn cluster_status(nodes: &[NodeStatus]) -> String {
     )
 }
 
-/// Formats a successful result, followed by each HSM's status.
 pub fn success(function: &str, nodes: &[NodeStatus]) -> String {
     result(function, Ok(())) + &cluster_status(nodes)
 }
@@ -162,7 +157,8 @@ pub fn session_success(function: &str, nodes: &[NodeStatus]) -> String {
     unindented(&success(function, nodes)).replace("Cluster Error Status", "Cluster Status")
 }
 
-/// Formats the result of generating a symmetric key or a key pair.
+/// Formats the result of key generation. `keys` is either one symmetric key or a public key
+/// followed by its private key. `attest` adds the confirmation that `-attest` requests.
 pub fn generated(function: &str, keys: &[Key], attest: bool, nodes: &[NodeStatus]) -> String {
     let handles = match keys {
         [public, private] => {
@@ -241,7 +237,8 @@ pub fn users(hsm: &Hsm) -> String {
     text + &result("ListUsers", Ok(()))
 }
 
-/// Adapts CMU's `getHSMInfo` output to KMU's spacing.
+/// Formats the output of `getHSMInfo`. `lines` is the text shared with CMU, whose blank lines fall
+/// in different places.
 pub fn hardware(lines: &str) -> String {
     format!("\n{}", lines.replacen("\n\n", "\n", 1))
 }
@@ -292,7 +289,8 @@ pub fn attributes() -> String {
         + &key_text::attribute_lines(|number| LISTED.contains(&number))
 }
 
-/// Formats the file that `getAttribute` writes. A modulus is wrapped at 80 columns.
+/// Formats the file that `getAttribute` writes, given each attribute's name and value. An RSA
+/// modulus is wrapped at 80 columns.
 pub fn attribute_file(values: &[(String, String)]) -> String {
     let lines = |(name, value): &(String, String)| {
         let width = if name == "OBJ_ATTR_MODULUS" {
@@ -315,8 +313,8 @@ pub fn attribute_file(values: &[(String, String)]) -> String {
 pub fn attributes_dumped(count: Option<usize>, path: &str) -> String {
     let mut text = "\n".to_owned();
     if let Some(count) = count {
-        // Only the sizes for 17, 19, and 20 attributes are confirmed. The formula is inferred
-        // (`docs/reference/kmu.md` §6.16).
+        // The byte sizes for 17, 19, and 20 attributes come from the AWS docs. Otherwise, the
+        // size is extrapolated from the 17-attribute case (`docs/reference/kmu.md` §6.16).
         let size = match count {
             19 => 529,
             20 => 731,

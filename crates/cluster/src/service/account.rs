@@ -36,9 +36,9 @@ pub struct Account {
     pub has_role: bool,
     /// The private IP address of the client instance.
     pub instance_address: String,
-    /// The IDs of the security groups that are attached to the client instance.
+    /// The IDs of the security groups attached to the client instance.
     pub instance_groups: Vec<String>,
-    /// Every security group in the VPC, including the one that's created for each cluster.
+    /// Every security group in the VPC: the default group and one per cluster.
     pub groups: Vec<SecurityGroup>,
     /// The clusters, oldest first.
     pub clusters: Vec<ClusterRecord>,
@@ -101,12 +101,12 @@ pub struct PendingHsm {
     pub id: String,
     /// The Availability Zone, such as `us-west-2a`.
     pub zone: String,
-    /// The IP address that's reserved for the HSM.
+    /// The private IP address reserved for the HSM.
     pub address: String,
     /// Why tools can't connect to the HSM.
     pub phase: HsmPhase,
-    /// The snapshot that the new HSM is restored from. `None` if the cluster is uninitialized or
-    /// the HSM is being deleted.
+    /// The snapshot of an existing HSM that this one will be restored from. `None` if the cluster
+    /// is uninitialized or the HSM is being deleted.
     pub(super) source: Option<Hsm>,
 }
 
@@ -188,7 +188,7 @@ impl Account {
         }
     }
 
-    /// Creates an account that owns an existing cluster. Its client instance has no role.
+    /// Creates an account that owns an existing cluster. Its client instance has no IAM role.
     pub fn with_cluster(cluster: Cluster, instance_address: &str, salt: &Salt) -> Self {
         let mut account = Self {
             has_role: false,
@@ -227,12 +227,11 @@ impl Account {
         })
     }
 
-    /// Returns `true` if neither the client instance nor an HSM has this IP address.
     pub(super) fn is_address_free(&self, address: &str) -> bool {
         address != self.instance_address && !self.has_hsm_at(address)
     }
 
-    /// Returns the record of the current cluster, or `None` if the account has no clusters.
+    /// Returns the current cluster's record, or `None` if the account has no clusters.
     pub fn selected_record(&self) -> Option<&ClusterRecord> {
         self.clusters.get(self.selected)
     }
@@ -256,7 +255,8 @@ impl Account {
         self.era.versions().hsm_type
     }
 
-    /// Creates a record with default settings and a placeholder cluster.
+    /// Creates a record with default settings for the cluster ID `id`. Its `cluster` field is a
+    /// placeholder for the caller to fill in.
     pub(super) fn new_record(&mut self, id: &str, created: LabTime, salt: &Salt) -> ClusterRecord {
         ClusterRecord {
             cluster: Cluster::none(),
@@ -326,7 +326,8 @@ impl ClusterRecord {
             .find(|subnet| subnet.zone == zone)
     }
 
-    /// Creates the cluster's security group, which lets its own members connect to the HSMs.
+    /// Creates the security group for the cluster ID `id`. Its only rule lets instances in the same
+    /// group connect to the HSMs.
     pub(super) fn new_group(&self, id: &str) -> SecurityGroup {
         SecurityGroup {
             id: self.security_group.clone(),
@@ -335,7 +336,7 @@ impl ClusterRecord {
         }
     }
 
-    /// Counts the cluster's HSMs in any state.
+    /// Counts the cluster's HSMs, including those being created or deleted.
     pub(super) fn hsm_count(&self) -> usize {
         self.cluster.nodes().len() + self.pending_hsms.len()
     }

@@ -1,4 +1,4 @@
-//! The list of an account's backups.
+//! An account's backups, stored so that they're parsed only when needed.
 
 use std::ops::{Deref, DerefMut};
 
@@ -52,12 +52,13 @@ impl BackupList {
         }
     }
 
-    /// Returns the backups without parsing them.
+    /// Returns the underlying `Lazy` value, so that the list can be saved without being parsed.
     pub fn contents(&self) -> &Lazy<Vec<Backup>> {
         &self.backups
     }
 
-    /// Summarizes the backups without parsing them.
+    /// Returns the saved summary if it's still current, which avoids parsing the list. Otherwise,
+    /// computes a new one.
     pub fn summary(&self) -> BackupSummary {
         self.stored_summary
             .unwrap_or_else(|| BackupSummary::of(self))

@@ -73,7 +73,6 @@ impl Call<'_> {
         Ok(index)
     }
 
-    /// Like [`Call::backup`], but fails unless the backup is `READY`.
     pub(super) fn ready_backup(&self, member: &str) -> Result<usize, Stop> {
         self.backup_in_state(member, "READY")
     }
@@ -92,7 +91,8 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
         "neverExpires",
     ])?;
 
-    // No other account shares backups with this one, so a request for shared backups finds none.
+    // `Shared` asks for backups that other accounts have shared. The simulation has only one
+    // account, so there are never any.
     let wants_shared = call.get("Shared") == true;
     let region = call.region;
     let is_visible = |backup: &Backup| backup.region == region && !wants_shared;
@@ -119,7 +119,6 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
     Ok(json!({ "Backups": backups }))
 }
 
-/// Returns `true` if `backup` matches the request's `Filters`.
 fn backup_matches(call: &Call, backup: &Backup) -> bool {
     let source_id = backup.copied.as_ref().map_or("", |(.., id)| id);
     let capitalized = if backup.never_expires {

@@ -41,10 +41,9 @@ impl ApiError {
     }
 }
 
-/// Why an operation returned without a response: it's waiting for a job, or it failed.
+/// Why an operation returned without a response: it either failed or is waiting for a job.
 pub type Stop = replay::Stop<ApiError>;
 
-/// An operation's JSON response, or the reason that there isn't one.
 pub(super) type ApiResult = Result<Value, Stop>;
 
 /// One API request, along with everything that its handler can read or change.
@@ -54,8 +53,8 @@ pub(super) type ApiResult = Result<Value, Stop>;
 pub struct Call<'a> {
     /// The account that the request is for.
     pub account: &'a mut Account,
-    /// The lab's clock. A describe call advances the clock if the resource is still changing, which
-    /// speeds up polling.
+    /// The lab's clock. Describing a resource that's still being created or deleted advances the
+    /// clock, so that polling loops finish sooner.
     pub clock: &'a mut LabTime,
     /// The Unix time, in seconds, on the real computer that sent the request. `None` for a request
     /// from inside the lab.
@@ -106,7 +105,6 @@ pub(super) fn not_found(message: String) -> Stop {
     })
 }
 
-/// Returns the error for an unknown cluster, HSM, or backup ID.
 pub(super) fn resource_not_found(id: &str) -> Stop {
     not_found(format!("The resource '{id}' was not found."))
 }
@@ -149,12 +147,11 @@ impl<'a> Call<'a> {
         self.request.get(member).unwrap_or(&Value::Null)
     }
 
-    /// Returns a member of the request, or `None` if it's missing or isn't a string.
     pub(super) fn get_str(&self, member: &str) -> Option<&'a str> {
         self.get(member).as_str()
     }
 
-    /// Returns the clusters in the request's Region.
+    /// Returns the clusters in the request's Region. Only the lab's Region has any.
     pub(super) fn clusters(&self) -> &[ClusterRecord] {
         if self.region == REGION {
             &self.account.clusters
@@ -169,21 +166,21 @@ impl<'a> Call<'a> {
             .position(|record| record.cluster.id() == id)
     }
 
-    /// Returns the index of the cluster that the request's `ClusterId` refers to.
+    /// Looks up the request's `ClusterId` and returns that cluster's index in the account.
     pub(super) fn cluster(&self) -> Result<usize, Stop> {
         let id = self.get_str("ClusterId").unwrap_or_default();
         self.find_cluster(id).ok_or_else(|| resource_not_found(id))
     }
 
-    /// Returns the error for an operation that isn't allowed in the current state of the cluster at
-    /// `index`.
+    /// Returns the error for an operation that the cluster's current state doesn't allow. `index`
+    /// is the cluster's index in the account.
     pub(super) fn wrong_state(&self, index: usize) -> Stop {
         let id = self.account.clusters[index].cluster.id();
         invalid_request("wrong-state", fill(inferred::API_STATE, &[("id", id)]))
     }
 
-    /// Returns the "not simulated" error for a request that involves another Region's network. Only
-    /// the lab's Region has one.
+    /// Returns the error for a request that needs a VPC in another Region. The simulator has a VPC
+    /// only in the lab's Region.
     pub(super) fn other_region_error(&self) -> Stop {
         let region = self.region;
         not_simulated(format!(
@@ -192,7 +189,6 @@ impl<'a> Call<'a> {
         ))
     }
 
-    /// Returns the lab time `micros` microseconds from now.
     pub(super) fn time_after(&self, micros: u64) -> LabTime {
         self.clock.plus_micros(micros)
     }
@@ -209,7 +205,7 @@ impl<'a> Call<'a> {
         self.account.settle(*self.clock, self.salt);
     }
 
-    /// Iterates over the request's `Filters`, as names and accepted values.
+    /// Iterates over the request's `Filters`, yielding each filter's name and accepted values.
     fn filters(&self) -> impl Iterator<Item = (&'a String, &'a Value)> {
         self.get("Filters").as_object().into_iter().flatten()
     }
@@ -224,7 +220,6 @@ impl<'a> Call<'a> {
         })
     }
 
-    /// Fails if the request has a filter whose name isn't in `supported`.
     pub(super) fn check_filters(&self, supported: &[&str]) -> Result<(), Stop> {
         for (name, _) in self.filters() {
             if !supported.contains(&name.as_str()) {

@@ -1,4 +1,4 @@
-//! A lab's clusters and the selection of the current cluster.
+//! A lab's clusters, one of which is selected as the current cluster.
 
 use std::{
     ops::{Deref, DerefMut},
@@ -16,8 +16,8 @@ use crate::cloud::Cluster;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clusters {
     account: Option<Rc<Account>>,
-    /// The `Deref` target when no account cluster is selected. Holds the ready-made cluster if
-    /// there's no account yet, and [`Cluster::none`] otherwise.
+    /// The ready-made cluster while there's no account, and [`Cluster::none`] afterward. `Deref`
+    /// falls back to this if there's no account or the account has no clusters.
     standalone: Cluster,
 }
 
@@ -65,7 +65,8 @@ impl Clusters {
         self.account.as_deref()
     }
 
-    /// Returns a mutable reference to the account, cloning it first if a snapshot shares it.
+    /// Returns a mutable reference to the account, if there is one. The account is cloned first if
+    /// an undo snapshot shares it.
     pub fn account_mut(&mut self) -> Option<&mut Account> {
         self.account.as_mut().map(Rc::make_mut)
     }

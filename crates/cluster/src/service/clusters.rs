@@ -81,8 +81,8 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     record.cluster.set_state(ClusterState::CreateInProgress);
     let description = call.describe_cluster(&record, false);
 
-    // Select the new cluster only if there's no current one or it's being deleted, since the
-    // learner may have created a second cluster by mistake.
+    // Switch to the new cluster only if there's no current one or it's being deleted. That way,
+    // creating a second cluster by mistake doesn't pull the lesson away from the first.
     if call
         .account
         .selected_record()
@@ -120,7 +120,7 @@ fn requested_subnets(call: &Call) -> Result<Vec<String>, Stop> {
     Ok(subnets.iter().map(|subnet| subnet.id.to_owned()).collect())
 }
 
-/// Returns the retention period, or `None` if the request has no `BackupRetentionPolicy`.
+/// Returns the backup retention period in days, or `None` if the request doesn't set one.
 fn requested_retention_days(call: &Call) -> Result<Option<u16>, Stop> {
     let Some(policy) = call.request.get("BackupRetentionPolicy") else {
         return Ok(None);
@@ -169,7 +169,7 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
     Ok(json!({ "Clusters": clusters }))
 }
 
-/// Returns `true` if the cluster would match the request's `Filters` when it's in `state`.
+/// Returns `true` if the cluster matches the request's `Filters`, treating `state` as its state.
 fn cluster_matches(call: &Call, record: &ClusterRecord, state: &str) -> bool {
     call.matches_filters(&[
         ("clusterIds", record.cluster.id()),
@@ -178,7 +178,6 @@ fn cluster_matches(call: &Call, record: &ClusterRecord, state: &str) -> bool {
     ])
 }
 
-/// Returns the clusters that the Region still lists as `DELETED`.
 fn deleted_clusters<'a>(call: &'a Call) -> &'a [ClusterRecord] {
     if call.region == REGION {
         &call.account.deleted_clusters

@@ -68,12 +68,13 @@ impl Call<'_> {
         (self.account.era >= Era::Y2026).then_some(value)
     }
 
-    /// Describes a cluster. `include_tags` is `false` for `CreateCluster`, whose response has none.
+    /// Builds the API's `Cluster` object. `include_tags` is `false` for `CreateCluster`, whose
+    /// response omits the tags.
     pub(super) fn describe_cluster(&self, record: &ClusterRecord, include_tags: bool) -> Value {
         let cluster = &record.cluster;
         let state = cluster.state();
 
-        // The API reports usable and uninitialized HSMs identically, so reuse that phase here.
+        // Usable HSMs have no `HsmPhase`. Pass `Uninitialized`, which is also reported as `ACTIVE`.
         let usable_hsms = cluster.nodes().iter().map(|node| {
             let id = node.hsm().id();
             self.describe_hsm(
@@ -130,7 +131,8 @@ impl Call<'_> {
         }))
     }
 
-    /// Describes an HSM. Its network interface and IP address are omitted while it's being created.
+    /// Builds the API's `Hsm` object, which has no network interface or IP address until the HSM
+    /// has been created.
     pub(super) fn describe_hsm(
         &self,
         record: &ClusterRecord,

@@ -8,14 +8,14 @@ use crate::{cloud::Cluster, hsm::Hsm};
 
 /// The maximum number of backups to save inline instead of as separate chunks.
 ///
-/// A few backups are cheap to rewrite, and they compress better inline. Each chunk adds a digest,
-/// and those digests would push a finished lesson over SCORM 1.2's storage limit.
+/// A few backups are cheap to rewrite, and they compress better inline. Each separate chunk also
+/// adds a digest to the save, which would push a finished lesson over SCORM 1.2's storage limit.
 const INLINE_BACKUPS_MAX: usize = 4;
 
 /// The contents of a backup: the cluster's certificates and the users and keys of its first HSM.
 ///
-/// Only restoring the backup needs the contents, so an image read from a state file stays unparsed
-/// until then. It serializes as the [`Cluster`] it holds.
+/// The contents are needed only to restore the backup, so an image read from a state file stays
+/// unparsed until then. It serializes as the [`Cluster`] it holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterImage {
     id: String,
@@ -75,7 +75,7 @@ impl Backup {
 }
 
 impl Account {
-    /// Iterates over the source snapshot of each HSM that's still being created.
+    /// Iterates over the snapshots that new HSMs will be restored from once they're created.
     pub fn pending_snapshots_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters
             .iter_mut()

@@ -49,7 +49,8 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         }
     };
 
-    // This also catches swapped certificate and trust anchor files, or a trust anchor passed twice.
+    // The certificate must be for the CSR's public key. This check also catches swapping the
+    // certificate and trust anchor files, or passing the trust anchor as both.
     let csrs = parse_pem(call, identity.csr, Kind::Request)?;
     if csrs
         .iter()
@@ -139,9 +140,9 @@ fn check_chain(
 
 /// Checks that all the certificates are valid now.
 ///
-/// A request from a real computer is checked against that computer's clock. A request from inside
-/// the lab uses lab time or the latest certificate start time, whichever is later. That's because a
-/// future-dated certificate must have been uploaded from a real computer, whose time is unknown.
+/// A request from a real computer is checked against that computer's clock. Inside the lab, "now"
+/// is lab time, moved forward to the latest certificate start time if necessary. Lab time can be
+/// years behind real time, so an uploaded certificate would otherwise appear not to be valid yet.
 fn check_dates(
     call: &Call,
     certificate: &Certificate,

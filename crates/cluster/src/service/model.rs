@@ -4,7 +4,7 @@
 use dojo_base::clock::Era;
 use regex_lite::Regex;
 
-/// A named field of a request, or of a structure inside one.
+/// A named field in a request or in one of its nested structures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Member {
     /// The name in the API, such as `ClusterId`.
@@ -74,8 +74,8 @@ pub struct Bounds {
 pub enum Pattern {
     /// A regular expression that's implicitly anchored at both ends.
     Regex(&'static str),
-    /// The characters allowed in a CloudHSM tag. The model's expression uses Unicode categories,
-    /// which `regex_lite` lacks.
+    /// The characters allowed in a CloudHSM tag. This is a special case because the service model's
+    /// regular expression uses Unicode categories, which `regex_lite` doesn't support.
     Tag,
 }
 
@@ -115,7 +115,7 @@ impl Member {
         }
     }
 
-    /// Returns `true` if the service model of `era` has this member.
+    /// Returns `true` if this member is part of the API in `era`.
     pub fn exists_in(&self, era: Era) -> bool {
         era >= self.since
     }

@@ -1,5 +1,5 @@
-//! The account's VPC, subnets, and security groups (`docs/reference/lifecycle.md` §8). Everything
-//! except the security groups is fixed.
+//! The account's VPC, subnets, and security groups (`docs/reference/lifecycle.md` §8). Only the
+//! security groups can be modified.
 
 use std::net::Ipv4Addr;
 
@@ -25,8 +25,7 @@ pub const ZONES: [&str; 4] = ["us-west-2a", "us-west-2b", "us-west-2c", "us-west
 /// The inclusive range of TCP ports that an HSM listens on.
 pub const HSM_PORTS: (u16, u16) = (2223, 2225);
 
-/// The public Regions, separated by whitespace
-/// (`docs/reference/cluster-setup.md` §11.2).
+/// The public Regions, separated by whitespace (`docs/reference/cluster-setup.md` §11.2).
 const REGIONS: &str = "\
     af-south-1 ap-east-1 ap-east-2 ap-northeast-1 ap-northeast-2 ap-northeast-3 ap-south-1
     ap-south-2 ap-southeast-1 ap-southeast-2 ap-southeast-3 ap-southeast-4 ap-southeast-5
@@ -46,7 +45,7 @@ pub struct Subnet {
     pub zone: &'static str,
     /// The `x` in the subnet's CIDR block, `10.0.x.0/24`.
     pub third_octet: u8,
-    /// The last octet of the IP address that the first HSM in this subnet gets.
+    /// The last octet of the IP address assigned to the subnet's first HSM.
     pub first_host: u8,
 }
 
@@ -116,7 +115,7 @@ pub struct SecurityGroup {
 /// A security group rule that allows traffic from one source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rule {
-    /// `tcp`, `udp`, `icmp`, the number of another protocol, or `-1` for all.
+    /// `tcp`, `udp`, `icmp`, another IP protocol number, or `-1` for all protocols.
     pub protocol: String,
     /// The first and last port. For ICMP these are the type and code, where -1 means any.
     pub ports: (i32, i32),
@@ -184,7 +183,7 @@ pub(super) fn canonical_cidr(cidr: &str) -> Option<String> {
     Some(format!("{network}/{prefix_length}"))
 }
 
-/// Returns `true` for the name of an AWS Region.
+/// Returns `true` if `name` is a public AWS Region, such as `us-east-1`.
 pub fn is_region(name: &str) -> bool {
     REGIONS.split_whitespace().any(|region| region == name)
 }

@@ -1,7 +1,8 @@
 //! Response fields that AWS returns but the simulator omits
 //! (`docs/reference/cluster-setup.md` §11.6).
 //!
-//! Fields that AWS would also omit for the lab's resources, such as `OutpostArn`, aren't listed.
+//! A field isn't listed if it doesn't apply to the lab's resources, such as `OutpostArn`, because
+//! AWS wouldn't return it either.
 
 use dojo_base::clock::Era::{self, Y2023, Y2026};
 

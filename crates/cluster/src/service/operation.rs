@@ -37,7 +37,7 @@ impl Service {
     }
 }
 
-/// One row of the [operation table](super::table::OPERATIONS).
+/// An API operation's definition, as listed in the [operation table](super::table::OPERATIONS).
 pub struct Operation {
     /// The service that offers the operation.
     pub service: Service,
@@ -49,8 +49,8 @@ pub struct Operation {
     pub paging: Option<Paging>,
     /// The first era whose service model has the operation.
     pub since: Era,
-    /// Handles a request that has passed validation. For a paginated operation, it returns the
-    /// items of all pages.
+    /// Handles a request that has passed validation. A paginated operation's handler returns every
+    /// item, and `paging` then selects the requested page.
     pub(super) run: fn(&mut Call) -> ApiResult,
 }
 
@@ -80,7 +80,7 @@ impl Operation {
         kebab_case(self.name)
     }
 
-    /// Returns `true` if the service model of `era` has this operation.
+    /// Returns `true` if this operation is part of the API in `era`.
     pub fn exists_in(&self, era: Era) -> bool {
         era >= self.since
     }

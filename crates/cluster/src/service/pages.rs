@@ -18,17 +18,17 @@ use crate::inferred;
 pub struct Paging {
     /// The response member that holds the list of items.
     pub items: &'static str,
-    /// The request member that holds the token of the page to return.
+    /// The request member that holds the continuation token, such as `NextToken` or `Marker`.
     pub input_token: &'static str,
-    /// The response member that holds the token of the next page.
+    /// The response member that holds the next page's continuation token.
     pub output_token: &'static str,
     /// The request member that sets the page size.
     pub limit: &'static str,
     /// The response member that indicates whether more pages follow, if the service has one.
     pub more_results: Option<&'static str>,
-    /// The page size if the request sets none. `None` returns everything.
+    /// The page size if the request doesn't set one. `None` means no limit.
     pub(super) default_limit: Option<usize>,
-    /// A JSON pointer to the value that identifies an item.
+    /// A JSON pointer to each item's ID, such as `/ClusterId`.
     pub(super) item_id: &'static str,
 }
 
@@ -76,7 +76,8 @@ impl Paging {
     /// Returns the index in `items` of the item that a continuation token points to.
     fn start_index(&self, items: &[Value], position: &Position) -> usize {
         let is_first = |item: &Value| self.id_digest(item) == position.id_digest;
-        // Trying the old index first guarantees progress even if a damaged save has duplicate IDs.
+        // Try the token's index first. If a corrupt save has duplicate IDs, searching from the
+        // start could find an earlier item and return the same page forever.
         std::iter::once(position.index)
             .chain(0..items.len())
             .find(|index| items.get(*index).is_some_and(is_first))

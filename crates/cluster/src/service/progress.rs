@@ -24,14 +24,14 @@ pub(super) const BACK_UP: u64 = 120 * SECOND;
 
 /// How long a deleted cluster is still listed as `DELETED`.
 const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
-/// How long a deleted backup can be restored.
+/// How long a backup remains restorable after it's deleted.
 pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 
 /// The maximum amount, in microseconds, by which one describe call advances the lab's clock. Every
 /// change takes longer than this, so the first poll always sees the change in progress.
 pub const POLL_STEP_MICROS: u64 = 110 * SECOND;
 
-/// A change to a cluster or an HSM that's still in progress. Changes are ordered by due time.
+/// An in-progress change to a cluster or an HSM. Changes sort by due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PendingChange {
     /// When the change finishes.
@@ -41,7 +41,7 @@ pub struct PendingChange {
 }
 
 impl ClusterRecord {
-    /// Returns the change to the cluster or its HSMs that will finish first.
+    /// Returns the next change to finish, whether to the cluster itself or to one of its HSMs.
     pub fn next_change(&self) -> Option<PendingChange> {
         let description = match self.cluster.state() {
             ClusterState::CreateInProgress => "The cluster will be created",
@@ -64,7 +64,6 @@ impl ClusterRecord {
             .min()
     }
 
-    /// Maps the cluster's HSM type name and FIPS mode to an `HsmType`.
     fn kind(&self) -> HsmType {
         match (&*self.hsm_type, &*self.mode) {
             ("hsm1.medium", _) => HsmType::Hsm1,
@@ -73,14 +72,13 @@ impl ClusterRecord {
         }
     }
 
-    /// Returns `true` if any HSM is `hsm1.medium` but the cluster isn't. This happens with older
-    /// saves, which didn't record each HSM's type.
+    /// Returns `true` if any HSM is `hsm1.medium` but the cluster isn't. Older saves didn't record
+    /// each HSM's type, so their HSMs all load as `hsm1.medium` and have to be corrected.
     fn needs_kind_migration(&self) -> bool {
         let is_hsm1 = |node: &Node| node.hsm().policy().hsm_type == HsmType::Hsm1;
         self.kind() != HsmType::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
     }
 
-    /// Returns `true` if the cluster has been activated but hasn't had its first backup.
     fn needs_backup(&self) -> bool {
         !self.is_backed_up && self.cluster.state() == ClusterState::Active
     }
@@ -113,7 +111,6 @@ impl ClusterRecord {
         self.cluster.set_state(state);
     }
 
-    /// Completes any HSM creation or deletion that's due by `now`.
     fn complete_hsms(&mut self, now: LabTime) {
         for mut pending in std::mem::take(&mut self.pending_hsms) {
             match (pending.phase, pending.source.as_ref()) {
@@ -163,7 +160,8 @@ impl Account {
             .min()
     }
 
-    /// Returns `true` if [`Account::settle`] has work to do for a cluster.
+    /// Returns `true` if [`Account::settle`] needs to run, because a cluster or HSM change is due
+    /// or the current cluster needs its first backup or an upgrade from an older save.
     pub fn is_due(&self, now: LabTime) -> bool {
         self.next_change().is_some_and(|change| change.due <= now)
             || self
@@ -238,7 +236,7 @@ impl Account {
         self.next_identity = unused + 1;
     }
 
-    /// Moves the clusters whose deletion has finished to `deleted_clusters`.
+    /// Moves fully deleted clusters from `clusters` to `deleted_clusters`.
     fn remove_deleted(&mut self) {
         while let Some(index) = self
             .clusters
@@ -250,13 +248,15 @@ impl Account {
                 self.selected = self.selected.saturating_sub(1);
             }
 
-            // A security group can't be deleted while it's attached to the instance.
+            // Delete the cluster's security group too, unless it's still attached to the client
+            // instance. EC2 doesn't allow deleting a group that's in use.
             if !self.instance_groups.contains(&record.security_group) {
                 self.groups
                     .retain(|group| group.id != record.security_group);
             }
 
-            // The cluster's users, keys, and certificates survive only in its backups.
+            // Keep only the cluster's ID. Its users, keys, and certificates survive only in
+            // backups.
             let deleted = std::mem::replace(&mut record.cluster, Cluster::none());
             record.cluster.set_id(deleted.id());
             self.deleted_clusters.push(record);

@@ -17,8 +17,8 @@ impl Account {
     /// Runs any daily purges that have come due since the last call. Expired backups become
     /// `PENDING_DELETION`, as if they had been deleted by hand at the time of the purge.
     ///
-    /// A cluster's last backup is never purged. Neither are copies in other Regions or the backups
-    /// of a deleted cluster, because no cluster's policy applies to them.
+    /// A cluster's most recent backup is never purged. Copies in other Regions and backups of
+    /// deleted clusters are also kept, because no retention policy applies to them.
     pub(super) fn purge_expired_backups(&mut self, now: LabTime) {
         let next_purge = (!self.backups.is_empty()).then(|| next_midnight(now));
         let first_purge = std::mem::replace(&mut self.next_purge, next_purge);

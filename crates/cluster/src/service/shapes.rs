@@ -220,7 +220,8 @@ pub(super) mod kms {
         "KEY_AGREEMENT",
     ]);
     pub const KEY_SPEC: Shape = Shape::Enum(KEY_SPECS);
-    /// The deprecated name for the key spec. It lacks the four newest values.
+    /// The shape of `CustomerMasterKeySpec`, the deprecated predecessor of `KeySpec`. It doesn't
+    /// accept the last four values in `KEY_SPECS`.
     pub const CUSTOMER_MASTER_KEY_SPEC: Shape =
         Shape::Enum(KEY_SPECS.split_at(KEY_SPECS.len() - 4).0);
 

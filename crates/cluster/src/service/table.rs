@@ -1,8 +1,8 @@
 //! The table of simulated operations, with their members and constraints as defined in the public
 //! service models (`docs/reference/cluster-setup.md` §11.1).
 //!
-//! Clients derive their options and validation from this table, which has nothing specific to any
-//! one client.
+//! The table is client-independent. Each client, such as the AWS CLI, derives its options and
+//! validation from it.
 
 use dojo_base::clock::Era;
 

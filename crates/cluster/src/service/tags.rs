@@ -29,7 +29,7 @@ fn check_key(key: &str) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Adds the request's `TagList` to `tags`. A key that's already there gets the new value.
+/// Adds the request's `TagList` to `tags`, overwriting the values of existing keys.
 pub(super) fn merge_requested(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
     for tag in call.get("TagList").as_array().into_iter().flatten() {
         let key = tag["Key"].as_str().unwrap_or_default().to_owned();
@@ -52,7 +52,6 @@ pub(super) fn merge_requested(call: &Call, mut tags: Tags) -> Result<Tags, Stop>
     Ok(tags)
 }
 
-/// Returns the tags of the cluster or backup that the request's `ResourceId` refers to.
 fn resource_tags<'c>(call: &'c mut Call) -> Result<&'c mut Tags, Stop> {
     let id = call.get_str("ResourceId").unwrap_or_default();
     match (call.find_cluster(id), call.find_backup(id)) {

@@ -1,8 +1,7 @@
-//! Checks a request against the operation table
-//! (`docs/reference/cluster-setup.md` §11.1).
+//! Checks a request against the operation table (`docs/reference/cluster-setup.md` §11.1).
 //!
-//! [`violations`] finds every constraint violation. Clients report the kinds that AWS SDKs check
-//! before sending a request, and the service reports the rest.
+//! [`violations`] finds every constraint violation. A client reports the ones that an AWS SDK would
+//! catch before sending the request, and the service reports the rest.
 
 use dojo_base::clock::Era;
 use serde_json::{Map, Value};
@@ -15,7 +14,7 @@ use super::{
 };
 use crate::inferred::{self, fill};
 
-/// A value that breaks a constraint of the service model.
+/// A request value that violates a service model constraint.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Violation {
     /// The path to the value within the request. For a missing or unknown member, this is the path
@@ -34,15 +33,15 @@ pub struct Violation {
 pub enum Step {
     /// A member of a structure.
     Member(&'static str),
-    /// An item of a list, counted from zero.
+    /// A list item, by zero-based index.
     Item(usize),
-    /// A key of a map.
+    /// The map key itself, as opposed to its value.
     Key(String),
-    /// The value that a map has for this key.
+    /// The map value stored under this key.
     Entry(String),
 }
 
-/// A rule of the service model.
+/// A validation rule defined by the service model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Constraint {
     /// The structure must have this member.
@@ -54,7 +53,7 @@ pub enum Constraint {
         /// The members that the structure allows.
         known: Vec<&'static str>,
     },
-    /// The value must have the type of this shape.
+    /// The value's JSON type must match this shape.
     Type(Shape),
     /// The minimum length of a string or list.
     MinLength(i64),
@@ -70,7 +69,7 @@ pub enum Constraint {
     Enum(&'static [&'static str]),
 }
 
-/// Returns every constraint that `request` breaks, according to the service model of `era`.
+/// Returns every constraint that `request` violates. Members added after `era` count as unknown.
 pub fn violations(members: &'static [Member], request: &Request, era: Era) -> Vec<Violation> {
     let mut validator = Validator {
         era,
@@ -175,7 +174,7 @@ impl Validator {
     }
 }
 
-/// Returns the constraint that `value` itself breaks, without looking at the values inside it.
+/// Returns the constraint that `value` itself violates, if any. Nested values aren't checked.
 fn broken_constraint(shape: &Shape, value: &Value) -> Option<Constraint> {
     match (*shape, value) {
         (
@@ -231,7 +230,7 @@ fn check_bounds(
     }
 }
 
-/// Rejects a request that breaks a constraint, with the error that the operation's service returns.
+/// Validates a request and reports all of its violations in one error, as the real service does.
 pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
     // A cluster loaded from a state file can have an ID that doesn't match the API's pattern.
     // Ignore violations for an existing cluster's ID so that it can still be used.
@@ -354,8 +353,8 @@ pub(super) fn missing_feature(
     object: &Map<String, Value>,
 ) -> Option<&'static str> {
     members.iter().find_map(|member| {
-        // An empty list doesn't use the feature. Scripts pass empty lists when they feed a response
-        // back into a request.
+        // Treat an empty list as unset. Scripts often copy part of a response into a request, and
+        // responses include empty lists such as `Ipv6Ranges`.
         let value = object
             .get(member.name)
             .filter(|value| !value.as_array().is_some_and(Vec::is_empty))?;

@@ -13,7 +13,6 @@ static SAMPLE: CommandSpec = CommandSpec {
     ..SIMPLE
 };
 
-/// A variant of [`SAMPLE`] without subcommands.
 const SIMPLE: CommandSpec = CommandSpec {
     name: "configure-sample",
     version: "1.2.3",
@@ -50,7 +49,6 @@ fn parse_line(root: &'static CommandSpec, text: &str) -> Result<Matches, EarlyEx
     parse(root, &line::words(text).unwrap(), BinName::Hidden)
 }
 
-/// Asserts that parsing `text` fails with a usage error, and returns the message.
 fn usage_error(root: &'static CommandSpec, text: &str) -> String {
     let exit = parse_line(root, text)
         .err()

@@ -22,7 +22,7 @@ const SESSIONS: usize = 3;
 /// The simulated time that each operation takes.
 const MICROS_PER_OPERATION: u64 = 50_000;
 
-/// The indexes of the two services in [`Service::ALL`] and [`Model::m_values`].
+/// Each service's index in [`Service::ALL`] and [`Model::m_values`].
 const USER_SERVICE: usize = 0;
 const QUORUM_SERVICE: usize = 1;
 
@@ -38,7 +38,6 @@ enum Step {
     /// Logs in, optionally with a key as the second factor.
     Login(Officer, Option<KeyId>),
     Logout,
-    /// Closes the session and opens a new one.
     Reopen,
     RegisterQuorumKey(Officer, KeyId, SignatureVerdict),
     SetMValue(Service, u32),
@@ -117,7 +116,7 @@ struct ModelToken {
 struct Model {
     /// The number of approvals that each service requires, or `None` if its quorum isn't enabled.
     m_values: [Option<u32>; 2],
-    /// The officer who's logged in to each session.
+    /// The officer logged in to each session, if any.
     sessions: [Option<Officer>; SESSIONS],
     quorum_keys: [Option<KeyId>; OFFICERS.len()],
     two_factor_keys: [Option<KeyId>; OFFICERS.len()],
@@ -147,7 +146,7 @@ impl Model {
         Ok(())
     }
 
-    /// Spends a token for a user management operation, if those require a quorum.
+    /// Spends a token if user management requires a quorum. Otherwise, always succeeds.
     fn authorize_user_change(&mut self, session: usize) -> Outcome {
         match self.m_values[USER_SERVICE] {
             Some(required) => self.spend_token(session, USER_SERVICE, required),
@@ -302,8 +301,8 @@ impl Model {
     }
 }
 
-/// Returns a fake public key. It doesn't need to be real PEM, because each [`Proof`] carries its
-/// own verdict.
+/// Returns a fake public key. It doesn't need to be real PEM, because the HSM never parses it. Each
+/// [`Proof`] already says whether its signature is valid.
 fn pem(key: KeyId) -> String {
     format!("the key {key}")
 }
@@ -316,7 +315,6 @@ fn proof(key: KeyId, signed_data: &[u8], verdict: SignatureVerdict) -> Proof {
     }
 }
 
-/// The HSM under test, with its open sessions and a clock.
 struct Harness {
     hsm: Hsm,
     sessions: [SessionHandle; SESSIONS],
@@ -347,7 +345,6 @@ impl Harness {
             .perform(self.now, self.sessions[session], operation)
     }
 
-    /// Requests a new challenge from the HSM and signs it with `key`.
     fn sign_challenge(&mut self, session: usize, key: KeyId) -> Proof {
         let Ok(Reply::Challenge(record)) = self.perform(session, &Operation::Challenge) else {
             panic!("the HSM didn't issue a challenge")
@@ -490,7 +487,6 @@ impl Harness {
             .rfind(|token| token.session() == self.sessions[session])
     }
 
-    /// Returns the HSM's tokens in the model's representation.
     fn tokens(&self) -> Vec<ModelToken> {
         let to_model = |token: &Token| ModelToken {
             session: self
@@ -504,7 +500,8 @@ impl Harness {
         self.hsm.tokens().iter().map(to_model).collect()
     }
 
-    /// Returns the HSM's M values in the model's representation.
+    /// Returns the number of approvals that each service requires. The HSM reports 1 when a quorum
+    /// isn't enabled, which the model represents as `None`.
     fn m_values(&self) -> [Option<u32>; 2] {
         Service::ALL.map(|service| {
             let value = self.hsm.m_value(service);

@@ -1,4 +1,4 @@
-//! The filters of EC2's describe operations (`docs/reference/cluster-setup.md` §11.5).
+//! Filtering for EC2's `Describe*` operations (`docs/reference/cluster-setup.md` §11.5).
 //!
 //! Every filter in the service model is listed here, but a filter is simulated only if the
 //! simulated response includes the attribute it matches against.
@@ -275,7 +275,8 @@ impl Filters {
             match name {
                 "tag-key" => return Ok(Attribute::Path("Tags.Key")),
                 "tag-value" => return Ok(Attribute::Path("Tags.Value")),
-                // The model lists the `tag:<key>` filters under the bare name `tag`.
+                // The service model lists the `tag:<key>` filter as just `tag`, so that name gets a
+                // hint instead of an invalid-filter error.
                 "tag" => {
                     return Err(not_simulated(
                         "an EC2 tag filter that has no key. Use Name=tag:<key>",

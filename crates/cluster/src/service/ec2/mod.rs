@@ -65,7 +65,6 @@ fn invalid_value(value: &str) -> Stop {
     )
 }
 
-/// Returns an `InvalidParameterValue` error, with a simulator notice that explains the cause.
 fn invalid_value_with_notice(message: String, cause: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         code: "InvalidParameterValue",
@@ -81,18 +80,18 @@ fn incomplete_request(what: &str, advice: &str) -> Stop {
     invalid_value_with_notice(fill(inferred::EC2_INCOMPLETE, &[("what", what)]), advice)
 }
 
-/// How a describe operation selects its resources.
+/// The parts of an EC2 `Describe*` operation that vary by resource type.
 struct Listing {
-    /// Pairs of a request member that lists IDs or names and the response member to match them
-    /// against. The first pair must use values that are unique across Regions.
+    /// Request members that select resources by ID or name, each paired with the response member to
+    /// compare, as in `("VpcIds", "VpcId")`. The first pair's values must be unique across Regions.
     selectors: &'static [(&'static str, &'static str)],
     /// The error code for an unknown ID or name.
     not_found_code: &'static str,
     /// The term for the ID or name in the "not found" message, such as "subnet ID".
     noun: &'static str,
     filters: Filters,
-    /// Whether a real account has this kind of resource in every Region. That's true of
-    /// Availability Zones, for example, and usually of default VPCs.
+    /// Whether a real account typically has such resources in every Region, as with Availability
+    /// Zones. If so, a request to another Region gets a simulator notice instead of an empty list.
     is_in_every_region: bool,
 }
 
@@ -133,13 +132,12 @@ impl Listing {
     }
 }
 
-/// Returns a tag list that contains only a `Name` tag.
 fn name_tag(name: &str) -> Value {
     json!([{ "Key": "Name", "Value": name }])
 }
 
-/// Returns the ID of one of the lab's Availability Zones. AWS maps names to IDs differently in each
-/// account.
+/// Converts an Availability Zone name to an ID such as `usw2-az1`. AWS varies this mapping by
+/// account, so the simulator simply numbers the zones in order.
 fn zone_id(zone: &str) -> String {
     let index = ZONES.iter().take_while(|other| **other != zone).count();
     format!("usw2-az{}", index + 1)
@@ -298,7 +296,6 @@ pub(super) fn describe_instances(call: &mut Call) -> ApiResult {
     Ok(json!({ "Reservations": instances.into_iter().map(reservation).collect::<Value>() }))
 }
 
-/// Looks up a security group by ID and returns its index in the account.
 fn group_index(call: &Call, id: &str) -> Result<usize, Stop> {
     match call.account.groups.iter().position(|group| group.id == id) {
         Some(index) if call.region == REGION => Ok(index),

@@ -1,4 +1,4 @@
-//! Adds and removes the inbound rules of security groups (`docs/reference/lifecycle.md` §8).
+//! Adds and removes inbound security group rules (`docs/reference/lifecycle.md` §8).
 
 use std::ops::RangeInclusive;
 
@@ -25,7 +25,7 @@ const RULES_MAX: usize = 60;
 /// The members that describe a single rule, as an alternative to `IpPermissions`.
 const SINGLE_RULE_MEMBERS: [&str; 4] = ["IpProtocol", "FromPort", "ToPort", "CidrIp"];
 
-/// Describes a rule as an item of `IpPermissions`.
+/// Converts a rule to an item in a response's `IpPermissions` list.
 pub(super) fn describe_permission(rule: &Rule) -> Value {
     let mut permission = describe_rule(rule);
     permission["Ipv6Ranges"] = json!([]);
@@ -33,8 +33,8 @@ pub(super) fn describe_permission(rule: &Rule) -> Value {
     permission
 }
 
-/// Describes a rule's protocol, ports, and source. Rule IDs are derived from the result, so its
-/// format must not change.
+/// Converts a rule's protocol, ports, and source to JSON. Rule IDs are hashed from this JSON, so
+/// changing its format would change the IDs of existing rules.
 fn describe_rule(rule: &Rule) -> Value {
     let is_group = rule.source.starts_with("sg-");
     let ports = matches!(rule.protocol.as_str(), "tcp" | "udp" | "icmp").then_some(rule.ports);
@@ -59,7 +59,6 @@ fn rule_id(call: &Call, group_id: &str, rule: &Rule) -> String {
     derived_id("sgr", &format!("{group_id} {described}"), call.salt)
 }
 
-/// Returns the index of the security group that the request changes.
 fn target_group(call: &Call) -> Result<usize, Stop> {
     let id = call
         .get_str("GroupId")
@@ -157,7 +156,6 @@ fn ports(permission: &Value, allowed: RangeInclusive<i32>) -> Result<(i32, i32),
     Ok((port("FromPort")?, port("ToPort")?))
 }
 
-/// Reads the port range of a TCP or UDP permission.
 fn port_range(permission: &Value) -> Result<(i32, i32), Stop> {
     let (from, to) = ports(permission, 0..=u16::MAX.into())?;
     if from > to {
@@ -182,7 +180,7 @@ fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> 
         "udp" | "17" => ("udp", port_range(permission)?),
         "icmp" | "1" => ("icmp", ports(permission, -1..=u8::MAX.into())?),
         "icmpv6" | "58" => return Err(not_simulated("ICMPv6 rules")),
-        // Any other protocol is allowed on all ports, regardless of the ports in the request.
+        // EC2 ignores port numbers for all other protocols.
         other => {
             let number: u8 = other.parse().map_err(|_| invalid_value(other))?;
             return Ok((number.to_string(), (0, 0)));
@@ -227,7 +225,7 @@ fn duplicate_rule(rule: &Rule) -> Stop {
     error("InvalidPermission.Duplicate", message)
 }
 
-/// Describes a rule as an item of `SecurityGroupRules`.
+/// Converts a rule to an item in a response's `SecurityGroupRules` list.
 fn describe_added_rule(call: &Call, group_id: &str, rule: &Rule) -> Value {
     let is_group = rule.source.starts_with("sg-");
     let referenced_group = is_group.then(|| json!({ "GroupId": rule.source, "UserId": ACCOUNT }));

@@ -34,11 +34,11 @@ const WAITING_PERIOD_DAYS: RangeInclusive<u64> = 7..=30;
 const TAGS_MAX: usize = 50;
 const KEY_BYTES: usize = 32;
 
-/// The maximum number of keys to rebuild from an older save's key counter. It exceeds any HSM's
-/// capacity and only limits the work done if the counter is corrupt.
+/// The maximum number of keys to rebuild from an older save, which recorded only a key count. No
+/// HSM holds this many, so the limit matters only if the count is corrupt.
 const RESTORED_KEYS_MAX: u32 = 20_000;
 
-/// The metadata of a KMS key. The key material is in the cluster, labeled with the key's ARN.
+/// A KMS key's metadata. Its key material is an HSM key whose label is the KMS key's ARN.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct KmsKey {
     id: String,
@@ -79,7 +79,7 @@ impl KmsKey {
         }
     }
 
-    /// Moves the key to `state`, unless it's pending deletion.
+    /// Sets the key's state. Fails if the key is pending deletion.
     fn change_state(&mut self, state: KeyState) -> Result<(), Stop> {
         if self.deletion_time().is_some() {
             return Err(error(

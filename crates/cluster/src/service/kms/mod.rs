@@ -29,9 +29,9 @@ pub struct KeyStore {
     pub id: String,
     state: ConnectionState,
     name: String,
-    /// The ID of the key store's cluster, which may have been deleted since.
+    /// The ID of the associated cluster, which may no longer exist.
     cluster: String,
-    /// The `kmsuser` password that KMS has on file, which may not be the one on the HSMs.
+    /// KMS's copy of the `kmsuser` password, which may not match the password on the HSMs.
     password: Secret,
     created: LabTime,
     /// How many keys have ever been created in the key store. Key IDs are derived from this.
@@ -111,13 +111,13 @@ impl Account {
     }
 }
 
-/// Returns a digest of the cluster certificate, which is the same for two clusters only if they
-/// share a backup history.
+/// Returns a digest of the cluster certificate. A cluster restored from a backup keeps the original
+/// certificate, so two clusters have the same lineage only if they share a backup history.
 fn lineage(cluster: &Cluster) -> String {
     to_hex(&Sha256::digest(cluster.certificate().unwrap_or_default()))
 }
 
-/// Returns a KMS error. `id` replaces `{id}` in `text`.
+/// Builds a KMS error from the message template `text`, substituting `id` for `{id}`.
 fn error(code: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
     Stop::Ended(ApiError {
         code,
@@ -140,13 +140,12 @@ fn store_not_found(id: &str) -> Stop {
     )
 }
 
-/// Returns `true` if KMS is logged in to `hsm`.
 fn is_logged_in(hsm: &Hsm) -> bool {
     hsm.logged_in_elsewhere()
         .is_some_and(|user| user.is(UserType::Cu, KMS_USER))
 }
 
-/// Rejects a cluster that doesn't have HSMs in two Availability Zones.
+/// Fails unless the cluster's HSMs span at least two Availability Zones, as KMS requires.
 fn check_zones(cluster: &Cluster) -> Result<(), Stop> {
     if cluster
         .nodes()
@@ -165,7 +164,6 @@ fn check_zones(cluster: &Cluster) -> Result<(), Stop> {
 }
 
 impl Call<'_> {
-    /// Returns the key stores in the request's Region.
     fn stores(&self) -> &[KeyStore] {
         if self.region == REGION {
             &self.account.key_stores
@@ -174,7 +172,7 @@ impl Call<'_> {
         }
     }
 
-    /// Returns the index of the key store that the request's `CustomKeyStoreId` refers to.
+    /// Looks up the request's `CustomKeyStoreId` and returns that key store's index in the account.
     fn store(&self) -> Result<usize, Stop> {
         let id = self.get_str("CustomKeyStoreId").unwrap_or_default();
         self.stores()
@@ -183,7 +181,6 @@ impl Call<'_> {
             .ok_or_else(|| store_not_found(id))
     }
 
-    /// Returns the index of a cluster, unless it has been deleted.
     fn existing_cluster(&self, id: &str) -> Option<usize> {
         self.find_cluster(id)
             .filter(|index| self.account.clusters[*index].cluster.state() != ClusterState::Deleted)

@@ -263,8 +263,8 @@ pub fn disconnect(call: &mut Call) -> ApiResult {
     Ok(json!({}))
 }
 
-/// Renames a key store, moves it to a related cluster, or changes the password that KMS has on
-/// file. Nothing changes on the HSMs.
+/// Handles `UpdateCustomKeyStore`, which can rename a key store, move it to a related cluster, or
+/// replace KMS's copy of the `kmsuser` password. Nothing changes on the HSMs.
 pub fn update(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
