@@ -36,7 +36,7 @@ use crate::{
     signature_algorithm::{self, Scheme, SignatureAlgorithm},
 };
 
-/// The value of a certificate's version field for X.509 version 3. The field counts from zero.
+/// The encoded version number of an X.509 v3 certificate. Versions are numbered from zero.
 const VERSION_3: u8 = 2;
 
 /// The outer structure of a certificate or CSR. The body stays encoded because the signature covers
@@ -64,7 +64,7 @@ struct Body {
     extensions: Option<Vec<ext::Extension>>,
 }
 
-/// The parsed fields whose encoding differs between a certificate's body and a CSR's.
+/// Fields parsed from a certificate or CSR body. The two formats encode them differently.
 struct BodyFields {
     version: u8,
     subject: Name,
@@ -336,7 +336,8 @@ pub(super) fn sign(template: &Template) -> Option<Certificate> {
 /// Encodes an unsigned, big-endian serial number as a DER integer.
 fn encode_serial(serial: &[u8]) -> Option<Int> {
     let mut bytes = trim_leading_zeros(serial).to_vec();
-    // DER integers are signed and can't be empty.
+    // DER integers are signed and can't be empty, so prepend a zero byte if the high bit is set or
+    // the serial number is zero.
     if bytes.first().is_none_or(|first| *first >= 0x80) {
         bytes.insert(0, 0);
     }

@@ -44,7 +44,7 @@ pub(super) fn check(
     }
 }
 
-/// Builds the longest chain it can from `leaf` by repeatedly finding the last certificate's issuer.
+/// Builds a chain by following issuers from `leaf` until it reaches a root or an issuer is missing.
 /// Trusted issuers are preferred.
 fn build<'a>(
     leaf: &'a Certificate,

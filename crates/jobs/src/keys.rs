@@ -209,8 +209,8 @@ impl PublicKey {
             .map_err(|_| JobError::NotAKey)
     }
 
-    /// Returns `true` if `signature` is valid for `bytes`. This doesn't hash `bytes` first. For an
-    /// RSA key, it always returns `false` if `padding` is `None`.
+    /// Returns `true` if `signature` is valid for `bytes`, which aren't hashed first. EC keys
+    /// ignore `padding`. RSA keys require it and reject every signature if it's `None`.
     pub fn verifies(&self, padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> bool {
         match self {
             Self::Rsa(key) => {
@@ -242,7 +242,7 @@ impl PublicKey {
         }
     }
 
-    /// Returns the big-endian RSA modulus, or no bytes for an EC key.
+    /// Returns the big-endian RSA modulus, or an empty vector for an EC key.
     pub fn modulus(&self) -> Vec<u8> {
         match self {
             Self::Rsa(key) => key.n().as_ref().to_be_bytes_trimmed_vartime().into_vec(),
@@ -273,7 +273,6 @@ pub(super) fn to_pem(tag: &str, der: Vec<u8>) -> Vec<u8> {
     encode_block(&Pem::new(tag, der))
 }
 
-/// Encodes a PEM block with Unix line endings.
 fn encode_block(block: &Pem) -> Vec<u8> {
     pem::encode_config(block, EncodeConfig::new().set_line_ending(LineEnding::LF)).into_bytes()
 }
@@ -328,7 +327,7 @@ fn encrypt_traditional(tag: &str, der: &[u8], encryption: &Encryption) -> Vec<u8
 
     let mut block = Pem::new(tag, encrypted);
     let headers: &mut HeaderMap = block.headers_mut();
-    // These can't fail, because neither header name contains a colon.
+    // `add` fails only on an invalid name or value, and these headers are always valid.
     let _ = headers.add("Proc-Type", "4,ENCRYPTED");
     let _ = headers.add(
         "DEK-Info",

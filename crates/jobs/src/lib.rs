@@ -138,7 +138,8 @@ fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, JobE
     PrivateKey::read(key, None)?.sign(padding, bytes)
 }
 
-/// Verifies a signature over `bytes`. If `padding` is `None`, an RSA signature is always invalid.
+/// Verifies a signature over `bytes` with the public key file `key`. Only RSA keys use `padding`,
+/// and they reject every signature if it's `None`.
 fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> JobOutput {
     match PublicKey::read(key) {
         Ok(key) => JobOutput::Verified {

@@ -44,7 +44,7 @@ pub(super) fn run(search: &RsaKeySearch) -> JobOutput {
         next = candidate.wrapping_add(BoxedUint::from(2u8));
     }
     if tested < CANDIDATES_PER_JOB {
-        // The sieve passed the largest `prime_bits`-bit number without finding a prime.
+        // The sieve ran out of `prime_bits`-bit candidates without finding a prime.
         return reseed(search, tested);
     }
 
@@ -64,7 +64,8 @@ fn random_start(search: &RsaKeySearch, bits: NonZeroU32) -> BoxedUint {
         *target = *byte;
     }
     let mut rng = ChaCha20Rng::from_seed(seed);
-    // Both primes come from the same seed, so each one uses its own stream.
+    // Both primes are derived from the same seed. Use a separate ChaCha stream for each so that
+    // they differ.
     rng.set_stream(u64::from(search.first_prime.is_some()));
 
     // Setting the top two bits of each prime guarantees a full-length modulus.
@@ -72,7 +73,8 @@ fn random_start(search: &RsaKeySearch, bits: NonZeroU32) -> BoxedUint {
         .map_or_else(|_| BoxedUint::from(3u8), |odd| odd.get())
 }
 
-/// Restarts the search for the current prime with a different seed.
+/// Restarts the search for the current prime with a different seed. `tested` is the number of
+/// candidates that this job has tried, for progress reporting.
 fn reseed(search: &RsaKeySearch, tested: u32) -> JobOutput {
     let seed = search.seed.0.iter().map(|byte| byte.wrapping_add(1));
     JobOutput::SearchProgress {

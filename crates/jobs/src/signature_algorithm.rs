@@ -171,7 +171,8 @@ impl SignatureAlgorithm {
         }
     }
 
-    /// Returns `true` if `signature` is a valid signature of `digest` for `key` and this algorithm.
+    /// Returns `true` if `signature` is valid for `digest`. Returns `false` if it isn't, or if
+    /// `key` is the wrong type for this algorithm.
     pub fn verifies(self, key: &PublicKey, digest: &[u8], signature: &[u8]) -> bool {
         match (self.scheme, key) {
             (Scheme::RsaPss { salt_bytes }, PublicKey::Rsa(key))

@@ -1,4 +1,4 @@
-//! Tests for the jobs that generate, encrypt, and sign with keys.
+//! Tests for key generation, key encryption, and signing jobs.
 
 use dojo_base::crypto::{Encryption, KeyKind, RsaKeySearch};
 

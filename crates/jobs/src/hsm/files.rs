@@ -50,7 +50,8 @@ fn placeholder_private_key(key: &KeyMaterial, handle: u32) -> Option<Vec<u8>> {
         Algorithm::Ec(curve) if curve != Curve::Ed25519 => {
             let version = integer(&[1])?;
             let point = &key.public_value.0;
-            // The scalar is as long as one of the point's two coordinates.
+            // Pad the handle to the length of a private scalar, which equals the length of one
+            // coordinate of the public point.
             let padding = vec![0; (point.len() / 2).checked_sub(handle.len())?];
             let scalar = tagged(Tag::OctetString, &[padding, handle.to_vec()])?;
             let public_key = BitStringRef::from_bytes(point).ok()?.to_der().ok()?;

@@ -33,8 +33,8 @@ const CURVES: [Curve; 6] = [
 
 /// Generates a key. `length` is in bytes and applies only to symmetric keys.
 ///
-/// Returns `None` if the parameters are invalid. It also returns `None` for RSA, because
-/// [`crate::search`] generates those keys.
+/// Returns `None` if the parameters are invalid or the algorithm is RSA. [`crate::search`]
+/// generates RSA keys instead.
 pub(super) fn generate(
     algorithm: Algorithm,
     length: usize,
@@ -188,8 +188,8 @@ fn rsa_public_key(key: &rsa::PublicKey) -> Option<KeyMaterial> {
     })
 }
 
-/// Builds the material for a public key. Its check value is a truncated SHA-1 hash of the public
-/// key bits, the same input that an X.509 key identifier is computed from.
+/// Builds the material for a public key. Its check value is a truncated SHA-1 hash of the
+/// `subjectPublicKey` bit string.
 fn public_material(
     algorithm: Algorithm,
     key: &impl EncodePublicKey,

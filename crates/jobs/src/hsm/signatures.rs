@@ -74,7 +74,8 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
             let Ok(signature) = ec::ecdsa::Signature::from_slice(signature) else {
                 return Some(false);
             };
-            // If (r, s) is a valid signature, so is (r, -s), but `k256` accepts only the lower s.
+            // Both (r, s) and (r, -s) are valid ECDSA signatures, but `k256` accepts only the one
+            // with the lower s, so normalize it first.
             Some(key.verify_prehash(&digest, &signature.normalize_s()).is_ok())
         }),
         (Scheme::RsaPkcs(hash), Algorithm::Rsa) => {
@@ -122,8 +123,8 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
     }
 }
 
-/// Hashes a message, unless it's already a digest. Returns `None` if that digest has the wrong
-/// length.
+/// Returns the message's digest. A prehashed message is returned as is, or `None` if its length is
+/// wrong for `hash`.
 fn digest(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     let data = &message.data.0;
     with_hash!(hash, H => {

@@ -14,11 +14,11 @@ use rsa::{
 /// The block size of AES key wrap, in bytes.
 const BLOCK: usize = 8;
 
-/// The fewest random padding bytes that PKCS #1 v1.5 encryption allows.
+/// The minimum number of random padding bytes in PKCS #1 v1.5 encryption.
 const MIN_PKCS1_PADDING: usize = 8;
 
-/// Encrypts `payload` with `key`. Returns `None` if the mechanism doesn't suit the key or the
-/// payload's length.
+/// Encrypts `payload` with `key`. Returns `None` if the mechanism doesn't support the key type or
+/// the payload length.
 pub(super) fn wrap(
     key: &KeyMaterial,
     mechanism: &Wrapping,
@@ -54,8 +54,8 @@ pub(super) fn wrap(
     }
 }
 
-/// Decrypts `wrapped` with `key`. Returns `None` if the mechanism doesn't suit the key, or if an
-/// integrity or padding check fails.
+/// Decrypts `wrapped` with `key`. Returns `None` if the mechanism doesn't support the key type, or
+/// if an integrity or padding check fails.
 pub(super) fn unwrap(key: &KeyMaterial, mechanism: &Wrapping, wrapped: &[u8]) -> Option<Vec<u8>> {
     let rsa_key = || rsa::PrivateKey::from_pkcs8_der(&key.secret.0).ok();
     match mechanism {
@@ -64,9 +64,9 @@ pub(super) fn unwrap(key: &KeyMaterial, mechanism: &Wrapping, wrapped: &[u8]) ->
             aad,
             tag_len: tag_bytes,
         } => {
-            // Decrypting with `aes_gcm` would take a separate type for each tag length. GCM uses
-            // the same keystream in both directions, so encrypt once to recover the payload and
-            // again to recompute the full tag.
+            // The tag length is a type parameter in `aes_gcm`, but here it's known only at run
+            // time. GCM uses the same keystream in both directions, so encrypt once to recover the
+            // payload and again to compute the full tag for comparison.
             let (ciphertext, tag) =
                 wrapped.split_at_checked(wrapped.len().checked_sub(*tag_bytes)?)?;
             let (payload, _) = gcm_encrypt(aes_key(key)?, &iv.0, &aad.0, ciphertext)?;
@@ -96,7 +96,6 @@ pub(super) fn unwrap(key: &KeyMaterial, mechanism: &Wrapping, wrapped: &[u8]) ->
     }
 }
 
-/// Returns the key's bytes if it's an AES key.
 fn aes_key(key: &KeyMaterial) -> Option<&[u8]> {
     (key.algorithm == Algorithm::Aes).then_some(key.secret.0.as_slice())
 }
@@ -114,7 +113,7 @@ fn oaep_decrypt(key: &rsa::PrivateKey, hash: Hash, ciphertext: &[u8]) -> Option<
     with_hash!(hash, H => key.decrypt(Oaep::<H>::new(), ciphertext).ok())
 }
 
-/// Decrypts with PKCS #1 v1.5 padding, and returns `None` if the padding is invalid.
+/// Decrypts with PKCS #1 v1.5 padding. Returns `None` if the padding is invalid.
 ///
 /// The RSA crate's own decryption hides invalid padding by returning made-up bytes, which prevents
 /// padding oracle attacks. A simulator doesn't need that defense, and a learner should see that the
