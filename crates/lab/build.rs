@@ -77,11 +77,11 @@ const LESSONS: &[&str] = &[
     "drill-quorum",
 ];
 
-/// The path of the definitions that any lesson can reuse, such as coach notes and situations.
+/// The file that defines the coach notes and situations shared by all lessons.
 const SHARED_FILE: &str = "static/courses/shared.toml";
 
-/// The files and directories that can affect how an attempt replays. The front ends can't, so they
-/// aren't listed. A test checks that this list also covers every file embedded by these sources.
+/// The files and directories that can affect how an attempt replays, which excludes the front ends.
+/// A test checks that the list also covers every file that these sources embed.
 const SOURCES: [&str; 12] = [
     "Cargo.lock",
     "Cargo.toml",
@@ -132,8 +132,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         writeln!(listing, "{summary}")?;
     }
 
-    // The listing matches the output of `hsm-dojo --list --json`, so `make scorm` can read it
-    // instead of building the native command.
+    // This listing matches the output of `hsm-dojo --list --json`, so `make scorm` can read it
+    // without having to build `hsm-dojo`.
     fs::write(lessons_dir.join("lessons.jsonl"), listing)?;
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
@@ -245,7 +245,6 @@ fn copy_lessons(lessons_dir: &Path, profile_dir: &Path) -> Result<(), Box<dyn Er
     Ok(())
 }
 
-/// Creates an empty directory, removing anything that an earlier build left there.
 fn recreate_dir(path: &Path) -> Result<(), Box<dyn Error>> {
     if path.exists() {
         fs::remove_dir_all(path)?;

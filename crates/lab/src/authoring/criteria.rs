@@ -116,7 +116,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
             })
         },
     ),
-    // Deleting a user doesn't count as unlocking it.
+    // This also requires the user to exist, so that deleting it doesn't count as unlocking it.
     kind(
         "unlocked",
         "`{0}` exists on every HSM and isn't locked out on any of them.",
@@ -284,7 +284,8 @@ fn has_key(attributes: &str, on: Quantifier) -> Result<Goal, String> {
     })
 }
 
-/// Builds a goal that's met by a user with this name, whether it's an officer or a crypto user.
+/// Builds a goal that's met if a user of any type (CU, CO, PCO, or PRECO) has this name. `on` says
+/// whether one HSM is enough or every HSM must have the user.
 fn user_exists(name: &str, on: &Quantifier) -> Result<Goal, String> {
     let name = username(name)?;
     let of_type = |user_type| {

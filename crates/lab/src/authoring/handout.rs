@@ -31,7 +31,6 @@ pub struct Handout {
     pub exam_minutes: Option<u32>,
 }
 
-/// The file format of a [`Handout`].
 #[derive(Serialize, Deserialize)]
 struct HandoutFile {
     program: String,

@@ -37,8 +37,8 @@ pub struct LessonFile {
     pub authored: LoadedLesson,
 }
 
-/// Loads a lesson file and returns only the version for its `host` field (`linux` or `windows`).
-/// Use [`load_all`] to get every version.
+/// Loads a lesson file and returns the version for its default host, which the file's `host` field
+/// sets to `linux` or `windows`. Use [`load_all`] to get every version.
 ///
 /// # Errors
 /// Fails if any version of the lesson is invalid, even one for another host.
@@ -111,7 +111,8 @@ fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, Le
     let software = Software::find(&lesson.client).unwrap_or_default();
     let mut world = start.preset.world_with(software, start.flavour, 0);
     for (change, line) in lesson.changes.iter().zip(&lines.changes) {
-        // Later changes may depend on the learner's work, so the lesson tests check those instead.
+        // A change with an `after` step may depend on what the learner has done by then, so it
+        // can't be applied to the starting world. The lesson tests check it instead.
         if change.after.is_none() {
             validate::apply_change(change, &mut world)
                 .map_err(|reason| error_at(file, *line, &format!("changes: {reason}")))?;

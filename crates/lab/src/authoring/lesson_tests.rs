@@ -138,8 +138,8 @@ impl<'a> LessonTests<'a> {
         }
     }
 
-    /// Returns `true` if a test needed a cryptographic job that couldn't be run, which makes the
-    /// failures unreliable.
+    /// Returns `true` if a test needed a cryptographic job that couldn't be run. In that case, a
+    /// failure doesn't necessarily mean that the lesson is wrong.
     pub fn skipped_job(&self) -> bool {
         self.checkpoints[0].skipped_job.get()
     }
@@ -149,7 +149,8 @@ impl<'a> LessonTests<'a> {
         self.step_scripts(true);
     }
 
-    /// Tests that none of a step's near misses completes the step.
+    /// Tests that no step is completed by its near misses (the incorrect attempts listed in
+    /// `near_misses`).
     pub fn run_near_misses(&mut self) {
         self.step_scripts(false);
     }
@@ -216,7 +217,8 @@ impl<'a> LessonTests<'a> {
         }
     }
 
-    /// Tests that each route completes the expected steps and triggers the expected coach notes.
+    /// Tests that each route (a scripted path through the lesson) completes the expected steps and
+    /// triggers the expected coach notes.
     pub fn run_routes(&mut self) {
         let authored = &self.loaded.authored;
         for (route, line) in authored.routes.iter().zip(&authored.lines.routes) {
@@ -335,7 +337,6 @@ impl<'a> LessonTests<'a> {
     }
 }
 
-/// The outcome of one test. The error is a message for the lesson's author.
 type TestResult = Result<(), String>;
 
 /// A lab that records its output and coach notes so that a test can inspect them.
@@ -406,7 +407,6 @@ impl TestLab {
         self.screen.drain(..self.screen.floor_char_boundary(excess));
     }
 
-    /// Returns the last nonblank lines of output, escaped for display.
     fn recent_output(&self) -> Vec<String> {
         let lines: Vec<_> = self
             .screen
@@ -437,8 +437,8 @@ impl TestLab {
             .map(|situation| situation.id.as_str())
     }
 
-    /// Returns `true` if the step, note, or situation `id` has no unmet `states` conditions. Those
-    /// conditions record what its text claims about the lab.
+    /// Returns `true` if every claim made by the step, note, or situation `id` is true. A claim
+    /// comes from the item's `states` field and is a fact that its text assumes about the lab.
     fn claims_are_true(&self, claims: &[(String, Goal)], id: &str) -> bool {
         claims
             .iter()
@@ -579,7 +579,7 @@ impl TestLab {
         let name = format!("the situation \"{}\"", situation.id);
         script::run(self, example)?;
 
-        // Skip past optional steps that the situation doesn't apply to.
+        // If the situation applies only to certain steps, skip any optional steps before them.
         while let Some(step) = self.lab.current_step()
             && step.optional
             && !situation.steps.is_empty()
@@ -626,8 +626,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Runs a route's script and checks the resulting steps and coach notes. `lines` is the script
-    /// without any leading `^before` shortcut that a checkpoint has already replaced.
+    /// Runs a route's script and checks the completed steps and coach notes. `lines` is the part of
+    /// `route.lines` that's left to run, as returned by `starting_point`.
     fn check_route(&mut self, lesson: &Lesson, route: &Route, lines: &[String]) -> TestResult {
         for id in route.reaches.iter().chain(&route.misses) {
             if lesson.step(id).is_none() {
@@ -666,8 +666,6 @@ impl TestLab {
     }
 }
 
-/// Splits a script into its earlier lines and its last line. An empty script gives two empty
-/// slices.
 fn split_last_line(lines: &[String]) -> (&[String], &[String]) {
     lines.split_at(lines.len().saturating_sub(1))
 }
