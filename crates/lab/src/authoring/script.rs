@@ -13,7 +13,7 @@ use crate::{
 #[doc(hidden)]
 pub use crate::deprecated::authoring_script::*;
 
-/// The password that a script enters wherever a learner would choose their own.
+/// The made-up password that scripts enter when a lesson asks the learner to choose a password.
 pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";
 
 /// The commands that start CMU on Linux and Windows, in that order (`docs/reference/cmu.md` §3.1).
@@ -32,10 +32,10 @@ const START_CLI: [&str; 2] = [
 /// The maximum number of lines that a script can run, including lines from expanded shortcuts.
 const MAX_LINES: usize = 5_000;
 
-/// How deeply shortcuts can be nested.
+/// The maximum nesting depth for shortcuts. A step's solution can use shortcuts of its own, so it
+/// could otherwise recurse forever.
 const MAX_DEPTH: usize = 10;
 
-/// The list of valid shortcuts to show in the error message for an unknown one.
 const SHORTCUTS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, \
                          ^elsewhere, ^C, ^D, ^done";
 
@@ -62,8 +62,8 @@ pub fn run(driver: &mut impl ScriptDriver, lines: &[impl AsRef<str>]) -> Result<
     Interpreter::new(driver).run(lines)
 }
 
-/// Runs a script, then clicks **I'm done** if the current step is waiting only for that
-/// confirmation.
+/// Runs a script, then chooses **I'm done** if the current step's goal is met and the step still
+/// needs the learner's confirmation.
 ///
 /// # Errors
 /// Fails for the same reasons as [`run`].
@@ -77,7 +77,7 @@ pub fn expand_line(lab: &Lab, line: &str) -> String {
         .replace(course::PASSWORD_PLACEHOLDER, LEARNER_PASSWORD)
 }
 
-/// Returns the scene for evaluating facts from the lab's first terminal.
+/// Returns a view of the lab's world and first terminal, for evaluating facts and placeholders.
 pub fn scene(lab: &Lab) -> Scene<'_> {
     Scene {
         world: lab.world(),
@@ -139,7 +139,8 @@ impl<'a> Interpreter<'a> {
         Ok(())
     }
 
-    /// Runs a shortcut, given without its leading `^`. An unknown name is treated as a step ID.
+    /// Runs a shortcut, given without its leading `^`. Any name that isn't a built-in shortcut is
+    /// treated as a step ID, and that step's solution runs.
     fn run_shortcut(&mut self, shortcut: &str) -> Result<(), String> {
         match shortcut.split_once(' ').unwrap_or((shortcut, "")) {
             ("C", "") => self.driver.enter(FIRST_TERMINAL, Input::Interrupt),
@@ -178,7 +179,6 @@ impl<'a> Interpreter<'a> {
         Some(self.driver.lab().lesson()?.step(step)?.solution.clone())
     }
 
-    /// Returns each step's ID and solution, in order.
     fn solutions(&mut self) -> Vec<(String, Vec<String>)> {
         self.driver
             .lab()
@@ -195,7 +195,6 @@ impl<'a> Interpreter<'a> {
             .is_none_or(|lesson| lesson.client != "sdk-5")
     }
 
-    /// Picks the command for the lab's operating system.
     fn host_command(&mut self, [linux, windows]: [&'static str; 2]) -> &'static str {
         if self.driver.lab().start().flavour == Flavour::Windows {
             windows
@@ -244,7 +243,8 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// Runs the steps' solutions in order until the terminal has a quorum token.
+    /// Runs the steps' solutions in order until the tool in the first terminal has a quorum token
+    /// for user management (service 3).
     fn solve_until_token(&mut self) -> Result<(), String> {
         let has_token = Fact::HasToken {
             service: 3,

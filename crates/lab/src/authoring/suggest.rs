@@ -27,7 +27,7 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     }
 
     // An `unlocked` condition also becomes true when a user is created, which the `user` condition
-    // already covers. Keep it only for users who started out locked out.
+    // already covers. Keep it only for users who were locked out in `start`.
     criteria.retain(|criterion| {
         criterion.kind != "unlocked" || is_locked_out(start, &criterion.values[0])
     });
@@ -60,8 +60,8 @@ fn is_locked_out(world: &World, name: &str) -> bool {
 
 /// Returns the users on each HSM, except for the appliance user.
 ///
-/// Reads at most [`MAX_LISTED`] + 2 users from each HSM. One extra allows for the appliance user,
-/// and the other lets the caller detect that the limit was exceeded.
+/// Reads at most [`MAX_LISTED`] + 2 users from each HSM. That leaves one more than the limit after
+/// the appliance user is filtered out, so the caller can tell when there are too many.
 fn users(world: &World) -> impl Iterator<Item = &User> {
     world
         .cluster
@@ -72,7 +72,8 @@ fn users(world: &World) -> impl Iterator<Item = &User> {
         .filter(|user| user.user_type() != UserType::Au)
 }
 
-/// Lists conditions about the cluster, users, and keys in `world`, whether or not they're true.
+/// Lists possible goal conditions about the cluster, users, and keys in `world`. The caller filters
+/// out the ones that aren't true.
 fn candidates(world: &World) -> Vec<TaskCriterion> {
     let mut criteria = vec![TaskCriterion::new("state", &[world.cluster.state().word()])];
 

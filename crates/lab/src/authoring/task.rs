@@ -1,4 +1,5 @@
-//! Builds a task, which is a one-step lesson that starts from a lab that the instructor prepared.
+//! Builds tasks. A task is a one-step lesson whose starting state is a lab prepared by an
+//! instructor.
 
 use dojo_base::{saved::Value, text::escape_control};
 use serde::{Deserialize, Serialize};
@@ -18,8 +19,8 @@ pub const HIDEABLE: [(&str, &str); 5] = [
     ("picture", "Cluster diagram"),
 ];
 
-/// A new draft hides this many entries from the start of [`HIDEABLE`]. These entries are stored in
-/// the task's [`TaskOptions`], while the rest are stored in its step's `hidden_views`.
+/// The number of leading [`HIDEABLE`] entries that a new draft hides. A task controls these through
+/// its [`TaskOptions`], and the remaining entries through its step's `hidden_views`.
 const HIDDEN_BY_DEFAULT: usize = 2;
 
 const MAX_TITLE_CHARS: usize = 100;
@@ -60,7 +61,7 @@ impl Default for Draft {
 }
 
 impl Draft {
-    /// Returns `true` if the task hides the entry in [`HIDEABLE`] with this ID.
+    /// Returns `true` if the task hides the part of the interface that has this [`HIDEABLE`] ID.
     pub fn hides(&self, id: &str) -> bool {
         self.hidden.iter().any(|hidden| hidden == id)
     }
