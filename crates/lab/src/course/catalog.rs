@@ -1,4 +1,4 @@
-//! The catalog of built-in lessons, and lookup of lessons and drills by ID.
+//! Lists the built-in lessons and looks up lessons and drills by ID.
 //!
 //! The build script generates the catalog, so a front end can list lessons without loading them.
 
@@ -45,13 +45,14 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Returns `true` if the lesson is about key management, judging by the preset that it uses.
+    /// Returns `true` if the lesson is about key management. Only those lessons start from the
+    /// `active-cluster` preset.
     pub fn is_about_keys(&self) -> bool {
         self.world == "active-cluster"
     }
 
-    /// Returns `true` for a repair drill, a built-in lesson whose problem is always the same
-    /// instead of randomly generated.
+    /// Returns `true` for a repair drill. Unlike a generated drill, a repair drill is a built-in
+    /// lesson that presents the same problem every time.
     pub fn is_repair_drill(&self) -> bool {
         self.id.starts_with("repair-")
     }

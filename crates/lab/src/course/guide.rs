@@ -35,15 +35,16 @@ impl Guide {
         }
     }
 
-    /// Returns the ID of the step that this guide completes.
+    /// Returns the ID of the step being demonstrated.
     pub fn step_id(&self) -> &str {
         &self.step_id
     }
 
     /// Returns the next line to type, with its placeholders expanded.
     ///
-    /// The guide first recovers from any situation that the learner is in, then types the solution.
-    /// Returns `None` if it has run out of lines or its step is no longer the current one.
+    /// If the learner is in a situation where the step's solution won't work, the guide types that
+    /// situation's recovery script first. Returns `None` if there are no more lines or if `current`
+    /// isn't the guide's step.
     pub fn next_line(
         &mut self,
         lesson: &Lesson,
@@ -55,8 +56,9 @@ impl Guide {
             self.choose_lines(lesson, step, scene);
         }
 
-        // `ssh` asks about the host key only on the first connection. Without that prompt, the
-        // shell would run `yes` as a command, which never exits.
+        // Skip a scripted `yes` unless `ssh` is asking about the host key, which it does only on
+        // the first connection. Otherwise, the shell would run the `yes` command, which never
+        // exits.
         let at_host_key_prompt = scene
             .session
             .is_some_and(|session| session.input_kind() == Some(InputKind::HostKey));

@@ -40,8 +40,8 @@ impl<'a> Hints<'a> {
 /// the current step changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HintLadder {
-    /// An index into [`Step::hints`]. Earlier hints have been revealed, or were skipped because
-    /// they didn't apply.
+    /// The index in [`Step::hints`] at which to start looking for the next hint. Earlier hints have
+    /// been revealed, or were skipped because they didn't apply.
     next_index: usize,
     /// The ID of the most recently explained situation.
     situation: Option<String>,

@@ -8,14 +8,15 @@
 //! | `{password admin co54321 co12345}` | The first listed password that's correct, or [`PASSWORD_PLACEHOLDER`] |
 //! | `{@deputy}` | The second crypto officer's name (see [`Scene::resolve_username`]) |
 //! | `{refused}` | The name of the user with the most recent failed login |
-//! | `{tries}` | The fewest additional failed logins that would lock that user out on an HSM |
+//! | `{tries}` | How many more failed logins would lock that user out of at least one HSM |
 //! | `{cluster}`, `{group}` | The ID of the current cluster or its security group |
 //! | `{address}` | The IP address of the cluster's first HSM |
 //! | `{store}` | The ID of the AWS KMS custom key store |
 //! | `{spare:label=a,sign=true}` | The check value of an unwanted duplicate key labeled `a` |
 //!
 //! For `spare`, the first condition selects the duplicates, and the rest describe the key to keep.
-//! The example picks a key that can't sign, or the newest key if they all can.
+//! The example expands to the check value of a key labeled `a` that can't sign, or of the newest
+//! such key if they all can.
 
 use std::borrow::Cow;
 

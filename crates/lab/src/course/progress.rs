@@ -1,4 +1,4 @@
-//! Tracks which steps of a lesson are complete, and decides which coach notes an input triggers.
+//! Tracks which lesson steps are complete and decides which coach notes an input triggers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,12 +16,12 @@ pub struct Progress {
     /// The IDs of steps that were completed while an earlier step was current.
     #[serde(rename = "ahead", default, skip_serializing_if = "BTreeSet::is_empty")]
     done_early: BTreeSet<String>,
-    /// The event patterns that have matched so far, as indexes into each step's goal. Keyed by step
-    /// ID, for incomplete steps only.
+    /// For each incomplete step's ID, the event patterns that have matched so far. A pattern is
+    /// identified by its index in `Goal::event_patterns`.
     #[serde(rename = "happened")]
     matched_events: BTreeMap<String, Vec<usize>>,
-    /// The [`Lesson::goals_digest`] from when `matched_events` was recorded. If the lesson's digest
-    /// changes, those indexes are no longer valid.
+    /// The value of [`Lesson::goals_digest`] when `matched_events` was recorded. A different digest
+    /// means that the goals were edited, so the saved indexes are no longer valid.
     #[serde(rename = "goals", default)]
     goals_digest: String,
     /// The number of audit events that have already been processed, by HSM ID.
@@ -30,7 +30,8 @@ pub struct Progress {
     /// The ID of the step that was current when the last line was entered.
     #[serde(rename = "typed", default, skip_serializing_if = "Option::is_none")]
     last_input_step: Option<String>,
-    /// The ID of the last step that the learner attempted. See [`Progress::observe`].
+    /// The ID of the last step in which an entered line produced a tool or audit event. The learner
+    /// gets unprompted feedback on a step only after attempting it in this way.
     #[serde(rename = "tried", default, skip_serializing_if = "Option::is_none")]
     attempted_step: Option<String>,
 }
@@ -93,8 +94,9 @@ impl Progress {
 
     /// Returns a sentence for each unmet part of the current step's goal.
     ///
-    /// If `requested` is `false`, the list is empty until the learner has attempted the step, and
-    /// it's always empty for an optional step or one that ends with **I'm done**.
+    /// `requested` is `true` if the learner asked for this feedback. Otherwise, the list is empty
+    /// unless the learner has attempted the step and it's neither optional nor one that ends with
+    /// **I'm done**.
     pub fn missing<'a>(
         &self,
         lesson: &'a Lesson,
@@ -140,8 +142,8 @@ impl Progress {
         let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
         events.extend(self.new_audit_events(scene));
 
-        // Do all matching before completing any step, so that an event that completes one step
-        // can't also match a pattern that applies only after that step.
+        // Match events against every step before completing any. A pattern with `after` becomes
+        // active once that step is complete, and it must not match the event that completed it.
         let step_matches: Vec<(&Step, Vec<usize>)> = lesson
             .steps
             .iter()
@@ -319,8 +321,9 @@ impl Progress {
     }
 }
 
-/// Returns the IDs of the notes to show. If one of them identifies the root cause of a mistake,
-/// other notes about mistakes are dropped unless they report a dead end.
+/// Returns the IDs of the notes to show. If a note has `overrides` set because it explains the root
+/// cause, the other notes about mistakes (those with a `takeaway`) are dropped. Notes that warn of
+/// a dead end are always kept.
 fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
     if notes.iter().any(|note| note.overrides) {
         notes.retain(|note| note.overrides || note.dead_end || note.takeaway.is_none());

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// The running totals for one attempt at a lesson.
 ///
-/// Undo doesn't roll the totals back, and they never contain anything that the learner typed.
+/// Undo doesn't roll the totals back. Only counts are stored, never the learner's input.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally(BTreeMap<String, usize>);
 
@@ -34,7 +34,7 @@ pub enum Counter<'a> {
 }
 
 impl Counter<'_> {
-    /// Returns the key that this counter is saved under.
+    /// Returns the counter's key in saved data. Changing a key would lose existing totals.
     fn name(self) -> String {
         match self {
             Self::Millis => "millis".to_owned(),

@@ -1,5 +1,5 @@
-//! The easy, medium, and hard drills, in which the learner uses CMU to make the cluster match a
-//! handoff sheet.
+//! The easy, medium, and hard drills. The learner gets a handoff sheet, which lists the HSMs and
+//! users that the cluster should have, and uses CMU to make the cluster match it.
 
 use std::mem;
 
@@ -95,8 +95,8 @@ impl Problem {
     /// Returns a sort key that orders problems so that each fix comes after its prerequisites.
     ///
     /// `configure` needs the certificate, and fixing users needs a connection to every HSM.
-    /// Leftover users are deleted last: if one is already gone, CMU asks a question that would
-    /// consume the next line of the solution.
+    /// Leftover users are deleted last. If the learner has already deleted one, `deleteUser` fails
+    /// and CMU prompts for what to do, which would consume the next line of the solution.
     fn repair_order(self) -> u8 {
         match self {
             Self::Certificate(_) => 0,
@@ -159,7 +159,8 @@ impl CmuDrill {
             }
             Some(Level::Easy) => drill.add_problems(1, EASY_KINDS, &mut prng),
             Some(Level::Medium) => drill.add_problems(2, ALL_KINDS, &mut prng),
-            // `Coverage` and `Quorum` have their own generators and don't normally reach this arm.
+            // `Coverage` and `Quorum` drills have their own generators. They reach this arm only if
+            // a caller passes their ID directly to `drill::lesson`.
             Some(Level::Hard | Level::Coverage | Level::Quorum) => {
                 let count = 3 + prng.roll(2);
                 drill.add_problems(count, ALL_KINDS, &mut prng);
@@ -168,7 +169,6 @@ impl CmuDrill {
         drill
     }
 
-    /// Adds random problems until the drill has `count` of them.
     fn add_problems(&mut self, count: usize, kinds: &[ProblemKind], prng: &mut Prng) {
         while self.problems.len() < count {
             self.draw_problem(kinds, prng);
@@ -205,7 +205,6 @@ impl CmuDrill {
         }
     }
 
-    /// Returns everyone on the handoff sheet, starting with `admin`.
     fn sheet_users(&self) -> impl Iterator<Item = &User> {
         [&self.admin, &self.officer].into_iter().chain(&self.users)
     }
@@ -220,7 +219,7 @@ impl CmuDrill {
         problems
     }
 
-    /// Returns the change that causes `problem`.
+    /// Returns the world change that introduces `problem` at the start of the drill.
     fn change(&self, problem: Problem) -> Change {
         let unknown_password = UserState::Password("Nobody-knows-1".to_owned());
         match problem {
@@ -416,7 +415,8 @@ impl CmuDrill {
             ]
         };
 
-        // Server numbers depend on the learner's configuration, so they're left as placeholders.
+        // Server numbers depend on the order of the HSMs in the learner's CMU configuration file.
+        // The `{server ...}` placeholders are expanded when a command is displayed or typed.
         match problem {
             Problem::Missing { server, user } => {
                 let name = self.users[user].name;
@@ -449,7 +449,8 @@ impl Drill for CmuDrill {
             .iter()
             .partition(|problem| matches!(problem, Problem::Leftover { .. }));
 
-        // Create leftover users first, so that later users get different IDs on that HSM.
+        // HSMs assign user IDs in sequence. Creating a leftover user first shifts the later IDs on
+        // its HSM, so they don't match the IDs on the other HSMs.
         let mut changes = Vec::new();
         changes.extend(leftovers.into_iter().map(|problem| self.change(problem)));
         changes.push(create_user(None, &self.officer));

@@ -1,6 +1,6 @@
-//! Drills about the `cluster-coverage` field. In each one, an HSM was added while the cluster was
-//! in use, which left the users out of sync. The learner diagnoses and repairs them with CloudHSM
-//! CLI (`docs/reference/cloudhsm-cli.md` §14).
+//! Drills about the `cluster-coverage` field in CloudHSM CLI's `user list` output. In each one, an
+//! HSM was added while the cluster was in use, which left the users out of sync. The learner finds
+//! and fixes the differences (`docs/reference/cloudhsm-cli.md` §14).
 
 use dojo_lesson::{Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserState};
 
@@ -231,7 +231,6 @@ impl Drill for CoverageDrill {
     }
 }
 
-/// Formats a `user` subcommand that takes a crypto user's name and password.
 fn user_command(subcommand: &str, user: &User) -> String {
     let User { name, password, .. } = user;
     format!("user {subcommand} --username {name} --role crypto-user --password {password}")

@@ -8,7 +8,8 @@ use super::{COVERAGE, QUORUM, TEMPLATE, prng::Prng};
 const RANDOM_DRILLS: u64 = 100_000;
 
 /// A drill's difficulty or topic, which determines the kind and number of its problems.
-// The discriminants are part of the seed, so don't reorder the variants.
+// The discriminants are part of a drill's random seed, so reordering the variants would change
+// existing drills.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
     /// One problem, which shows up in the output of `listUsers`.
@@ -50,7 +51,8 @@ impl Level {
     }
 }
 
-/// Identifies a drill and completely determines its contents. Displays as a lesson ID.
+/// A drill's level and number, which together determine its contents. The `Display` format is the
+/// drill's lesson ID, such as `drill-easy-4711`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DrillId {
     /// `None` for an ID without a level, such as `drill-4711`. Those drills have one to three

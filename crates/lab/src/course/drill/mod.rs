@@ -28,10 +28,11 @@ pub const COVERAGE: &str = "drill-coverage";
 /// The ID of the template for [`Level::Quorum`] drills.
 pub const QUORUM: &str = "drill-quorum";
 
-/// The IP addresses of the HSMs, in the order that the preset's CMU configuration lists them.
+/// The HSMs' IP addresses, in the same order as in CMU's configuration file at the start of a
+/// drill.
 const SERVERS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
-/// Returns `true` if `id` identifies one of the lessons that drills are generated from.
+/// Returns `true` if `id` names a drill template, a built-in lesson used to generate drills.
 pub fn is_template(id: &str) -> bool {
     [TEMPLATE, COVERAGE, QUORUM].contains(&id)
 }

@@ -19,7 +19,7 @@ impl Prng {
         ((mixed ^ (mixed >> 31)) % sides as u64) as usize
     }
 
-    /// Picks one of `items`, which must not be empty.
+    /// Picks a random element. Panics if `items` is empty.
     pub fn choose<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.roll(items.len())]
     }

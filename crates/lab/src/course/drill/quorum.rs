@@ -20,8 +20,8 @@ const GET_TOKEN: &str = "getToken 3 officer1 officer1.token";
 /// The ID of the template step in which the learner gets a token.
 const TOKEN_STEP: &str = "look";
 
-/// Generates a quorum drill. Other drills replace the template's world changes, but this one keeps
-/// them and appends its own.
+/// Generates a quorum drill. It needs the template's world changes, which create the officers and
+/// enable quorum, so those are restored after `template::fill` replaces them.
 pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
     let template_changes = template.changes.clone();
     let mut lesson = template::fill(template, id, &QuorumDrill::generate(id));

@@ -1,4 +1,4 @@
-//! Turns a template into a drill, and provides the building blocks that every kind of drill uses.
+//! Fills in a template lesson to create a drill. Also has helpers shared by the drill generators.
 
 use dojo_lesson::{
     Block, Change, ConditionalText, Document, Fact, Goal, Lesson, PromptName, UserState,
@@ -10,7 +10,8 @@ use super::{DrillId, SERVERS, parse_inline, users::User};
 /// The ID of the template step in which the learner repairs the cluster.
 const REPAIR_STEP: &str = "repair";
 
-/// Situations with this ID prefix apply only to the template, so generated drills omit them.
+/// The ID prefix for situations that are specific to the template's sample problem. Generated
+/// drills have different problems, so they omit these situations.
 const SAMPLE_PREFIX: &str = "sample-";
 
 /// The generated parts of a drill, which replace the corresponding parts of its template.
@@ -28,15 +29,14 @@ pub(super) trait Drill {
     /// Returns the input lines that fix every problem.
     fn solution(&self) -> Vec<String>;
 
-    /// Returns the goal of the repair step. Its messages name the kind of problem that remains
-    /// without giving away the location.
+    /// Returns the repair step's goal. Its messages say what kind of problem remains, but not which
+    /// user or HSM is affected.
     fn goal(&self) -> Goal;
 
     /// Describes each problem in one sentence, for the summary at the end of the drill.
     fn findings(&self) -> Vec<String>;
 }
 
-/// Builds the lesson for drill `id` by inserting the generated parts into `template`.
 pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Lesson {
     let next = DrillId {
         number: id.number.wrapping_add(1),
@@ -61,7 +61,8 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .iter_mut()
         .find(|step| step.id == REPAIR_STEP)
     {
-        // Repeat the sheet, because the introduction is collapsed by the time this step starts.
+        // Show the handoff sheet here too, because the lesson's introduction is collapsed by the
+        // time this step starts.
         set_sheet(&mut step.text, drill.sheet());
         step.hints.truncate(1);
         step.hints.extend(drill.hints());

@@ -14,7 +14,7 @@ pub(super) const LEFTOVER_NAMES: [&str; 4] = ["intern", "test", "old_app", "tmp_
 /// Enough failed logins to lock a user out.
 pub(super) const LOCKED_OUT: UserState = UserState::FailedLogins(6);
 
-/// An HSM user's type and credentials, as a handoff sheet lists them.
+/// An HSM user that a drill creates or lists on its handoff sheet.
 #[derive(Clone)]
 pub(super) struct User {
     pub user_type: UserKind,
@@ -23,7 +23,7 @@ pub(super) struct User {
 }
 
 impl User {
-    /// Returns the crypto officer that already exists in the preset.
+    /// Returns the `admin` crypto officer, who already exists on every HSM when a drill starts.
     pub fn admin() -> Self {
         Self {
             user_type: UserKind::Co,
@@ -52,7 +52,7 @@ impl User {
             .collect()
     }
 
-    /// Formats the user as a line of a handoff sheet, with the type spelled as in CMU.
+    /// Formats the user as a handoff sheet row: type (such as `CU`), name, and password.
     pub fn sheet_line(&self) -> String {
         format!("{}    {:<10}{}", self.user_type, self.name, self.password)
     }

@@ -1,4 +1,4 @@
-//! Evaluates the two kinds of condition that goals are built from.
+//! Evaluates facts and event patterns, the two kinds of conditions in a goal.
 //!
 //! [`Scene`] checks facts against the current state of the world and a terminal, and
 //! [`MatchableEvent`] checks event patterns against something that just happened. The `all`, `any`,
@@ -25,7 +25,7 @@ const GROUP_AND_OTHER_BITS: u16 = 0o077;
 /// A read-only view of the world and one terminal, used to evaluate a lesson's facts and
 /// placeholders.
 pub struct Scene<'a> {
-    /// The source of facts about the cluster, the AWS account, and the machines.
+    /// The simulated cluster, AWS account, and machines.
     pub world: &'a World,
     /// The terminal session for facts about prompts and logins. If this is `None`, such as right
     /// after the terminal closes, those facts are false.
@@ -76,7 +76,8 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 users_agree(pair[0].hsm(), pair[1].hsm(), *comparison, name.as_deref())
             }),
             Fact::Milestone(milestone) => account::has_reached(world, *milestone),
-            // Without an initialized cluster, these two would be vacuously true.
+            // These two facts check every HSM, so they could be vacuously true for a cluster that
+            // hasn't been initialized yet.
             Fact::Configured | Fact::AllHealthy if !cluster.state().is_claimed() => false,
             Fact::Configured => world.is_cmu_configured(),
             Fact::CliConfigured => world.is_cli_configured(),
@@ -225,7 +226,6 @@ impl Scene<'_> {
             .or_else(|| nodes.iter().position(|node| node.eni_ip == address))
     }
 
-    /// Applies `predicate` to the terminal, or returns `false` if there isn't one.
     fn check_session(&self, predicate: impl FnOnce(&Session) -> bool) -> bool {
         self.session.is_some_and(predicate)
     }
@@ -309,7 +309,7 @@ impl Scene<'_> {
     }
 }
 
-/// Compares usernames without regard to case, as an HSM does.
+/// Usernames on an HSM are case-insensitive.
 fn has_name(user: &User, name: &str) -> bool {
     user.name().eq_ignore_ascii_case(name)
 }
@@ -332,7 +332,8 @@ fn unlocked_officers(hsm: &Hsm) -> usize {
         .count()
 }
 
-/// Returns `true` if enough users have registered quorum keys to meet every service's minimum.
+/// Returns `true` if enough users have registered quorum keys to reach each service's quorum
+/// minimum (its M value).
 fn has_enough_approvers(hsm: &Hsm) -> bool {
     let approvers = hsm
         .users()
@@ -360,8 +361,8 @@ fn is_at_prompt(prompt: PromptName, session: &Session, world: &World) -> bool {
     session.input_kind() == Some(kind)
 }
 
-/// Returns `true` if two HSMs have the same users and those users match according to `comparison`.
-/// If `name` is given, only users with that name are compared.
+/// Returns `true` if two HSMs have users with the same names and types. Depending on `comparison`,
+/// their IDs or passwords must also match. If `name` is given, all other users are ignored.
 fn users_agree(left: &Hsm, right: &Hsm, comparison: Comparison, name: Option<&str>) -> bool {
     let is_match = |a: &User, b: &User| {
         if a.user_type() != b.user_type() || !has_name(a, b.name()) {
