@@ -133,7 +133,7 @@ impl World {
                 "in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'",
             ));
         }
-        // A cluster that lost its only HSM before activation can still get a replacement.
+        // An empty cluster is exempt, so that an HSM removed before activation can be replaced.
         if self.cluster.state() != ClusterState::Active && !self.cluster.nodes().is_empty() {
             return Err(Unchanged::impossible(
                 "the cluster must be ACTIVE before you can add another HSM",

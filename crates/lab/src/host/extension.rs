@@ -49,8 +49,8 @@ impl dojo_machine::World for World {
         &EXTENSION
     }
 
-    /// The cluster's security group admits only the client instance, and only on the CloudHSM ports
-    /// (`docs/reference/lifecycle.md` §8).
+    /// Only the client instance can reach an HSM, and only on the CloudHSM ports. The cluster's
+    /// security group silently drops all other traffic (`docs/reference/lifecycle.md` §8).
     fn port(&self, from: MachineId, address: &str, port: u16) -> Port {
         let is_reachable = self
             .cluster
@@ -75,9 +75,9 @@ impl dojo_machine::World for World {
         daemon::log_line(self, machine)
     }
 
-    /// Copies CloudHSM CLI's environment variables into `derived` as they're set. The tool reads
-    /// that copy instead of the shell's variables, because some saved labs contain only a digest of
-    /// the password variable.
+    /// Records CloudHSM CLI's environment variables in `derived` as they're set, with the password
+    /// reduced to a digest. The tool reads this copy instead of the shell's variables, because in
+    /// some saved labs the digest is all that remains of the password.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
         if Environment::is_known_variable(name) {
             let mut environment = tools::decode_environment(derived);

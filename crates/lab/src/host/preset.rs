@@ -60,7 +60,6 @@ pub enum Preset {
 /// A user's type, name, and password.
 type UserSpec = (UserType, &'static str, &'static str);
 
-/// The HSMs that a preset starts with, and the users on them.
 struct ClusterSpec {
     /// The IP address and Availability Zone of each HSM.
     placements: Vec<(String, String)>,
@@ -76,7 +75,7 @@ struct ClusterSpec {
 }
 
 impl ClusterSpec {
-    /// Describes an active cluster with the default policy and no additional users.
+    /// Describes an active cluster with the default policy, where `admin` is the only officer.
     fn active(placements: Vec<(String, String)>) -> Self {
         Self {
             placements,
@@ -88,7 +87,6 @@ impl ClusterSpec {
         }
     }
 
-    /// Like [`ClusterSpec::active`], for literal IP addresses and Availability Zones.
     fn active_at(placements: &[(&str, &str)]) -> Self {
         let placements = placements
             .iter()
@@ -353,8 +351,8 @@ fn build_hsm(spec: &ClusterSpec, index: usize, seed: u64, salt: &Salt) -> Hsm {
         login_failures_max: spec.login_failures_max,
         ..Policy::default()
     };
-    // In the published example, the first HSM has the highest node ID
-    // (`docs/reference/cmu.md` §9.26).
+    // Node IDs count down, to match the published example output in which the first HSM has the
+    // highest one (`docs/reference/cmu.md` §9.26).
     let node_id = (spec.placements.len() - 1 - index) as u32;
 
     let mut hsm = Hsm::initialized(hsm_id(seed, index), policy, admin)
@@ -532,7 +530,7 @@ mod tests {
             );
         }
 
-        // The summary must not give away the answer to this preset's lesson.
+        // Learners are meant to discover the mismatched password, so the summary must not list it.
         assert!(!summary.contains("password3"), "{summary}");
         let officer = hsm(2).user(UserType::Co, "example_officer").unwrap();
         assert!(officer.has_password(&Secret::new(&world.salt, "password3")));

@@ -34,7 +34,7 @@ mod lookup {
     /// Does nothing, because this build includes every group of programs.
     pub fn register(_group: &'static [ProgramCode]) {}
 
-    /// Returns how many groups of programs are available.
+    /// Returns the total number of program groups, since this build includes them all.
     pub fn loaded_groups() -> usize {
         GROUPS.len()
     }
@@ -65,12 +65,12 @@ mod lookup {
         code
     }
 
-    /// Makes a group of programs available.
+    /// Adds a newly downloaded group of programs, so that lookups can find them.
     pub fn register(group: &'static [ProgramCode]) {
         GROUPS.with_borrow_mut(|groups| groups.push(group));
     }
 
-    /// Returns how many groups of programs are available.
+    /// Returns how many groups of programs have been registered so far.
     pub fn loaded_groups() -> usize {
         GROUPS.with_borrow(Vec::len)
     }

@@ -45,7 +45,8 @@ impl DerefMut for Session {
 }
 
 impl Session {
-    /// Starts a session with a shell on `machine`. `client` owns any HSM sessions that it opens.
+    /// Starts a session with a shell on `machine`. `client` identifies this terminal to the HSMs
+    /// when a tool connects to them.
     pub fn shell(client: Client, machine: MachineId, world: &World) -> Self {
         Self(dojo_machine::Session::shell(client.0, machine, world))
     }
@@ -77,7 +78,7 @@ impl Session {
         self.0.reopened(world).map(Self)
     }
 
-    /// Returns the client that owns the HSM sessions of this terminal's programs.
+    /// Returns the ID that the HSMs use to associate their sessions with this terminal.
     pub fn client(&self) -> Client {
         Client(self.number())
     }
@@ -103,8 +104,8 @@ impl Session {
         }
     }
 
-    /// Returns `true` if CMU is prompting about a failed deletion, and rolling back would restore
-    /// the user on at least one server.
+    /// Returns `true` if CMU is asking how to handle a failed `deleteUser`, and choosing rollback
+    /// would restore the user on at least one server.
     pub fn can_restore(&self) -> bool {
         self.foreground()
             .is_some_and(|CloudhsmMgmtUtil { cmu }| cmu.can_roll_back())

@@ -1,4 +1,4 @@
-//! The choice of client software to install on the client instance.
+//! Selects which CloudHSM Client SDKs are installed on the client instance.
 
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +23,7 @@ impl Software {
     /// Every variant, in declaration order.
     pub const ALL: [Self; 4] = [Self::Sdk3, Self::Sdk5, Self::Both, Self::None];
 
-    /// Returns the value that selects this software in a lesson's `client` field, such as `sdk-3`.
+    /// Returns the ID used in a lesson's `client` field, such as `sdk-3`.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Sdk3 => "sdk-3",

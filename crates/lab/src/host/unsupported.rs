@@ -24,7 +24,7 @@ const SECRET_OPTIONS: [&str; 5] = ["pass", "pwd", "pin", "secret", "token"];
 /// digit.
 const KNOWN_NAMES: [&str; 2] = ["cloudhsmv2", "asn1parse"];
 
-/// A bounded log of the calls in a world that got a "not simulated" notice.
+/// A size-limited log of the commands that triggered a "not simulated" notice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnsupportedCalls {
     /// The first [`SUMMARIES_MAX`] distinct calls, oldest first.
@@ -33,7 +33,7 @@ pub struct UnsupportedCalls {
     unlisted: u32,
 }
 
-/// The summary and count for unsupported calls that triggered the same notice.
+/// An entry in the log of unsupported calls. Calls whose notices have the same summary share one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnsupportedCall {
     /// The first sentence of the notice, truncated before any word that could be a password.
@@ -114,7 +114,8 @@ fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
 }
 
 /// Returns `true` if `word` looks like a plain word, a command, or an option, and so is safe to
-/// save. Only short names like `ec2` may contain digits.
+/// save. A word with a digit could be a password, so it's accepted only if it's too short to be one
+/// (such as `ec2`), starts with `--`, or is in `KNOWN_NAMES`.
 fn is_name(word: &str) -> bool {
     let has_digit = word.contains(|c: char| c.is_ascii_digit());
     let is_plain = word

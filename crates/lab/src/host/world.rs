@@ -29,8 +29,8 @@ pub struct World {
     pub laptop: Machine,
     /// The EC2 client instance, where the HSM tools run.
     pub instance: Machine,
-    /// Whether the machines' files are intact. This is `false` for a world saved by an earlier
-    /// release, which masked anything in a file that looked like a password.
+    /// Whether the machines' files are intact. Earlier releases masked password-like text in files
+    /// when saving, so this is `false` for a world loaded from one of those saves.
     pub whole: bool,
     /// The calls that got a "not simulated" notice.
     pub unsupported: UnsupportedCalls,

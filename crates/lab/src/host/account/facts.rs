@@ -12,7 +12,8 @@ use dojo_machine::files::Entry;
 
 use crate::host::{ClientPaths, World};
 
-/// Returns `true` if the world currently meets the condition that `milestone` describes.
+/// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
+/// again, such as when the learner deletes a file.
 pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
     let cluster = &world.cluster;
     let record = world.cluster_record();
@@ -144,7 +145,7 @@ fn contains_bytes(haystack: &[u8], needle: &[u8]) -> bool {
 /// Milestones are evaluated after every input, so this only searches for byte patterns. Parsing and
 /// signature checks are left to `initialize-cluster`.
 fn is_customer_ca(der: &[u8]) -> bool {
-    // The start of a basic constraints extension with `CA:TRUE`.
+    // The DER encoding of a basic constraints value starts with these bytes if it has `CA:TRUE`.
     const CA: [u8; 5] = [0x30, 0x03, 0x01, 0x01, 0xff];
     const CA_WITH_PATH_LENGTH: [u8; 5] = [0x30, 0x06, 0x01, 0x01, 0xff];
 
@@ -152,8 +153,8 @@ fn is_customer_ca(der: &[u8]) -> bool {
     is_ca && !contains_bytes(der, b"(SIMULATED)")
 }
 
-/// Returns `true` if `file` is a certificate for the HSM's public key. The hardware-issued HSM
-/// certificate has the same key but doesn't count.
+/// Returns `true` if `file` is a certificate for the HSM's public key, as produced by signing the
+/// cluster's CSR. The HSM certificate that AWS provides has the same key, so it's excluded.
 fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
     // The DER header and leading zero byte of a 2,048-bit RSA modulus.
     const MODULUS_PREFIX: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];

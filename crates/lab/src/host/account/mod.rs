@@ -18,8 +18,8 @@ pub(crate) use self::{
 };
 use super::World;
 
-/// The root certificates that AWS's guide tells users to download. Each entry pairs a file name,
-/// without its extension, with the name of the built-in certificate.
+/// The root certificates that AWS's guide tells users to download. Each entry has the download's
+/// file name without its extension, and the name to pass to `identity::pem` for its contents.
 pub const ROOTS: [(&str, &str); 3] = [
     ("AWS_CloudHSM_Root-G1", "aws root"),
     ("liquid_security_certificate", "hsm1.medium root"),
@@ -35,18 +35,17 @@ pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
 }
 
 impl World {
-    /// Returns the era that determines software versions.
+    /// Returns the simulated time period, which determines the software versions in use.
     pub fn era(&self) -> Era {
         self.instance.era
     }
 
-    /// Returns the AWS account. A lab that starts with a standalone cluster has none until the
-    /// learner uses `aws`.
+    /// Returns the AWS account, or `None` if the preset defines only a cluster and the learner
+    /// hasn't run `aws` yet.
     pub fn account(&self) -> Option<&Account> {
         self.cluster.account()
     }
 
-    /// Returns the AWS service's record of the current cluster, if there's an account.
     fn cluster_record(&self) -> Option<&ClusterRecord> {
         self.account()?.selected_record()
     }
@@ -66,8 +65,8 @@ impl World {
         }
     }
 
-    /// Ends the HSM sessions of every client for which `alive` returns `false`.
-    /// [`Client::ELSEWHERE`] isn't a real process, so its sessions stay open.
+    /// Ends the HSM sessions of every client for which `alive` returns `false`. Sessions that
+    /// simulate another person's login ([`Client::ELSEWHERE`]) have no process, so they stay open.
     pub fn drop_lost_clients(&mut self, alive: impl Fn(Client) -> bool) {
         for cluster in self.cluster.all_mut() {
             cluster.drop_lost_clients(self.clock, &alive);

@@ -13,7 +13,8 @@ use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 /// Performs one stage of cluster setup and waits for it to finish. Returns `None` if a prerequisite
 /// is missing.
 pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
-    // Every stage needs an account, even the ones that only write files.
+    // Fail if there's no AWS account. Stages that only write files wouldn't otherwise check for
+    // one.
     world.account()?;
 
     let id = world.cluster.id().to_owned();
@@ -39,7 +40,8 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             create_hsm(world)
         }
         Stage::Request => {
-            // Until the first HSM is ready, the command in AWS's guide writes an empty file.
+            // There's no CSR until the first HSM is ready. The command in AWS's guide writes an
+            // empty file in that case, so do the same.
             let csr = match world.cluster_record()?.identity() {
                 Some(identity) => format!("{}\n", identity.csr),
                 None => String::new(),
@@ -112,7 +114,7 @@ fn delete_hsm(world: &mut World, address: &str) -> Option<()> {
     call(world, Service::CloudHsm, "DeleteHsm", &request)
 }
 
-/// Points the installed tools at the cluster's first HSM.
+/// Rewrites the CMU and CloudHSM CLI configuration files to list only the cluster's first HSM.
 fn configure_client(world: &mut World) -> Option<()> {
     let address = &world.cluster.nodes().first()?.eni_ip;
     for (path, text) in world.instance.configurations_for(&[address]) {

@@ -18,7 +18,6 @@ pub fn cli_as_installed(flavour: Flavour) -> String {
     cli(flavour, &[ADDRESS_PLACEHOLDER]).to_json()
 }
 
-/// Formats `text` as a quoted JSON string.
 fn json(text: &str) -> String {
     saved::write(text)
 }

@@ -25,7 +25,7 @@ pub trait ClientFiles {
     fn daemon_config(&self) -> &'static str;
 
     /// Returns the path of the `cluster.info` file, where a daemon lists the HSMs that it has
-    /// discovered (`docs/reference/host.md` §3.4). Daemon IDs start at 1.
+    /// discovered (`docs/reference/host.md` §3.4). `daemon` is the daemon's ID, normally `1`.
     fn cluster_info_path(&self, daemon: &str) -> String;
 
     /// Generates the daemon's configuration file for the HSM at this IP address.
@@ -39,9 +39,9 @@ pub trait ClientFiles {
     /// correct certificate is left in the home directory as `name`.
     fn break_issuing_certificate(&mut self, replace: bool, name: &str);
 
-    /// Generates the path and new contents of the CMU and CloudHSM CLI configuration files,
-    /// skipping any that don't exist on this machine. If `addresses` is empty, CloudHSM CLI's file
-    /// gets the placeholder address from a fresh installation.
+    /// Generates CMU and CloudHSM CLI configuration files for the HSMs at `addresses`, as pairs of
+    /// path and contents. A tool is skipped if this machine has no configuration file for it. If
+    /// `addresses` is empty, CloudHSM CLI's file gets the placeholder address that it ships with.
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)>;
 
     /// Generates CMU's configuration file as `configure` would write it for these IP addresses.

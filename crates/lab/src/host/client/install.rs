@@ -76,8 +76,8 @@ const CLI_2026: Package = Package {
     ..CLI
 };
 
-/// The CloudHSM CLI installer for Windows, as of 2026. It inherits the Linux package's name and
-/// version, which no emulated Windows program displays.
+/// The CloudHSM CLI installer for Windows, as of 2026. Reusing the Linux package's name and version
+/// is harmless, because no emulated Windows program displays them.
 const CLI_ON_WINDOWS: Package = Package {
     system: (Flavour::Windows, Era::Y2026),
     url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Windows/\
@@ -169,7 +169,8 @@ pub fn is_missing_download(url: &str) -> bool {
     url.starts_with("https://s3.amazonaws.com/cloudhsmv2-software/") && !looks_like_package
 }
 
-/// Returns file contents that refer to a built-in certificate or key.
+/// Returns the contents for a file that holds the built-in certificate or key called `name`. The
+/// file is empty if there's no such asset.
 pub fn asset(name: &str) -> Contents {
     Contents::Asset(name.to_owned(), assets::installed(name).unwrap_or_default())
 }
@@ -264,8 +265,8 @@ pub fn laptop(flavour: Flavour) -> Machine {
     machine
 }
 
-/// Builds a client instance with `software` installed and configured for `servers`, which is a list
-/// of names and IP addresses.
+/// Builds a client instance with `software` installed and configured. `servers` has the name and IP
+/// address of each HSM.
 pub fn configured_instance(
     flavour: Flavour,
     servers: &[(String, String)],
@@ -313,7 +314,8 @@ fn put_windows_programs(machine: &mut Machine, software: Software, at: LabTime) 
         ("cloudhsm_mgmt_util", 2_093_568),
         ("configure", 7_140_864),
         ("key_mgmt_util", 1_898_496),
-        // AWS's documentation from 2023 uses this path (`docs/reference/host.md` §17).
+        // `configure.exe` is also in `bin`, because AWS's documentation from 2023 runs it from
+        // there (`docs/reference/host.md` §17).
         (r"bin\configure", 7_140_864),
     ];
     let sdk_5 = [
@@ -332,7 +334,6 @@ fn put_windows_programs(machine: &mut Machine, software: Software, at: LabTime) 
     }
 }
 
-/// Writes the client's configuration files, certificates, and default key.
 fn configure(
     files: &mut Files,
     flavour: Flavour,

@@ -51,8 +51,9 @@ fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[&str]) -> Vec<&'h Key> {
 
 /// Returns the check value of an unwanted duplicate key.
 ///
-/// The first condition selects the duplicates, and the rest describe the key to keep. This picks a
-/// duplicate that doesn't fit that description, or the newest one if they all do.
+/// In the comma-separated `conditions`, the first one selects the duplicates, and the rest describe
+/// the key to keep. For example, `label=a,sign=true` picks a key labeled `a` that can't sign, or
+/// the newest one if they all can. Returns `None` if no key meets the first condition.
 pub(super) fn duplicate_check_value(hsm: &Hsm, conditions: &str) -> Option<String> {
     let selector = conditions.split(',').next()?;
     let duplicates = matching_keys(hsm, &split_conditions(selector));
@@ -96,7 +97,8 @@ fn parse_condition(condition: &str, hsm_type: HsmType) -> Result<KeyPredicate<'_
     Ok(match condition.split_once('=').unwrap_or_default() {
         ("owner", name) => Box::new(move |key| key.is_owned_by(name)),
         ("shared", name) => Box::new(move |key| key.is_shared_with(name)),
-        // `count` applies to the whole set of matches, so every individual key passes it.
+        // `count` limits the number of matches, which `has_key_with` checks. It filters out no
+        // keys.
         ("count", count) if count.parse::<usize>().is_ok() => Box::new(|_| true),
         ("quorum", value) => Box::new(move |key| value.parse() == Ok(key.quorum.usage)),
         _ => {

@@ -10,7 +10,8 @@ use crate::host::{
     client::{config, install},
 };
 
-/// The sample keys in [`Preset::Keys`], in the syntax of [`from_description`].
+/// The sample keys in [`Preset::Keys`]. Each has the form `MATERIAL LABEL OWNER [NAME=VALUE]...`
+/// (see [`from_description`]).
 const KEYS: [&str; 7] = [
     "aes-1 card-data alice encrypt=true decrypt=true extractable=false",
     "aes-2 transport alice wrap=true unwrap=true shared=bob",

@@ -1,5 +1,5 @@
-//! Runs the AWS CLI as a program on an emulated machine, and supplies the AWS account and the
-//! user's `~/.aws` files.
+//! Runs the AWS CLI as a program on an emulated machine, with access to the simulated AWS account
+//! and the user's `~/.aws` files.
 
 use dojo_base::{
     console::Console,
@@ -119,15 +119,14 @@ impl Run for Aws {
     }
 }
 
-/// Returns `true` if a program gets credentials from an instance role and so needs no access key. A
-/// tool that a script runs directly is assumed to have a role.
+/// Returns `true` if the program can get AWS credentials from an IAM instance role, without an
+/// access key. A standalone tool (one that runs outside the emulated shell) always has a role.
 pub(super) fn has_role(context: &ProgramContext) -> bool {
     let account = lab_world(context.world).account();
     let instance_has_role = account.is_some_and(|account| account.has_role);
     context.is_standalone() || (context.machine == MachineId::Instance && instance_has_role)
 }
 
-/// Returns the path of a file in the current user's `~/.aws` directory.
 fn aws_file_path(name: &str, context: &ProgramContext) -> Path {
     context
         .machine()
@@ -148,8 +147,8 @@ fn read_aws_file(name: &str, context: &ProgramContext) -> String {
 
 /// Collects the AWS CLI's settings from `~/.aws` and the environment.
 fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
-    // Without a shell, use only the caller's environment. The emulated machine's own
-    // `AWS_DEFAULT_REGION` would override every profile.
+    // A standalone `aws` uses only the calling script's variables. The emulated machine sets
+    // `AWS_DEFAULT_REGION`, which would otherwise override the Region in the script's profiles.
     let value = |variable: &str| {
         if context.is_standalone() {
             caller_variables
@@ -179,8 +178,9 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
     }
 }
 
-/// Writes back the files that `aws configure` changed. The credentials file is written only in an
-/// emulated shell, because a script that runs `aws` directly could pass real access keys.
+/// Saves the files that `aws configure` changed. The credentials file is written only in an
+/// emulated shell. A script that runs `aws` directly could pass real access keys, and those must
+/// not end up in a state file.
 fn write_home(home: &Home, context: &mut ProgramContext) {
     write_aws_file("config", &home.config, context);
     if home.in_lab_shell {
@@ -188,7 +188,6 @@ fn write_home(home: &Home, context: &mut ProgramContext) {
     }
 }
 
-/// Writes a file in `~/.aws`, unless it already has this text.
 fn write_aws_file(name: &str, text: &str, context: &mut ProgramContext) {
     if text == read_aws_file(name, context) {
         return;

@@ -28,8 +28,8 @@ impl Run for CloudhsmMgmtUtil {
             .handle(event, &mut tool_context(context, &mut console));
         context.forward_output(console);
 
-        // Report the exit to lessons only if CMU started successfully. After a failed start, it has
-        // no servers.
+        // Report the exit only if CMU started successfully, so that a failed start can't satisfy a
+        // lesson goal about quitting CMU. The server list is empty after a failed start.
         if let Outcome::Exited(status) = outcome
             && !self.cmu.servers().is_empty()
         {

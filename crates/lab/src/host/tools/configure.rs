@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{explain_trust_anchor, lab_world_mut};
 use crate::host::ClientFiles;
 
-/// The `configure` program.
+/// The Client SDK 3 tool that writes HSM addresses to the daemon and CMU configuration files.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Configure;
 
@@ -124,8 +124,8 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
     update_config(world.instance.cmu_config(), text, context)
 }
 
-/// Returns `true` if `word` is all digits. A daemon ID becomes part of a path, so nothing else is
-/// allowed.
+/// Accepts only digits, because the ID is inserted into the `cluster.info` path and must not be
+/// able to redirect it.
 fn is_daemon_id(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
 }
@@ -157,7 +157,6 @@ fn validate_address(address: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Writes a configuration file and prints a confirmation.
 fn update_config(path: &str, text: String, context: &mut ProgramContext) -> Result<(), String> {
     write_config(path, text, context)?;
     context.print_line(&format!("Updating server config in {path}"));

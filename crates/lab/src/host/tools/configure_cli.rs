@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use super::{aws::has_role, lab_world_mut, try_print_version};
 use crate::host::{ClientPaths, client::config};
 
-/// The `configure-cli` program.
+/// The Client SDK 5 tool that sets CloudHSM CLI's HSM addresses, certificates, and logging options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ConfigureCli;
 
@@ -95,8 +95,8 @@ const REMOVE_CLUSTER: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// The tool's options (`docs/reference/cloudhsm-cli.md` §2.3). Options from later versions (section
-/// 16) come after the ones in the published usage text.
+/// The tool's options (`docs/reference/cloudhsm-cli.md` §2.3). Those in the published usage text
+/// come first, followed by ones added in later releases (section 16 of the same reference).
 pub static TABLE: CommandSpec = CommandSpec {
     name: "configure-cli",
     options: &[
@@ -185,9 +185,9 @@ impl SimpleProgram for ConfigureCli {
         }
 
         if let Some(cause) = diagnose_config(context) {
-            // In an emulated shell, rerunning this tool is how a learner repairs an invalid file.
-            // When a script runs the tool directly, the file could be the only copy of the script's
-            // settings, so leave it alone.
+            // In an emulated shell, replace the invalid file so that a learner can repair it by
+            // rerunning this tool. When a script runs the tool directly, leave the file alone,
+            // because it could hold the only copy of the script's settings.
             if context.is_standalone() {
                 context.console.notice(format!(
                     "{cause} Nothing was changed. Fix or delete the file, then try again."
@@ -390,11 +390,12 @@ fn change_clusters(
     Ok(())
 }
 
-/// Applies the options to one entry's `cluster` object. The file must have passed
-/// [`Config::parse`].
+/// Applies the options to one entry's `cluster` object. The file must already have been validated
+/// with [`Config::parse`], because indexing a JSON value of the wrong type panics.
 fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[String]) {
     if !addresses.is_empty() {
-        // A cluster ID from an earlier run might not match the new addresses.
+        // With `-a`, the addresses could belong to a different cluster, so drop any cluster ID that
+        // an earlier run saved.
         if matches.has("a")
             && let Some(fields) = cluster.as_object_mut()
         {

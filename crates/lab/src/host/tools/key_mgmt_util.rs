@@ -1,4 +1,5 @@
-//! Runs KMU as a program on an emulated machine, and supplies the state of the client daemon.
+//! Runs key_mgmt_util (KMU) as a program on an emulated machine and tells it whether the client
+//! daemon is running and connected.
 
 use std::ops::Range;
 
@@ -30,7 +31,8 @@ impl Run for KeyMgmtUtil {
         let mut console = Console::default();
         let has_no_shell = context.is_standalone();
         let world = lab_world_mut(context.world);
-        // When a script runs KMU directly, assume that the daemon is running.
+        // A script that runs KMU directly has no emulated shell in which to start the daemon, so
+        // assume that it's running.
         let daemon = daemon::select_cluster(world, has_no_shell, self.kmu.servers());
         let cannot_start =
             matches!(event, Event::Started(_)) && daemon == kmu::DaemonState::Disconnected;

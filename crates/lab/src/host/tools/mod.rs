@@ -92,7 +92,6 @@ impl Tool {
 
 const WRONG_WORLD: &str = "the HSM tools should only be installed in a lab's world";
 
-/// Downcasts the world that a program runs in to the lab's [`World`].
 fn lab_world(world: &dyn dojo_machine::World) -> &World {
     <dyn Any>::downcast_ref(world).expect(WRONG_WORLD)
 }
@@ -117,8 +116,9 @@ fn redact_passwords(tool: &dyn Interactive, line: &str, view: View) -> String {
         return secret::stand_in(&world.salt, line);
     }
 
-    // Learners sometimes type a password on its own because they expect a hidden prompt. Requiring
-    // a digit avoids redacting a command that happens to be someone's password.
+    // Learners sometimes type a password at the command prompt because they expect a hidden one.
+    // Redact it only if it has a digit and no underscore or space. Otherwise, it could be a real
+    // command that happens to match someone's password, and redacting it would break replay.
     let word = line.trim();
     let cannot_be_command =
         word.contains(|c: char| c.is_ascii_digit()) && !word.contains(['_', ' ']);
@@ -129,8 +129,8 @@ fn redact_passwords(tool: &dyn Interactive, line: &str, view: View) -> String {
     secret::with_stand_ins(&world.salt, line, tool.password_ranges(line, view))
 }
 
-/// Explains what's wrong with the format of the client's `customerCA.crt`, if that's why the
-/// cluster doesn't accept it.
+/// Explains a format problem in the client's `customerCA.crt`. Returns `None` if the file is
+/// missing, is the correct trust anchor, or has no recognizable format problem.
 fn explain_trust_anchor(world: &World) -> Option<String> {
     let path = world.instance.flavour.customer_ca();
     let file = world.instance.read_file(path)?;
@@ -140,22 +140,22 @@ fn explain_trust_anchor(world: &World) -> Option<String> {
     diagnosis::explain(path, file, Expected::Certificate)
 }
 
-/// Handles `--version` for the 2026 release of a Client SDK 5 program. Returns `true` if it printed
-/// the version.
+/// Prints the version and returns `true` if the only argument is `--version` or `-V` and the
+/// machine has the 2026 release of Client SDK 5.
 fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramContext) -> bool {
     if !matches!(arguments, [only] if only == "--version" || only == "-V") {
         return false;
     }
     match context.machine().era.versions().client_sdk {
-        // The 2023 release handles `--version` through its own command table.
+        // The 2023 version number is in the tool's `CommandSpec`, so its parser prints that one.
         ClientSdk::V5_8 => return false,
         ClientSdk::V5_17 => context.print_line(&format!("{program} 5.17.2")),
     }
     true
 }
 
-/// Decodes the CloudHSM CLI variables that a machine stores alongside a process's environment.
-/// Corrupted data is treated as no variables.
+/// Decodes CloudHSM CLI's environment variables from the opaque `derived` value that the machine
+/// keeps for each process. Returns an empty environment if the value is invalid.
 pub fn decode_environment(derived: &Value) -> Environment {
     saved::from_value(derived).unwrap_or_default()
 }
