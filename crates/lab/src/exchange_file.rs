@@ -8,7 +8,6 @@ pub const PROGRAM: &str = "hsm-dojo";
 /// The size limit for a result, task, or lesson file, in bytes.
 pub const BYTES_MAX: usize = 12_000_000;
 
-/// The maximum number of characters that [`file_stem`] returns.
 const FILE_STEM_MAX: usize = 40;
 
 /// Decodes a text file and converts Windows line endings to `\n`. Editors and shells differ in the

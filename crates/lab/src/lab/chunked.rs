@@ -42,9 +42,11 @@ struct Head<S, T, O = Rc<CustomLesson>> {
     state: T,
     #[serde(default)]
     tally: Tally,
-    /// For each state, the newest sealed audit log chunk of each HSM.
+    /// For each state, a reference to each HSM's newest sealed (full and immutable) audit log
+    /// chunk, or `None` if the HSM doesn't have one yet.
     sealed: Vec<Vec<Option<ChunkKey>>>,
-    /// For each state, the key pages of each HSM. Omitted if no state has any keys.
+    /// For each state, references to the chunks that hold each HSM's keys. Omitted if no state has
+    /// any keys.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     keys: Vec<Vec<Vec<ChunkKey>>>,
     /// For each state, references to its backups, or `None` if they're small enough to stay inline.
@@ -88,7 +90,6 @@ impl<S, T> Head<S, T> {
         ChunkedSave { head, chunks }
     }
 
-    /// Moves the chunk references out of the head.
     fn take_detached(&mut self) -> Detached {
         Detached {
             sealed: std::mem::take(&mut self.sealed),
@@ -248,7 +249,6 @@ pub(super) fn needs_bundle(world: &World) -> bool {
         || nodes.any(|node| node.hsm().key_list().len() > PAGE_SIZE as usize)
 }
 
-/// Serializes a lab as a bundle, which is a head with its chunks embedded.
 pub(super) fn write_bundle(
     start: &Start,
     state: &State,
@@ -365,7 +365,8 @@ impl Lab {
     }
 }
 
-/// Returns `true` if `head` is the head of a chunked save whose chunks are stored separately.
+/// Returns `true` if `head` is a chunked save that needs separately stored chunks to load. Returns
+/// `false` for a self-contained save or invalid text.
 pub fn is_chunked(head: &str) -> bool {
     saved::parse(head).is_ok_and(|tree| {
         has_external_chunks(&tree) && read_head::<IgnoredAny, Rc<CustomLesson>>(&tree).is_ok()
@@ -378,7 +379,6 @@ fn is_head(tree: &Value) -> bool {
     })
 }
 
-/// Returns `true` if `tree` is a bundle, which is a head with its chunks embedded.
 pub(super) fn is_bundle(tree: &Value) -> bool {
     is_head(tree) && tree.get("chunks").is_some()
 }

@@ -26,11 +26,12 @@ pub const CUSTOM_ID_PREFIX: &str = "own-";
 /// its own and one inside the lab.
 const BYTES_MAX: usize = 1_000_000;
 
-/// The nesting limit for a custom lesson's JSON. The records that embed it add a few more levels.
+/// The nesting limit for a custom lesson's JSON. It's lower than the parser's limit to leave room
+/// for the extra levels added when a saved lab or result embeds the lesson.
 const DEPTH_MAX: usize = 100;
 
-/// The limit on a custom lesson's steps, and also on its scripted changes. Each line of a scripted
-/// command sequence counts as one change.
+/// The maximum number of steps in a custom lesson. The same limit applies separately to its world
+/// changes, where each line in a `typed` list counts as one change.
 const ITEMS_MAX: usize = 200;
 
 /// A validated custom lesson or task. A task is a lesson that starts from a snapshot of its
@@ -38,7 +39,8 @@ const ITEMS_MAX: usize = 200;
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "Value")]
 pub struct CustomLesson {
-    /// The original JSON. It's saved unchanged, so the ID stays the same across releases.
+    /// The original JSON. The ID is its digest, so it's saved as is. Reserializing the parsed
+    /// lesson in a later release could produce different JSON and change the ID.
     json: Value,
     lesson: Rc<Lesson>,
     preset: Preset,

@@ -88,8 +88,8 @@ pub enum Input {
         /// The new contents, or `None` to delete the file.
         text: Option<String>,
     },
-    /// The response to an effect that requested a file operation: the file's contents for a read,
-    /// its hash for a digest, or no bytes for a write.
+    /// The result of a file operation that the lab requested. The bytes are the file's contents for
+    /// a read, its hash for a digest request, and empty for a write.
     File(Result<Vec<u8>, FileFailure>),
     /// Delivers the output of a cryptographic job that the front end ran. It's ignored unless the
     /// terminal's program is still waiting for that job.
@@ -125,7 +125,6 @@ pub enum Input {
 }
 
 impl Input {
-    /// Classifies the input by who initiated it, for tracking lesson progress.
     pub(super) fn cause(&self) -> InputSource {
         match self {
             Self::Show(_) => InputSource::ShowMe,

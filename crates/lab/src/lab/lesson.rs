@@ -47,8 +47,8 @@ impl Lab {
         self.progress()?.current(self.lesson()?)
     }
 
-    /// Returns the lesson's [`Situation`] that currently applies to this terminal, meaning that the
-    /// step's normal solution won't work. Returns `None` if the learner is on track.
+    /// Returns the [`Situation`] that keeps the current step's usual solution from working in this
+    /// terminal, or `None` if the learner is on track.
     pub fn situation(&self, terminal: TerminalId) -> Option<&Situation> {
         self.lesson()?
             .situation(self.current_step()?, &self.state.scene(terminal))
@@ -79,8 +79,8 @@ impl Lab {
         guide.next_line(self.lesson()?, step, &self.state.scene(terminal))
     }
 
-    /// Returns `true` if the current step's goal is met, and the learner only has to confirm it
-    /// with [`Input::Check`].
+    /// Returns `true` if the current step's goal is met and the learner only has to confirm it with
+    /// [`Input::Check`].
     pub fn awaits_confirmation(&self, terminal: TerminalId) -> bool {
         let current = self.lesson().zip(self.current_step());
         current.is_some_and(|(lesson, step)| lesson.ends_on_confirmation(step))
@@ -112,8 +112,9 @@ impl Lab {
 
     /// Explains why the current step isn't complete, with one sentence per unmet condition.
     ///
-    /// The list is empty until the learner has tried the step, unless the learner `requested` the
-    /// explanation. During an exam, a request gets only a generic sentence.
+    /// `requested` is `true` if the learner asked for the explanation. Otherwise, the list is empty
+    /// until they've attempted the step. During an exam, the conditions aren't revealed: a request
+    /// gets one generic sentence, and there's no unprompted feedback.
     pub fn step_feedback(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
         let sentences = self.unmet_conditions(terminal, requested);
         if !self.is_exam() || sentences.is_empty() {
@@ -170,7 +171,8 @@ impl Lab {
         let lesson = self.lesson()?;
         let (name, password) = lesson.chosen_credentials.as_ref()?;
 
-        // A login command can also end with the password, but it doesn't set it.
+        // Look for a solution line that sets the password. `loginHSM` lines can end with the
+        // password too, so exclude them.
         let sets_password =
             |line: &String| line.ends_with(password) && !line.starts_with("loginHSM");
         let was_demonstrated = lesson.steps.iter().any(|step| {
@@ -214,7 +216,8 @@ impl Lab {
         }
     }
 
-    /// Updates the counters for a line that's about to be submitted.
+    /// Counts a line as a command, a learner-chosen passphrase, or a **Show me** line. Call this
+    /// before running the line, because the result depends on the current prompt.
     pub(super) fn count_line(&mut self, id: TerminalId, input: &Input) {
         let at_command = self
             .prompt(id)
@@ -315,8 +318,8 @@ impl Lab {
         effects
     }
 
-    /// Records the console's "not simulated" notices in the world, and returns a console with the
-    /// same contents.
+    /// Copies the console's "not simulated" notices into the world's log of unsupported calls. The
+    /// console is taken apart to read them, so this returns a rebuilt one with the same contents.
     fn record_unsupported(&mut self, console: Console) -> Console {
         let (effects, events) = console.into_parts();
         let mut console = Console::default();

@@ -77,7 +77,7 @@ impl From<&str> for ChunkKey {
 /// References to the data that was detached from one HSM.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HsmChunks {
-    /// The newest sealed chunk of the audit log.
+    /// The audit log's newest sealed (full and immutable) chunk, or `None` if there isn't one yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<ChunkKey>,
     /// The number of sealed audit log chunks, including old ones that were dropped from a state
@@ -94,7 +94,7 @@ pub struct HsmChunks {
 }
 
 impl HsmChunks {
-    /// Returns the chunk keys of the user pages and the key index.
+    /// Returns references to the chunks that store the HSM's users and its key index.
     pub fn users_and_keys(&self) -> impl Iterator<Item = &ChunkKey> {
         self.users
             .iter()
@@ -133,7 +133,8 @@ impl AccountChunks {
     }
 }
 
-// A chunk's first field identifies its kind, so the field order below is part of the saved format.
+// `references` and `is_log_chunk` identify a chunk's kind by its first JSON field, so don't reorder
+// the fields in the structs below.
 
 #[derive(Serialize, Deserialize)]
 struct LogChunk<E> {
@@ -193,7 +194,8 @@ impl LinkedLogChunk {
         })
     }
 
-    /// Returns `false` for a placeholder whose records haven't been loaded.
+    /// Returns `false` if this is an empty stand-in for a chunk that hasn't been loaded from
+    /// storage.
     fn is_in_memory(&self) -> bool {
         !self.events.events().is_empty()
     }
@@ -207,7 +209,7 @@ pub fn is_log_chunk(text: &str) -> bool {
 /// Returns the chunks that a chunk refers to directly, without parsing any pages or audit records.
 ///
 /// # Errors
-/// Fails if the chunk is a kind that has references and it's corrupted.
+/// Fails if the chunk is corrupted. Chunks that can't contain references aren't checked.
 pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError> {
     if let Some(rest) = text.strip_prefix(r#"{"previous":""#) {
         let (previous, _) = rest.split_once('"').ok_or_else(corrupted)?;

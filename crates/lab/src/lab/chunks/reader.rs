@@ -16,8 +16,8 @@ use super::{
 };
 use crate::lab::LoadError;
 
-/// Resolves references to chunks. An implementation may defer parsing keys and backups until
-/// they're used.
+/// Loads the data that chunk keys refer to. An implementation may defer parsing HSM keys and
+/// backups until they're used.
 ///
 /// Every method fails if a chunk that it reads is missing or corrupted.
 pub trait ChunkSource {
@@ -81,7 +81,7 @@ pub trait ChunkSource {
     }
 }
 
-/// Pairs each item with its saved reference. Fails if the number of items and references differs.
+/// Pairs each item with its saved reference. Fails unless there's exactly one reference per item.
 fn pair_up<T, R>(
     items: impl Iterator<Item = T>,
     references: &[R],
@@ -108,7 +108,7 @@ pub struct ChunkReader<'a> {
 }
 
 impl<'a> ChunkReader<'a> {
-    /// Creates a reader that gets the text of each chunk from `text`.
+    /// Creates a reader. `text` looks up a chunk in storage and returns `None` if it's missing.
     pub fn new(text: impl Fn(&ChunkKey) -> Option<String> + 'a) -> Self {
         Self {
             text: Box::new(text),
@@ -128,7 +128,6 @@ impl<'a> ChunkReader<'a> {
         parse(key, &self.fetch(key)?)
     }
 
-    /// Returns the chunks that a chunk refers to directly.
     pub(in crate::lab) fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, LoadError> {
         references(key, &self.fetch(key)?)
     }

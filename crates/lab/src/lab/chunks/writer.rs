@@ -23,14 +23,14 @@ use crate::lab::LoadError;
 #[derive(Debug, Default)]
 pub struct ChunkWriter {
     logs: BTreeMap<ChunkKey, LinkedLogChunk>,
-    /// Log chunks by their address in memory. Holding on to each one keeps its address from being
-    /// reused.
+    /// Log chunks indexed by memory address, to recognize a chunk without hashing it again. Each
+    /// entry holds an `Rc` to its chunk, so the address can't be reused for a different one.
     logs_by_address: BTreeMap<*const AuditChunk, (ChunkKey, LinkedLogChunk)>,
     user_pages: Pages<User>,
     key_pages: Pages<Key>,
-    /// Key indexes, backups, and backup lists.
+    /// The cached chunks that refer to other chunks: key indexes, backups, and backup lists.
     branches: BTreeMap<ChunkKey, Branch>,
-    /// Chunks that are already in storage, along with every chunk that they refer to.
+    /// The keys of chunks known to be in storage. Everything that they refer to is stored too.
     stored: BTreeSet<ChunkKey>,
 }
 
@@ -42,7 +42,8 @@ struct Branch {
 }
 
 impl ChunkWriter {
-    /// Returns the text of a chunk from a recent save, if its data is in memory.
+    /// Returns a cached chunk's JSON text. Returns `None` if the chunk isn't cached or is an audit
+    /// log chunk whose records were never loaded.
     pub fn text(&self, key: &ChunkKey) -> Option<String> {
         if let Some(linked) = self.logs.get(key) {
             linked.is_in_memory().then(|| linked.text())
@@ -94,7 +95,7 @@ impl ChunkWriter {
         found.into_iter().collect()
     }
 
-    /// Returns the chunks that a cached chunk refers to directly.
+    /// Returns a chunk's direct references. The list is empty if the chunk isn't cached.
     fn references(&self, key: &ChunkKey) -> Vec<ChunkKey> {
         if let Some(branch) = self.branches.get(key) {
             branch.references.clone()
@@ -126,7 +127,8 @@ impl ChunkWriter {
         chunks
     }
 
-    /// Moves an account's backups, and the data of the HSMs it's still creating, into chunks.
+    /// Moves an account's backups into chunks, along with the initial contents of any HSMs that are
+    /// still being created.
     pub fn detach_account(&mut self, account: &mut Account) -> AccountChunks {
         let backups = std::mem::take(&mut account.backups);
         AccountChunks {
