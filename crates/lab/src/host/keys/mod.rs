@@ -97,8 +97,7 @@ fn parse_condition(condition: &str, hsm_type: HsmType) -> Result<KeyPredicate<'_
     Ok(match condition.split_once('=').unwrap_or_default() {
         ("owner", name) => Box::new(move |key| key.is_owned_by(name)),
         ("shared", name) => Box::new(move |key| key.is_shared_with(name)),
-        // `count` limits the number of matches, which `has_key_with` checks. It filters out no
-        // keys.
+        // Every key passes `count`. It's a minimum number of matches, checked in `has_key_with`.
         ("count", count) if count.parse::<usize>().is_ok() => Box::new(|_| true),
         ("quorum", value) => Box::new(move |key| value.parse() == Ok(key.quorum.usage)),
         _ => {
