@@ -70,7 +70,7 @@ const RUN_JOB: Option<fn(&Job) -> JobOutput> = None;
 pub struct Lab {
     start: Start,
     lesson: Option<Rc<Lesson>>,
-    /// Set if the lesson isn't in the catalog, in which case it's saved with the lab.
+    /// A lesson that isn't built in. A saved lab embeds it, since it can't be looked up by ID.
     custom_lesson: Option<Rc<CustomLesson>>,
     state: State,
     history: UndoHistory,
@@ -169,7 +169,7 @@ impl Lab {
         Vec::new()
     }
 
-    /// Handles an input that advances the clock and is checked against the lesson.
+    /// Advances the clock to `at`, handles the input, and then checks the lesson's goals.
     fn advance(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         let mut console = Console::default();
         let input = self.filter_input(input, &mut console);
@@ -203,8 +203,8 @@ impl Lab {
         effects
     }
 
-    /// Rejects an invalid line or, during an exam, a request for help. Prints a notice that
-    /// explains why and returns a no-op input instead. Any other input is returned unchanged.
+    /// Replaces an invalid line, or a request for help during an exam, with a no-op input and
+    /// prints a notice explaining why. Any other input is returned unchanged.
     fn filter_input(&self, input: Input, console: &mut Console) -> Input {
         if let Input::Line(line) | Input::Show(line) = &input
             && let Some(error) = LineError::check(terminals::first_line(line))
@@ -246,7 +246,8 @@ impl Lab {
     }
 
     /// Returns the effects that a front end needs when it starts displaying a terminal, such as the
-    /// current prompt. If the lesson is at a dead end, the coach note about it is repeated.
+    /// current prompt. If the lesson can no longer be completed, they include the coach note that
+    /// explains why (except during an exam).
     pub fn resume(&self, terminal: TerminalId) -> Vec<Effect> {
         let mut effects = Vec::new();
         if let Some(note) = self.dead_end(terminal)

@@ -1,7 +1,7 @@
 //! Recording and replaying attempts at a lesson.
 //!
 //! Replaying an attempt's inputs in a new lab with the same [`Start`] reproduces its outcome.
-//! **Start over** begins a new attempt, and undoing that choice resumes the previous one.
+//! **Start over** begins a new attempt, and undoing it resumes the previous attempt.
 
 use std::{collections::BTreeSet, rc::Rc};
 
@@ -24,7 +24,7 @@ use crate::{
     host::{MachineId, Session},
 };
 
-/// A recording of one try at a lesson, with everything that's needed to replay it.
+/// A recording of one attempt at a lesson, with everything needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Attempt {
     /// The parameters for creating a fresh lab in which to replay the inputs.
@@ -37,8 +37,8 @@ pub struct Attempt {
     pub outcome: Outcome,
 }
 
-/// A summary of how far an attempt has gotten. A reopened lab compares outcomes to find the attempt
-/// that it should resume.
+/// A summary of an attempt's progress. When a saved lab is reopened, it resumes recording the
+/// attempt whose outcome matches its own.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outcome {
     /// The lab time at which the summary was taken.
@@ -50,7 +50,7 @@ pub struct Outcome {
     pub completed_steps: BTreeSet<String>,
 }
 
-/// One entry in an attempt's recording: an input, with its timing and its terminal.
+/// One entry in an attempt's recording: an input, when it arrived, and which terminal received it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RecordingEntry {
     /// The lab time since the previous input finished, in microseconds.
@@ -116,8 +116,8 @@ impl Attempt {
     /// hundred.
     pub const INPUTS_MAX: usize = 20_000;
 
-    /// The approximate size limit for one attempt's saved inputs, in bytes. Everything in browser
-    /// storage has to fit in about 5 MB.
+    /// The approximate size limit for one attempt's saved inputs, in bytes. Attempts share about
+    /// 5 MB of browser storage with everything else that the web app saves.
     const BYTES_MAX: usize = 300_000;
 
     /// Counts the inputs in a recording, including repeats.
@@ -142,7 +142,7 @@ impl Attempt {
             return false;
         };
 
-        // This attempt may have added repeats to the entry that `other` ends with.
+        // The last entry in `other` may have a higher repeat count in this attempt.
         let with_same_repeats = RecordingEntry {
             repeats: last.repeats,
             ..RecordingEntry::clone(counterpart)
@@ -219,8 +219,8 @@ impl Lab {
     }
 
     /// Turns on recording for a reopened lab, resuming the attempt in `earlier` that led to its
-    /// current state. If there's no such attempt, it begins a new one that's marked as having
-    /// missing inputs. Attempts that belong to other labs are ignored.
+    /// current state. If there's no such attempt, this begins a new one and marks it as missing
+    /// some inputs. Attempts that belong to other labs are ignored.
     pub fn resume_recording(&mut self, mut earlier: Vec<Rc<Attempt>>) {
         earlier.retain(|attempt| attempt.start == self.start);
         self.attempts = earlier;
@@ -241,8 +241,9 @@ impl Lab {
             .map(|progress| progress.done().clone())
             .unwrap_or_default();
 
-        // Ending an exam implies **I'm done**. Time can run out while the web app is closed, so
-        // count a step as complete as soon as it needs nothing but that confirmation.
+        // Ending an exam counts as choosing **I'm done**. But an exam can time out while the web
+        // app is closed, when no input can be recorded. So treat the current step as complete as
+        // soon as that confirmation is all it needs.
         if let Some(step) = self.current_step()
             && self.is_exam()
             && self
@@ -304,7 +305,8 @@ impl Lab {
             self.resume_attempt(self.attempts.len() - 1);
         }
 
-        // Terminals opened in the attempt being left stay open, so replay has to open them too.
+        // Terminals can stay open across the switch. Record each extra one as newly opened, so that
+        // it also exists when this attempt is replayed on its own.
         for id in self.terminals().skip(1).collect::<Vec<_>>() {
             let is_connected = self
                 .session(id)
@@ -376,8 +378,8 @@ impl Lab {
             (Input::Undo, _) => undo_or_redo(self.history.next_undo(), RecordedInput::Undo),
             (Input::Redo, _) => undo_or_redo(self.history.next_redo(), RecordedInput::Redo),
             (Input::Reset, _) => RecordedInput::Leave,
-            // A terminal is recorded when it actually opens or closes. Drafts and replaced worlds
-            // aren't replayed.
+            // `open_terminal` and `close_terminal` record their own entries, and only if they
+            // succeed. Drafts and world replacements aren't replayed.
             (
                 Input::OpenTerminal
                 | Input::CloseTerminal
@@ -408,7 +410,6 @@ impl Lab {
         }
     }
 
-    /// Updates the current attempt's outcome to match the lab's state.
     pub(super) fn record_outcome(&mut self) {
         if let Some(mut attempt) = self.attempts.pop() {
             Rc::make_mut(&mut attempt).outcome = self.outcome();
@@ -425,7 +426,7 @@ impl Lab {
     }
 
     /// Replays a recorded input once, regardless of its repeat count. For [`RecordedInput::Job`],
-    /// the caller runs the [awaited job](Lab::awaited_job) and passes it with its output in `job`.
+    /// run the [awaited job](Lab::awaited_job) first and pass both the job and its output in `job`.
     pub fn replay(
         &mut self,
         recorded: &RecordingEntry,

@@ -24,10 +24,11 @@ use crate::{
 pub const SAVE_FORMAT: u32 = 1;
 
 /// The format version of a lab whose audit logs and keys are saved as separate chunks. The main
-/// document, called the head, refers to them by key.
+/// document, called the head, refers to each chunk by its `ChunkKey`.
 pub(super) const CHUNKED_FORMAT: u32 = 2;
 
-/// The latest format version. It extends [`CHUNKED_FORMAT`] with chunked backups and bundles.
+/// The latest format version. Unlike [`CHUNKED_FORMAT`], it also saves backups as chunks and allows
+/// bundles, which embed all of a lab's chunks in its main document.
 pub(super) const BACKUPS_FORMAT: u32 = 3;
 
 /// The saved form of a lab without chunks. `T` is either one state or an undo history.
@@ -37,7 +38,7 @@ struct Saved<S, T> {
     format: u32,
     start: S,
     state: T,
-    /// Absent in labs that the earliest releases saved.
+    /// Missing from labs saved by the earliest releases.
     #[serde(default)]
     tally: Tally,
     /// The lesson itself, if it isn't in the catalog.
@@ -68,7 +69,7 @@ pub enum LoadError {
     NotALab,
     /// The text is only the main document (the head) of a lab whose chunks are stored separately.
     MissingChunks,
-    /// The lab was saved by a newer release, in this format version.
+    /// The lab was saved by a newer release. Contains its format version.
     NewerFormat(u32),
     /// The lab is corrupted. The string describes the problem.
     Corrupted(String),
@@ -266,9 +267,9 @@ impl Lab {
         )
     }
 
-    /// Returns a one-time warning if an earlier release may have damaged this lab's files or shell
-    /// state. Those releases masked anything that looked like a password when saving. Later calls
-    /// return `None`.
+    /// Returns a warning if this lab's files or shell state may have been damaged by an earlier
+    /// release, which masked anything that looked like a password when saving. Only the first call
+    /// can return the warning.
     pub fn take_mask_notice(&mut self) -> Option<String> {
         for snapshot in self.history.snapshots_mut() {
             if !snapshot.state.world.whole {
@@ -303,8 +304,8 @@ impl Lab {
         ))
     }
 
-    /// Replaces the undo history with one that [`Lab::save_undo_history`] saved. A history that's
-    /// older than the lab is ignored.
+    /// Replaces the undo history with the output of [`Lab::save_undo_history`]. The history is
+    /// ignored if the lab has been used since it was saved.
     ///
     /// # Errors
     /// Fails without changing anything if the history is invalid or belongs to another lab.
@@ -323,8 +324,8 @@ impl Lab {
         if *start != self.start {
             return Err(corrupted("the undo history belongs to another lab"));
         }
-        // A different tally means that the lab has moved on since the history was saved, so undo
-        // would skip commands. Histories from the earliest releases have no tally to compare.
+        // The tally counts commands and elapsed time, so a mismatch means that the history is stale
+        // and undo could skip commands. Histories from the earliest releases have no tally.
         if *tally != self.tally && *tally != Tally::default() {
             return Ok(());
         }

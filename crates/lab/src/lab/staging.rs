@@ -33,8 +33,9 @@ const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
 /// Applies the lesson's changes that are due.
 ///
-/// `is_due` receives the ID of the step that triggers a change, or `None` for a change at the start
-/// of the lesson. A change is skipped if `is_completed` returns `true` for its `until` step.
+/// `is_due` is called with the ID of the step that triggers each change, or with `None` for a
+/// change at the start of the lesson. `is_completed` is called with a step ID. A change is skipped
+/// if its `until` step, which would end it, is already completed.
 pub(super) fn apply_due(
     lesson: &Lesson,
     is_due: impl Fn(Option<&str>) -> bool,
@@ -50,7 +51,7 @@ pub(super) fn apply_due(
     }
 }
 
-/// Clears any remaining scripted faults whose `until` step has been completed.
+/// Clears the faults that the lesson scheduled to last until a step that's now completed.
 pub(super) fn clear_step_faults(
     lesson: &Lesson,
     is_completed: impl Fn(&str) -> bool,
@@ -83,8 +84,8 @@ pub enum StagingError {
     LoginRejected(String),
     /// This string isn't a valid key description.
     InvalidKey(String),
-    /// An HSM rejected the key with this description, because the owner doesn't exist or the HSM is
-    /// full.
+    /// An HSM rejected the key because its owner doesn't exist or the HSM is full. Contains the key
+    /// description.
     KeyRejected(String),
     /// A prerequisite of this cluster setup stage is missing.
     Stage(Stage),
@@ -288,8 +289,8 @@ fn change_user(
 /// Runs commands on the client instance as if someone else had typed them. Programs that are still
 /// running afterward keep their HSM sessions.
 ///
-/// The commands have no access to the HSMs' certificates, so a lab's starting state doesn't depend
-/// on what the web app has downloaded.
+/// The commands have no access to the HSMs' certificates. The web app downloads those separately,
+/// and a lab's starting state must not depend on whether they've arrived yet.
 fn run_script(lines: &[String], world: &mut World) {
     let mut session = Session::shell(Client::ELSEWHERE, MachineId::Instance, world);
     for line in lines {

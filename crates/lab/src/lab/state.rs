@@ -66,7 +66,7 @@ impl Start {
         }
     }
 
-    /// Sets the initial lab time to the real date `today`, in Unix seconds. This only applies to
+    /// Sets the initial lab time to the real date `today`, in Unix seconds. This applies only to
     /// [`Preset::EmptyAccount`] without a fixed clock. Any other lab starts at its default time.
     #[must_use]
     pub fn with_real_date(self, today: u64) -> Self {
@@ -77,7 +77,6 @@ impl Start {
         Self { begins, ..self }
     }
 
-    /// Panics unless the ID of `lesson` matches `self.lesson`.
     pub(super) fn assert_lesson_matches(&self, lesson: Option<&Lesson>) {
         let id = lesson.map(|lesson| lesson.id.as_str());
         assert!(
@@ -87,7 +86,6 @@ impl Start {
         );
     }
 
-    /// Builds the initial state, including the lesson's initial changes.
     pub(super) fn initial_state(&self, lesson: Option<&Lesson>) -> State {
         let software = lesson
             .and_then(|lesson| Software::find(&lesson.client))
@@ -120,8 +118,8 @@ impl Start {
     }
 }
 
-/// The exclusive upper bound for terminal IDs in a saved lab. Nobody can open this many terminals,
-/// so the next ID is always free and never collides with [`Client::ELSEWHERE`].
+/// The exclusive upper bound for terminal IDs in a saved lab. It leaves plenty of room for new
+/// terminals, whose IDs must not overflow or collide with [`Client::ELSEWHERE`] (`u32::MAX`).
 const TERMINAL_LIMIT: TerminalId = 1 << 31;
 
 /// Everything that undo restores. Cloning is cheap, because HSMs are copy-on-write.
@@ -144,7 +142,7 @@ impl State {
         }
     }
 
-    /// Returns the view of the world and one terminal that lesson goals are evaluated against.
+    /// Returns the context for evaluating lesson goals: the world and the session in terminal `id`.
     pub fn scene(&self, id: TerminalId) -> Scene<'_> {
         Scene {
             world: &self.world,
@@ -193,7 +191,8 @@ impl State {
     }
 
     /// Opens every terminal that exists in `other` but not in `self`, so that undo never closes a
-    /// terminal. Each gets a fresh shell, because its running programs are part of `other`.
+    /// terminal. Each gets a fresh shell, because the programs it was running depend on the world
+    /// in `other`.
     pub fn reopen_terminals(&mut self, other: &Self) {
         for (id, session) in &other.sessions {
             if let Some(reopened) = session.reopened(&self.world) {

@@ -36,7 +36,7 @@ impl Lab {
         self.session(terminal)?.prompt(&self.state.world)
     }
 
-    /// Returns the file that a program in this terminal has opened in the front end's editor.
+    /// Returns the file being edited in this terminal, or `None` if no editor is open.
     pub fn editing(&self, terminal: TerminalId) -> Option<EditRequest> {
         self.session(terminal)?.edit_request(&self.state.world)
     }
@@ -99,7 +99,7 @@ impl Lab {
 
     /// Opens a new terminal with [`Input::OpenTerminal`] and returns its ID.
     pub fn open_shell(&mut self) -> TerminalId {
-        // This never saturates, because `State::is_valid` rejects saved labs with huge IDs.
+        // The addition never saturates, because `State::is_valid` limits the IDs in a saved lab.
         let id = self
             .terminals()
             .last()
@@ -155,8 +155,8 @@ impl Lab {
             !runs_tool && is_idle != is_answer
         };
 
-        // If several programs are prompting, prefer the newest terminal, which has the most
-        // recently started program.
+        // Try `terminal` first and then the others from newest to oldest, because an answer is
+        // most likely meant for the most recently started program.
         let open_terminals: Vec<_> = self.terminals().collect();
         let target = [terminal]
             .into_iter()
@@ -184,13 +184,12 @@ impl Lab {
         }
     }
 
-    /// Ends the HSM sessions of every client for which `alive` returns `false`. The simulated
-    /// sessions of [`Client::ELSEWHERE`] stay open.
+    /// Ends the HSM sessions of every client for which `alive` returns `false`. Sessions that
+    /// simulate a login from another machine ([`Client::ELSEWHERE`]) always stay open.
     pub fn drop_lost_clients(&mut self, alive: impl Fn(Client) -> bool) {
         self.state.world.drop_lost_clients(alive);
     }
 
-    /// Passes an input to the foreground program in a terminal.
     pub(super) fn pass_to_program(&mut self, id: TerminalId, input: Input, console: &mut Console) {
         self.snapshot_before_command(id, &input);
         self.count_line(id, &input);
@@ -298,7 +297,6 @@ impl Lab {
         self.push_undo(label);
     }
 
-    /// Formats a command line for the undo history, with passwords masked and long lines truncated.
     fn undo_label(&self, id: TerminalId, line: &str) -> String {
         let echo = self
             .session(id)
@@ -327,7 +325,6 @@ pub(super) fn first_line(line: &str) -> &str {
     line.split('\n').next().unwrap_or_default()
 }
 
-/// Escapes the control characters in echoed text.
 fn visible(text: Text) -> Text {
     let mut escaped = Text::default();
     for span in text.0 {

@@ -14,8 +14,8 @@ use crate::course::{Counter, Tally};
 /// The maximum number of commands that can be undone.
 const UNDO_MAX: usize = 100;
 
-/// The memory budget for undo snapshots, in bytes, not counting data that they share with the
-/// current state. The newest snapshot is always kept.
+/// The memory budget for undo snapshots, in bytes. Data shared between snapshots isn't counted. The
+/// newest snapshot is always kept, even if it exceeds the budget.
 const BYTES_MAX: usize = 16_000_000;
 
 /// The state before a command (for undo) or after it (for redo), labeled with that command.
@@ -49,7 +49,6 @@ pub(super) struct UndoHistory {
 }
 
 impl UndoHistory {
-    /// Pushes a snapshot onto the undo stack and clears the redo stack.
     fn push(&mut self, label: String, state: &State, tally: Option<Tally>) {
         if self.undo.len() == UNDO_MAX {
             self.undo.remove(0);
@@ -65,7 +64,6 @@ impl UndoHistory {
         self.enforce_memory_limit();
     }
 
-    /// Drops the oldest undo snapshots until the rest fit in [`BYTES_MAX`].
     fn enforce_memory_limit(&mut self) {
         let mut bytes = 0;
         let newest_to_drop = self.undo.windows(2).rposition(|pair| {
@@ -77,22 +75,18 @@ impl UndoHistory {
         }
     }
 
-    /// Returns the snapshot that undo would restore.
     pub fn next_undo(&self) -> Option<&Snapshot> {
         self.undo.last()
     }
 
-    /// Returns the snapshot that redo would restore.
     pub fn next_redo(&self) -> Option<&Snapshot> {
         self.redo.last()
     }
 
-    /// Iterates over the undo stack and then the redo stack.
     pub fn snapshots(&self) -> impl Iterator<Item = &Snapshot> {
         self.undo.iter().chain(&self.redo)
     }
 
-    /// Iterates mutably over the undo stack and then the redo stack.
     pub fn snapshots_mut(&mut self) -> impl Iterator<Item = &mut Snapshot> {
         self.undo.iter_mut().chain(&mut self.redo)
     }

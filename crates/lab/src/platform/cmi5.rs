@@ -42,7 +42,7 @@ impl Launch {
     }
 
     /// Returns a stable identifier for the learner. It's based on their account if possible, so
-    /// that it survives a change of display name.
+    /// that it doesn't change when their display name does.
     pub fn learner(&self) -> String {
         let actor = saved::parse(&self.actor).unwrap_or_default();
         let account = &actor["account"];
@@ -98,7 +98,8 @@ impl LaunchData {
     /// Returns the verbs that still need to be sent to report the lesson's outcome. The list is
     /// empty until the lesson is complete.
     ///
-    /// `failed` is never sent after `passed`, and it's repeated only if the learner finishes again.
+    /// `failed` is never sent after `passed`. Until then, it's sent once each time the learner
+    /// finishes with a failing score.
     pub fn pending_verbs(&self, report: &Report) -> Vec<Verb> {
         let Some(passed) = report.has_passed(self.mastery()) else {
             return Vec::new();
@@ -236,8 +237,8 @@ impl Statement {
 
 /// Issues the timestamps for one session.
 ///
-/// Timestamps define the order of statements (cmi5 section 9.3), so each is later than the one
-/// before, even within one millisecond or after the computer's clock is set back.
+/// Timestamps define the order of statements (cmi5 section 9.3), so they must strictly increase,
+/// even if two are issued in the same millisecond or the computer's clock is set back.
 #[derive(Clone, Debug, Default)]
 pub struct Timestamps {
     last_millis: u64,
@@ -297,7 +298,6 @@ pub fn closing_record<'a>(report: &'a Report, statements: &[Statement]) -> Optio
         .find(|record| statement_bytes + record.len() <= MAX_CLOSING_BYTES)
 }
 
-/// Builds the fields that every statement has.
 fn base_statement(
     verb: Verb,
     id: &str,
@@ -371,7 +371,7 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
     context
 }
 
-/// Derives a UUID from the hash of `text`, formatted as a random (version 4) UUID.
+/// Derives a deterministic UUID from the hash of `text`. It's formatted as a version 4 UUID.
 fn derive_uuid(text: &str) -> String {
     let mut bytes = [0; 16];
     bytes.copy_from_slice(&Sha256::digest(text)[..16]);

@@ -7,7 +7,7 @@ use crate::{
     view,
 };
 
-/// The longest description that SCORM 2004 platforms are required to store.
+/// The description length that every SCORM 2004 platform must support. Longer text is truncated.
 const MAX_TEXT_CHARS: usize = 250;
 
 const ELLIPSIS: &str = "...";
@@ -27,7 +27,8 @@ pub struct Interaction {
 }
 
 impl Interaction {
-    /// Lists the mistakes in the lab's current attempt, followed by its drill if that's complete.
+    /// Lists the mistakes in the lab's current attempt. If the lesson is a completed drill, the
+    /// list ends with the drill's outcome.
     pub fn from_lab(lab: &Lab) -> Vec<Self> {
         let Some(lesson) = lab.lesson() else {
             return Vec::new();

@@ -1,8 +1,8 @@
 //! Compresses saved labs so that they fit in a learning platform's storage or in a link.
 //!
-//! The format is raw DEFLATE with a preset dictionary. The dictionary is emulated: `pack`
-//! compresses it ahead of the data but omits it from the output, and `unpack` prepends it again
-//! before decompressing.
+//! The format is raw DEFLATE with a preset dictionary. `miniz_oxide` has no API for preset
+//! dictionaries, so `pack` compresses the dictionary ahead of the data and omits it from the
+//! output, and `unpack` prepends it again before decompressing.
 
 use dojo_base::saved;
 use miniz_oxide::{
@@ -20,8 +20,9 @@ const RAW_WINDOW_BITS: i32 = -15;
 /// The first byte of an uncompressed DEFLATE block that isn't the last in its stream.
 const STORED_BLOCK_HEADER: u8 = 0;
 
-/// The preset compression dictionary, which is the JSON of a newly started lab. It shrinks the
-/// output to about a quarter of its size. Changing it would make all existing data unreadable.
+/// The preset compression dictionary, which is the JSON of a newly started lab. With it, the output
+/// is about a quarter of the size it would otherwise be. Changing the dictionary would make all
+/// previously packed data unreadable.
 const DICTIONARY: &[u8] = include_bytes!("sample.json");
 
 /// Compresses `text` into bytes that only [`unpack`] can read.

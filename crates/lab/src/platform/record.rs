@@ -12,7 +12,6 @@ use crate::{
     lab::Lab,
 };
 
-/// The current version of the saved format.
 const FORMAT: u32 = 1;
 
 /// A learner's best progress in a lesson across all attempts. Undoing or starting over never
@@ -26,7 +25,7 @@ pub struct Record {
     /// their record, and the replacement gets a different number.
     #[serde(rename = "enrolment")]
     enrollment: u64,
-    /// Increases with each learner action, which shows which of two copies is newer.
+    /// Incremented on each learner action. Of two copies, the one with the higher value is newer.
     revision: u64,
     /// The IDs of the completed steps. The value is `true` if the learner has ever completed the
     /// step without **Show me**.
@@ -42,13 +41,14 @@ pub struct Record {
     /// The number of times that the learner has finished the lesson.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     finishes: u32,
-    /// Whether the lesson was complete when the lab was last observed.
+    /// Whether the lesson was complete at the last call to `observe`.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     is_finished: bool,
 }
 
 impl Record {
-    /// Creates an empty record. `enrollment` should differ from that of any earlier record.
+    /// Creates an empty record. `enrollment` identifies the learner's enrollment, so use a number
+    /// that no earlier record has used.
     pub fn new(enrollment: u64) -> Self {
         Self {
             format: FORMAT,
@@ -176,7 +176,6 @@ impl Record {
     }
 }
 
-/// Returns the percentage of the lesson's required steps whose IDs satisfy `predicate`.
 fn percent_of_required_steps(lab: &Lab, predicate: impl Fn(&str) -> bool) -> u8 {
     let Some(lesson) = lab.lesson() else {
         return 0;
@@ -207,7 +206,7 @@ fn pack(text: &str) -> String {
 /// would otherwise be longer than `max_chars`.
 pub fn write(record: &Record, lab: &str, max_chars: usize) -> String {
     let record_json = saved::write(record);
-    // Both are compact JSON, so a line break can separate them.
+    // Compact JSON never contains a line break, so one is safe to use as the separator.
     let with_lab = pack(&format!("{record_json}\n{lab}"));
     if with_lab.len() <= max_chars {
         with_lab

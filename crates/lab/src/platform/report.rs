@@ -12,12 +12,12 @@ pub struct Report {
     pub progress: u8,
     /// The best score as a percentage, or `None` if the lesson isn't complete yet.
     pub score: Option<u8>,
-    /// The current step's ID. It's `end` if no steps remain, because some platforms reject an empty
-    /// string.
+    /// The current step's ID, or `end` if no steps remain. It's never empty, because some platforms
+    /// reject an empty string.
     pub step: String,
     /// The encoded [`Record`], including the lab if it fits within the standard's limit.
     pub record: String,
-    /// The encoded [`Record`] alone, as a fallback for when there's less room.
+    /// The encoded [`Record`] without the lab, for use when `record` is too large to send.
     pub record_without_lab: String,
     /// The key used to track whether a failing result has been sent. See [`Record::failure_key`].
     pub failure_key: String,
@@ -57,8 +57,8 @@ impl Report {
     }
 }
 
-/// Formats a percentage as a fraction, such as `0.75`. This avoids floating-point formatting, which
-/// would make the web app larger.
+/// Formats a percentage as a decimal, such as `0.75` for 75. It uses integer arithmetic to keep
+/// Rust's floating-point formatting code out of the web app's download.
 pub fn fraction(percent: u8) -> String {
     format!("{}.{:02}", percent / 100, percent % 100)
 }

@@ -65,8 +65,10 @@ impl Edition {
 
     /// Returns the names and values of the data model elements to set for `report`.
     ///
-    /// The attempt is normally suspended, so that the learner resumes it and the platform keeps the
-    /// best score. A failing result ends the attempt, so that the next launch starts a new one.
+    /// `mastery` is the passing score, from 0 to 1, if the platform sets one.
+    ///
+    /// The attempt is normally marked as suspended, so that the next launch resumes it and the
+    /// platform keeps the best score. After a failing result, the next launch is a new attempt.
     pub fn report_elements(
         self,
         report: &Report,

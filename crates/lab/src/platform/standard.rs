@@ -34,7 +34,7 @@ impl Standard {
         match self {
             Self::Scorm(Edition::Scorm12) => 4_096,
             Self::Scorm(Edition::Scorm2004) => 64_000,
-            // A browser sends at most 64 KiB while a page closes, and the statements need room too.
+            // Browsers send at most 64 KiB while a page closes. Leave room for the xAPI statements.
             Self::Cmi5 => 48_000,
         }
     }

@@ -3,7 +3,7 @@
 //! The file is divided into sections, such as one field or one input. The checksum consists of a
 //! digest of all the sections together, plus a short digest of each one to locate a change.
 //!
-//! There's no secret key, so this detects edits by hand but not a forgery with a recomputed
+//! There's no secret key, so this detects manual edits but not a forgery with a recomputed
 //! checksum. Whitespace, field order, and the `version` fields aren't covered, so every release
 //! that writes this format computes the same checksum.
 
@@ -62,7 +62,8 @@ pub(super) fn first_change(tree: &Value) -> Option<String> {
         && !overall_matches
         && (0..sections.len()).any(is_intact)
     {
-        // Section names are hashed into the checksum and can't change, so reword this one here.
+        // Section names are part of the hashed data, so an unclear one can't be renamed without
+        // invalidating saved results. Reword it for display instead.
         let (name, _) = &sections[index];
         return Some(name.replace("the end of its inputs", "the number of inputs"));
     }

@@ -22,7 +22,7 @@ pub struct Claim {
     pub reached: usize,
     /// The number of required steps in the lesson.
     pub steps: usize,
-    /// The title of the first required step that wasn't completed.
+    /// The title of the first required step that wasn't completed, or `None` if they all were.
     pub stopped_at: Option<String>,
     /// Elapsed simulated time, which advances only while the lab is open.
     pub seconds: usize,
@@ -30,7 +30,7 @@ pub struct Claim {
     pub commands: usize,
     /// The number of times that the learner asked for a hint.
     pub hints: usize,
-    /// The titles of the steps where the learner used **Show me**, even if they undid its input.
+    /// The titles of the steps where the learner used **Show me**, even if they later undid it.
     pub shown: Vec<String>,
     /// The number of commands that the learner rolled back with undo.
     pub undone: usize,
@@ -119,7 +119,8 @@ impl Claim {
         }
     }
 
-    /// Describes the first way in which a replay contradicts this claim.
+    /// Describes the first difference between this claim and `replayed`, or returns `None` if they
+    /// agree.
     ///
     /// Wording is never compared, because a lesson may have been reworded since the result was
     /// saved. A claim without IDs is compared on completion and counts alone.
@@ -131,7 +132,8 @@ impl Claim {
         ))
     }
 
-    /// Lists the values that don't depend on wording, by field name. The IDs, if any, come last.
+    /// Returns the name and value of each field that's unaffected by rewording the lesson. `ids` is
+    /// optional, so it comes last to keep the other fields aligned when two lists are zipped.
     fn comparable(&self) -> Vec<(&'static str, Value)> {
         let mut fields = vec![
             ("complete", json!(self.complete)),

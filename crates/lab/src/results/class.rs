@@ -6,12 +6,13 @@ use dojo_base::text::escape_control;
 
 use super::{AttemptEntry, ResultFile, Verdict, remarks};
 
-/// A result file together with the outcome of verifying it.
+/// A result file and its verification verdict.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CheckedResult {
     /// The file's name, which identifies it in reports and remarks.
     pub file: String,
-    /// The file's contents. Claims that were verified use the lesson's current wording.
+    /// The file's contents. In each verified claim, the step titles and takeaways have been updated
+    /// to the lesson's current wording.
     pub result: ResultFile,
     /// Whether the claims in the file can be trusted.
     pub verdict: Verdict,
@@ -75,8 +76,8 @@ impl CheckedResult {
         [claim.status(), details]
     }
 
-    /// Returns `true` if both results include an attempt from the same lab, which means that they
-    /// came from the same browser.
+    /// Returns `true` if the two results have attempts with the same starting parameters, including
+    /// the random seed. That indicates they were recorded in the same browser.
     fn shares_lab(&self, other: &Self) -> bool {
         let theirs = &other.result.attempts;
         self.result

@@ -104,7 +104,7 @@ impl ResultFile {
                 && (has_activity || attempt.start.exam.is_some())
         });
 
-        // Drop earlier snapshots of an attempt that was later continued.
+        // If an attempt was stored both before and after it was continued, keep the longer copy.
         let all: Vec<_> = attempts
             .iter()
             .map(|dated| Rc::clone(&dated.attempt))

@@ -5,11 +5,12 @@ use time::Date;
 
 use super::{AttemptEntry, ResultFile, VERSION};
 
-/// How long after an exam's time limit an input is still considered on time. This allows for the
-/// web app checking its clock only periodically.
+/// How long after an exam's time limit an input is still considered on time. The web app checks the
+/// limit only periodically, so it can accept input slightly late.
 const GRACE_SECONDS: i64 = 30;
 
-/// Returns messages about things that an instructor should know but that don't affect the verdict.
+/// Returns notes for the instructor about anything unusual in a result. They don't affect the
+/// verdict.
 pub fn remarks(result: &ResultFile) -> Vec<String> {
     let mut remarks = Vec::new();
     if result.version != VERSION {
@@ -88,7 +89,8 @@ fn relation_to_exam(attempt: &AttemptEntry, exam: &AttemptEntry) -> Option<&'sta
     }
 }
 
-/// Returns the real time from an attempt's start to its last input, or 0 if a timestamp is invalid.
+/// Returns the wall-clock time from an attempt's start to its last input, or 0 if either timestamp
+/// is invalid.
 fn duration_seconds(attempt: &AttemptEntry) -> i64 {
     match (unix_seconds(&attempt.began), unix_seconds(&attempt.ended)) {
         (Some(start), Some(end)) => end - start,

@@ -38,7 +38,7 @@ const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '�
 /// Formats results as CSV, starting with a byte order mark so that spreadsheets detect UTF-8. It
 /// skips the same duplicate files as the class report.
 pub fn csv(results: &[CheckedResult]) -> String {
-    // Quote every field, so that a spreadsheet that expects semicolons doesn't split a cell at one.
+    // In some locales, spreadsheets treat an unquoted semicolon as a separator. Quote every field.
     let mut writer = WriterBuilder::new()
         .quote_style(QuoteStyle::Always)
         .terminator(Terminator::CRLF)
@@ -87,7 +87,8 @@ fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; 
             .unwrap_or_default(),
         entry.began.clone(),
         entry.ended.clone(),
-        // Instructors may total this column without checking the verdict, so exclude forgeries.
+        // An edited or failed result never counts as complete, because instructors may total this
+        // column without looking at the verdict.
         yes_or_no(claim.complete && !verdict.is_invalid()),
         claim.reached.to_string(),
         claim.steps.to_string(),

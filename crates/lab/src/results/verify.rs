@@ -26,8 +26,8 @@ pub const VERIFICATION_DISCLAIMER: &str = "\
 /// small file could otherwise demand an almost unlimited amount of work.
 const MAX_REPLAY_COST: usize = 30_000;
 
-/// The cost of creating a lab for one attempt, measured in inputs. It counts toward
-/// [`MAX_REPLAY_COST`].
+/// The cost of creating a lab for one attempt, expressed as an equivalent number of inputs. It
+/// counts toward [`MAX_REPLAY_COST`].
 const ATTEMPT_START_COST: usize = 50;
 
 /// The services that a front end provides during a replay.
@@ -51,8 +51,8 @@ pub trait ReplayRunner {
 /// The outcome of verifying a result file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The replay confirms the graded attempt and doesn't disprove any other. If the graded attempt
-    /// is incomplete, the list describes the unmet parts of its current step's goal.
+    /// The replay confirms the graded attempt and doesn't contradict any other. If the graded
+    /// attempt is incomplete, the list describes what remained to be done in its current step.
     Verified(Vec<String>),
     /// The file doesn't match its checksum. Contains the location of the first change.
     Edited(String),
@@ -77,7 +77,8 @@ impl Verdict {
         }
     }
 
-    /// Returns the value used in JSON and CSV. Scripts depend on these, so they never change.
+    /// Returns the verdict's name in JSON and CSV output. Scripts depend on these names, so don't
+    /// change them.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Verified(_) => "follows",
@@ -136,8 +137,8 @@ pub async fn verify(
 
 /// Verifies the result that was read from `file` and updates its wording to match the lesson.
 ///
-/// Verification ignores free text, such as step titles and takeaways, so the file's text can't be
-/// trusted. Replacing it also lets a class report group the same mistake across results that were
+/// Verification doesn't check free text, such as step titles and takeaways, so this replaces that
+/// text with the lesson's own. That also lets a class report group the same mistake across results
 /// saved before and after a lesson was reworded.
 pub async fn check(
     file: String,
@@ -207,8 +208,8 @@ async fn replay_attempts(
                 return Verdict::NotReplayed(format!("attempt {number} {reason}"));
             }
             Err(ReplayError::Mismatch(mismatch)) => {
-                // Another version may simulate differently, so a mismatch isn't evidence of
-                // forgery. In an ungraded attempt, it only results in a remark.
+                // A different version may simulate differently, so a mismatch fails verification
+                // only if this version both recorded the attempt and saved the file.
                 if result.version != VERSION {
                     return Verdict::OtherVersion(result.version.clone());
                 }
@@ -231,7 +232,6 @@ fn replay_cost(result: &ResultFile) -> usize {
     })
 }
 
-/// The reason that a replay didn't confirm an attempt.
 enum ReplayError {
     /// The replay contradicts the attempt. Contains the location and a description.
     Mismatch(String),
@@ -240,7 +240,8 @@ enum ReplayError {
     NotReplayed(&'static str),
 }
 
-/// Replays an attempt. Returns the final lab and a claim that describes the replay's outcome.
+/// Replays an attempt and checks its claim. If they agree, returns the lab in its final state and
+/// the recomputed claim.
 async fn replay(
     result: &ResultFile,
     entry: &AttemptEntry,
@@ -306,7 +307,6 @@ fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<
     is_valid.then(|| Lab::new(start.clone(), Some(Rc::clone(lesson))))
 }
 
-/// Describes each unmet part of the current step's goal in a sentence.
 fn unmet_goals(lab: &Lab) -> Vec<String> {
     lab.unmet_conditions(FIRST_TERMINAL, true)
         .iter()

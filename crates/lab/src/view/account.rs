@@ -14,7 +14,7 @@ use crate::host::{World, account::is_signed};
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
 
-/// The number of Availability Zones that have a subnet. They come first in [`ZONES`].
+/// Only this many Availability Zones, at the start of [`ZONES`], have a subnet in the VPC.
 const ZONES_WITH_SUBNETS: usize = 3;
 
 /// An overview of the AWS account and its current cluster.
@@ -31,7 +31,7 @@ pub struct AccountView {
     /// Whether the cluster's security group lets the client instance reach the HSMs. It's `None`
     /// until the cluster has been created.
     pub ports_are_open: Option<bool>,
-    /// The label of each milestone on the way to an active cluster, and whether it's been reached.
+    /// Each cluster setup milestone's label, and whether it's been reached.
     pub milestones: [(&'static str, bool); 4],
     /// The ID and state of each of the account's other clusters, formatted for display.
     pub other_clusters: Vec<String>,
@@ -51,8 +51,8 @@ pub struct Zone {
     pub hsms: Vec<&'static str>,
 }
 
-/// Summarizes the AWS account. Returns `None` if the world doesn't have one yet, which is the case
-/// for some presets until the first AWS API call.
+/// Summarizes the AWS account, or returns `None` if there isn't one yet. Some presets don't create
+/// the account until the first AWS API call.
 pub fn account(world: &World) -> Option<AccountView> {
     let account = world.account()?;
     let cluster = &world.cluster;

@@ -10,18 +10,18 @@ use crate::host::World;
 /// Selects audit records. The default filter matches all of them.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AuditFilter<'a> {
-    /// If set, matches only records from the HSM at this index in the cluster.
+    /// An index into the cluster's HSMs. If set, only that HSM's records match.
     pub hsm: Option<usize>,
     /// Text to search for in the opcode, response, username, and user type, ignoring case.
     pub query: &'a str,
-    /// If set, matches only operations that the HSM rejected.
+    /// If `true`, only operations that the HSM rejected match.
     pub failed_only: bool,
 }
 
 /// An audit record in the merged log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AuditRow<'a> {
-    /// The index in the cluster of the HSM that logged the record.
+    /// The HSM that logged the record, as an index into the cluster's HSMs.
     pub hsm: usize,
     /// The unformatted record. See [`AuditRow::columns`] for display text.
     pub event: &'a AuditEvent,
@@ -63,7 +63,7 @@ impl AuditRow<'_> {
             sequence: format!("{sequence:#x}"),
             subject: match (user, keys) {
                 (Some((name, user_type)), _) => format!("{name} ({})", user_type_name(*user_type)),
-                // A handle of 0 is an unused slot, so the record is about a single key.
+                // A handle of 0 means "no key", so this record is about one key and not a pair.
                 (_, Some((0, key) | (key, 0))) => format!("key {key}"),
                 (_, Some((private, public))) => format!("keys {public} and {private}"),
                 (None, None) => String::new(),
@@ -112,8 +112,8 @@ pub fn audit<'a>(
         })
         .collect();
 
-    // Each log is sorted by time, so merge them from the end. A log runs out early if its older
-    // records aren't in memory.
+    // Each log is sorted by time, so merge them from newest to oldest. Older records may not be
+    // loaded in memory, in which case `get` returns `None` and that log is treated as exhausted.
     let newest_unvisited = |remaining: &[usize], hsm: usize| {
         let event = logs[hsm].get(remaining[hsm].checked_sub(1)?)?;
         Some(AuditRow { hsm, event })

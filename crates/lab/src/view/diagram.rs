@@ -47,7 +47,7 @@ const CHAR_WIDTH: usize = 6;
 /// The width and height of the HSM icon at 100% scale.
 const ICON_SIZE: usize = 32;
 
-/// The maximum number of lines that a card can grow to for listing logged-in or locked-out users.
+/// A card grows to list logged-in and locked-out users, up to this many lines.
 const MAX_USER_LINES: usize = 3;
 /// The maximum number of user lines on the card of a single-HSM cluster. That card lists all users,
 /// not only those who are logged in or locked out.
@@ -69,9 +69,9 @@ pub struct Area {
 /// A line of text in the diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
-    /// The horizontal anchor, which is the left end unless the CSS class aligns it differently.
+    /// The x coordinate of the text's left edge, unless the CSS class centers or right-aligns it.
     pub x: usize,
-    /// The position of the baseline.
+    /// The y coordinate of the text's baseline.
     pub y: usize,
     /// The CSS class that styles and aligns the text, such as `address` or `locked`.
     pub class: &'static str,
@@ -104,7 +104,8 @@ pub struct HsmIcon {
     pub y: usize,
     /// The icon's scale. At 100%, it's 32 units square.
     pub scale_percent: usize,
-    /// Whether the HSM has been activated, which means that it no longer has a PRECO.
+    /// Whether the HSM has been activated, which means that it no longer has a precrypto officer
+    /// (PRECO).
     pub activated: bool,
     /// Whether any user is logged in.
     pub open: bool,
@@ -180,7 +181,6 @@ impl Layout {
         ICON_SIZE * self.icon_percent / 100
     }
 
-    /// Returns the icon's left edge. It's centered on a compact card, and on the left otherwise.
     fn icon_x(&self, card: Area) -> usize {
         if self.is_compact() {
             card.x + (card.width - self.icon_size()) / 2
@@ -276,7 +276,6 @@ fn hsm_link(start_x: usize, card: Area, layout: &Layout, has_trunk: bool) -> Str
     format!("M{start_x} {MACHINE_HEIGHT}V{BUS_Y}{branch}")
 }
 
-/// Builds the card for the laptop (top left) or the client instance (top right).
 fn machine_card(lab: &Lab, id: MachineId, diagram_width: usize) -> Card {
     const ADDRESS_CHARS: usize = 15;
     const PROGRAM_CHARS: usize = 17;
@@ -343,7 +342,6 @@ fn running_programs(lab: &Lab, terminals: &[TerminalId]) -> String {
     programs.join(", ")
 }
 
-/// Builds an HSM's card with its icon and link, but no labels.
 fn hsm_card(node: &Node, area: Area, link: String, layout: &Layout) -> Card {
     let hsm = node.hsm();
     let has_local_session = hsm
@@ -377,8 +375,6 @@ fn has_lockout(hsm: &Hsm) -> bool {
     hsm.users().iter().any(|user| hsm.is_locked(user))
 }
 
-/// Adds the IP address below the icon, and a symbol in the corner if the HSM is slow or
-/// unreachable.
 fn add_compact_labels(card: &mut Card, lab: &Lab, node: &Node) {
     let Area {
         x,
@@ -386,7 +382,7 @@ fn add_compact_labels(card: &mut Card, lab: &Lab, node: &Node) {
         width,
         height,
     } = card.area;
-    // Allow 5.5 units per character.
+    // Each character is about 5.5 units wide, so `width * 2 / 11` of them fit.
     let address = shorten_address(lab, &node.eni_ip, width * 2 / 11);
     card.add_label(x + width / 2, y + height - PADDING, "tile-label", address);
 
@@ -395,7 +391,6 @@ fn add_compact_labels(card: &mut Card, lab: &Lab, node: &Node) {
     }
 }
 
-/// Adds the text to the right of the icon: the IP address, users, quorum state, keys, and status.
 fn add_detailed_labels(
     card: &mut Card,
     lab: &Lab,
@@ -424,8 +419,8 @@ fn add_detailed_labels(
         card.add_label(right - PADDING, y, "count", count_label);
     }
 
-    // With one HSM, the card appears to list every user. If some don't fit, reserve the last line
-    // to say so.
+    // In a single-HSM cluster, the card normally lists every user. If they don't all fit, use the
+    // last line to say how many were left out.
     let overflows =
         layout.user_lines == MAX_USER_LINES_SINGLE_HSM && user_count > layout.user_lines;
     let listed = if overflows {
@@ -534,7 +529,6 @@ fn shorten_address(lab: &Lab, address: &str, max_chars: usize) -> String {
     truncate(&shortened, max_chars)
 }
 
-/// Describes the diagram for screen readers.
 fn summary(lab: &Lab) -> String {
     let nodes = lab.world().cluster.nodes();
     let count_hsms =

@@ -1,6 +1,6 @@
 //! Formats counts and durations for display.
 
-/// Formats a count with a noun that's pluralized by adding `s`, such as `1 hint` or `2 hints`.
+/// Formats a count and a noun, adding `s` unless the count is 1: `1 hint`, `2 hints`.
 pub fn pluralize(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

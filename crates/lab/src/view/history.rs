@@ -50,7 +50,7 @@ impl History {
         Some(self.lines[self.lines.len() - self.offset].clone())
     }
 
-    /// Searches backward for a line that contains `text`, skipping the first `skip` matches.
+    /// Returns the newest line that contains `text`, after skipping the `skip` newest matches.
     pub fn find(&self, text: &str, skip: usize) -> Option<&str> {
         let lines = self.lines.iter().rev().map(String::as_str);
         lines.filter(|line| line.contains(text)).nth(skip)

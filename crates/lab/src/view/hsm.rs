@@ -74,8 +74,8 @@ pub fn important_users(hsm: &Hsm, limit: usize) -> Vec<&User> {
 
 /// Summarizes an HSM's quorum state, or returns `None` if it doesn't use quorum authentication.
 ///
-/// The summary shows the newest token's approvals if there's a token. Otherwise, it shows the
-/// highest quorum minimum if one is set, or else just the number of registered keys.
+/// If the HSM has a quorum token, the summary shows the newest token's approvals. Otherwise, it
+/// shows the highest quorum minimum (M value), or the number of registered keys if none is set.
 pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
     if let Some(token) = hsm.tokens().last() {
         return Some(format!(
@@ -113,8 +113,8 @@ pub(super) fn is_logged_in(hsm: &Hsm, user: &User) -> bool {
     hsm.logged_in_users().any(|other| other.id() == user.id())
 }
 
-/// Returns the numbers of the terminals where `user` is logged in. The list is empty if the lab has
-/// only one terminal, because the number wouldn't add anything.
+/// Returns the numbers of the terminals where `user` is logged in, for display. The list is empty
+/// if the lab has only one terminal, because there's no need to say which.
 fn login_terminals(lab: &Lab, hsm: &Hsm, user: &User) -> Vec<String> {
     if lab.terminals().count() < 2 {
         return Vec::new();
@@ -125,7 +125,8 @@ fn login_terminals(lab: &Lab, hsm: &Hsm, user: &User) -> Vec<String> {
         .collect()
 }
 
-/// Formats where a user is logged in, briefly enough for the diagram: ` (T1, T2) elsewhere`.
+/// Returns a short suffix that says where a user is logged in. For example, ` (T1, T2) elsewhere`
+/// means terminals 1 and 2, plus a simulated session on another machine.
 pub(super) fn login_origins(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     let terminals = login_terminals(lab, hsm, user);
     let mut origins = String::new();
@@ -138,7 +139,7 @@ pub(super) fn login_origins(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     origins
 }
 
-/// Spells out where a user is logged in: ` from terminal 1 and terminal 2 and elsewhere`.
+/// Like `login_origins`, but unabbreviated: ` from terminal 1 and terminal 2 and elsewhere`.
 fn login_origins_in_full(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     let terminals = login_terminals(lab, hsm, user).join(" and terminal ");
     let is_elsewhere = hsm.logged_in_elsewhere() == Some(user);

@@ -27,7 +27,7 @@ const USAGES: [(Flag, &str); 7] = [
 pub struct KeyRow<'a> {
     /// The copy on the first HSM that has the key.
     pub key: &'a Key,
-    /// The handle in decimal for KMU and in hex for CloudHSM CLI, such as `12 (0xc)`.
+    /// The key handle in both decimal (as in KMU) and hex (as in CloudHSM CLI), such as `12 (0xc)`.
     pub handle: String,
     /// The key's algorithm, size, and class, such as `RSA 2048, private`.
     pub kind: String,

@@ -5,7 +5,7 @@ use crate::{
     lab::Lab,
 };
 
-/// The heading for a hint that explains the learner's situation.
+/// The heading for a hint that explains why the current step's solution won't work right now.
 pub const SITUATION_HEADING: &str = "Where things stand";
 
 /// The message shown in place of a view that would give away the current step's answer.
@@ -15,7 +15,7 @@ pub const CONCEALED_MESSAGE: &str =
 /// The heading for the unmet parts of a step's goal.
 pub const MISSING_HEADING: &str = "Still to do:";
 
-/// The introduction to the instructions for a step that was completed early.
+/// The text shown above a step's instructions if the learner completed the step before reaching it.
 pub const COMPLETED_EARLY_HEADING: &str =
     "You completed this step early. Here are its instructions for reference:";
 

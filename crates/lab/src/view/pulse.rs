@@ -23,7 +23,7 @@ pub struct Pulses {
     pub number: u64,
     /// At most one pulse per HSM, in cluster order.
     pub list: Vec<Pulse>,
-    /// Whether these events changed the cluster's state, as they do when it becomes `ACTIVE`.
+    /// Whether the cluster's state also changed in this batch, typically to `ACTIVE`.
     pub activated: bool,
 }
 
@@ -70,8 +70,8 @@ fn locked_user_count(hsm: &Hsm) -> usize {
         .count()
 }
 
-/// Finds the latest event between two snapshots of an HSM. Returns whether it succeeded, along with
-/// its label. A lockout takes precedence over the audit events.
+/// Returns `(succeeded, label)` for the latest event between two snapshots of an HSM, or `None` if
+/// nothing new happened. A lockout takes precedence over any audit event.
 fn latest_event(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
     let old_log = old.audit_log();
     let new_log = new.audit_log();

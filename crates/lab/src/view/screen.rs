@@ -26,9 +26,10 @@ const MAX_BYTES: usize = 4_000_000;
 /// The maximum number of blocks in a [`Page`]. A block belongs to page number `id / PAGE_BLOCKS`.
 pub const PAGE_BLOCKS: u64 = 64;
 
-/// Once a block has more lines than this, the next answer to a prompt starts a new block. Each
-/// answer causes its whole block to be rendered again, which is slow for a long block. A block this
-/// long also triggers a trim of the scrollback when the next block starts.
+/// The number of lines above which a block is considered long.
+///
+/// Answering a prompt rerenders its whole block, so a long block is ended at the next answer.
+/// Starting a block after a long one also trims the scrollback.
 const LONG_BLOCK_LINES: usize = 200;
 
 /// Consecutive blocks that are shared and rendered as a unit, so that a long scrollback doesn't
@@ -48,7 +49,7 @@ pub struct Screen {
     prompt: Option<Prompt>,
 }
 
-/// The point that a [`Screen`]'s output had reached at some moment.
+/// A position in a [`Screen`]'s output, which undo can later rewind to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ScreenPosition {
     /// The ID that the next block would get.
@@ -107,7 +108,6 @@ impl Block {
         self.lines.push(Text::default());
     }
 
-    /// Returns the last line, creating it if the block is empty.
     fn current_line(&mut self) -> &mut Text {
         if self.lines.is_empty() {
             self.lines.push(Text::default());
@@ -219,8 +219,8 @@ impl Screen {
         })
     }
 
-    /// Builds a screen from at most the last `max_lines` lines. `copy` is called with each block to
-    /// keep and the index of its first line to keep.
+    /// Builds a screen from at most the last `max_lines` lines. `copy` receives each retained block
+    /// and the index of its first retained line.
     fn tail_with(&self, max_lines: usize, copy: impl Fn(&Rc<Block>, usize) -> Rc<Block>) -> Self {
         let mut remaining = max_lines;
         let mut blocks = Vec::new();
@@ -301,7 +301,7 @@ impl Screen {
         let Some(last) = earlier.last() else {
             return true;
         };
-        // An undo lets a different command reuse an ID, so compare the first line too.
+        // After an undo, a different command can reuse the ID, so compare the first line too.
         self.blocks()
             .any(|block| block.id == last.id && block.lines.first() == last.lines.first())
     }
@@ -354,7 +354,7 @@ impl Screen {
             lines: Vec::new(),
         });
 
-        // Trimming measures the whole screen, which is too slow to do for every command.
+        // Trimming scans the whole scrollback, so do it only at a new page or after a large block.
         let starts_page = self.next_id.is_multiple_of(PAGE_BLOCKS);
         if starts_page || self.last().is_some_and(|last| last.is_large()) {
             self.trim();
@@ -368,7 +368,6 @@ impl Screen {
         self.next_id += 1;
     }
 
-    /// Returns the last block, creating it if the screen is empty.
     fn current_block(&mut self) -> &mut Block {
         if self.pages.is_empty() {
             self.new_block();
@@ -460,7 +459,6 @@ mod tests {
         }
     }
 
-    /// Simulates entering a command whose output is `text`.
     fn run_command(screen: &mut Screen, text: &str) {
         for effect in [
             Effect::Prompt(Prompt::command("$ ")),
@@ -634,7 +632,7 @@ mod tests {
             let mut printed = 0;
             while printed < SCREEN_LINES * 3 / 2 {
                 run_command(&mut screen, text);
-                // Scale bytes to lines, so that wide output also ends the loop.
+                // Count long lines as several, so that the loop also ends soon after `MAX_BYTES`.
                 let bytes_as_lines = text.len() * SCREEN_LINES / MAX_BYTES;
                 printed += text.lines().count() + bytes_as_lines + 1;
             }
@@ -663,7 +661,8 @@ mod tests {
             run_command(&mut screen, &"row\n".repeat(SCREEN_LINES * 2));
         }
         run_command(&mut screen, "late\n");
-        // Each block has a command line and an empty last line, and "late" adds one more.
+        // Two blocks remain: the last run of rows and the one line "late". Each also has a command
+        // line and an empty last line.
         assert_eq!(line_count(&screen), SCREEN_LINES * 2 + 2 + 3);
         assert_eq!(screen.blocks().count(), 2);
     }

@@ -145,7 +145,6 @@ pub struct Settings {
     widths: [u8; WIDTHS.len()],
 }
 
-/// The saved format of [`Settings`].
 #[derive(Serialize, Deserialize)]
 struct SavedSettings {
     format: u32,
@@ -153,7 +152,6 @@ struct SavedSettings {
     chosen: Vec<(String, String)>,
 }
 
-/// The current version of the saved format.
 const FORMAT: u32 = 1;
 
 impl Settings {

@@ -5,8 +5,8 @@ use dojo_cluster::hsm::{Hsm, User, UserType};
 use super::hsm::is_logged_in;
 use crate::host::World;
 
-/// The maximum number of HSMs to list by IP address when describing a difference. Beyond this, only
-/// their count is shown.
+/// If a difference affects more HSMs than this, its description gives their count instead of their
+/// IP addresses.
 const MAX_LISTED_HSMS: usize = 3;
 
 /// A user's state on one HSM.
@@ -14,7 +14,8 @@ const MAX_LISTED_HSMS: usize = 3;
 pub struct UserCell {
     /// The ID that this HSM assigned to the user, which can differ from the ID on other HSMs.
     pub id: u32,
-    /// The user's type on this HSM. It can differ between HSMs while a PRECO is becoming a CO.
+    /// The user's type on this HSM. Activation changes the precrypto officer (PRECO) to a crypto
+    /// officer (CO) one HSM at a time, so the type can differ between HSMs.
     pub user_type: UserType,
     /// The number of failed logins since the last successful one.
     pub failures: u32,
@@ -42,7 +43,7 @@ pub struct UserRow<'a> {
 
 impl UserRow<'_> {
     /// Lists the user's distinct types, such as `CO`, or `PRECO, CO` partway through activation.
-    /// `type_name` provides a particular tool's name for each type.
+    /// `type_name` supplies the name for each type, since CMU and CloudHSM CLI use different names.
     pub fn types(&self, type_name: fn(UserType) -> &'static str) -> String {
         let mut names = Vec::new();
         for cell in self.cells.iter().flatten() {
@@ -110,8 +111,8 @@ impl UserRow<'_> {
         differences.join("; ")
     }
 
-    /// Returns `true` if the user is missing from `cell`'s HSM, or differs from their copy on the
-    /// first HSM that has one. Logins and failure counts aren't compared.
+    /// Returns `true` if `cell` is `None` (the user is missing from that HSM) or differs from the
+    /// row's first nonempty cell. Logins and failure counts aren't compared.
     pub fn is_out_of_sync(&self, cell: &Option<UserCell>) -> bool {
         let Some(cell) = cell else {
             return true;
@@ -150,8 +151,8 @@ fn list_hsms(addresses: &[&str]) -> String {
 /// Returns the users whose name contains `query`, ignoring case, in the order that the HSMs list
 /// them.
 ///
-/// Users with the same name but different types get separate rows. All officer types count as one,
-/// because a PRECO becomes a CO.
+/// Users with the same name but different types get separate rows. Officer types are the exception,
+/// because activation turns the precrypto officer (PRECO) into a crypto officer (CO).
 pub fn users<'a>(world: &'a World, query: &str) -> Vec<UserRow<'a>> {
     let nodes = world.cluster.nodes();
     let query = query.trim().to_ascii_lowercase();
