@@ -1,6 +1,6 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! The aliases are grouped by the module that originally defined them, which re-exports them.
+//! Each submodule here is re-exported by the module that originally defined its names.
 
 pub mod root {
     #[deprecated = "renamed to `ConditionalText`"]

@@ -6,7 +6,8 @@ use crate::FACTS;
 
 /// Where an event comes from.
 ///
-/// Don't rename the variants. Their `Debug` output is hashed into a digest in saved progress.
+/// Don't rename the variants. Their `Debug` output is hashed into `Lesson::goals_digest`, and
+/// changing that digest makes saved labs forget which events have already happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stream {
@@ -18,8 +19,8 @@ pub enum Stream {
 
 /// Matches events by their source, name, and field values.
 ///
-/// Don't rename or reorder anything here. The `Debug` output is hashed into a digest in saved
-/// progress.
+/// Don't rename or reorder anything here. The `Debug` output is hashed into `Lesson::goals_digest`,
+/// and changing that digest makes saved labs forget which events have already happened.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct EventPattern {
     /// Whether to match program events or audit log records.
@@ -51,13 +52,11 @@ impl EventKind {
     }
 }
 
-/// The fields that identify who changed an HSM, and where.
+/// The extra fields on every event that changes an HSM. They say who made the change and where.
 pub(crate) const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
 
-/// The fields of every event about a key.
 const KEY_FIELDS: &[&str] = &["label", "class"];
 
-/// The fields of an audit log record.
 pub(crate) const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
 
 const fn event(name: &'static str, fields: &'static [&'static str]) -> EventKind {
@@ -216,7 +215,6 @@ pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
     }
 }
 
-/// Formats the error for a `field` that the fact or event `name` doesn't have.
 pub(crate) fn unknown_field(name: &str, field: &str, valid: &[&str]) -> String {
     match valid {
         [] => format!("\"{name}\" doesn't take any fields, so remove \"{field}\""),
@@ -227,7 +225,6 @@ pub(crate) fn unknown_field(name: &str, field: &str, valid: &[&str]) -> String {
     }
 }
 
-/// Formats the error for a `field` whose `value` isn't among the `valid` ones.
 pub(crate) fn invalid_choice(field: &str, value: &str, valid: &[&str]) -> String {
     format!(
         "{field}: the value must be {}, not \"{value}\"",

@@ -1,7 +1,7 @@
 //! Facts, which are the conditions that a goal can check about the current state.
 //!
-//! To add one, add a [`Fact`] variant and a row in [`FACTS`]. The compiler then points out where to
-//! add its default message (`loader/missing.rs`) and its evaluation
+//! To add one, add a [`Fact`] variant and a row in [`FACTS`]. Compiler errors then show you where
+//! to add its default message (`loader/missing.rs`) and the code that evaluates it
 //! (`crates/lab/src/course/goal/mod.rs`).
 
 use std::{net::Ipv4Addr, str::FromStr};
@@ -27,8 +27,8 @@ pub trait FactSource {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fact {
-    /// The cluster is in this state, such as `ACTIVE`. It's a string instead of an enum because the
-    /// loader accepts any text here, and saved lessons with other values must still load.
+    /// The cluster is in this state, such as `ACTIVE`. The loader accepts any text here, so an enum
+    /// would prevent saved lessons with an unrecognized state from loading.
     ClusterState(String),
     /// Cluster setup has reached this milestone.
     #[serde(rename = "road")]
@@ -52,7 +52,7 @@ pub enum Fact {
         /// The HSMs on which the user must be locked out.
         on: Quantifier,
     },
-    /// A user has reached a number of consecutive failed login attempts.
+    /// A user has at least `min` consecutive failed login attempts.
     Failures {
         /// The username to look for.
         name: String,
@@ -106,14 +106,14 @@ pub enum Fact {
         name: Option<String>,
         /// The text to search for. An empty string matches any contents.
         text: String,
-        /// Another file in the home directory. If set, the file `name` must not be older than it.
+        /// Another file in the home directory. If set, the file `name` must be at least as recent.
         #[serde(rename = "newer")]
         not_older_than: Option<String>,
     },
     /// None of the cluster's HSMs has a fault.
     #[serde(rename = "each-healthy")]
     AllHealthy,
-    /// A simulated fault is scheduled on an HSM and hasn't been used up yet.
+    /// A simulated fault is scheduled on an HSM and is still pending.
     #[serde(rename = "planned")]
     FaultPlanned {
         /// The fault in lesson file syntax, such as `fails createUser 1 invalid-input`.
@@ -147,7 +147,7 @@ pub enum Fact {
     AtPrompt(PromptName),
     /// CMU is running in the terminal, in this mode.
     Mode(CmuMode),
-    /// The HSM tool in this terminal is logged in on all of its servers, as any user.
+    /// The HSM tool in this terminal is logged in, as any user, on every HSM it's connected to.
     LoggedIn,
     /// The HSM tool in this terminal is logged in as a crypto officer.
     #[serde(rename = "officer-here")]
@@ -167,7 +167,7 @@ pub enum Fact {
         name: String,
         /// The type that the user must have.
         user_type: UserKind,
-        /// The HSMs to check, out of those that the tool is connected to.
+        /// The HSMs to check. Only those that the tool is connected to are considered.
         on: Quantifier,
     },
     /// A user has a particular password.
@@ -212,7 +212,7 @@ pub enum Fact {
     },
     /// On every HSM, enough officers have registered keys to meet each service's quorum.
     EnoughApprovers,
-    /// No command or option has triggered a "not simulated" notice.
+    /// The learner hasn't used any command or option that HSM Dojo doesn't simulate.
     AllSimulated,
     /// A `.pub` file on the client instance contains a private key.
     PrivateKeyAsPublic,
@@ -516,7 +516,7 @@ impl Fact {
         self
     }
 
-    /// Returns `true` if the fact is currently true in `scene`.
+    /// Evaluates the fact against `scene`, which supplies the lab's current state.
     pub fn is_true(&self, scene: &dyn FactSource) -> bool {
         scene.is_true(self)
     }

@@ -21,7 +21,7 @@ pub enum Goal {
     /// Met if a matching event has happened.
     #[serde(rename = "happened")]
     Event(EventPattern),
-    /// A goal along with the message that the learner sees while it isn't met.
+    /// A goal paired with the message to show the learner until it's met.
     #[serde(rename = "worded")]
     WithMessage(Box<Goal>, Vec<Inline>),
 }

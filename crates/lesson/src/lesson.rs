@@ -25,8 +25,8 @@ pub struct Lesson {
     pub world: String,
     /// The software on the client instance: `sdk-3`, `sdk-5`, `both`, or `none`.
     pub client: String,
-    /// The username and password that the steps' solutions set, if any. A learner who used **Show
-    /// me** needs them to continue.
+    /// The username and password that **Show me** chooses during the lesson, if any. A learner who
+    /// used **Show me** needs them to log in later.
     #[serde(rename = "chooses")]
     pub chosen_credentials: Option<(String, String)>,
     /// Changes to the preset, applied in order.
@@ -45,10 +45,10 @@ pub struct Lesson {
     /// The steps, in the order that they're normally completed.
     pub steps: Vec<Step>,
     /// A digest of the event patterns in the steps' goals. Saved progress refers to those patterns
-    /// by index, so it uses the digest to detect that they've changed.
+    /// by index, and a different digest means that the saved indexes are no longer valid.
     #[serde(rename = "goals")]
     pub goals_digest: String,
-    /// The states in which a step's solution won't work. The first one that matches applies.
+    /// States in which a step's solution won't work. If several match, the first one is used.
     pub situations: Vec<Situation>,
     /// The notes that the coach can show in response to what the learner does.
     pub coach: Vec<Note>,
@@ -59,7 +59,7 @@ pub struct Lesson {
 pub struct Change {
     /// The ID of the step whose completion triggers the change, or `None` to apply it at the start.
     pub after: Option<String>,
-    /// For a fault, the ID of a step. Completing that step clears the fault if it's still pending.
+    /// For a fault, the ID of the step whose completion clears it if it's still pending.
     pub until: Option<String>,
     /// The IP address of the HSM to change, or `None` to change every HSM.
     pub server: Option<String>,
@@ -73,9 +73,9 @@ pub struct Change {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorldChange {
-    /// Gives the HSM one or more faults, separated by `; `. They use the same syntax as saved
-    /// state, such as `slow`, `drops done`, or `fails createUser bob 1 user-exists`. Use `healthy`
-    /// to clear all faults.
+    /// Sets one or more simulated faults on the HSM, separated by `; `. Examples are `slow`,
+    /// `drops done`, and `fails createUser bob 1 user-exists`. `Fault::parse` in `dojo_cluster`
+    /// describes the syntax. Use `healthy` to clear all faults.
     #[serde(rename = "has-fault")]
     SetFault(String),
     /// Creates, changes, or deletes a user on the HSM.
@@ -214,7 +214,7 @@ pub struct Note {
     pub takeaway: Option<String>,
     /// Whether the mistake is unrecoverable, in which case the learner is offered undo and reset.
     pub dead_end: bool,
-    /// Whether the note explains a root cause and therefore suppresses other notes about mistakes.
+    /// Whether this note suppresses other notes about mistakes because it explains the root cause.
     pub overrides: bool,
 }
 
@@ -225,7 +225,6 @@ impl PartialEq for Lesson {
     }
 }
 
-/// Notes are compared by ID.
 impl PartialEq for Note {
     fn eq(&self, other: &Self) -> bool {
         self.id == other.id
@@ -243,7 +242,7 @@ impl Lesson {
         self.coach.iter().find(|note| note.id == id)
     }
 
-    /// Returns `true` if any step or coach note matches on the `printed` event.
+    /// Returns `true` if any step or coach note checks terminal output through the `printed` event.
     pub fn reads_output(&self) -> bool {
         let step_goals = self.steps.iter().map(|step| &step.goal);
         let note_goals = self.coach.iter().map(|note| &note.when);
@@ -254,7 +253,8 @@ impl Lesson {
     }
 
     /// Returns `true` if `step` is the last step and completes only when the learner chooses **I'm
-    /// done**. Ending the lesson automatically would reveal that there's nothing left to fix.
+    /// done**. Such a step asks the learner to judge when everything is fixed, so completing it
+    /// automatically would give away the answer.
     pub fn ends_on_confirmation(&self, step: &Step) -> bool {
         step.needs_confirmation && self.steps.last().is_some_and(|last| last.id == step.id)
     }

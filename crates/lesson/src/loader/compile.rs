@@ -17,7 +17,6 @@ use crate::{
 /// The valid values of a step's `conceals` field.
 const CONCEALABLE_VIEWS: [&str; 3] = ["users", "audit", "picture"];
 
-/// The IDs of a lesson's steps, for validating references to them.
 type StepIds<'a> = BTreeSet<&'a str>;
 
 /// A coach note or situation, along with the file that defines it.
@@ -42,8 +41,8 @@ struct Assumptions {
 }
 
 impl Source<'_> {
-    /// Compiles the lesson in this file. An error in a shared note or situation is reported at the
-    /// lesson's `shared` list.
+    /// Compiles the lesson in this file. `shared_file` holds the notes and situations that any
+    /// lesson can include. An error in one of those points to this lesson's `shared` list.
     pub(super) fn compile(
         &self,
         raw: &RawLesson,
@@ -72,8 +71,8 @@ impl Source<'_> {
             .map(|step| step.id.get_ref().as_str())
             .collect();
 
-        // Shared situations come first because they cover problems such as an unanswered prompt or
-        // being on the wrong machine. The learner has to fix those before anything else.
+        // The first matching situation wins. Shared ones come first because they cover problems
+        // that block everything else, such as an unanswered prompt or being on the wrong machine.
         let entries = Entries {
             situations: shared_file
                 .entries(&shared.situations)
@@ -455,7 +454,6 @@ impl Source<'_> {
         Ok(goal)
     }
 
-    /// Converts a goal that isn't allowed to use events.
     fn fact_only_goal(
         &self,
         raw: &Spanned<RawGoal>,
@@ -484,7 +482,6 @@ impl Source<'_> {
         Ok(trimmed.to_owned())
     }
 
-    /// Like [`Self::required_text`], for a field that can be left out.
     fn optional_text(
         &self,
         text: Option<&Spanned<String>>,
@@ -521,7 +518,6 @@ impl Source<'_> {
     }
 }
 
-/// Converts each item in order, stopping at the first error.
 fn try_map<T, U>(
     items: &[T],
     convert: impl FnMut(&T) -> Result<U, LessonError>,

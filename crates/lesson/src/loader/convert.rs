@@ -16,7 +16,7 @@ use crate::{
 
 impl RawChange {
     /// Converts this entry to a `WorldChange`. Fails unless it sets exactly one kind of change.
-    /// `keys` lists the built-in key pairs that it can refer to.
+    /// `keys` lists the built-in key pairs that the entry can refer to by name.
     pub(super) fn to_world_change(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
         let mut changes = Vec::new();
         if let Some(fault) = &self.fault {
@@ -136,8 +136,8 @@ impl RawGoal {
             return Ok(Goal::WithMessage(Box::new(self.to_goal()?), message));
         }
 
-        // Convert the whole goal first, so that structural errors are reported before missing
-        // messages.
+        // Convert the whole goal first, so that a malformed goal is reported as malformed and not
+        // as lacking a `because` field.
         let goal = self.to_goal()?;
         if let Some(parts) = &self.all {
             return convert_each(parts, Self::to_goal_with_messages).map(Goal::AllOf);
