@@ -6,8 +6,8 @@ use strum::{Display, EnumString, VariantNames};
 
 /// A condition that marks progress in setting up the current cluster.
 ///
-/// A file is *saved* if it's anywhere in the learner's home directory on the client instance. It's
-/// *in place* if it also has the name that AWS's guide gives it.
+/// In the variant names, `Saved` means that a file is anywhere in the learner's home directory on
+/// the client instance. `InPlace` means that it also has the file name used in AWS's guide.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
@@ -28,7 +28,7 @@ pub enum Milestone {
     TwoZones,
     /// The cluster's current CSR is saved somewhere in the learner's home directory.
     RequestSaved,
-    /// The cluster's current CSR is saved under the file name that AWS's guide uses.
+    /// The cluster's current CSR is saved as `<cluster ID>_ClusterCsr.csr`.
     RequestInPlace,
     /// The HSM certificate and both hardware certificates are in the learner's home directory.
     IdentitySaved,
@@ -36,22 +36,22 @@ pub enum Milestone {
     KeySaved,
     /// The learner's home directory contains their CA's root certificate.
     RootSaved,
-    /// The root certificate has the file name that AWS's guide uses and is no older than its key.
+    /// The root certificate is saved as `customerCA.crt` and is no older than `customerCA.key`.
     RootInPlace,
     /// The learner has signed the cluster certificate and saved it in their home directory.
     Signed,
-    /// The signed cluster certificate has the file name that AWS's guide uses and is no older than
-    /// the root certificate.
+    /// The signed cluster certificate is saved as `<cluster ID>_CustomerHsmCertificate.crt` and is
+    /// no older than the root certificate.
     SignedInPlace,
     /// AWS CloudHSM has accepted the signed certificate and trust anchor to initialize the cluster.
     Claimed,
-    /// The cluster's trust anchor is saved under the root certificate's file name in AWS's guide.
+    /// `customerCA.crt` in the learner's home directory contains the cluster's trust anchor.
     AnchorInPlace,
     /// CloudHSM CLI is installed.
     ClientInstalled,
     /// The cluster's security group allows traffic from the client instance.
     PortsOpen,
-    /// CloudHSM CLI's key availability check is on.
+    /// CloudHSM CLI's key availability check is on, so it rejects keys that exist on only one HSM.
     AvailabilityChecked,
     /// The account has a custom key store.
     KeyStore,
@@ -168,7 +168,7 @@ pub enum CertificateProblem {
     Missing,
     /// The installed certificate belongs to another CA.
     Foreign,
-    /// No issuing certificate is installed, and the copy in the home directory has the name that
-    /// AWS's current guide uses.
+    /// No issuing certificate is installed, and the copy in the home directory is named
+    /// `customerRootCA.crt`, as in AWS's current guide, instead of `customerCA.crt`.
     ToInstall,
 }

@@ -54,7 +54,7 @@ pub enum KeyPurpose {
     Login,
 }
 
-/// The machine that a terminal is on.
+/// The machine that a terminal's commands run on.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
@@ -67,16 +67,16 @@ pub enum Place {
     Instance,
 }
 
-/// How CMU sends commands.
+/// The operating mode of CloudHSM Management Utility (CMU), which refers to HSMs as servers.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum CmuMode {
-    /// Commands go to all servers.
+    /// Commands go to every HSM.
     Global,
-    /// Commands go to one selected server.
+    /// Commands go only to the HSM selected with the `server` command.
     Server,
     /// Commands are sent without end-to-end encryption.
     Limited,
@@ -95,11 +95,11 @@ pub enum PromptName {
     Hidden,
     /// A yes-or-no confirmation.
     Confirm,
-    /// Whether to retry, ignore, or abort.
+    /// A choice to retry, ignore, or abort after a failure.
     Retry,
-    /// Whether to retry, roll back, or ignore.
+    /// A choice to retry, roll back, or ignore after a failure.
     Rollback,
-    /// A visible answer to any other prompt that a command shows.
+    /// An answer to any other question from a command. The input is echoed.
     Answer,
     /// Whether to trust an SSH host key.
     HostKey,

@@ -1,4 +1,5 @@
-//! Per-host overrides, which let one format 2 file describe a lesson for both Linux and Windows.
+//! Per-host overrides, which let one file describe a lesson for both Linux and Windows. They
+//! require version 2 of the lesson format.
 //!
 //! [`resolve`] turns such a file into a single-host lesson with no overrides. It works on the
 //! parsed TOML tree, so every value keeps its position in the file for error messages. A file can
@@ -21,7 +22,8 @@ pub(super) const HOSTS: [&str; 2] = ["linux", "windows"];
 /// The lesson's list fields whose entries can have per-host overrides or an `only` field.
 const LISTS: [&str; 5] = ["changes", "steps", "situations", "coach", "routes"];
 
-/// Fields that can't be overridden per host, because they control how overrides are applied.
+/// Fields that a `linux` or `windows` table can't override, because the loader needs their values
+/// before it can apply the overrides.
 pub(super) const FIXED_FIELDS: [&str; 4] = ["format", "host", "vars", "only"];
 
 /// The maximum number of bytes that variables can add to a lesson. Without a limit, a small file
@@ -134,8 +136,8 @@ fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Err
     })
 }
 
-/// Fails if `host` isn't one of the lesson's `hosts`. Without this check, content for that host
-/// would be silently ignored.
+/// Fails if `host` isn't one of the `hosts` that the lesson supports. The lesson is never loaded
+/// for any other host, so content written for one would otherwise be silently ignored.
 fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(), Error> {
     if hosts.contains(&host) {
         return Ok(());
@@ -149,7 +151,7 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
     ))
 }
 
-/// The values of `vars` for one host.
+/// One host's values from the lesson's `vars` table.
 struct Variables {
     host: &'static str,
     /// Each variable's value, or `None` if it isn't defined for this host. An undefined variable is
@@ -207,7 +209,6 @@ impl Variables {
         Ok(variables)
     }
 
-    /// Expands the variables in every string inside `value`.
     fn expand(&mut self, value: &mut Spanned<DeValue>) -> Result<(), Error> {
         let span = value.span();
         match value.get_mut() {

@@ -18,7 +18,6 @@ pub(super) fn parse_document(text: &str) -> Result<Document, String> {
     Ok(Document(builder.blocks))
 }
 
-/// Parses Markdown that must consist of exactly one paragraph.
 pub(super) fn parse_paragraph(text: &str) -> Result<Vec<Inline>, String> {
     match parse_document(text)?.0.as_mut_slice() {
         [Block::Paragraph(inlines)] => Ok(std::mem::take(inlines)),
@@ -26,7 +25,6 @@ pub(super) fn parse_paragraph(text: &str) -> Result<Vec<Inline>, String> {
     }
 }
 
-/// Builds a [`Document`] from the Markdown parser's events.
 #[derive(Default)]
 struct DocumentBuilder {
     blocks: Vec<Block>,

@@ -294,7 +294,8 @@ fn fact_is_true(fact: &Fact) -> Option<String> {
     })
 }
 
-/// Returns a program's name for use in a sentence.
+/// Returns the name that messages use for a program: its product name if it has one, or else its
+/// command name formatted as Markdown code.
 fn display_name(program: &str) -> String {
     match program {
         "cloudhsm-cli" => "CloudHSM CLI".to_owned(),
@@ -305,8 +306,8 @@ fn display_name(program: &str) -> String {
     }
 }
 
-/// Returns the phrase that ends a message such as "the user doesn't exist", saying which HSMs it
-/// applies to. The phrase is empty for `Quantifier::Somewhere`.
+/// Returns a suffix such as " on every HSM" for a negative sentence such as "Alice isn't locked
+/// out". `Quantifier::Somewhere` needs no suffix, because the bare sentence means "on any HSM".
 fn negative_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),
@@ -315,8 +316,8 @@ fn negative_scope(on: &Quantifier) -> String {
     }
 }
 
-/// Returns the phrase that ends a message such as "the user exists", saying which HSMs it applies
-/// to. An example is " on at least one HSM".
+/// Returns a suffix such as " on at least one HSM" for an affirmative sentence such as "Alice is
+/// locked out".
 fn positive_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),
@@ -325,7 +326,6 @@ fn positive_scope(on: &Quantifier) -> String {
     }
 }
 
-/// Returns the message for an event that hasn't happened yet.
 fn event_not_seen(pattern: &EventPattern) -> String {
     let field = |key: &str| {
         pattern

@@ -30,7 +30,7 @@ use crate::{Goal, Lesson};
 #[doc(hidden)]
 pub use crate::deprecated::loader::*;
 
-/// The newest lesson format. It adds per-host overrides to format 1.
+/// The newest version of the lesson format. Version 2 is version 1 plus per-host overrides.
 const FORMAT: u32 = 2;
 
 /// A compiled lesson, along with the tests and line numbers that authoring tools need.
@@ -46,7 +46,8 @@ pub struct LoadedLesson {
     /// For each coach note, input sequences that test for false positives. The last line of a
     /// sequence must not trigger the note.
     pub note_counterexamples: Vec<Vec<Vec<String>>>,
-    /// For each situation, input lines that lead to it from the start of the lesson.
+    /// For each situation (a state in which a step's solution won't work), input lines that lead to
+    /// it from the start of the lesson.
     pub situation_examples: Vec<Vec<String>>,
     /// Tests that take other paths through the lesson and check which steps are completed.
     pub routes: Vec<Route>,
@@ -68,7 +69,7 @@ pub struct LineNumbers {
     pub world: usize,
     /// The line of the `next` field, if the lesson has one.
     pub next: Option<usize>,
-    /// The first line of each change.
+    /// The first line of each entry in the `changes` list.
     pub changes: Vec<usize>,
     /// The line of each step's `id` field.
     pub steps: Vec<usize>,
@@ -76,7 +77,7 @@ pub struct LineNumbers {
     pub situations: Vec<Option<usize>>,
     /// The line of each coach note's `id` field, or `None` if it comes from the shared file.
     pub notes: Vec<Option<usize>>,
-    /// The first line of each route.
+    /// The first line of each entry in the `routes` list.
     pub routes: Vec<usize>,
 }
 
@@ -101,7 +102,7 @@ pub struct LessonError {
 }
 
 impl LessonError {
-    /// Appends a remark to the message, saying that the error is in the lesson's `host` version.
+    /// Appends a note to the message that says which host's version of the lesson has the error.
     #[must_use]
     pub fn on_host(mut self, host: &str) -> Self {
         self.message = format!("{} (in the {host} version of the lesson)", self.message);
@@ -117,7 +118,8 @@ impl fmt::Display for LessonError {
 
 impl std::error::Error for LessonError {}
 
-/// Loads a lesson for the host named in its `host` field. See [`load_all`].
+/// Loads a lesson for the host named in its `host` field. The parameters are the same as for
+/// [`load_all`].
 ///
 /// # Errors
 /// Returns the first error in any host's version of the lesson.
@@ -128,8 +130,8 @@ pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<LoadedLesson
 /// Loads a version of the lesson for each host that it supports, starting with the one in its
 /// `host` field.
 ///
-/// `file` is the name to use in errors. `shared` is a `(name, contents)` pair for the file that
-/// defines the shared notes and situations.
+/// `text` is the lesson's TOML source, and `file` is the name to use for it in errors. `shared` is
+/// a `(name, contents)` pair for the file that defines the shared notes and situations.
 ///
 /// # Errors
 /// Returns the first error found, such as invalid TOML, a missing, unknown, or mistyped field,

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{EVENTS, FACTS, events::AUDIT_FIELDS};
 
-/// The description of every field that a fact or event can have.
+/// Every field that a fact or event can have, as `(name, description)` pairs.
 const GOAL_FIELDS: &[(&str, &str)] = &[
     ("address", "The HSM's IP address."),
     (
@@ -330,8 +330,8 @@ fn constant(value: &str, description: &str) -> Schema {
     json_schema!({ "description": description, "const": value })
 }
 
-/// Returns the schema for one kind of goal: a table that requires `key` and also allows `fields`
-/// and `because`.
+/// Returns the schema for one kind of goal. The goal's table must have `key`, matching the `value`
+/// schema, and may also have `because` and any of `fields`.
 fn goal_variant(key: &str, value: &Schema, fields: &[&str]) -> Schema {
     let mut properties = json_schema!({ key: value });
     for field in fields.iter().chain(&["because"]) {

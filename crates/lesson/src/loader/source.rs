@@ -7,7 +7,7 @@ use toml::de::{DeTable, Deserializer};
 
 use super::LessonError;
 
-/// A lesson file, or the file of shared notes and situations.
+/// The name and text of a TOML file: either a lesson or the definitions that lessons share.
 pub(super) struct Source<'a> {
     /// The file name to use in errors.
     pub file: &'a str,
@@ -28,7 +28,6 @@ impl Source<'_> {
         T::deserialize(Deserializer::from(tree)).map_err(|error| self.toml_error(&error))
     }
 
-    /// Creates an error that points to the line where `span` starts.
     pub fn error(&self, span: Range<usize>, message: &str) -> LessonError {
         LessonError {
             file: self.file.to_owned(),
@@ -48,8 +47,8 @@ impl Source<'_> {
         let span = error.span().unwrap_or_default();
         let message = error.message();
         let prefix = match self.key_at(span.start) {
-            // A "missing field" error spans the whole table, so the key on its first line isn't the
-            // one at fault.
+            // An error about a missing field spans the whole table, so the key on its first line
+            // isn't the one at fault.
             Some(key) if !message.starts_with("missing field") => format!("{key}: "),
             _ => String::new(),
         };
