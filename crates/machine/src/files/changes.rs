@@ -12,7 +12,7 @@ const STICKY: u16 = 0o1000;
 
 impl Files {
     /// Returns the approximate number of bytes that count toward [`QUOTA`]. The contents of
-    /// programs and assets aren't included.
+    /// executables and unmodified built-in files aren't included.
     pub fn used_bytes(&self) -> usize {
         let size = |entry: &Entry| match &entry.contents {
             Contents::Bytes(bytes) => ENTRY_OVERHEAD + bytes.len(),
@@ -21,7 +21,6 @@ impl Files {
         self.entries.values().map(size).sum()
     }
 
-    /// Checks that `additional` more bytes fit within [`QUOTA`].
     pub(super) fn check_quota(&self, additional: usize) -> Result<(), FileError> {
         if additional > 0 && self.used_bytes() + additional > QUOTA {
             Err(FileError::Full)

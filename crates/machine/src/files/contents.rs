@@ -1,7 +1,7 @@
 //! The contents of a file system entry, and how they're saved.
 //!
-//! To keep saved labs small, a file is saved as text if it's valid UTF-8 and as hex only if it
-//! isn't. An asset is saved by name alone.
+//! To keep saved labs small, a file is saved as text if it's valid UTF-8 and as hex otherwise. For
+//! an asset (a file that's built into the simulator), only the name is saved.
 
 use std::{borrow::Cow, rc::Rc};
 
@@ -39,7 +39,8 @@ impl Contents {
         Self::Bytes(text.into().into_bytes().into())
     }
 
-    /// Returns the readable bytes, which are empty for a directory or an unknown asset.
+    /// Returns the bytes that reading the entry produces. They're empty for a directory, or for an
+    /// asset whose text wasn't restored after loading.
     pub fn bytes(&self) -> &[u8] {
         match self {
             Self::Directory => &[],

@@ -20,11 +20,11 @@ use dojo_base::clock::LabTime;
 pub use path::{Path, PathStyle};
 use serde::{Deserialize, Serialize};
 
-/// The maximum total size of a machine's files, in bytes. It's small because an entire lab has to
-/// fit in browser storage.
+/// The maximum total size of a machine's files, in bytes. It's small because the simulator's entire
+/// state, including these files, has to fit in browser storage.
 pub const QUOTA: usize = 1 << 20;
 
-/// The number of bytes that each entry counts toward [`QUOTA`] in addition to its contents.
+/// The fixed cost of each entry, in bytes. It counts toward [`QUOTA`] along with the contents.
 const ENTRY_OVERHEAD: usize = 256;
 
 /// The maximum length of a file name on either operating system, in bytes.
@@ -119,8 +119,8 @@ impl Files {
         }
     }
 
-    /// Restores the text of each [asset](Contents::Asset) after loading saved files. An asset that
-    /// `lookup` doesn't recognize is left empty.
+    /// Restores the text of each [asset](Contents::Asset) after deserializing, since only asset
+    /// names are saved. `lookup` maps a name to its text. Unrecognized assets are left empty.
     pub fn attach_assets(&mut self, lookup: fn(&str) -> Option<&'static str>) {
         for entry in Rc::make_mut(&mut self.entries).values_mut() {
             if let Contents::Asset(name, text) = &mut entry.contents {
@@ -205,8 +205,8 @@ impl Files {
     /// Looks up an entry as `user`.
     ///
     /// # Errors
-    /// Fails if the entry doesn't exist, or if one of its ancestors is a file or a directory that
-    /// the user can't enter.
+    /// Fails if the entry doesn't exist, if one of its ancestors isn't a directory, or if the user
+    /// lacks execute permission for an ancestor.
     pub fn find(&self, path: &Path, user: &str) -> Result<&Entry, FileError> {
         for depth in 1..path.0.len() {
             let ancestor = self
@@ -322,7 +322,6 @@ impl Files {
         self.write(path, [existing, bytes].concat(), owner, at)
     }
 
-    /// Returns `true` if every component of `path` is a legal file name on this operating system.
     fn has_valid_names(&self, path: &Path) -> bool {
         let is_forbidden = |c: char| {
             c.is_control() || (self.style == PathStyle::Windows && r#"<>:"|?*"#.contains(c))

@@ -1,11 +1,11 @@
-//! Searches of a file system's contents. All of them ignore permissions.
+//! Queries that search all of a machine's files, ignoring permissions.
 
 use dojo_base::text::has_mask;
 
 use super::{Contents, Files};
 
 impl Files {
-    /// Returns the paths of the files that contain a masked password.
+    /// Returns the paths of the files that contain `********`, the mask that replaces a password.
     pub fn masked_paths(&self) -> Vec<String> {
         self.entries
             .iter()

@@ -53,17 +53,17 @@ pub struct PipelineStage {
     pub variables: Vec<(String, String)>,
 }
 
-/// Environment variable values by name.
 pub type Variables = BTreeMap<String, String>;
 
 /// A program's access to its streams, environment, and machine while it handles an event.
 pub struct ProgramContext<'a> {
-    /// The state that all terminals share. A simulator's programs can downcast it.
+    /// The state that all terminals share. A program from an extension can downcast it to the
+    /// simulator's concrete `World` type.
     pub world: &'a mut dyn World,
     /// The destination for notices and events. Don't print regular output here, because that would
     /// bypass pipes and redirections.
     pub console: &'a mut Console,
-    /// The number of the session that the program runs in.
+    /// The number that identifies the program's session (its terminal).
     pub session: u32,
     /// The machine that the program runs on.
     pub machine: MachineId,
@@ -76,7 +76,7 @@ pub struct ProgramContext<'a> {
     pub(crate) streams: Streams,
     /// All of the session's pipes, not only this program's.
     pub(crate) pipes: Pipes,
-    /// The pipes that still have a writer, so they may receive more data.
+    /// The pipes that still have a writer and may receive more data.
     pub(crate) pipes_with_writers: Vec<PipeId>,
     /// The environment variables that were set explicitly. [`ProgramContext::variable`] also
     /// includes the operating system's defaults.
@@ -84,7 +84,7 @@ pub struct ProgramContext<'a> {
     /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub(crate) clear_env: bool,
     /// Extra state that the simulator computes from environment variables in
-    /// [`World::variable_set`]. It's inherited and saved along with the variables.
+    /// [`World::variable_set`]. Child processes inherit it, and it's saved with the variables.
     pub derived: Value,
     /// The program's pending request to start other programs.
     pub(crate) launch: Option<Launch>,
@@ -162,8 +162,8 @@ impl ProgramContext<'_> {
         Ok(Source::Pipe(self.pipes.open(bytes)))
     }
 
-    /// Returns `true` for `/dev/urandom` and `/dev/random`, which are endless and can only be read
-    /// as streams.
+    /// Returns `true` for `/dev/urandom` and `/dev/random`. They never reach end-of-file, so they
+    /// must be streamed instead of read whole.
     pub(crate) fn is_random_device(&self, path: &str) -> bool {
         self.flavour() == Flavour::Linux && ["/dev/urandom", "/dev/random"].contains(&path)
     }
@@ -264,8 +264,8 @@ impl ProgramContext<'_> {
         self.print_error(&format!("{text}\n"));
     }
 
-    /// Writes an error message with the shell's prefix, such as `-bash: `. This is for commands
-    /// that are built into the real Bash.
+    /// Writes an error message with the shell's prefix, such as `-bash: `. Use this in programs
+    /// that imitate Bash built-ins.
     pub fn print_shell_error(&mut self, message: &str) {
         self.print_error_line(&format!("{}: {message}", self.shell_prefix));
     }
@@ -297,8 +297,8 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Forwards the contents of a separate `console` that a tool wrote to. Printed text goes to
-    /// this program's standard output or error. Other effects and events are passed on unchanged.
+    /// Forwards everything that a tool wrote to its own `console`. Printed text goes to this
+    /// program's standard output or error. Other effects and events are passed on unchanged.
     pub fn forward_output(&mut self, console: Console) {
         let (effects, events) = console.into_parts();
         for effect in effects {
@@ -318,13 +318,15 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Reports a rejected shell command as an event that lessons can match. This prints nothing.
+    /// Records that `command` failed, as an event that lessons can match. `reason` is a code such
+    /// as `no-such-file`. This prints nothing.
     pub fn report_rejection(&mut self, command: &str, reason: &'static str) {
         self.console
             .report(ToolEvent::rejected("shell", command, reason));
     }
 
-    /// Returns `true` if the program is installed on the other machine but not on this one.
+    /// Returns `true` if the program is missing from the current machine but installed on the other
+    /// one (the laptop or the instance).
     pub fn is_on_other_machine(&self, name: &str) -> bool {
         let other = match self.machine {
             MachineId::Instance => MachineId::Laptop,
@@ -333,7 +335,8 @@ impl ProgramContext<'_> {
         self.is_installed_on(other, name) && !self.is_installed_on(self.machine, name)
     }
 
-    /// Shows a notice that a real command or feature isn't simulated, and returns the exit status.
+    /// Shows a notice that a real command or feature isn't simulated. Returns 127, the status that
+    /// the caller should exit with.
     pub fn report_unsupported(&mut self, name: &str) -> i32 {
         let available = installed::available_names(self.world.extension(), self.flavour())
             .into_iter()
@@ -341,7 +344,8 @@ impl ProgramContext<'_> {
             .collect::<Vec<_>>()
             .join(", ");
 
-        // Write "the help command", because a bare `help` or `tree` would read as an ordinary word.
+        // A one-word name such as `help` or `tree` would read as an ordinary word in the notice, so
+        // label it as a command. A name with spaces is already a descriptive phrase.
         let subject = if name.contains(' ') {
             name.to_owned()
         } else {
@@ -357,8 +361,8 @@ impl ProgramContext<'_> {
 
     /// Shows a notice and returns `true` if `bytes` isn't valid UTF-8.
     ///
-    /// Call this before decoding input lossily, because the real program would keep the original
-    /// bytes. `reader` is the name of that program.
+    /// Call this before decoding input lossily, to warn the learner that the output may differ from
+    /// the real program's. `reader` is the program name to use in the notice.
     pub fn report_invalid_utf_8(&mut self, reader: &str, bytes: &[u8]) -> bool {
         let is_invalid = str::from_utf8(bytes).is_err();
         if is_invalid {
@@ -370,7 +374,8 @@ impl ProgramContext<'_> {
         is_invalid
     }
 
-    /// Shows a notice that a program is available only on the laptop, and returns the exit status.
+    /// Shows a notice that a program is available only on the laptop. Returns 127, the status that
+    /// the caller should exit with.
     pub fn report_other_machine(&mut self, name: &str) -> i32 {
         self.console.not_simulated(format!(
             "In {SIMULATOR}, {name} is only available on your local computer, but you're \
@@ -417,8 +422,8 @@ impl ProgramContext<'_> {
         }]));
     }
 
-    /// Displays `text` in the `less -FRX` pager if standard output is a terminal running a Linux
-    /// shell. Otherwise, prints it directly.
+    /// Displays `text` in the `less -FRX` pager if the program was started from a Linux shell and
+    /// its standard output is the terminal. Otherwise, prints the text directly.
     ///
     /// The pager is an ordinary child process, so the program receives an event when it exits.
     pub fn page(&mut self, text: &str) {

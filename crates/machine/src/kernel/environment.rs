@@ -39,7 +39,6 @@ impl ProgramContext<'_> {
             .collect()
     }
 
-    /// Returns the operating system's default variables, or none if the environment was cleared.
     fn system_variables(&self) -> Vec<(&'static str, String)> {
         if self.clear_env {
             return Vec::new();

@@ -21,8 +21,8 @@ enum Lookup {
     File(&'static str),
 }
 
-/// A registry entry that describes how to find a program. It's available even when the program's
-/// [`ProgramCode`](crate::ProgramCode) hasn't loaded.
+/// A registry entry that tells the shell how to find a program. It's separate from the program's
+/// [`ProgramCode`](crate::ProgramCode) so that lookups work before that code has loaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InstalledProgram {
     /// The stable ID that's used to save the program and look up its code.
@@ -110,7 +110,6 @@ impl InstalledProgram {
         matches!(self.lookup, Lookup::Name { built_in: true, .. })
     }
 
-    /// Returns the command names that run this program on the given operating system.
     fn names(&self, system: Flavour) -> &'static [&'static str] {
         match self.lookup {
             Lookup::Name { names, flavour, .. } if flavour == system => names,
@@ -203,7 +202,8 @@ pub fn is_built_in(flavour: Flavour, name: &str) -> bool {
         .any(|built_in| built_in == name)
 }
 
-/// Finds a program by command name. A `quoted` name never matches a cmd built-in.
+/// Finds a program by command name. Set `quoted` if the name was typed in quotes, because cmd
+/// doesn't recognize its built-ins when they're quoted.
 pub fn find(
     extension: &Extension,
     name: &str,

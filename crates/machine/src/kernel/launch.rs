@@ -103,7 +103,8 @@ pub fn start(
 /// Resolves a command name or path to a program that `user` can run. Installed programs take
 /// precedence over files in `PATH`.
 pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
-    // System programs don't exist as files, so treat `/usr/bin/ls` as `ls`.
+    // Standard programs have no files in the emulated file system, so look up a path such as
+    // `/usr/bin/ls` by its name, `ls`.
     let command = ["/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/"]
         .iter()
         .find_map(|directory| command.strip_prefix(directory))

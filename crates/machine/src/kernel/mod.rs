@@ -5,8 +5,8 @@
 //! that implements [`Run`](run::Run). The session delivers one event at a time, along with a
 //! [`ProgramContext`](context::ProgramContext) for accessing streams, files, and the environment.
 //!
-//! Programs never block. Between events, all of a program's state is in its value, so a session can
-//! be saved or cloned at any point.
+//! Programs never block. Between events, a program keeps all its state in serializable fields, so a
+//! session can be saved or cloned at any point.
 
 pub mod context;
 mod environment;

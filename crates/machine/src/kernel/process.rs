@@ -28,7 +28,8 @@ pub struct Process {
     /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub clear_env: bool,
     pub pending_event: Option<PendingEvent>,
-    /// Whether this is the last command in its pipeline, which determines the exit status.
+    /// Whether this is the last command in its pipeline. If so, its exit status becomes the
+    /// pipeline's.
     pub is_last_stage: bool,
 }
 
@@ -38,8 +39,8 @@ pub struct Process {
 pub enum PendingEvent {
     /// The process was started with these arguments.
     Started(Vec<String>),
-    /// The process's child pipeline finished with this status. The event is held until every child
-    /// has exited.
+    /// The pipeline that the process started has finished with this status. The event isn't
+    /// delivered until every process in the pipeline has exited.
     #[serde(rename = "ended")]
     ChildrenExited(i32),
 }
@@ -198,8 +199,8 @@ impl SavedProcess {
     }
 
     fn into_process(mut self, mut program: Program) -> Process {
-        // Some saved sessions mark a cleared environment with a nameless variable instead of
-        // `clear_env`.
+        // Older saves have no `clear_env` field. They mark a cleared environment with a variable
+        // whose name is empty.
         let has_nameless_variable = match &mut program {
             Program::Shell(shell) => shell.remove_variable(""),
             Program::Other(..) => {
@@ -225,8 +226,8 @@ impl SavedProcess {
 }
 
 impl Processes {
-    /// Returns the records to save along with the programs. The list is empty if every record has
-    /// its default value, as described in `SavedProcess`.
+    /// Returns a record for each process, to be saved along with the programs. If `from_saved` can
+    /// infer every record from the order of the programs, this returns an empty list instead.
     pub fn to_saved(&self) -> Vec<SavedProcess> {
         let records: Vec<_> = self.iter().map(SavedProcess::from_process).collect();
         let is_simple = records

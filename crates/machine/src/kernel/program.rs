@@ -57,7 +57,8 @@ impl fmt::Debug for dyn State {
 
 /// The functions that create and restore a program.
 ///
-/// Nothing else refers to the program's type, so a front end can load its code on demand.
+/// The rest of the simulator refers to a program only by ID, never by type. That lets a front end
+/// download the program's code separately, when it's first needed.
 pub struct ProgramCode {
     id: &'static str,
     kind: CodeKind,
@@ -205,15 +206,15 @@ impl Serialize for Program {
     }
 }
 
-/// A deserialized [`Program`]. Except for a shell, the state stays untyped because only the
-/// program's code can parse it.
+/// A deserialized [`Program`]. A shell is fully parsed, but any other program's state stays a raw
+/// `Value`, because parsing it requires code that might not have loaded yet.
 pub enum SavedProgram {
     Shell(Box<Shell>),
     Other(String, Value),
 }
 
 impl SavedProgram {
-    /// Restores the program.
+    /// Looks up the program's code in `extension` and uses it to parse the saved state.
     ///
     /// # Errors
     /// Fails if the program is unknown, its code hasn't loaded, or its state is invalid. The

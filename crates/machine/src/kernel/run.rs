@@ -21,7 +21,8 @@ pub const INTERRUPTED: i32 = 130;
 /// The read-only context that a program gets when it's queried between events.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
-    /// The state that all terminals share. A simulator's programs can downcast it.
+    /// The state that all terminals share. A program from an extension can downcast it to the
+    /// simulator's concrete `World` type.
     pub world: &'a dyn World,
     /// The name of the user that the program runs as.
     pub user: &'a str,
@@ -34,8 +35,8 @@ pub trait Interactive {
         Waiting::Input
     }
 
-    /// Returns the time at which the program needs an [`Event::Time`], even if it's waiting for
-    /// child processes.
+    /// Returns when to send the program an [`Event::Time`], or `None` if it has no deadline. The
+    /// event is sent even if the program is waiting for child processes.
     fn deadline(&self) -> Option<LabTime> {
         None
     }
@@ -50,7 +51,7 @@ pub trait Interactive {
         Vec::new()
     }
 
-    /// Returns a replacement for `line` to store in a recording, such as one with placeholders for
+    /// Returns the text to record for replay instead of `line`, typically with placeholders for
     /// passwords. `None` means that the line is recorded as is.
     fn line_to_record(&self, _line: &str, _view: View) -> Option<String> {
         None

@@ -61,8 +61,8 @@ impl Streams {
 
 /// A pipe's buffer.
 ///
-/// Bytes that have been read aren't removed until they make up more than half of the buffer, so
-/// reading line by line takes linear time.
+/// Consumed bytes stay in the buffer until they make up more than half of it. Removing them after
+/// every read would make reading line by line take quadratic time.
 #[derive(Clone, Debug, Default, Eq, Serialize, Deserialize)]
 #[serde(from = "Bytes", into = "Bytes")]
 struct Pipe {
@@ -107,7 +107,8 @@ impl Pipe {
     }
 }
 
-/// The maximum number of bytes that a pipe buffers. This stops a command such as `x=$(yes)`.
+/// The maximum number of bytes that a pipe buffers. Without a limit, a command such as `x=$(yes)`
+/// would use up all available memory.
 pub(super) const PIPE_MAX: usize = 8 << 20;
 
 /// The number of 32-byte blocks that each refill adds to a random pipe.

@@ -61,8 +61,8 @@ impl Filter for Base64 {
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let wants = self.buffer.add(bytes, Self::NAME, context);
 
-        // The input may be endless, so encode it as it arrives. `3 * width` bytes always encode to
-        // exactly four lines, with no padding.
+        // The input may be endless, so encode it as it arrives. A block of `3 * width` bytes
+        // encodes to exactly four lines with no padding, so each block can be encoded on its own.
         let block_size = self.width.max(1).saturating_mul(3);
         let pending = &mut self.buffer.bytes.0;
         if !self.decodes && pending.len() >= block_size {

@@ -1,4 +1,4 @@
-//! `basename` and `dirname`: print part of a path. The path doesn't have to exist.
+//! `basename` and `dirname`, which print part of a path. The path doesn't have to exist.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,4 @@
-//! `bash` and `sh`: start a new shell, either interactive or to run a script
-//! (`docs/reference/host.md` §4).
+//! `bash` and `sh`, which start an interactive shell or run a script (`docs/reference/host.md` §4).
 
 use dojo_base::{
     bytes::Bytes,
@@ -30,7 +29,6 @@ pub struct Bash {
 /// Options that are accepted but make no difference in the simulator.
 const IGNORED_OPTIONS: &[&str] = &["--norc", "--noprofile", "--posix"];
 
-/// The size limit for a script read from standard input.
 const MAX_SCRIPT_BYTES: usize = 1 << 24;
 
 impl Interactive for Bash {}
@@ -132,7 +130,8 @@ impl Bash {
 /// an error and returns the exit status.
 fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
     let (message, status) = match context.read(file).map(std::str::from_utf8) {
-        // ELF executables start with 0x7F.
+        // ELF executables start with 0x7F. Check for it because the placeholder contents of an
+        // emulated executable are valid UTF-8.
         Ok(Ok(text)) if !text.starts_with('\u{7f}') => {
             return Ok(Shell::for_script(file, text, context));
         }

@@ -115,7 +115,8 @@ impl Cat {
             b'\t' if self.shows_tabs => output.extend(b"^I"),
             b'\t' => output.push(byte),
             _ if !self.shows_nonprinting => output.push(byte),
-            // A tab is left alone only if its high bit is clear.
+            // A tab with its high bit set is always shown as `M-^I`. The recursive call below would
+            // print a literal tab unless `-T` is set.
             0x89 => output.extend(b"M-^I"),
             128.. => {
                 output.extend(b"M-");

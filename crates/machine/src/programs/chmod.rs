@@ -110,7 +110,6 @@ impl FileOperation for Chmod {
     }
 }
 
-/// Returns `true` for a mode that starts with a minus sign, such as `-x` or `-rw`.
 fn is_minus_mode(argument: &str) -> bool {
     argument
         .strip_prefix('-')

@@ -1,4 +1,4 @@
-//! `clear` on Linux and `cls` on Windows: clear the screen.
+//! `clear` on Linux and `cls` on Windows, which clear the screen.
 
 use dojo_base::console::Effect;
 use serde::{Deserialize, Serialize};

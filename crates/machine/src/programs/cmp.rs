@@ -15,7 +15,7 @@ use crate::{
     },
 };
 
-/// The exit status for errors, since 1 means that the files differ.
+/// The exit status for errors. Status 1 is reserved for files that differ.
 const EXIT_ERROR: i32 = 2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -43,7 +43,6 @@ impl Location {
         Self { name, path }
     }
 
-    /// Returns this location with `components` appended to both its path and its display name.
     fn join(&self, components: &[String]) -> Self {
         let mut name = self.name.trim_end_matches('/').to_owned();
         let mut path = self.path.clone();

@@ -88,7 +88,6 @@ impl Filter for Cut {
 }
 
 impl Cut {
-    /// Applies the options, or returns an error message if they're invalid.
     fn configure(&mut self, options: &Options) -> Result<(), &'static str> {
         let lists: Vec<_> = options
             .occurrences

@@ -10,7 +10,7 @@ use crate::{
     support::options::{flag, optional_value, parse, value},
 };
 
-/// The precisions that `-I` and `--rfc-3339` accept, each with the format for the time of day.
+/// The precisions that `-I` and `--rfc-3339` accept, each paired with its time-of-day format.
 const PRECISIONS: [(&str, &str); 5] = [
     ("hours", "%H"),
     ("minutes", "%H:%M"),
@@ -116,7 +116,8 @@ fn parse_offset(count: &str, unit: &str) -> Option<Duration> {
     }
 }
 
-/// Expands the `%` directives in `format`. `micros` is the fraction of a second, which `%N` prints.
+/// Expands the `%` directives in `format`. `micros` is the fractional part of the current second,
+/// in microseconds, for `%N`.
 fn format_date(format: &str, date: OffsetDateTime, micros: u64) -> String {
     let mut output = String::new();
     let mut rest = format.chars();

@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The exit status for errors, since 1 means that the files differ.
+/// The exit status for errors. Status 1 is reserved for files that differ.
 const EXIT_ERROR: i32 = 2;
 
 const DEFAULT_CONTEXT_LINES: usize = 3;
@@ -233,7 +233,6 @@ fn split_lines(bytes: &[u8]) -> Vec<&[u8]> {
     bytes.split_inclusive(|byte| *byte == b'\n').collect()
 }
 
-/// Writes each line with `prefix` in front, and flags a missing final newline.
 fn write_lines(prefix: &str, lines: &[&[u8]], output: &mut Vec<u8>) {
     for line in lines {
         output.extend(prefix.bytes());

@@ -1,5 +1,5 @@
-//! `dnf`: installs and removes the simulator's packages on Amazon Linux 2023, where `yum` also runs
-//! this program (`docs/reference/host.md` §8.6).
+//! `dnf`: installs and removes the simulator's packages on Amazon Linux 2023, where `yum` is an
+//! alias for it (`docs/reference/host.md` §8.6).
 
 use dojo_base::{
     console::Prompt,
@@ -52,7 +52,6 @@ impl Run for Dnf {
     }
 }
 
-/// Prints an error message and returns the exit status for a failure.
 fn fail(message: &str, context: &mut ProgramContext) -> i32 {
     context.print_error_line(message);
     1
@@ -84,7 +83,8 @@ impl Dnf {
             .iter()
             .map(|name| self.resolve_package(name, context))
             .collect::<Result<Vec<_>, _>>()?;
-        // Taking the first package is enough, because the simulator has only one for this system.
+        // The simulator offers only one package for Amazon Linux 2023, so every name that resolved
+        // refers to the same package.
         let Some(package) = packages.into_iter().flatten().next() else {
             context.print_line(NOTHING_TO_DO);
             return Err(0);
@@ -188,7 +188,6 @@ impl Dnf {
         Ok(None)
     }
 
-    /// Installs or removes the package and prints the progress messages.
     fn run_transaction(&self, context: &mut ProgramContext) {
         let Some(package) = Package::find_by_name(&self.package, context) else {
             return;

@@ -51,7 +51,8 @@ impl<const KIND: char> Run for Editor<KIND> {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => self.open(&arguments, context),
-            // A larger draft wouldn't fit in the file system or in browser storage.
+            // The front end sent the unsaved text. Ignore it if it exceeds the disk quota, because
+            // drafts are saved with the session and browser storage is limited.
             Event::Bytes(text) if text.len() <= QUOTA => {
                 self.draft = String::from_utf8(text).ok();
                 Outcome::Running

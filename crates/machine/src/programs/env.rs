@@ -46,7 +46,8 @@ impl SimpleProgram for Env {
             return 0;
         }
 
-        // Keep the system's default variables from replacing the ones that were just removed.
+        // `variables` is the child's complete environment. After `-i` or `-u`, turn off the
+        // operating system's defaults, or the removed variables would reappear.
         context.clear_env |= !options.occurrences.is_empty();
         let user = Some(context.user.clone());
         launch::start(

@@ -7,7 +7,6 @@ use crate::{
     support::expression::{Syntax, compile, translate},
 };
 
-/// The exit status for an invalid expression.
 const EXIT_INVALID: i32 = 2;
 
 /// The maximum nesting of operands, which bounds the evaluator's stack use.
@@ -77,7 +76,8 @@ impl<'a> Evaluator<'a> {
         Ok(next)
     }
 
-    /// Evaluates an expression whose operators are at index `level` or later in [`OPERATORS`].
+    /// Evaluates a binary expression, consuming only operators with at least the precedence of
+    /// `level`, which is an index into [`OPERATORS`].
     fn binary(&mut self, level: usize) -> Result<String, &'static str> {
         let Some(operators) = OPERATORS.get(level) else {
             return self.operand();
@@ -140,7 +140,8 @@ impl<'a> Evaluator<'a> {
     }
 }
 
-/// Returns the 1-based position of the first of `characters` to appear in `text`, or 0 if none do.
+/// Returns the 1-based position of the first character in `text` that's also in `characters`, or 0
+/// if there's none.
 fn index(text: &str, characters: &str) -> usize {
     text.chars()
         .position(|character| characters.contains(character))

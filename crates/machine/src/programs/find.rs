@@ -32,13 +32,13 @@ pub struct Find {
     /// The results (`true` for success) of the actions that have already run on the current file.
     #[serde(rename = "done")]
     action_results: Vec<bool>,
-    /// The paths collected for `-exec ... {} +`, each with its command's index in `expression`.
+    /// The paths collected for `-exec ... {} +`. Each is paired with the index in `expression`
+    /// where its command starts.
     #[serde(rename = "gathered")]
     batched_paths: Vec<(usize, String)>,
     status: i32,
 }
 
-/// A file or directory that the walk reached.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct File {
     /// The path as `find` prints it, which begins with the starting path as the user typed it.
@@ -52,7 +52,7 @@ struct File {
     error: Option<String>,
 }
 
-/// GNU `find`'s tests, actions, and options that aren't implemented, without their leading `-`.
+/// The GNU `find` tests, actions, and options that aren't implemented, without the leading `-`.
 const UNSUPPORTED_NAMES: &str = "\
     amin anewer atime cmin cnewer ctime daystart delete depth executable false fls follow fprint \
     fprint0 fprintf fstype gid group ilname inum ipath iregex links lname ls mmin mount mtime \
@@ -80,8 +80,8 @@ enum Predicate {
     /// value is the index of the command's first word in the expression.
     ExecBatch(usize),
     Not(Box<Predicate>),
-    /// Operands joined by `-a`. A list, unlike nested pairs, keeps a long expression from
-    /// overflowing the stack.
+    /// Operands joined by `-a`. They're stored as a flat list because a deep tree of pairs could
+    /// overflow the stack.
     And(Vec<Predicate>),
     Or(Vec<Predicate>),
 }
@@ -333,7 +333,6 @@ fn launch_command(command: &[String], context: &mut ProgramContext) -> bool {
 /// The maximum nesting of parentheses and `!`, which bounds the parser's stack use.
 const MAX_NESTING: usize = 50;
 
-/// A recursive descent parser for `find` expressions.
 struct Parser<'a> {
     words: &'a [String],
     position: usize,
@@ -354,7 +353,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses the whole expression, and appends `-print` if it has no action.
+    /// Parses the whole expression and appends `-print` if it has no action.
     fn parse(&mut self) -> Result<Predicate, ParseError> {
         let predicate = if self.words.is_empty() {
             Predicate::Always
@@ -404,7 +403,6 @@ impl<'a> Parser<'a> {
         Ok(Predicate::And(operands))
     }
 
-    /// Consumes the required argument of the predicate called `name`.
     fn argument(&mut self, name: &str) -> Result<&'a str, ParseError> {
         let argument = self.peek();
         self.position += 1;

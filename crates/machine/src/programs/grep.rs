@@ -1,7 +1,7 @@
 //! `grep`, `egrep`, and `fgrep`, which print the lines that match a pattern
 //! (`docs/reference/host.md` §5).
 //!
-//! A line is *selected* if it matches or, with `-v`, if it doesn't.
+//! As in POSIX, the *selected* lines are those that match, or those that don't if `-v` is given.
 
 use std::collections::VecDeque;
 
@@ -22,10 +22,11 @@ use crate::{
     },
 };
 
-/// The exit status for an error. Status 1 only means that no lines were selected.
+/// The exit status for errors. Status 1 is reserved for a search that selects no lines.
 const EXIT_ERROR: i32 = 2;
 
-// These options have only long names, so arbitrary characters identify them in `Options`.
+// `Options` identifies each option by a character. These have no short form, so the characters are
+// arbitrary.
 const INCLUDE: char = '+';
 const EXCLUDE: char = '-';
 const EXCLUDE_DIR: char = '/';
@@ -50,13 +51,14 @@ pub struct Grep {
     treats_binary_as_text: bool,
     /// The number of context lines to print before and after each selected line.
     context: (usize, usize),
-    /// The most lines to select from each file (`-m`).
+    /// The maximum number of lines to select from each file (`-m`).
     #[serde(rename = "limit")]
     max_count: Option<usize>,
     /// Whether a line has been selected in any file, which determines the exit status.
     #[serde(rename = "has_found")]
     has_selected: bool,
-    /// Whether any line has been printed yet. If so, a `--` goes before the next context group.
+    /// Whether any line has been printed yet. The `--` separator goes between groups of context
+    /// lines, but not before the first group.
     #[serde(rename = "has_shown")]
     has_printed: bool,
     #[serde(rename = "input")]
@@ -345,7 +347,6 @@ impl Grep {
     }
 }
 
-/// Prints an error message and returns the exit status.
 fn report_error(message: &str, context: &mut ProgramContext) -> i32 {
     context.print_error_line(&format!("grep: {message}"));
     EXIT_ERROR
@@ -383,7 +384,7 @@ fn parse_options(arguments: &[String], context: &mut ProgramContext) -> Result<O
         flag('r', "recursive"),
         // The file system has no symbolic links, so `-R` is the same as `-r`.
         flag('R', "dereference-recursive"),
-        // Accepted but ignored, because the terminal doesn't show programs' colors.
+        // `--color` is accepted but ignored, because emulated programs don't print color codes.
         optional_value('#', "color"),
         optional_value('#', "colour"),
         value(INCLUDE, "include").long_only(),
@@ -491,7 +492,7 @@ fn last_of(options: &Options, letters: &str) -> Option<char> {
         .rfind(|letter| letters.contains(*letter))
 }
 
-/// Translates newline-separated `patterns` into one `regex-lite` expression, and checks that it
+/// Translates newline-separated `patterns` into one `regex-lite` expression and checks that it
 /// compiles.
 fn build_regex_source(patterns: &str, options: &Options) -> Result<String, PatternError> {
     let syntax = match last_of(options, "EFG") {

@@ -106,8 +106,8 @@ impl SavedSession {
 }
 
 impl Session {
-    /// Creates a session with a shell on `machine`. Programs can use `number` to tell sessions
-    /// apart.
+    /// Creates a session with a shell on `machine`. `number` identifies the session to the programs
+    /// that run in it.
     pub fn shell(number: u32, machine: MachineId, world: &dyn World) -> Self {
         let mut session = Self::new(number, FirstProgram::Shell(machine), Value::Null);
         session.open_shell(None, world.machine(machine));
@@ -127,7 +127,9 @@ impl Session {
     /// Creates a session that runs a single program without a shell, and starts the program.
     ///
     /// The front end serves the program's [file requests](Waiting::File) from the real computer,
-    /// which enforces its own permissions. On the emulated instance, the program runs as root.
+    /// which enforces its own permissions. Within the emulation, the program runs as root on the
+    /// instance. `derived` stands in for the data that `World::variable_set` would compute from a
+    /// shell's environment variables.
     pub fn standalone(
         number: u32,
         program: &'static InstalledProgram,
@@ -239,8 +241,8 @@ impl Session {
         }
     }
 
-    /// Delivers a job's output to the first process that's waiting for an identical job. Jobs are
-    /// deterministic, so it doesn't matter which process requested this one.
+    /// Delivers a job's output to the first process that's waiting for an identical job. Identical
+    /// jobs produce identical output, so it doesn't matter which process requested this one.
     pub fn deliver_job_output(
         &mut self,
         job: &Job,
@@ -260,8 +262,8 @@ impl Session {
 
     /// Serves a file request that was pending when the session was saved, discarding any output.
     ///
-    /// A session with a shell normally serves a file request as soon as a program makes it. A
-    /// restored session needs this call because no later input would trigger the pending request.
+    /// Call this after restoring a session. File requests are served only while the session runs,
+    /// and a session that's waiting for a file has no prompt or timer that would make it run.
     pub fn serve_files(&mut self, world: &mut dyn World) {
         if matches!(self.waiting(world), Some(Waiting::File(_))) && !self.is_standalone() {
             self.run(world, &mut Console::default());

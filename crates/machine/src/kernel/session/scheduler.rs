@@ -28,8 +28,8 @@ use crate::{
 /// The maximum number of events to process before yielding to the front end.
 const EVENTS_MAX: usize = 256;
 
-/// The maximum number of turns that busy programs such as `yes` get before the session yields. It's
-/// much lower than [`EVENTS_MAX`] because each turn can print a lot.
+/// The maximum number of batches of work that busy programs such as `yes` can do before the session
+/// yields. It's much lower than [`EVENTS_MAX`] because each batch can print a lot.
 const TURNS_MAX: usize = 6;
 
 /// The maximum number of processes in a session, like `ulimit -u` on a real machine.
@@ -60,7 +60,6 @@ pub(super) enum Action {
     Refill,
 }
 
-/// Where a process runs, and as which user.
 pub(super) struct Location {
     pub machine: MachineId,
     pub user: String,
@@ -77,7 +76,6 @@ struct StepResult {
 }
 
 impl Session {
-    /// Delivers an event to a process, then runs all processes until they're idle or must yield.
     pub(super) fn handle(
         &mut self,
         id: ProcessId,
@@ -131,8 +129,8 @@ impl Session {
 
     /// Picks the next process to run and the action to take, or returns `None` if all are idle.
     ///
-    /// Processes with an event or input ready take priority over busy programs such as `yes`, which
-    /// keeps pipe buffers small.
+    /// Processes with an event or input ready take priority over busy programs such as `yes`. That
+    /// way, a reader drains its pipe before the writer adds more.
     pub(super) fn next_action(&self, world: &dyn World) -> Option<(ProcessId, Action)> {
         if self.lacks_code(world) {
             return None;
@@ -202,7 +200,7 @@ impl Session {
         let index = self.processes.index(id)?;
         let pipe = match self.processes.0[index].streams.input {
             Source::Pipe(pipe) => pipe,
-            // The actions that use `pipe` only occur when the input is a pipe.
+            // A placeholder ID. The actions that use `pipe` never occur for terminal input.
             Source::Terminal => 0,
         };
 
@@ -223,7 +221,8 @@ impl Session {
             Action::ReadBytes => Event::Bytes(self.pipes.take(pipe)),
             Action::EndInput => Event::EndOfInput,
             Action::ReadLine => {
-                // Print the prompt. Piped input isn't echoed, so later output stays on its line.
+                // Print the prompt even though the input is piped. The input isn't echoed, so the
+                // program's next output appears on the same line as the prompt.
                 if let Some(Waiting::Line(prompt)) = self.waiting_of(id, world) {
                     self.with_context(id, world, console, |_, context| context.print(&prompt.text));
                 }
@@ -235,7 +234,8 @@ impl Session {
 
                 let is_shell = self.processes.0[index].program.as_shell().is_some();
                 if is_shell && !line.ends_with(b"\n") {
-                    // A shell needs to tell an unterminated line from a complete one.
+                    // `Event::Line` wouldn't show that the newline is missing. A shell needs to
+                    // know, because `read` fails on an unterminated line.
                     Event::Bytes(line)
                 } else {
                     let text = line.strip_suffix(b"\n").unwrap_or(&line);
@@ -326,7 +326,7 @@ impl Session {
         let location = self.location(id, world);
         let (variables, derived) = self.variables(id, world);
 
-        // The streams and pipes move into the context for the duration of the call.
+        // Move the streams and pipes into the context. They're moved back after `f` returns.
         let mut context = ProgramContext {
             world,
             console,

@@ -195,8 +195,8 @@ impl Session {
             .is_some_and(|id| self.waiting_of(id, world) == Some(Waiting::Input))
     }
 
-    /// Returns the text to echo if `line` is entered now, with any passwords marked. The text is
-    /// empty at a hidden prompt.
+    /// Returns the text to echo if `line` is entered now, with any passwords tagged so that they
+    /// can be masked in saved output. The text is empty at a prompt that hides its input.
     pub fn echo(&self, line: &str, world: &dyn World) -> Text {
         if self.prompt(world).is_some_and(|prompt| !prompt.echoes()) {
             return Text::default();
@@ -212,8 +212,8 @@ impl Session {
         Text::typed(line, passwords)
     }
 
-    /// Returns `line` in a form that's safe to store in a recording and has the same effect when
-    /// it's replayed.
+    /// Returns the form of `line` to record for later replay. The program that reads the line may
+    /// replace passwords with placeholders that have the same effect when replayed.
     pub fn line_to_record(&self, line: &str, world: &dyn World) -> String {
         let Some(reader) = self.reader(world).and_then(|id| self.processes.get(id)) else {
             return line.to_owned();
@@ -232,7 +232,6 @@ impl Session {
         process.program.interactive().complete(line, view)
     }
 
-    /// Returns the job that a process is waiting for, if any.
     pub(super) fn job_of(&self, id: ProcessId, world: &dyn World) -> Option<Job> {
         match self.waiting_of(id, world) {
             Some(Waiting::Job(job)) => Some(job),
@@ -240,7 +239,6 @@ impl Session {
         }
     }
 
-    /// Builds the read-only context for querying a process between events.
     pub(super) fn view<'a>(&'a self, process: &'a Process, world: &'a dyn World) -> View<'a> {
         let machine = self
             .processes

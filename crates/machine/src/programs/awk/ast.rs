@@ -9,15 +9,14 @@ pub struct Rule {
     pub action: Option<Vec<Statement>>,
 }
 
-/// Determines when a rule runs.
 pub enum Pattern {
     Begin,
     End,
     /// An omitted pattern, which matches every record.
     Always,
     When(Expression),
-    /// A `start, end` pattern, which matches each run of records from one that matches `start`
-    /// through the next one that matches `end`.
+    /// A `start, end` range pattern. It matches every record from a match of `start` through the
+    /// next match of `end`.
     Range(Expression, Expression),
 }
 
@@ -64,7 +63,8 @@ pub enum Expression {
         delta: f64,
         is_prefix: bool,
     },
-    /// An operator such as `"<="` with its operands. The empty string is concatenation.
+    /// An operator such as `"<="` with its operands. Concatenation has no symbol in `awk`, so its
+    /// operator is `""`.
     Binary(&'static str, Box<Expression>, Box<Expression>),
     Not(Box<Expression>),
     Negate(Box<Expression>),

@@ -84,7 +84,8 @@ impl Awk {
     }
 
     /// Replaces the contents of `array` with the `parts` from a `split` call and returns how many
-    /// there are. `text_len`, the original string's size in bytes, counts toward the step limit.
+    /// there are. `text_len` is the original string's size in bytes, which is used to count the
+    /// work toward the interpreter's step limit.
     fn fill_array(
         &mut self,
         array: &str,
@@ -169,8 +170,8 @@ impl Awk {
     }
 }
 
-/// Implements `substr`, where `start` is 1-based. A smaller `start` shortens the result, so
-/// `substr("hello", 0, 3)` is `"he"`.
+/// Implements `substr`, where `start` is 1-based. Positions before 1 still count toward `length`,
+/// so `substr("hello", 0, 3)` is `"he"`.
 fn substring(text: &str, start: f64, length: f64) -> String {
     let first = start.max(1.0);
     let end = start + length;

@@ -11,8 +11,8 @@ use super::{
     value::Value,
 };
 
-/// The maximum number of steps for one batch of input. Each loop iteration is a step, and storing a
-/// value takes steps in proportion to its size.
+/// The maximum amount of work for one batch of input, which stops runaway programs. Each loop
+/// iteration counts as one step, and storing a value counts in proportion to its size.
 const MAX_STEPS: usize = 2_000_000;
 
 /// Storing this many bytes of a string counts as one step.
@@ -63,7 +63,6 @@ impl Awk {
         }
     }
 
-    /// Runs every rule that matches the current record.
     pub(super) fn run_rules(&mut self, rules: &[Rule]) -> EvalResult {
         for (index, rule) in rules.iter().enumerate() {
             let is_match = match &rule.pattern {
@@ -225,7 +224,6 @@ impl Awk {
         }
     }
 
-    /// Replaces `$0` and splits it into fields.
     pub(super) fn set_record(&mut self, record: String) {
         self.fields = split_fields(&record, &self.variable("FS").to_text());
         self.record = record;

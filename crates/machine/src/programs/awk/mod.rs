@@ -1,4 +1,4 @@
-//! `awk`, modeled on the gawk in Amazon Linux 2. It covers the features that public scripts use.
+//! `awk`, modeled on Amazon Linux 2's gawk. It covers the features used in published shell scripts.
 //!
 //! [`Awk`] handles the command line and splits the input into records. [`parser`] turns the program
 //! into the syntax tree in [`ast`], which [`interpreter`] runs with the functions in [`builtins`].
@@ -48,7 +48,6 @@ const DEFAULT_SEPARATORS: [(&str, &str); 5] = [
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Awk {
-    /// The program's source code.
     program: String,
     /// Both variables and array elements. An element is stored under its array's name, followed by
     /// a newline and its key.
@@ -68,7 +67,8 @@ pub struct Awk {
     /// buffered here first.
     #[serde(default, rename = "rest")]
     pending_input: String,
-    /// The number of steps run since output was last flushed. It's capped to stop infinite loops.
+    /// The amount of work done since output was last flushed, as counted by `charge`. It's capped
+    /// to stop infinite loops.
     #[serde(default)]
     steps: usize,
 }
@@ -198,7 +198,7 @@ impl Filter for Awk {
     }
 }
 
-/// Returns `true` if `operand` has the form `name=value`, so it isn't a file name.
+/// Returns `true` if `operand` is a `name=value` assignment instead of a file name.
 fn is_assignment(operand: &str) -> bool {
     let Some((name, _)) = operand.split_once('=') else {
         return false;
@@ -262,7 +262,6 @@ impl Awk {
         self.flush(context);
     }
 
-    /// Prints the buffered output and resets the step count.
     fn flush(&mut self, context: &mut ProgramContext) {
         self.steps = 0;
         context.print(&std::mem::take(&mut self.output));

@@ -14,7 +14,8 @@ use crate::support::{
 pub enum ParseError {
     /// A syntax error at this byte offset in the program.
     Syntax(usize),
-    /// The program uses an unsupported feature. The string names it in the learner's notice.
+    /// The program uses a feature that isn't simulated. The string describes that feature, for use
+    /// in a notice to the learner.
     Unsupported(String),
 }
 
@@ -36,14 +37,13 @@ const FUNCTIONS: [(&str, usize, usize); 12] = [
     ("toupper", 1, 1),
 ];
 
-/// gawk keywords and functions that aren't implemented, and special variables that would silently
-/// have no effect.
+/// gawk keywords, functions, and special variables that aren't implemented. The variables are
+/// listed so that setting one shows a notice instead of silently having no effect.
 const UNSUPPORTED_NAMES: &str = "\
     asort asorti atan2 case close cos default exp fflush func function gensub getline log nextfile \
     rand return sin srand strftime strtonum switch system systime BEGINFILE CONVFMT ENDFILE \
     FIELDWIDTHS FPAT IGNORECASE OFMT PROCINFO RT";
 
-/// Reserved words, which can't be used as variable names.
 const KEYWORDS: &str =
     "BEGIN END break continue delete do else exit for if in next print printf while";
 
@@ -322,7 +322,8 @@ impl<'a> Parser<'a> {
             tests_first: true,
         };
 
-        // There's no block statement, so `if (1)` groups the initializer with the loop.
+        // The syntax tree has no node for a block, so wrap the initializer and the loop in `if (1)`
+        // to return them as one statement.
         Ok(Statement::If(
             Expression::Number(1.0),
             init.into_iter().chain([main_loop]).collect(),
@@ -330,8 +331,8 @@ impl<'a> Parser<'a> {
         ))
     }
 
-    /// Parses one clause of a C-style `for` loop, and its terminator. Returns `None` if the clause
-    /// is empty.
+    /// Parses one clause of a C-style `for` loop and consumes its terminator. Returns `None` if the
+    /// clause is empty.
     fn for_clause(&mut self, terminator: &str) -> ParseResult<Option<Statement>> {
         if self.eat(terminator) {
             return Ok(None);
@@ -466,7 +467,6 @@ impl<'a> Parser<'a> {
         Ok(values)
     }
 
-    /// Calls `parse` one nesting level deeper, or fails if that would exceed [`MAX_DEPTH`].
     fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
         if self.depth >= MAX_DEPTH {
             return Err(ParseError::Unsupported(
@@ -516,7 +516,8 @@ impl<'a> Parser<'a> {
         ])))
     }
 
-    /// Parses an expression whose binary operators are at index `level` or later in [`OPERATORS`].
+    /// Parses a binary expression, consuming only operators with at least the precedence of
+    /// `level`, which is an index into [`OPERATORS`].
     fn binary(&mut self, level: usize) -> ParseResult<Expression> {
         let Some(operators) = OPERATORS.get(level) else {
             return self.unary();

@@ -7,10 +7,11 @@ use serde::{Deserialize, Serialize};
 /// The precision that `%e` and `%g` use if none is specified.
 pub const DEFAULT_PRECISION: usize = 6;
 
-/// The number of significant digits that's enough to represent any `f64` unambiguously.
+/// Any `f64` can be represented unambiguously with this many significant decimal digits.
 const MAX_SIGNIFICANT_DIGITS: usize = 17;
 
-/// Whole numbers below this magnitude are printed in full. They all fit in an `i128`.
+/// Whole numbers below this magnitude are printed without an exponent. They're formatted as an
+/// `i128`, so the limit has to be within that type's range.
 const INTEGER_LIMIT: f64 = 1e37;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -30,7 +31,7 @@ pub enum Value {
     StrNum(String),
 }
 
-/// Serializes an `f64` as its bit pattern, because saved state can't contain fractional numbers.
+/// Serializes an `f64` as its bit pattern so that saving and restoring it never changes its value.
 mod bits {
     use serde::{Deserialize, Deserializer, Serializer};
 
@@ -143,7 +144,7 @@ pub enum Notation {
 }
 
 /// Formats a number like `printf`'s `%e` or `%g`. This is done by hand because the standard
-/// library's float formatting adds a lot of code.
+/// library's float formatting would noticeably increase the WebAssembly binary's size.
 pub fn format_float(number: f64, precision: usize, notation: Notation) -> String {
     let is_general = notation == Notation::General;
     let requested_digits = if is_general {
