@@ -26,7 +26,7 @@ pub struct Head {
 
 impl Filter for Head {
     const NAME: &'static str = "head";
-    // An endless input might never contain a newline, so don't wait for complete lines.
+    // Process bytes as they arrive, so that `head -c` can finish even if no newline ever comes.
     const BY_LINES: bool = false;
     const OPENS_DIRECTORIES: bool = true;
 

@@ -29,7 +29,6 @@ pub struct Ls;
 
 const SCREEN_WIDTH: usize = 80;
 
-/// The number of spaces between columns.
 const COLUMN_GAP: usize = 2;
 
 const EXIT_ERROR: i32 = 2;
@@ -84,7 +83,6 @@ impl SimpleProgram for Ls {
     }
 }
 
-/// Collects the output and error messages of one `ls` command.
 struct Listing<'a, 'b> {
     context: &'a ProgramContext<'b>,
     options: Options,
@@ -191,7 +189,8 @@ impl Listing<'_, '_> {
         let _ = writeln!(self.errors, "ls: {message}");
     }
 
-    /// Sorts by modification time (`-t`), size (`-S`), or name. Ties are broken by name.
+    /// Sorts by name, or newest first with `-t`, or largest first with `-S`. Ties are broken by
+    /// name, and `-r` reverses the whole order.
     fn sort(&self, entries: &mut [Entry]) {
         entries.sort_by_cached_key(|entry| collation::collation_key(&entry.name));
         if self.options.has('t') {
@@ -249,7 +248,6 @@ impl Listing<'_, '_> {
         }
     }
 
-    /// Returns an entry's name, followed by a type indicator if `-F` is set.
     fn format_name(&self, entry: &Entry) -> String {
         let indicator = if !self.options.has('F') {
             ""
@@ -263,7 +261,6 @@ impl Listing<'_, '_> {
         format!("{}{indicator}", entry.name)
     }
 
-    /// Formats entries for `ls -l`, with the owners and sizes aligned.
     fn format_long(&self, entries: &[Entry], parent: &Path) -> String {
         let owner_width = entries
             .iter()

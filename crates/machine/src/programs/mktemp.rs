@@ -106,7 +106,7 @@ fn path_prefix(options: &Options, context: &ProgramContext) -> String {
     format!("{}/", temp_dir.trim_end_matches('/'))
 }
 
-/// Advances `seed` and derives `count` lowercase letters and digits from it.
+/// Advances `seed` and derives `count` characters from it, each a lowercase letter or a digit.
 fn random_characters(seed: &mut u64, count: usize) -> String {
     // These are the constants of Knuth's MMIX linear congruential generator.
     *seed = seed

@@ -28,7 +28,8 @@ const DEFAULT_TIMEOUT_MICROS: u64 = 10_000_000;
 
 const SSH_PORT: u16 = 22;
 
-/// A running `nc` process, which waits out its timeout if the host doesn't respond.
+/// A running `nc` process. If the host doesn't respond, the process waits until `deadline` and then
+/// fails with a timeout.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Nc {
     #[serde(rename = "until")]
@@ -137,7 +138,6 @@ impl Nc {
     }
 }
 
-/// Prints a fatal error and returns the exit status.
 fn quit(message: &str, context: &mut ProgramContext) -> i32 {
     context.print_error_line(&format!("Ncat: {message} QUITTING."));
     2

@@ -17,7 +17,7 @@ const BYTES_PER_LINE: usize = 16;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Od {
-    /// The radix for offsets: `o`, `x`, or `d`. With `n`, offsets are omitted.
+    /// The radix for the offset column (`-A`): `o`, `x`, or `d`, or `n` to omit the column.
     radix: char,
     #[serde(rename = "forms")]
     types: Vec<OutputType>,
@@ -44,7 +44,7 @@ struct OutputType {
     kind: char,
     /// The number of bytes per value: 1, 2, 4, or 8.
     size: usize,
-    /// Whether to show each line's bytes as text after the values (the `z` suffix).
+    /// Whether to end each row with its bytes as printable characters (the `z` suffix in `-t x1z`).
     has_text: bool,
 }
 

@@ -105,7 +105,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        // These options control things like color and long lines. They're accepted but ignored.
+        // These options are accepted but ignored. They control things like color and line wrapping.
         let ignored = if IS_MORE { "dflpcsu" } else { "eEiIMmnQqrRSX" };
         let mut supported: Vec<_> = ignored.chars().map(|letter| flag(letter, "")).collect();
         if !IS_MORE {
@@ -239,7 +239,6 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
         }
     }
 
-    /// Runs a command that was entered at the prompt.
     fn handle_keys(&mut self, keys: &str, context: &mut ProgramContext) -> Outcome {
         match keys {
             "" | "j" | "e" => self.advance(1, context),
@@ -262,7 +261,7 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
                     self.search(context)
                 }
                 None if keys.trim().is_empty() => self.advance(PAGE_ROWS, context),
-                // The real programs just beep at an unknown key.
+                // Ignore an unknown key, where the real programs would beep.
                 None => Outcome::Running,
             },
         }
@@ -278,7 +277,8 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
     fn search(&mut self, context: &mut ProgramContext) -> Outcome {
         let regex = translate(&self.pattern, Syntax::Extended)
             .and_then(|expression| compile(&expression, false));
-        // `more` searches from below the current page, and `less` from the page's second line.
+        // `more` starts searching just below the current page. `less` starts at the page's second
+        // line, so that repeating a search skips the match at the top of the screen.
         let start = if IS_MORE {
             self.next_line
         } else {

@@ -66,9 +66,8 @@ impl SimpleProgram for Printf {
     }
 }
 
-/// The reason that printing stopped early.
 enum Stop {
-    /// A `%b` argument contained `\c`.
+    /// A `%b` argument contained `\c`, the escape that suppresses all further output.
     Requested,
     InvalidFormat,
     /// The conversion is valid in the real `printf` but isn't simulated.
@@ -217,7 +216,7 @@ impl Printer<'_> {
     }
 }
 
-/// Returns whether a number is negative, along with the text after its sign.
+/// Splits off a leading sign and returns `(is_negative, rest)`.
 fn split_sign(text: &str) -> (bool, &str) {
     let rest = text.strip_prefix('-').unwrap_or(text);
     (

@@ -9,7 +9,7 @@ use crate::{
 
 const PS_PID: u32 = 3241;
 
-/// The login shell's process ID, which must match the one in [`running::rows`].
+/// The login shell's process ID, which must match the one in [`running::process_table`].
 const SHELL_PID: u32 = 3187;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -54,7 +54,6 @@ impl SimpleProgram for Ps {
     }
 }
 
-/// The set of columns to print.
 #[derive(Clone, Copy)]
 enum Layout {
     /// The columns of `ps u`.

@@ -1,8 +1,9 @@
-//! The table of all this crate's programs.
+//! The table of all programs in this crate.
 //!
 //! Each row has the program's ID, its type, and the [`InstalledProgram`] constructor that
 //! determines how a shell finds it. IDs appear in saved sessions, so they must not change. The
-//! programs are divided into three lists so that a front end can load each list's code separately.
+//! programs are divided into three lists so that the web app can download each list's code
+//! separately.
 
 use super::*;
 use crate::{
@@ -15,7 +16,7 @@ macro_rules! registry {
     ($($(#[$doc:meta])* $list:ident($($shell:ident)?) {
         $($id:literal => $type:ty, $constructor:ident($names:expr)$(.$modifier:ident())*;)+
     })+) => {
-        /// Every program in this crate, whether or not its code has loaded.
+        /// Every program in this crate, including those whose code hasn't been downloaded yet.
         pub static INSTALLED: &[InstalledProgram] = &[
             $($(InstalledProgram::$constructor($id, $names)$(.$modifier())*,)+)+
         ];

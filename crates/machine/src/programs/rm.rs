@@ -139,7 +139,8 @@ impl Rm {
         self.recursive || self.empty_directories
     }
 
-    /// Returns the paths to remove for one operand, with each directory after its contents.
+    /// Returns the paths to remove for one operand. With `-r`, a directory's contents come before
+    /// the directory itself, so that it's empty by the time it's removed.
     fn expand_operand(&self, file: &str, context: &ProgramContext) -> Vec<String> {
         let path = context.resolve(file);
         if !self.recursive || path.components().is_empty() || is_dot_or_dot_dot(file) {
@@ -157,7 +158,6 @@ impl Rm {
     }
 }
 
-/// Returns `true` if the last component of `path` is `.` or `..`.
 fn is_dot_or_dot_dot(path: &str) -> bool {
     matches!(
         path.trim_end_matches('/').rsplit('/').next(),
@@ -165,7 +165,6 @@ fn is_dot_or_dot_dot(path: &str) -> bool {
     )
 }
 
-/// Returns the name of an entry's file type, as the confirmation prompt displays it.
 fn file_type(entry: &Entry) -> &'static str {
     if entry.is_directory() {
         "directory"

@@ -20,8 +20,8 @@ const NUMBERS_PER_TURN: usize = 512;
 
 const MAX_DECIMAL_PLACES: usize = 9;
 
-/// A sequence in progress. To avoid rounding errors, `next`, `step`, and `last` are in units of the
-/// last decimal place, so 1.25 is stored as 125.
+/// A running `seq` process. To avoid rounding errors, `next`, `step`, and `last` are integers
+/// scaled by 10^`decimal_places`. With two decimal places, 1.25 is stored as 125.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Seq {
     next: i64,
@@ -153,7 +153,7 @@ impl Seq {
         Ok(())
     }
 
-    /// Returns the amount that a stored value of 1 represents, such as 0.01 for two decimal places.
+    /// Returns the scale of `next`, `step`, and `last`, such as 0.01 for two decimal places.
     fn unit(&self) -> Decimal {
         decimal::ONE / Decimal::from(10_u64.pow(self.decimal_places as u32))
     }
@@ -197,7 +197,7 @@ impl Seq {
 
             match self.next.checked_add(self.step) {
                 Some(next) => self.next = next,
-                // On overflow, move the limit so that the next iteration ends the sequence.
+                // The next number would overflow. Set `last` so that the next iteration stops.
                 None => self.last = if self.step > 0 { i64::MIN } else { i64::MAX },
             }
         }

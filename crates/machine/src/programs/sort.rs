@@ -53,8 +53,8 @@ pub struct Sort {
     keys: Vec<Key>,
     /// The field separator (`-t`). If it's `None`, fields are separated by spaces and tabs.
     separator: Option<u8>,
-    /// Whether `-r` was given. This flag only reverses the whole-line comparison that breaks ties,
-    /// because each key has its own `r` flag in `Key::order`.
+    /// Whether `-r` was given. This field affects only the whole-line comparison that breaks ties.
+    /// A key is reversed if its own `Key::order` contains `r`.
     is_reversed: bool,
     /// Whether lines with equal keys stay in their input order (`-s`).
     is_stable: bool,
@@ -90,13 +90,13 @@ struct Key {
 enum Rank {
     Bytes(Vec<u8>),
     Text(collation::CollationKey),
-    /// The magnitude of the size suffix (0 without `-h`), followed by the number.
+    /// The size suffix's rank (1 for `K`, 2 for `M`, and so on, or 0 without `-h`), then the
+    /// number. Comparing the suffix first puts `900K` before `1M`.
     Number(i32, Decimal),
     /// A version string, as pairs of text and the number that follows it.
     Version(Vec<(Vec<u8>, u128)>),
 }
 
-/// An input line with its precomputed sort keys.
 struct RankedLine<'a> {
     ranks: Vec<Rank>,
     /// The line, including its newline.
@@ -194,7 +194,6 @@ impl Filter for Sort {
 }
 
 impl Sort {
-    /// Applies the options, or returns an error message if they're invalid.
     fn configure(&mut self, options: &Options) -> Result<(), String> {
         self.is_reversed = options.has('r');
         self.is_stable = options.has('s');
@@ -276,7 +275,8 @@ impl Sort {
         Ordering::Equal
     }
 
-    /// Checks whether `lines` are already sorted, and returns the exit status.
+    /// Returns exit status 0 if `lines` are already sorted, and 1 if not. With `reports_disorder`,
+    /// it also prints the first out-of-order line.
     fn check(
         &self,
         lines: &[RankedLine],
@@ -345,7 +345,6 @@ impl Key {
         Ok(key)
     }
 
-    /// Returns the part of `line` that this key covers.
     fn extract<'a>(&self, line: &'a [u8], separator: Option<u8>) -> &'a [u8] {
         let fields = field_ranges(line, separator);
         let field_start = |field: usize| {

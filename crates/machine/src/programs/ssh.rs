@@ -20,7 +20,8 @@ use crate::{
     system::machine::{LINUX_ADDRESS, MachineId},
 };
 
-/// A connection that's waiting for the user to accept the host key.
+/// An `ssh` process. It keeps the result of its credential check while it waits for the user to
+/// accept the host key.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ssh {
     /// Whether the instance will accept the user name and private key.
@@ -49,7 +50,7 @@ const HOST_KEY_FINGERPRINT: &str = "SHA256:TgzSvTwf0ly3JFTS599fQaWz8ivjE6RV2LFKs
 const HOST_KEY_PROMPT: &str =
     "Are you sure you want to continue connecting (yes/no/[fingerprint])? ";
 
-/// The usage message of OpenSSH 8.9.
+/// The usage message from OpenSSH 8.9.
 const USAGE: &str = "\
 usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-B bind_interface]
            [-b bind_address] [-c cipher_spec] [-D [bind_address:]port]
@@ -95,7 +96,6 @@ impl<'a> Options<'a> {
     }
 }
 
-/// The user's answer to the host key prompt.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum HostKeyAnswer {
     Yes,
@@ -214,7 +214,6 @@ impl Ssh {
         }
     }
 
-    /// Saves the host key in `known_hosts` and continues connecting.
     fn accept_host_key(&self, context: &mut ProgramContext) -> Outcome {
         context.print_error_line(&format!(
             "Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."

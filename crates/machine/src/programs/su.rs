@@ -1,7 +1,7 @@
 //! `su`: starts a shell as another user.
 //!
-//! No account has a password, so this works only for root. Everyone else is prompted for a password
-//! and then rejected.
+//! Only root can use it, because root isn't asked for a password. Anyone else is prompted and then
+//! always rejected, since the emulated accounts have no passwords.
 
 use dojo_base::{
     console::Prompt,

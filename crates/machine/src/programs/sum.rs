@@ -28,7 +28,7 @@ pub struct Sum<const BITS: usize> {
     /// The character printed before each file name: `*` in binary mode, or a space in text mode.
     #[serde(rename = "mark")]
     mode_indicator: char,
-    /// The name of the current input.
+    /// The current input file's name, or `-` for standard input.
     file: String,
     #[serde(rename = "kept")]
     buffer: BufferedInput,
@@ -105,7 +105,6 @@ impl<const BITS: usize> Sum<BITS> {
         is_valid.then_some((digest, file))
     }
 
-    /// Verifies each file in a checksum list and prints the results.
     fn check(&mut self, list: &str, context: &mut ProgramContext) {
         let name = Self::NAME;
         let mut listed = 0;

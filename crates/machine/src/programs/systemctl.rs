@@ -22,7 +22,8 @@ const EXIT_STATUS_UNKNOWN: i32 = 4;
 const EXIT_NO_PERMISSION: i32 = 4;
 const EXIT_NOT_INSTALLED: i32 = 5;
 
-/// A placeholder letter for `--now`, which has no short form.
+/// The parser identifies each option by a letter. `--now` has no short form, so it uses this
+/// control character instead.
 const NOW_OPTION: char = '\u{1}';
 
 impl SimpleProgram for Systemctl {
@@ -129,7 +130,6 @@ fn report_unknown_command(command: &str, context: &mut ProgramContext) -> i32 {
     1
 }
 
-/// Lists the running services, and also the stopped ones if `shows_all` is set.
 fn list_units(shows_all: bool, context: &mut ProgramContext) {
     let width = if shows_all { 8 } else { 6 };
     let mut rows = Vec::new();
@@ -182,7 +182,8 @@ fn list_unit_files(context: &mut ProgramContext) {
     context.print_line(&format!("{} unit files listed.", rows.len()));
 }
 
-/// Runs `command` on one service and returns the exit status. `applies_now` is the `--now` option.
+/// Runs `command` on one service and returns the exit status. With `applies_now` (`--now`),
+/// `enable` also starts the service and `disable` also stops it.
 fn run_command(command: &str, name: &str, applies_now: bool, context: &mut ProgramContext) -> i32 {
     let service = context.service(name);
     let started_at = service.and_then(|service| context.machine().running_since(service));
@@ -273,7 +274,8 @@ fn enabled_label(enabled: bool) -> &'static str {
     if enabled { "enabled" } else { "disabled" }
 }
 
-/// Creates or removes a service's symlink. The operating system's own services are always enabled.
+/// Enables or disables a service by creating or removing its symlink. Does nothing for an operating
+/// system service, which is always enabled.
 fn set_enabled(service: &Service, enabled: bool, context: &mut ProgramContext) {
     if is_enabled(service, context) == enabled || service.is_system_service() {
         return;
@@ -287,7 +289,7 @@ fn set_enabled(service: &Service, enabled: bool, context: &mut ProgramContext) {
         let unit_path = format!("/usr/lib/systemd/system/{}.service", service.name);
         context.print_error_line(&format!("Created symlink from {link} to {unit_path}."));
     } else {
-        // The service is enabled, so the link must exist.
+        // Ignore the result, because `is_enabled` just confirmed that the link exists.
         let _ = context.files_mut().remove(&PathStyle::Linux.path(&link));
         context.print_error_line(&format!("Removed symlink {link}."));
     }

@@ -1,7 +1,8 @@
 //! `tail`: prints the last lines or bytes of each input.
 //!
-//! With `-f`, it keeps running and prints any new data each time the user presses Enter. It doesn't
-//! poll, because an emulated machine never writes to files on its own.
+//! With `-f`, it keeps running and checks the files for new data each time the user presses Enter.
+//! It doesn't poll on a timer, because an emulated machine has no background process that writes to
+//! files.
 
 use dojo_base::{
     console::Prompt,

@@ -247,7 +247,8 @@ const UNSUPPORTED_NAMES: &str = "\
     mktime modulemeta nan normals now isvalid repeat recurse_down sin sinh stderr strflocaltime \
     strftime strptime tan tanh todateiso8601 tostream trunc truncate_stream";
 
-/// Looks up a function by its name and number of arguments.
+/// Looks up a function by name and number of arguments, since jq treats `f/0` and `f/1` as
+/// different functions.
 pub fn find(name: &str, arity: usize) -> Option<Function> {
     FUNCTIONS
         .iter()
@@ -275,7 +276,7 @@ fn path_keys(path: &Value) -> Result<&Vec<Value>, &'static str> {
     path.as_array().ok_or("Path must be specified as an array")
 }
 
-/// Parses the first JSON value in `text`, with the error messages of `fromjson`.
+/// Parses the first JSON value in `text`, for `fromjson` and `tonumber`.
 fn parse(text: &str) -> Result<Value, String> {
     parse_first(text).map_err(|error| match error {
         ReadError::Incomplete => format!("Expected JSON value (while parsing '{text}')"),
@@ -305,7 +306,7 @@ fn contains(value: &Value, part: &Value) -> bool {
 }
 
 /// Finds every occurrence of `needle`, including overlapping ones. For a string, the results are
-/// byte offsets. For an array, `needle` is either one element or a run of elements.
+/// byte offsets. For an array, `needle` is either one element or a subarray.
 fn indices(haystack: &Value, needle: &Value) -> Result<Value, String> {
     match (haystack, needle) {
         (Value::Null, _) => Ok(Value::Null),

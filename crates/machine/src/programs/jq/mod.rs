@@ -2,7 +2,7 @@
 //!
 //! [`Jq`] handles the command line, reads input values with [`json`], and runs the [`filter`] on
 //! each one. Built-in functions are written either in Rust ([`functions`]) or in jq's own language
-//! (`prelude.jq`), and [`operations`] has the semantics of comparison, arithmetic, and indexing.
+//! (`prelude.jq`), and [`operations`] implements comparison, arithmetic, and indexing.
 //!
 //! A parsed filter can't be serialized, so `Jq` keeps the filter's source and parses it again for
 //! each input value.
@@ -73,7 +73,7 @@ pub struct Jq {
     /// Input that hasn't been parsed into values yet.
     #[serde(rename = "rest")]
     pending_input: String,
-    /// The line and column where `pending_input` starts, counted as in [`Position`].
+    /// The `(line, column)` where `pending_input` starts. See [`Position`] for how they're counted.
     #[serde(rename = "place")]
     position: (usize, usize),
     /// Whether the most recent result was truthy, for `-e`. `None` until there's a result.
@@ -189,7 +189,8 @@ impl Jq {
         Ok(files)
     }
 
-    /// Records one long option, or a group of short options such as `-rc`.
+    /// Adds one long option, or a group of short options such as `-rc`, to `flags`. If an option is
+    /// unknown or unsupported, reports it and returns the exit status.
     fn parse_flags(&mut self, argument: &str, context: &mut ProgramContext) -> Result<(), i32> {
         if let Some(name) = argument.strip_prefix("--").filter(|name| !name.is_empty()) {
             if let Some((_, letter)) = LONG_OPTIONS.iter().find(|(long, _)| *long == name) {
@@ -272,7 +273,8 @@ impl Jq {
         let is_raw = self.has_flag('r') || self.has_flag('j');
         let terminator = if self.has_flag('j') { "" } else { "\n" };
 
-        // `start` validated the arguments, so parsing fails only if the saved state is corrupt.
+        // `start` already checked that each argument is valid JSON, so the `null` fallback applies
+        // only if a saved session is corrupt.
         let arguments: Vec<_> = self
             .arguments
             .iter()
@@ -346,7 +348,6 @@ impl Jq {
     }
 }
 
-/// Prints `message`, followed by a line that suggests `--help`, and returns the exit status.
 fn report_usage_error(message: &str, context: &mut ProgramContext) -> i32 {
     context.print_error_line(&format!(
         "jq: {message}\n\

@@ -70,7 +70,6 @@ pub fn compare(left: &Value, right: &Value) -> Ordering {
     }
 }
 
-/// Compares each pair in turn and returns the first result that isn't `Equal`.
 fn first_difference<'a>(pairs: impl Iterator<Item = (&'a Value, &'a Value)>) -> Ordering {
     for (left, right) in pairs {
         let order = compare(left, right);
@@ -112,7 +111,8 @@ pub fn split(text: &str, separator: &str) -> Value {
     }
 }
 
-/// Applies `+`, `-`, `*`, `/`, or `%`, each of which is also defined for some non-numeric types.
+/// Applies `+`, `-`, `*`, `/`, or `%`. Some operators also work on other types besides numbers. For
+/// example, `+` concatenates arrays and `/` splits a string.
 pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, String> {
     match (left, operator, right) {
         (Value::Null, '+', other) | (other, '+', Value::Null) => Ok(other),
@@ -161,7 +161,7 @@ pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, Str
                     let message = operand_error(&left.into(), operator, &right.into());
                     return Err(message + " because the divisor is zero");
                 }
-                // Adding zero turns -0 into 0.
+                // `-4.0 % 2.0` is `-0.0`, which would print as `-0`. Adding zero removes the sign.
                 '%' => (a.trunc() % b.trunc().abs()) + 0.0,
                 _ => a / b,
             }))
@@ -220,7 +220,7 @@ pub fn index(value: Value, key: &Value) -> Result<Value, String> {
         }
         (Value::Null, Value::String(_) | Value::Number(_) | Value::Null) => Ok(Value::Null),
         (value, Value::Object(bounds)) if bounds.contains_key("start") => {
-            // A missing bound is an error, like any other bound that isn't a number or `null`.
+            // If `end` is missing, substitute `false` so that `slice` rejects it as a non-number.
             let end = bounds.get("end").unwrap_or(&Value::Bool(false));
             slice(value, &bounds["start"], end)
         }

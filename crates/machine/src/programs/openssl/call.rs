@@ -1,7 +1,7 @@
 //! [`Call`], which gives an `openssl` command access to its arguments, files, terminal, and jobs.
 //!
-//! A command is [replayed](replay) from the start each time it resumes. Prompts, jobs, file reads,
-//! and messages take effect the first time, and later runs get the recorded results.
+//! A command is [replayed](replay) from the start each time it resumes. Each prompt, job, file
+//! read, and message happens only once. Later runs reuse the recorded result.
 
 use std::collections::BTreeMap;
 
@@ -77,8 +77,8 @@ pub(super) struct Progress {
     /// replay skips this many so that nothing is written twice.
     #[serde(default, rename = "said")]
     writes_done: usize,
-    /// What the command is waiting for, if anything. Older saved sessions don't have this field or
-    /// the recorded replies, so a command restored from one repeats its prompts.
+    /// What the command is waiting for, if anything. If a saved session lacks this field and
+    /// `replies`, the restored command asks all of its prompts again.
     pub waits_for: Option<Need>,
     #[serde(default, rename = "entries")]
     pub replies: Vec<Reply>,
@@ -89,7 +89,8 @@ pub(super) struct Progress {
     output: Option<Sink>,
 }
 
-/// One run of a command's function, from its start until it exits or has to wait.
+/// The context for a single run of an `openssl` command. A run ends when the command exits or has
+/// to wait for input or a job, and each replay gets a new `Call`.
 pub(super) struct Call<'a, 'b> {
     progress: &'a mut Progress,
     /// The command name, such as `genrsa`.
@@ -163,7 +164,8 @@ impl<'a, 'b> Call<'a, 'b> {
         self.usage_error(&message)
     }
 
-    /// Like [`Self::fail`], but also reports an event with `reason` for lessons to match.
+    /// Like [`Self::fail`], but also reports a rejection event. `reason` is an ID, such as
+    /// `key-mismatch`, that lessons can match.
     pub fn reject(&mut self, reason: &'static str, lines: &str) -> Stop {
         let stop = self.fail(lines);
         self.context
@@ -238,14 +240,15 @@ impl<'a, 'b> Call<'a, 'b> {
         Ok(())
     }
 
-    /// Like [`Self::write_file`], but with the permissions for a private key.
+    /// Like [`Self::write_file`], but on OpenSSL 3, it also sets the file's mode to 0600.
     pub fn write_private_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
         self.write_file(file, bytes)?;
         self.restrict_to_owner(Some(file));
         Ok(())
     }
 
-    /// Sets the mode of a private key file to 0600, as OpenSSL 3 does. Has no effect on 1.0.2.
+    /// Sets a private key file's mode to 0600, as OpenSSL 3 does. Does nothing on 1.0.2, or if
+    /// `file` is `None` (standard output).
     pub fn restrict_to_owner(&mut self, file: Option<&str>) {
         if let Some(file) = file
             && self.is_v3()
@@ -298,8 +301,8 @@ impl<'a, 'b> Call<'a, 'b> {
         Ok(())
     }
 
-    /// Opens the `-out` file with [`Self::open_output`], using the error message that most commands
-    /// share.
+    /// Opens the `-out` file with [`Self::open_output`], or selects standard output if there's no
+    /// `-out`. On failure, prints the error that most commands use for an unwritable file.
     pub fn open_out_option(&mut self, options: &Options) -> Result<(), Stop> {
         self.open_output(options.get("out"), |file, error| {
             messages::open_error_with_summary(file, "w", error)

@@ -25,7 +25,7 @@ use crate::{
     support::{base64::encode, wording},
 };
 
-/// How long a certificate is valid if `-days` isn't given.
+/// A certificate's validity period if `-days` isn't given.
 const DEFAULT_DAYS: i64 = 30;
 
 const SECONDS_PER_DAY: i64 = 86_400;
@@ -142,8 +142,8 @@ impl Call<'_, '_> {
         Err(self.reject("no-request", &message))
     }
 
-    /// Writes `preamble` to the output, followed by the certificate or CSR unless `-noout` is
-    /// given.
+    /// Writes `preamble` (the output of display options such as `-text`), followed by the encoded
+    /// certificate or CSR unless `-noout` is given.
     pub fn write_certificate(
         &mut self,
         preamble: &str,
@@ -182,7 +182,8 @@ impl Call<'_, '_> {
             .ok_or_else(|| self.report_unsupported("with this name, key, serial number or date"))
     }
 
-    /// Parses `-days`. OpenSSL 1.0.2 accepts a negative value.
+    /// Returns the validity period from `-days`, or the default if it isn't given. Only OpenSSL
+    /// 1.0.2 accepts a negative value, which produces an already expired certificate.
     pub fn days(&mut self, options: &Options) -> Result<i64, Stop> {
         let Some(value) = options.get("days") else {
             return Ok(DEFAULT_DAYS);
@@ -203,7 +204,6 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Builds an [`Issuance`] whose validity period starts now and lasts for `days`.
     pub fn issuance(&self, issuer: Name, serial: Vec<u8>, days: i64) -> Issuance {
         let not_before = self.start_time();
         Issuance {
@@ -242,8 +242,8 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Parses `lines` in OpenSSL's configuration syntax and appends the extensions, removing any
-    /// existing extension of the same type.
+    /// Parses each line as an X.509 extension, such as `basicConstraints=CA:TRUE`, and adds it to
+    /// `extensions` as `(is_critical, extension)`. It replaces any extension of the same type.
     pub fn add_extensions<'t>(
         &mut self,
         extensions: &mut Vec<(bool, Extension)>,
@@ -259,7 +259,6 @@ impl Call<'_, '_> {
         Ok(())
     }
 
-    /// Prints the error for a CA key that doesn't match the CA certificate, and stops the command.
     pub fn reject_key_mismatch(&mut self) -> Stop {
         let details = if self.is_v3() {
             version_3::error_lines(&[version_3::KEY_MISMATCH])

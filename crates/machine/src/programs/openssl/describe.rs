@@ -37,7 +37,6 @@ impl NameStyle {
     }
 }
 
-/// Formats a distinguished name on one line.
 pub(super) fn name(name: &Name, style: NameStyle) -> String {
     let mut text = String::new();
     for rdn in &name.rdns {
@@ -104,7 +103,6 @@ fn hex_block(bytes: &[u8], bytes_per_line: usize, indent: usize) -> String {
     lines.join(":\n") + "\n"
 }
 
-/// Returns the output of `-text` for a certificate or CSR.
 pub(super) fn text(certificate: &Certificate, is_v3: bool) -> String {
     let Certificate {
         version, algorithm, ..
@@ -197,7 +195,6 @@ fn serial(bytes: &[u8]) -> String {
     }
 }
 
-/// Formats the body of the `Subject Public Key Info` section.
 fn public_key(certificate: &Certificate, is_v3: bool) -> String {
     let number = &certificate.public_value.0;
     let exponent = certificate.exponent;
@@ -217,7 +214,8 @@ fn public_key(certificate: &Certificate, is_v3: bool) -> String {
 
     let key = match certificate.kind {
         Some(KeyKind::Rsa(bits)) => {
-            // A leading zero byte keeps the modulus positive when its top bit is set.
+            // OpenSSL prints the modulus as a signed integer, so it adds a leading zero byte if the
+            // top bit is set. That happens when the key size is a multiple of 8.
             let sign: &[u8] = if bits.is_multiple_of(8) { &[0] } else { &[] };
             let modulus = hex_block(&[sign, number].concat(), KEY_BYTES_PER_LINE, KEY_INDENT);
             format!(

@@ -12,7 +12,6 @@ use super::{
 };
 use crate::files::FileError;
 
-/// The length of an AES-CBC initialization vector, in bytes.
 const IV_LENGTH: usize = 16;
 
 /// Tells [`Call::read_key`] where to find a key and how to decode it.
@@ -56,7 +55,7 @@ impl Call<'_, '_> {
     pub fn read_key(&mut self, source: KeyFile) -> Result<Key, Stop> {
         let name = source.name;
         let is_public = source.is_public;
-        // OpenSSL checks only the first letter of the format name.
+        // OpenSSL checks only the first letter of the format name: PEM, DER, or ASN1 (same as DER).
         let is_der = match source.form.map(str::as_bytes) {
             None | Some([b'P' | b'p', ..]) => false,
             Some([b'D' | b'd' | b'A' | b'a', ..]) => true,
@@ -156,7 +155,8 @@ impl Call<'_, '_> {
         })
     }
 
-    /// Writes `preamble` to the command's output, followed by the key in the given format.
+    /// Writes `preamble` (text such as the output of `-modulus`), followed by `key` in the given
+    /// format.
     pub fn write_key(&mut self, preamble: &str, key: Bytes, form: KeyFormat) -> Result<(), Stop> {
         let bytes = self.encode_key(key, form)?;
         self.write(&[preamble.as_bytes(), &bytes].concat());

@@ -12,8 +12,8 @@ use super::{
 };
 use crate::support::wording;
 
-/// The number of primality tests that OpenSSL 1.0.2 runs, as `(minimum prime bits, tests)`. It
-/// prints a `+` for each test.
+/// How many primality tests OpenSSL 1.0.2 runs on a prime, as `(minimum size in bits, tests)`. Its
+/// progress output has one `+` per test.
 const PRIMALITY_TESTS: [(u32, usize); 5] = [(1_300, 2), (850, 3), (650, 4), (550, 5), (450, 6)];
 
 /// The number of `+` characters that OpenSSL 3 prints for each prime.
@@ -55,9 +55,9 @@ const ECPARAM: OptionSpec = OptionSpec {
     usage: "ecparam [options] <infile >outfile",
 };
 
-/// Returns the progress output for one step of RSA key generation: a dot for each candidate tested,
-/// then plus signs if one was prime. `found` is the key size in bits if a prime was found, and
-/// `None` otherwise.
+/// Returns the progress output for one step of RSA key generation: a dot for each of the `tested`
+/// candidates, then plus signs if the step found a prime. If it did, `found` holds the RSA key's
+/// size in bits.
 pub(super) fn progress_marks(tested: u32, found: Option<u32>, is_v3: bool) -> String {
     let dots = ".".repeat(tested as usize);
     let Some(bits) = found else { return dots };
@@ -188,7 +188,6 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
     }
 }
 
-/// The key that `genpkey` should generate.
 enum KeySpec {
     /// An RSA key with this many bits.
     Rsa(u32),
@@ -197,7 +196,8 @@ enum KeySpec {
 }
 
 impl KeySpec {
-    /// Applies each `-pkeyopt` option. Fails if one is invalid or comes before `-algorithm`.
+    /// Applies each `-pkeyopt` option. Fails if an option is invalid or appears before `-algorithm`
+    /// on the command line.
     fn apply_pkeyopts(&mut self, options: &Options, call: &mut Call) -> Result<(), Stop> {
         let mut has_algorithm = false;
         for (name, value) in &options.entries {

@@ -86,8 +86,8 @@ pub(super) fn bad_decrypt(file: &[u8]) -> String {
     })
 }
 
-/// Returns `true` if `file` has the `-----BEGIN` line of a public key (if `is_public` is set) or a
-/// private key (if it isn't).
+/// Returns `true` if `file` contains the PEM `-----BEGIN` line for a private key, or for a public
+/// key if `is_public` is set.
 pub(super) fn has_pem_header(file: &[u8], is_public: bool) -> bool {
     let end = if is_public {
         "PUBLIC KEY-----"

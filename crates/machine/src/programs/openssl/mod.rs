@@ -1,6 +1,6 @@
 //! The `openssl` program, which handles keys, signatures, digests, and certificates
-//! (`docs/reference/host.md` §7). It behaves like OpenSSL 1.0.2 in the 2023 era and like OpenSSL
-//! 3.2 in the 2026 era.
+//! (`docs/reference/host.md` §7). It behaves like OpenSSL 1.0.2 on a machine with 2023 software,
+//! and like OpenSSL 3.2 on one with 2026 software.
 //!
 //! Each command, such as `genrsa`, is a plain function that takes a [`Call`]. When it needs a
 //! passphrase, a job's output, or the rest of standard input, it returns early with a [`Need`].
@@ -77,7 +77,6 @@ const UNSUPPORTED_COMMANDS: &str = "\
     engine errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime \
     ripemd160 rmd160 rsautl s_client s_server s_time sess_id sha sha1 smime speed spkac ts";
 
-/// A running `openssl` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Openssl {
     /// The command name, such as `genrsa`, followed by its arguments.
@@ -102,8 +101,8 @@ impl Run for Openssl {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => {
-                // Advance the clock so that each command has its own start time, even on the same
-                // command line. The start time seeds the command's random bytes.
+                // The start time seeds the command's random bytes. Advance the clock by 1 µs so
+                // that two `openssl` commands on the same line don't generate the same key.
                 context.world.advance(1);
                 self.progress.started = context.now();
                 self.arguments = arguments;
@@ -147,7 +146,7 @@ impl Openssl {
     }
 
     /// Runs the command from the beginning, replaying the recorded replies and job outputs, until
-    /// it exits or has to wait for a new one.
+    /// it exits or needs something that hasn't been recorded yet.
     fn run_command(&mut self, context: &mut ProgramContext) -> Outcome {
         let Some((name, arguments)) = self.arguments.split_first() else {
             return Outcome::Exited(context.report_unsupported("openssl without a command"));

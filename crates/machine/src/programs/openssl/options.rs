@@ -18,7 +18,6 @@ pub(super) struct OptionSpec {
     pub usage: &'static str,
 }
 
-/// A command's parsed arguments.
 #[derive(Default)]
 pub(super) struct Options {
     /// Each option's name and value, in command-line order. A flag has an empty value.
@@ -27,16 +26,15 @@ pub(super) struct Options {
 }
 
 pub(super) enum ParseError {
-    /// An option is missing its value.
     MissingValue,
-    /// No version of OpenSSL has this option.
+    /// An option that isn't in any of the `OptionSpec` lists.
     Unknown(String),
     /// The real command has this option, but the simulator doesn't.
     Unsupported(String),
 }
 
 impl OptionSpec {
-    /// Returns everything that OpenSSL 1.0.2 prints for an argument that it doesn't recognize.
+    /// Returns OpenSSL 1.0.2's error message and usage line for an unrecognized argument.
     pub fn unknown_argument_error(&self, argument: &str) -> String {
         let message = self
             .unknown_message

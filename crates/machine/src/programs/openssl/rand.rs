@@ -10,7 +10,7 @@ use super::{
 };
 use crate::support::base64::encode;
 
-/// The most bytes that one command can generate. The real command has no such limit.
+/// The maximum number of bytes that one command can generate. The real command has no such limit.
 const MAX_BYTES: usize = 1 << 20;
 
 /// The number of bytes that [`Call::random_bytes`] returns at a time.

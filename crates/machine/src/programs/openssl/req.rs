@@ -145,7 +145,8 @@ fn create(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
     })
 }
 
-/// Generates the key requested by `-newkey` and writes it to the `-keyout` file.
+/// Generates a key as specified by `-newkey` (RSA-2048 by default), writes it to the `-keyout`
+/// file, and returns it in DER format.
 fn new_key(call: &mut Call, options: &Options) -> Result<Bytes, Stop> {
     let key_spec = options.get("newkey").unwrap_or("rsa");
     let setting = |name: &str| {

@@ -62,7 +62,6 @@ pub(super) fn digest(name: &str, bytes: &[u8]) -> Option<Vec<u8>> {
     })
 }
 
-/// Returns the output length of a digest algorithm in bytes, or `None` if it isn't simulated.
 fn digest_length(name: &str) -> Option<usize> {
     digest(name, &[]).map(|digest| digest.len())
 }
@@ -259,12 +258,11 @@ fn verify_signature(
     ))
 }
 
-/// How `dgst` prints a digest or signature.
 struct OutputFormat {
     is_binary: bool,
     /// Whether to use the same format as `sha256sum` (`-r`).
     is_coreutils: bool,
-    /// The text between hex bytes, which is a colon with `-c`.
+    /// The separator between hex bytes: a colon with `-c`, and empty otherwise.
     separator: &'static str,
     /// The algorithm label before the file name, such as `RSA-SHA256`.
     label: String,

@@ -80,7 +80,8 @@ const FIELDS: [Field; 7] = [
     },
 ];
 
-/// The prompts for a CSR's extra attributes. The simulator supports only leaving them blank.
+/// The prompts for a CSR's extra attributes. Setting these isn't simulated, so the user has to
+/// leave them blank.
 const EXTRA_PROMPTS: [&str; 2] = ["A challenge password []:", "An optional company name []:"];
 
 /// The last line that OpenSSL 1.0.2 prints for any invalid subject.
@@ -147,7 +148,8 @@ fn prompt_subject(call: &mut Call, is_certificate: bool) -> Result<Rdns, Stop> {
     Ok(rdns)
 }
 
-/// Prompts for one field until the answer has a valid length. An empty result omits the field.
+/// Prompts for one field until the answer has a valid length. Returns the default for an empty
+/// answer, and an empty string for `.`, which omits the field from the subject.
 fn prompt_field(call: &mut Call, field: &Field) -> Result<String, Stop> {
     let Field {
         prompt,

@@ -71,8 +71,8 @@ pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
     }
 }
 
-/// Reads every certificate in `file`, and fails if there are none. Returns an empty list if no file
-/// is given.
+/// Reads the certificates in a `-CAfile` or `-untrusted` bundle, which must contain at least one.
+/// Returns an empty list if `file` is `None`.
 fn load_bundle(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, Stop> {
     let Some(file) = file else {
         return Ok(Vec::new());
@@ -135,8 +135,8 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     is_valid
 }
 
-/// Returns OpenSSL's numeric code and message for a certificate chain error. For OpenSSL 3, the
-/// message includes its leading space.
+/// Returns OpenSSL's numeric code and message for a certificate chain error. The message is printed
+/// after a colon, and it starts with a space only in OpenSSL 3.
 fn describe_error(error: ChainError, is_v3: bool) -> (u8, String) {
     let message = match error {
         ChainError::NoIssuer => "unable to get issuer certificate",

@@ -1,4 +1,4 @@
-//! `openssl version`, which prints the OpenSSL version. The version depends on the machine's era.
+//! `openssl version`, which prints 1.0.2k or 3.2.2, depending on the machine's software versions.
 
 use super::{
     call::{Call, Stop},

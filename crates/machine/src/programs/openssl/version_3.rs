@@ -1,9 +1,8 @@
-//! Messages from OpenSSL 3, the version installed on machines in the 2026 era
+//! Messages from OpenSSL 3, which is installed on machines with 2026 software
 //! (`docs/reference/cluster-setup.md` §7).
 
 use crate::{files::FileError, support::wording};
 
-/// The output of `openssl version`.
 pub(super) const VERSION: &str = "OpenSSL 3.2.2 4 Jun 2024 (Library: OpenSSL 3.2.2 4 Jun 2024)";
 
 /// The thread ID that starts each library error. The real one changes from run to run.
@@ -62,7 +61,8 @@ pub(super) fn open_error(file: &str, purpose: &str, error: FileError) -> String 
     )
 }
 
-/// Returns the message for a key or certificate file that can't be opened.
+/// Returns the message for a key or certificate file that can't be opened. `what` names the
+/// expected contents, such as `private key`.
 pub(super) fn load_error(what: &str, file: &str, error: FileError) -> String {
     format!(
         "Could not open file or uri for loading {what} from {file}: {}",

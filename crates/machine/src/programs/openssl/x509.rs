@@ -258,8 +258,8 @@ fn collect_extensions(
     Ok(extensions)
 }
 
-/// Returns the new certificate's serial number, and the file to record it in, if any. A CA's serial
-/// file holds the last number that the CA issued.
+/// Returns the new certificate's serial number and, if the CA uses a serial number file, that
+/// file's path. The file holds the last number issued, so the caller must write the new one to it.
 fn choose_serial(call: &mut Call, options: &Options) -> Result<(Vec<u8>, Option<String>), Stop> {
     if let Some(serial) = call.explicit_serial(options)? {
         return Ok((serial, None));

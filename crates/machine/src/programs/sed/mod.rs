@@ -39,7 +39,8 @@ const MAX_LINE_LEN: usize = 16 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sed {
-    /// The script's source, which is parsed again for each batch of input.
+    /// The script's source. A parsed script can't be serialized, so it's parsed again for each
+    /// batch of input.
     script: String,
     is_extended: bool,
     /// Whether to skip printing the pattern space at the end of each cycle (`-n`).
@@ -213,7 +214,7 @@ impl Filter for Sed {
 impl Sed {
     /// Runs the script on the pending lines. `is_eof` means that no more lines will follow them.
     fn run(&mut self, is_eof: bool, context: &mut ProgramContext) -> Wants {
-        // `start` validated the script, so parsing fails only if the saved state is corrupt.
+        // `start` already validated the script, so this fails only if a saved session is corrupt.
         let Ok(script) = script::parse(&self.script, self.is_extended) else {
             return Wants::Nothing;
         };
@@ -409,7 +410,8 @@ impl Sed {
     /// `regex` and records it as the most recent.
     fn resolve_regex<'r>(&mut self, regex: &'r Regex) -> Cow<'r, Regex> {
         if regex.as_str().is_empty() {
-            // The saved pattern has compiled before, so this fails only if the state is corrupt.
+            // `last_regex` came from a compiled pattern, so compiling it again fails only if a
+            // saved session is corrupt.
             return compile(&self.last_regex, false).map_or(Cow::Borrowed(regex), Cow::Owned);
         }
         if self.last_regex != regex.as_str() {

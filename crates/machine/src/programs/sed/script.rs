@@ -89,7 +89,7 @@ pub enum ReplacementPart {
 pub enum ParseError {
     /// A syntax error, with its character offset in the script and GNU sed's message.
     Syntax(usize, String),
-    /// The script uses a feature that the simulator lacks. The string describes it for the notice.
+    /// The script uses an unsupported feature. The string names it in the learner's notice.
     Unsupported(String),
 }
 
@@ -119,8 +119,8 @@ pub fn parse(script: &str, is_extended: bool) -> ParseResult<Vec<Command>> {
 
 struct Parser {
     characters: Vec<char>,
-    /// The index of the next character. Errors report this position, so the parser sometimes skips
-    /// the offending character before it fails.
+    /// The index of the next character, which syntax errors report as their position. GNU sed's
+    /// position includes the offending character, so the parser often consumes it before failing.
     position: usize,
     syntax: Syntax,
     /// The most recent non-empty pattern. An empty pattern (`//`) reuses it.
@@ -145,7 +145,6 @@ impl Parser {
         Some(character)
     }
 
-    /// Consumes the next character if it's `expected`. Returns `true` if it did.
     fn eat(&mut self, expected: char) -> bool {
         let is_next = self.peek() == Some(expected);
         if is_next {
@@ -289,8 +288,8 @@ impl Parser {
         self.regex(&pattern, ignores_case)
     }
 
-    /// Consumes text through the next unescaped `delimiter`, or returns `None` if there isn't one.
-    /// If `is_regex` is set, `\n` and `\t` are expanded too.
+    /// Consumes the text up to and including the next unescaped `delimiter`, and returns it without
+    /// the delimiter. Returns `None` if it's unterminated. With `is_regex`, expands `\n` and `\t`.
     fn delimited(&mut self, delimiter: char, is_regex: bool) -> Option<String> {
         let mut text = String::new();
         loop {
@@ -308,7 +307,8 @@ impl Parser {
     }
 
     /// Consumes the `/first/second/` part of an `s` or `y` command, with any delimiter. Returns
-    /// `None` if it's unterminated.
+    /// `None` if it's unterminated. `\n` and `\t` are always expanded in `first`, and also in
+    /// `second` if `is_second_regex` is set.
     fn delimited_pair(&mut self, is_second_regex: bool) -> Option<(String, String)> {
         let delimiter = self.next()?;
         let first = self.delimited(delimiter, true)?;
@@ -324,7 +324,8 @@ impl Parser {
             ));
         }
 
-        // Put the flag in the pattern itself, because `Sed::last_regex` saves only the source text.
+        // Use an inline `(?i)` flag. `Sed::last_regex` stores only the pattern's source, so a
+        // separate flag would be lost when an empty pattern (`//`) reuses it.
         let flags = if ignores_case { "(?i)" } else { "" };
         let translated = translate(pattern, self.syntax);
         match translated.and_then(|expression| compile(&format!("{flags}{expression}"), false)) {
@@ -343,7 +344,7 @@ impl Parser {
 
     fn action(&mut self, name: char) -> ParseResult<Action> {
         let action = match name {
-            // The real index is filled in at the closing `}`.
+            // 0 is a placeholder. `command` fills in the block's end index when it reaches the `}`.
             '{' => return Ok(Action::Block(0)),
             's' => Action::Substitute(self.substitution()?),
             'y' => Action::Transliterate(self.transliteration()?),
@@ -464,7 +465,8 @@ impl Parser {
         let regex = self.regex(&pattern, ignores_case)?;
         let replacement = parse_replacement(&replacement)?;
 
-        // Check against `last_regex`, since an empty pattern uses the previous pattern's groups.
+        // Make sure that each `\N` refers to a group that exists. Count the groups in `last_regex`,
+        // because `regex` may be an empty pattern that stands for the previous one.
         let group_count = self.last_regex.as_ref().map_or(1, Regex::captures_len);
         for part in &replacement {
             if let ReplacementPart::Group(group) = part

@@ -35,8 +35,8 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. Expressions inside
-    /// the brackets are evaluated on `origin`.
+    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. `origin` is the input
+    /// to the whole path expression, and it's also the input to `f` in `.a[f]`.
     pub(super) fn follow_path<'t>(
         &self,
         parts: &'t [(Part<Term<'t>>, Opt)],
@@ -168,7 +168,7 @@ impl Interpreter<'_> {
             ("limit", [count, term]) => {
                 self.eval(count, self.copy_untracked(&input)?, scope, &mut |count| {
                     let mut remaining = count.value.as_f64().unwrap_or_default();
-                    // A limit that isn't positive lets every result through.
+                    // A zero or negative count means no limit.
                     if remaining <= 0.0 {
                         return self.eval(term, self.copy(&input)?, scope, emit);
                     }
@@ -230,8 +230,8 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Calls a function defined with `def`. This method binds the first of `arguments` to its
-    /// parameter and recurses on the rest, then evaluates the function's body.
+    /// Calls a function defined with `def`. Each recursive call binds one of the remaining
+    /// `arguments` to its parameter. When none are left, it evaluates the function's body.
     ///
     /// The arguments are evaluated in `caller_scope`. `body_scope` has the function itself and the
     /// parameters that have been bound so far.

@@ -66,8 +66,8 @@ pub enum Unwind {
     OutOfMemory,
     /// A `break` to the label with this number.
     Break(usize),
-    /// An [`Emit`] callback stopped the filter early, as `|=` does after the first result. The
-    /// callback stores the actual result or error in a variable for its caller to read.
+    /// An [`Emit`] callback stopped the filter early, as `|=` does after the first result. This is
+    /// only a signal: the callback saves the real result or error in a captured variable.
     Aborted,
 }
 
@@ -77,7 +77,7 @@ impl From<String> for Unwind {
     }
 }
 
-/// A value that's passing through a filter, with its location in the input.
+/// A value passing through a filter, along with its location in the input.
 #[derive(Clone, Debug, Default)]
 struct Item {
     value: Value,
@@ -104,8 +104,8 @@ impl Item {
         }
     }
 
-    /// Creates an item for a `value` computed from this one. It has no path, but it records whether
-    /// paths are being tracked.
+    /// Creates an item for a `value` computed from this one. Its path is `Path::Computed` if paths
+    /// are being tracked, and `Path::Untracked` otherwise.
     fn derive(&self, value: Value) -> Self {
         let path = if matches!(self.path, Path::Untracked) {
             Path::Untracked
@@ -121,8 +121,8 @@ impl Item {
         self.derive(Value::Null)
     }
 
-    /// Creates an item for the `value` under `key` in the container whose path is `parent`. Fails
-    /// if `parent` is `Path::Computed`.
+    /// Creates an item for `value`, which was found at `key` in a container. Its path is the
+    /// container's path (`parent`) plus `key`. Fails if `parent` is `Path::Computed`.
     fn child(parent: &Path, key: &Value, value: Value) -> Result<Self, Unwind> {
         let path = match parent {
             Path::Untracked => Path::Untracked,
@@ -137,7 +137,7 @@ fn invalid_path_error(value: &Value) -> Unwind {
     format!("Invalid path expression with result {}", to_text(value)).into()
 }
 
-/// The names that are visible to a term, as a linked list that starts with the innermost.
+/// The variables, labels, and functions in scope, as a linked list from innermost to outermost.
 type Scope<'t> = Option<Rc<Binding<'t>>>;
 
 struct Binding<'t> {
@@ -151,7 +151,7 @@ enum BindingKind<'t> {
     Value(Value),
     /// A filter passed as a function argument, along with the caller's scope for evaluating it.
     Argument(&'t Term<'t>, Scope<'t>),
-    /// A function definition. The scope of its body includes this binding, which allows recursion.
+    /// A function defined with `def`. Its body can see this binding, so it can call itself.
     Function(&'t Def<&'t str>),
 }
 
@@ -256,7 +256,8 @@ impl Interpreter<'_> {
         self.label_count.get()
     }
 
-    /// Calls `run` one level deeper, or fails if that would exceed [`MAX_DEPTH`].
+    /// Calls `run` with the recursion depth increased by one. Fails if that would exceed
+    /// [`MAX_DEPTH`], or if the filter has used up its steps.
     fn nested(&self, run: impl FnOnce() -> EvalResult) -> EvalResult {
         self.charge(1)?;
         if self.depth.get() >= MAX_DEPTH {
@@ -537,8 +538,8 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Evaluates the remaining `parts` of a string literal and appends them to `prefix`. Each
-    /// interpolated value goes through `format`, such as `@csv`.
+    /// Evaluates the remaining `parts` of a string literal and appends them to `prefix`. `format`
+    /// names the filter, such as `@csv`, that converts each interpolated value to text.
     fn string<'t>(
         &self,
         format: &str,
@@ -719,7 +720,7 @@ impl Interpreter<'_> {
     }
 
     /// Evaluates both terms on `input` and calls `emit` with every combination of their results.
-    /// As in jq, `right` is the outer loop.
+    /// As in jq, the left value varies fastest, so `(1,2) + (10,20)` gives 11, 12, 21, 22.
     fn for_each_pair<'t>(
         &self,
         left: &'t Term<'t>,
@@ -820,8 +821,8 @@ impl Interpreter<'_> {
     }
 }
 
-/// Calls one of the [`functions`] with arguments that have already been evaluated. Only a string
-/// format such as `@foo` can reach here with an unknown name.
+/// Calls one of the [`functions`] with arguments that have already been evaluated. An unknown name
+/// is reported as an invalid format, because only a format string (`@foo "..."`) can supply one.
 fn apply_function(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Unwind> {
     match functions::find(name, arguments.len()) {
         Some(function) => {
@@ -883,7 +884,7 @@ fn is_constant(term: &Term) -> bool {
     }
 }
 
-/// Estimates the memory that `value` uses, in units of one scalar.
+/// Estimates the memory that `value` uses, in units where a number, Boolean, or `null` counts as 1.
 fn weight(value: &Value) -> usize {
     const STRING_BYTES_PER_UNIT: usize = 32;
 

@@ -10,7 +10,7 @@ pub use self::{
     writer::{COMPACT, Style, to_json},
 };
 
-/// The maximum nesting of arrays and objects in a value.
+/// The maximum nesting depth of arrays and objects.
 pub const MAX_DEPTH: usize = 256;
 
 /// Converts an `f64` to a JSON value. Infinities are clamped to the finite range, and NaN becomes

@@ -159,7 +159,8 @@ impl PartialValue {
         }
     }
 
-    /// Handles one character of a string. At the closing quote, it decodes the whole string.
+    /// Handles the `character` at byte offset `index` in `text`, while a string is open. At the
+    /// closing quote, it decodes the whole string.
     fn push_string_char(
         &mut self,
         text: &str,

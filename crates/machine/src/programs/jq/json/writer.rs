@@ -6,7 +6,7 @@ use serde_json::{Number, Value};
 pub struct Style {
     /// Whether to put each element on its own indented line.
     pub is_pretty: bool,
-    /// Whether to sort the keys of objects instead of keeping their insertion order.
+    /// Whether to sort object keys instead of keeping their insertion order.
     pub is_sorted: bool,
 }
 
