@@ -22,7 +22,6 @@ use crate::{
 /// stack. Realistic conditions have only a handful.
 const MAX_ARGUMENTS: usize = 100;
 
-/// The exit status for an invalid condition.
 const EXIT_INVALID: i32 = 2;
 
 const READ_PERMISSION: u16 = 4;
@@ -190,7 +189,8 @@ fn binary_test(
         Binary::FilesReferToSameDeviceAndInodeNumbers => {
             exists(left, context) && context.resolve(left) == context.resolve(right)
         }
-        // The remaining operators are `=`, `==`, and the ones that are valid only inside `[[`.
+        // Only `=` and `==` get here. The other remaining variants are for `[[`, and the `test`
+        // parser never produces them.
         _ => left == right,
     })
 }

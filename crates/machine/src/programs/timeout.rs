@@ -28,7 +28,7 @@ pub struct Timeout {
 
 const EXIT_TIMED_OUT: i32 = 124;
 
-/// The exit status when `timeout` itself fails, as opposed to the command.
+/// The exit status when `timeout` itself fails, such as on an invalid option or duration.
 const EXIT_ERROR: i32 = 125;
 
 impl Interactive for Timeout {
@@ -50,8 +50,8 @@ impl Run for Timeout {
 }
 
 impl Timeout {
-    /// Starts the command. The returned exit status is used only if the command couldn't be
-    /// started.
+    /// Sets the deadline and starts the command. The returned exit status matters only if the
+    /// command couldn't be started.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [value('k', "kill-after"), value('s', "signal")];
         let Ok(options) = parse_before_command(

@@ -11,7 +11,7 @@ use crate::{
     },
 };
 
-/// The count in `[x*N]` is capped at the number of distinct byte values.
+/// The cap on `N` in `[x*N]`, which repeats `x` `N` times. There are only 256 byte values to map.
 const MAX_REPEAT: usize = 256;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -23,7 +23,7 @@ pub struct Tr {
     /// The bytes to squeeze (`-s`). A run of the same byte from this set is printed only once.
     #[serde(rename = "joined")]
     squeezed: Bytes,
-    /// The last byte of output, so that squeezing works across reads.
+    /// The most recent output byte, used to squeeze a run that spans two chunks of input.
     last: Option<u8>,
 }
 
@@ -66,7 +66,8 @@ impl Filter for Tr {
 }
 
 impl Tr {
-    /// Applies the options and sets, or returns an error message if they're invalid.
+    /// Builds the translation table and the sets of bytes to delete and squeeze. Returns an error
+    /// message if the operands are invalid.
     fn configure(&mut self, options: &Options) -> Result<(), String> {
         let deletes = options.has('d');
         let squeezes = options.has('s');
@@ -144,8 +145,8 @@ fn split_operands(
     }
 }
 
-/// Expands a set such as `a-z`, `[:upper:]`, or `\n` into its bytes. `[x*]` pads the set to
-/// `target_len`.
+/// Expands a set such as `a-z`, `[:upper:]`, or `\n` into its bytes. A repeat with no count
+/// (`[x*]`) adds copies of `x` until the set is `target_len` bytes long.
 fn parse_set(spec: &str, target_len: usize) -> Result<Vec<u8>, String> {
     let mut set = Vec::new();
     let mut rest = spec.as_bytes();
@@ -244,7 +245,7 @@ fn class_predicate(name: &[u8]) -> Option<fn(&u8) -> bool> {
     })
 }
 
-/// Parses one literal byte or backslash escape, and returns it with the remaining text. `text` must
+/// Parses one literal byte or backslash escape and returns it with the remaining text. `text` must
 /// not be empty.
 fn parse_byte(text: &[u8]) -> (u8, &[u8]) {
     let [b'\\', next, after @ ..] = text else {

@@ -113,7 +113,6 @@ impl Filter for Uniq {
 }
 
 impl Uniq {
-    /// Applies the options, or returns an error message if they're invalid.
     fn configure(&mut self, options: &Options) -> Result<(), String> {
         if let Some(extra) = options.operands.get(2) {
             return Err(format!(

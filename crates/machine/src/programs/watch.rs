@@ -80,7 +80,6 @@ impl Watch {
         Ok(())
     }
 
-    /// Clears the screen, prints the header, and starts the command.
     fn refresh(&self, context: &mut ProgramContext) {
         let tenths = self.interval_micros / MICROS_PER_TENTH_SECOND;
         let title = format!("Every {}.{}s: {}", tenths / 10, tenths % 10, self.command);
@@ -90,7 +89,8 @@ impl Watch {
             context.now().format("%a %b %e %T %Y")
         ));
 
-        // The real `watch` reads the output through a pipe, so the command never starts a pager.
+        // Pipe through `cat` so that, as under the real `watch`, the command's output isn't a
+        // terminal and it never starts a pager.
         let command = [
             "sh".to_owned(),
             "-c".to_owned(),

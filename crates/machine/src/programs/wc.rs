@@ -13,7 +13,7 @@ use crate::{
 /// The option letter for each count, in output order. The arrays in [`Wc`] use the same order.
 const COUNT_OPTIONS: [char; 5] = ['l', 'w', 'm', 'c', 'L'];
 
-/// The index of the `-L` count, which is a maximum instead of a sum.
+/// The index of the `-L` (longest line) count. Its total is the maximum across inputs, not the sum.
 const LONGEST_LINE_INDEX: usize = 4;
 
 /// The column width to use when the size of the input isn't known in advance.
@@ -23,7 +23,7 @@ const TAB_WIDTH: usize = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Wc {
-    /// Which counts to print.
+    /// Whether to print each count, in the same order as `COUNT_OPTIONS`.
     #[serde(rename = "shown")]
     selected: [bool; 5],
     #[serde(rename = "width")]
@@ -141,7 +141,8 @@ fn column_width(files: &[String], context: &ProgramContext) -> usize {
         }
     };
     let total_size = match (files, context.streams.input) {
-        // A file redirected with `<` arrives as an already closed pipe, so its size is known.
+        // The shell implements `< file` as a closed pipe that holds the whole file, so the pipe's
+        // length is the file's size.
         ([], Source::Pipe(pipe)) if context.input_is_closed(pipe) => {
             Some(context.pipes.unread(pipe).len() as u64)
         }

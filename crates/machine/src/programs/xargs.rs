@@ -83,7 +83,8 @@ impl Run for Xargs {
                     return Outcome::Exited(1);
                 }
 
-                // Give the commands an empty standard input.
+                // Connect standard input to an empty pipe, so the launched commands see end of
+                // input instead of reading from the terminal.
                 context.streams.input = Source::Pipe(context.pipes.open(Vec::new()));
                 self.run_next(context)
             }
@@ -198,7 +199,6 @@ impl Xargs {
         Ok(())
     }
 
-    /// Launches the command with the next batch, or exits if there are none left.
     fn run_next(&mut self, context: &mut ProgramContext) -> Outcome {
         let Some(batch) = self.batches.pop_front() else {
             return Outcome::Exited(self.status);

@@ -198,13 +198,12 @@ impl Xxd {
         };
         digits.retain(|character| character.is_ascii_hexdigit());
 
-        // Drop an unpaired final digit.
+        // Each byte takes two hex digits, so drop a leftover digit at the end.
         digits.truncate(digits.len() / 2 * 2);
         from_hex(&digits).unwrap_or_default()
     }
 }
 
-/// Parses a decimal number, or a hexadecimal one that starts with `0x`.
 fn parse_number(text: &str) -> Option<usize> {
     match text.strip_prefix("0x") {
         Some(digits) => usize::from_str_radix(digits, 16).ok(),

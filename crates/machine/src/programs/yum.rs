@@ -28,11 +28,9 @@ const UNSUPPORTED_OPTIONS: &str =
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Yum {
     removes: bool,
-    /// The names of the packages to install or remove.
     packages: Vec<String>,
 }
 
-/// A package in a transaction.
 struct Selection {
     package: Package,
     /// The name, URL, or file that identified the package on the command line.
@@ -101,8 +99,8 @@ impl Run for Yum {
 }
 
 impl Yum {
-    /// Parses the arguments and prints the planned transaction. Returns `Ok` if the user must
-    /// confirm it. Otherwise, returns the exit status as an `Err`, even when it's 0.
+    /// Parses the arguments and prints the planned transaction. Returns `Ok` if `yum` now has to
+    /// wait for confirmation. If it's finished, returns `Err` with the exit status, which can be 0.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
         let options = parse("yum", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
@@ -157,7 +155,8 @@ impl Yum {
         Ok(())
     }
 
-    /// Finds the packages that `names` refer to, without duplicates.
+    /// Resolves `names` to packages, skipping duplicates and any that can't be installed or
+    /// removed.
     fn select_packages(&self, names: &[String], context: &mut ProgramContext) -> Vec<Selection> {
         let mut selections: Vec<Selection> = Vec::new();
         for name in names {
@@ -260,7 +259,6 @@ impl Yum {
         text
     }
 
-    /// Returns the text for the Repository column of the transaction table.
     fn repository(&self, selection: &Selection) -> String {
         if self.removes {
             return "installed".to_owned();
@@ -269,7 +267,6 @@ impl Yum {
         format!("/{}", file_name.trim_end_matches(".rpm"))
     }
 
-    /// Installs or removes the packages and prints the progress messages.
     fn run_transaction(&self, context: &mut ProgramContext) {
         let now = context.now();
         let packages: Vec<Package> = self
@@ -332,8 +329,8 @@ fn package_to_remove(name: &str, context: &mut ProgramContext) -> Option<Package
     package
 }
 
-/// Returns the package to install for `name`, which is an RPM file's path or URL. Returns `None` if
-/// the package is unavailable or already installed. Prints yum's status message in either case.
+/// Resolves an RPM file's path or URL to the package to install, printing `yum`'s status messages
+/// along the way. Returns `None` if the package is unavailable or already installed.
 fn package_to_install(name: &str, context: &mut ProgramContext) -> Option<Package> {
     if UNSUPPORTED_PACKAGES
         .split_ascii_whitespace()

@@ -16,7 +16,6 @@ const BASE64_LINE_WIDTH: usize = 64;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Certutil;
 
-/// Why a `certutil` operation didn't succeed.
 enum Error {
     /// An error that `certutil` prints.
     Win32 {
@@ -141,7 +140,8 @@ fn print_digest(file: &str, algorithm: &str, context: &mut ProgramContext) -> Re
     Ok(())
 }
 
-/// Converts a file to or from base64, depending on whether `command` is `encode` or `decode`.
+/// Runs `certutil -encode` (to base64) or `-decode` (from base64), as selected by `command`. Fails
+/// if the output file `to` already exists, unless `overwrite` is set.
 fn convert(
     command: &str,
     from: &str,

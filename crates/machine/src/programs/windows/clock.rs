@@ -48,8 +48,8 @@ impl Run for Time {
     }
 }
 
-/// Handles an event for `date` or `time`. `short` is the current value as `/t` prints it, and
-/// `long` is the format shown before prompting for a new value.
+/// Handles an event for `date` or `time`. `short` and `long` are the current date or time in two
+/// formats: `/t` prints `short`, and `long` appears above the prompt for a new value.
 fn handle_event(
     command: &str,
     short: &str,

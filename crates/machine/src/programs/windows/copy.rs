@@ -21,12 +21,12 @@ const EOF_MARKER: u8 = 0x1a;
 pub struct Copy {
     target: Target,
     is_binary: bool,
-    /// Whether to print each file's name, which happens if the source is a wildcard or a folder.
+    /// Whether to print each copied file's name, as `copy` does for a wildcard or directory source.
     #[serde(rename = "lists")]
     print_names: bool,
     copied: usize,
-    /// Whether to omit the final count of copied files. It's omitted if the most recent error was
-    /// anything other than `ACCESS_DENIED`.
+    /// Whether to omit the closing count of copied files. `copy` prints the count after a success
+    /// or an `ACCESS_DENIED` error, but not if the most recent error was of another kind.
     #[serde(rename = "is_explained")]
     skip_summary: bool,
 }
@@ -165,7 +165,7 @@ impl Copy {
         Ok(())
     }
 
-    /// Concatenates a `+`-separated list of files into the target.
+    /// Concatenates `files`, a list such as `a.txt+b.txt`, into the target.
     fn concatenate(
         &mut self,
         files: &str,

@@ -1,4 +1,4 @@
-//! The cmd built-in `dir`, which lists the contents of folders (`docs/reference/host.md` §14.4).
+//! The cmd built-in `dir`, which lists directory contents (`docs/reference/host.md` §14.4).
 
 use std::cmp::Ordering;
 
@@ -47,14 +47,15 @@ fn parse_letters(value: &str) -> impl Iterator<Item = (char, bool)> {
         .map(|(index, letter)| (letter.to_ascii_lowercase(), value[..index].ends_with('-')))
 }
 
-/// Returns `true` if an entry passes the `/a` filter. Folders have only the `d` (directory)
-/// attribute, and files have only `a` (archive). Hidden and system files aren't simulated.
+/// Returns `true` if an entry passes the `/a` filter. Directories have only the `d` attribute, and
+/// files have only `a` (archive). Hidden and system files aren't simulated.
 fn has_attributes(is_directory: bool, filter: &str) -> bool {
     let attribute = if is_directory { 'd' } else { 'a' };
     parse_letters(filter).all(|(letter, is_negated)| (letter == attribute) != is_negated)
 }
 
-/// Compares two entries by the sort keys of `/o`.
+/// Compares two entries using the letters given to `/o`: `d` (date), `e` (extension), `g`
+/// (directories first), `s` (size), or `n` (name). Later letters break ties.
 fn compare(a: &Entry, b: &Entry, sort_keys: &str) -> Ordering {
     let extension = |entry: &Entry| {
         entry
@@ -74,7 +75,7 @@ fn compare(a: &Entry, b: &Entry, sort_keys: &str) -> Ordering {
     })
 }
 
-/// Formats folder listings and accumulates the totals for the summary.
+/// Formats directory listings and accumulates the totals for the summary.
 struct Listing<'a, 'b> {
     context: &'a ProgramContext<'b>,
     arguments: Arguments,
@@ -132,12 +133,12 @@ impl SimpleProgram for Dir {
 }
 
 impl Listing<'_, '_> {
-    /// Lists one operand, which is a folder or a file name pattern. Returns `None` if nothing
-    /// matches.
+    /// Formats the listing for one operand, which is a directory or a file name pattern. Returns
+    /// `None` if nothing matches.
     fn list_target(&mut self, target: &str) -> Option<String> {
         let files = self.context.files();
         let user = &self.context.user;
-        // A drive letter by itself means the current folder.
+        // A drive letter by itself means the current directory.
         let target = if target.eq_ignore_ascii_case("c:") {
             "."
         } else {
@@ -164,8 +165,8 @@ impl Listing<'_, '_> {
         (!listings.is_empty()).then(|| listings.join(separator))
     }
 
-    /// Lists the entries of one folder that match `pattern`. Returns `None` if there's nothing to
-    /// display or the folder is unreadable.
+    /// Formats the entries in `directory` that match `pattern`. Returns `None` if there's nothing
+    /// to display or the directory is unreadable.
     fn list_directory(&mut self, directory: &Path, pattern: &str) -> Option<String> {
         let files = self.context.files();
         let is_bare = self.arguments.has("/b");
@@ -216,7 +217,6 @@ impl Listing<'_, '_> {
         Some(lines.join("\n") + "\n" + &file_count_row(sizes.len(), bytes))
     }
 
-    /// Formats the closing lines: the file totals for `/s`, the folder count, and the free space.
     fn summary(&self) -> String {
         let totals = if self.arguments.has("/s") {
             let row = file_count_row(self.total_files, self.total_bytes);
@@ -236,7 +236,7 @@ fn file_count_row(count: usize, bytes: u64) -> String {
     format!("{count:>16} File(s) {:>14} bytes\n", with_commas(bytes))
 }
 
-/// Returns a file's size in bytes, or `None` for a folder.
+/// Returns a file's size in bytes, or `None` for a directory.
 fn size(entry: &Entry) -> Option<u64> {
     (!entry.is_directory()).then(|| entry.size())
 }

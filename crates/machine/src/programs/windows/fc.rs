@@ -54,7 +54,8 @@ impl SimpleProgram for Fc {
     }
 }
 
-/// Lists each differing byte with its offset, then notes if one file is longer.
+/// Formats the report for `fc /b`: the offset and both values of each differing byte, followed by a
+/// note if one file is longer.
 fn diff_bytes(left: &[u8], right: &[u8], left_name: &str, right_name: &str) -> String {
     let mut rows: Vec<String> = left
         .iter()

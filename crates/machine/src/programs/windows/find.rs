@@ -23,7 +23,7 @@ pub struct Find {
     /// The number of matching lines (or non-matching lines, with `/v`) so far in the current file.
     #[serde(rename = "found")]
     match_count: usize,
-    /// Whether the search has found a line in any file. This determines the exit status.
+    /// Whether any line in any file has been selected. If not, `find` exits with status 1.
     #[serde(rename = "has_found")]
     found_any: bool,
 }

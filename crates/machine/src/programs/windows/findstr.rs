@@ -75,7 +75,8 @@ impl Filter for Findstr {
             context,
         )?;
 
-        // Without any `/c:` strings, the first operand is a space-separated list of patterns.
+        // Each `/c:text` switch supplies one pattern. If there are none, the first operand is a
+        // space-separated list of patterns.
         let mut patterns = arguments.values("/c");
         let is_literal = arguments.has("/l") || (!patterns.is_empty() && !arguments.has("/r"));
         let mut files = arguments.operands.as_slice();

@@ -24,7 +24,7 @@ impl SimpleProgram for Md {
     }
 }
 
-/// Creates one folder and its missing parents, and returns the exit status.
+/// Creates one directory and its missing parents. Returns the exit status.
 fn create(operand: &str, context: &mut ProgramContext) -> i32 {
     let path = context.resolve(operand);
     let user = context.user.clone();

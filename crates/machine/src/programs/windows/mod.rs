@@ -39,8 +39,8 @@ struct Arguments {
 }
 
 impl Arguments {
-    /// Parses the arguments of `command`. The `unsupported` switches are those that the real
-    /// command has but the simulator doesn't.
+    /// Parses the arguments of `command`. `unsupported` lists the real command's switches that
+    /// aren't simulated.
     ///
     /// # Errors
     ///
@@ -86,7 +86,7 @@ impl Arguments {
         self.switches.iter().any(|switch| switch == name)
     }
 
-    /// Returns the text after the colon for each occurrence of a switch.
+    /// Returns every value given for a switch, such as `a` and `b` for `/c:a /c:b`.
     fn values(&self, name: &str) -> Vec<&str> {
         self.switches
             .iter()
@@ -95,8 +95,8 @@ impl Arguments {
     }
 }
 
-/// Searches a folder and its subfolders for files whose names match the last component of `path`.
-/// Each result keeps the folder part of `path` as typed, so a relative path gives relative results.
+/// Searches a directory tree for files whose names match the last component of `path`. Each result
+/// keeps the directory part of `path` as typed, so a relative path gives relative results.
 fn find_recursively(path: &str, context: &ProgramContext) -> Vec<String> {
     let name_start = path.rfind(['\\', '/', ':']).map_or(0, |index| index + 1);
     let (prefix, pattern) = path.split_at(name_start);
@@ -119,7 +119,7 @@ fn find_recursively(path: &str, context: &ProgramContext) -> Vec<String> {
 }
 
 /// Expands wildcards in `operands` and returns the readable files. Prints `format_error(operand)`
-/// for each operand that doesn't match any.
+/// for each operand that doesn't match a readable file.
 ///
 /// # Errors
 ///
@@ -156,7 +156,6 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = String> {
     })
 }
 
-/// Formats a number with thousands separators, like `1,234,567`.
 fn with_commas(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();

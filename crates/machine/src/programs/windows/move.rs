@@ -1,4 +1,4 @@
-//! The cmd built-in `move`, which moves or renames files and folders.
+//! The cmd built-in `move`, which moves or renames files and directories.
 
 use serde::{Deserialize, Serialize};
 

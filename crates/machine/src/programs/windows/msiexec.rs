@@ -11,8 +11,8 @@ use crate::{
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Msiexec;
 
-/// The exit status for a package that can't be opened. The real `msiexec` displays this error in a
-/// dialog box, so the simulator uses a notice instead.
+/// The exit status for a package that can't be opened. The real `msiexec` explains this error in a
+/// dialog box. The simulator has only a terminal, so it shows a notice there.
 const PACKAGE_OPEN_FAILED: i32 = 1619;
 
 impl SimpleProgram for Msiexec {

@@ -50,7 +50,7 @@ fn list_running(context: &mut ProgramContext) -> i32 {
     0
 }
 
-/// Starts or stops the named service, and returns the exit status.
+/// Starts the named service if `start` is `true`, or stops it otherwise. Returns the exit status.
 fn set_running(name: &str, start: bool, context: &mut ProgramContext) -> i32 {
     let Some(service) = context.service(name) else {
         return fail("The service name is invalid.", 2185, context);
@@ -84,7 +84,8 @@ fn set_running(name: &str, start: bool, context: &mut ProgramContext) -> i32 {
     0
 }
 
-/// Prints an error with its `NET HELPMSG` number, and returns the exit status.
+/// Prints an error, followed by a suggestion to run `NET HELPMSG` with `help_number`. Returns the
+/// exit status.
 fn fail(message: &str, help_number: u16, context: &mut ProgramContext) -> i32 {
     context.print_error_line(&format!(
         "{message}\n\nMore help is available by typing NET HELPMSG {help_number}.\n"

@@ -1,4 +1,4 @@
-//! The cmd built-in `rd` (or `rmdir`), which removes folders.
+//! The cmd built-in `rd` (or `rmdir`), which removes directories.
 
 use serde::{Deserialize, Serialize};
 
@@ -60,7 +60,6 @@ impl FileOperation for Rd {
 }
 
 impl Rd {
-    /// Removes one folder, or returns the error message to print.
     fn remove(&self, path: &Path, context: &mut ProgramContext) -> Result<(), &'static str> {
         let user = context.user.clone();
         context
@@ -85,7 +84,7 @@ impl Rd {
         } else {
             Vec::new()
         };
-        // Iterate in reverse so that each folder is empty by the time it's removed.
+        // Iterate in reverse so that each directory is empty by the time it's removed.
         for path in descendants.iter().rev().chain([path]) {
             context
                 .files_mut()

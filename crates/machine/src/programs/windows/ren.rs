@@ -1,4 +1,4 @@
-//! The cmd built-in `ren` (or `rename`), which renames files without moving them to another folder.
+//! The cmd built-in `ren` (or `rename`), which renames files within their directory.
 
 use serde::{Deserialize, Serialize};
 

@@ -10,7 +10,7 @@ pub(super) struct Target {
     /// The path as the user typed it.
     #[serde(rename = "written")]
     path: String,
-    /// Whether the path is an existing folder, in which case files go inside it.
+    /// Whether the path is an existing directory, in which case files go inside it.
     #[serde(rename = "is_folder")]
     is_directory: bool,
     /// Whether to overwrite files without prompting, because of `/y` or an answer of "All".
@@ -31,7 +31,8 @@ impl Target {
         }
     }
 
-    /// Returns the destination path for the source `file`, without making it absolute.
+    /// Returns the destination path for the source `file`. The result is relative if the target's
+    /// path is.
     pub fn path_for(&self, file: &str) -> String {
         let name = file.rsplit(['\\', '/', ':']).next().unwrap_or_default();
         if !self.is_directory {

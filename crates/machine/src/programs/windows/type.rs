@@ -25,7 +25,7 @@ impl SimpleProgram for Type {
         for argument in arguments {
             let found = context.files_matching(argument);
             if found.is_empty() {
-                // Keep the argument so that it gets an error message below.
+                // Nothing matched. Keep the argument so that the loop below reports the error.
                 files.push(argument.clone());
             } else {
                 files.extend(found);

@@ -1,4 +1,4 @@
-//! The Windows `where` command, which finds files on the `PATH` or, with `/r`, under a folder.
+//! The Windows `where` command, which finds files on the `PATH` or, with `/r`, under a directory.
 
 use serde::{Deserialize, Serialize};
 
@@ -45,8 +45,8 @@ impl SimpleProgram for Where {
     }
 }
 
-/// Searches the current folder and the `PATH` for `name`, with or without an executable extension.
-/// A simulated system program is reported as being in `System32`.
+/// Searches the current directory and the `PATH` for `name`, with or without an executable
+/// extension. If `name` is an emulated program, the results also include a path in `System32`.
 fn search_path(name: &str, context: &ProgramContext) -> Vec<String> {
     let path = context.variable("path").unwrap_or_default();
     let current = context.files().style().display(&context.directory);

@@ -19,7 +19,6 @@ const MAX_TARGET_CHARS: usize = 40;
 /// The number of characters to keep at each end when abbreviating an error's target path or name.
 const TARGET_END_CHARS: usize = 15;
 
-/// The error ID for a parameter that the cmdlet doesn't have.
 const UNKNOWN_PARAMETER: &str = "NamedParameterNotFound";
 
 /// Real cmdlet parameters that aren't simulated. Using one shows a notice instead of an error.
@@ -147,7 +146,7 @@ impl Call {
                 .filter(|name| !is_quoted && name.starts_with(char::is_alphabetic))
             else {
                 match positional.last_mut() {
-                    // A list such as `a, b` is a single value.
+                    // PowerShell treats `a, b` as one list argument, so rejoin its words.
                     Some(last) if last.ends_with(',') => last.push_str(argument),
                     _ => positional.push(argument.clone()),
                 }
@@ -218,7 +217,6 @@ fn find_by_prefix(names: &[&'static str], prefix: &str) -> Option<&'static str> 
     names.iter().copied().find(|name| matches(&pattern, name))
 }
 
-/// Replaces the middle of a long error target with `...`.
 fn abbreviate(target: &str) -> String {
     let chars: Vec<char> = target.chars().collect();
     if chars.len() <= MAX_TARGET_CHARS {
@@ -229,7 +227,7 @@ fn abbreviate(target: &str) -> String {
     start.iter().chain(&['.'; 3]).chain(end).collect()
 }
 
-/// Wraps text at spaces to fit the PowerShell window.
+/// Wraps text at spaces so that each line fits in `COLUMNS`. A longer word isn't split.
 pub fn wrap(text: &str) -> String {
     let mut lines = Vec::new();
     let mut line = String::new();

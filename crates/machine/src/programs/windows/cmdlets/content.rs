@@ -186,7 +186,6 @@ fn print_lines(lines: &[String], context: &mut ProgramContext) {
     }
 }
 
-/// Returns a numeric parameter, or `None` if it's missing or invalid.
 fn number(params: &Parameters, name: &str) -> Option<usize> {
     params.get(name)?.parse().ok()
 }
@@ -322,7 +321,8 @@ fn write_file(
         Vec::new()
     };
 
-    // A byte order mark goes only at the start of a file.
+    // A byte order mark belongs only at the start of a file, so omit it when appending to existing
+    // content.
     let encoding_name = params
         .get("Encoding")
         .unwrap_or(default_encoding)
@@ -346,7 +346,6 @@ fn write_file(
         .map_err(|error| ErrorRecord::from_file_error(&display_path, error).into())
 }
 
-/// Compiles a regular expression, which ignores case unless `-CaseSensitive` is given.
 fn compile_regex(params: &Parameters, pattern: &str) -> Result<Regex, ErrorRecord> {
     RegexBuilder::new(pattern)
         .case_insensitive(!params.has("CaseSensitive"))

@@ -6,7 +6,7 @@ use crate::kernel::context::ProgramContext;
 /// A cmdlet's names, parameters, and implementation.
 pub struct Definition {
     pub name: &'static str,
-    /// Other names for the cmdlet. They must be lowercase, or the lookup won't find them.
+    /// Other names for the cmdlet, in lowercase. They're compared with the lowercased command name.
     pub aliases: &'static [&'static str],
     /// The names of the parameters that take a value.
     pub parameters: &'static [&'static str],
@@ -34,7 +34,7 @@ pub struct Parameters {
 }
 
 impl Parameters {
-    /// Replaces a leading `~` in path parameters with the user's profile folder.
+    /// Replaces a leading `~` in path parameters with the user's home directory (`%USERPROFILE%`).
     pub fn expand_home(mut self, context: &ProgramContext) -> Self {
         let paths = self
             .values
@@ -59,8 +59,8 @@ impl Parameters {
         self.switches.contains(&switch)
     }
 
-    /// Returns the value of a mandatory parameter. The real PowerShell prompts for a missing one,
-    /// which isn't simulated.
+    /// Returns the value of a mandatory parameter. If it's missing, the real PowerShell prompts for
+    /// it. That prompt isn't simulated, so this fails with `CmdletError::Unsupported`.
     pub fn require(&self, name: &str) -> Result<&str, CmdletError> {
         self.get(name).ok_or_else(|| {
             CmdletError::Unsupported(format!(

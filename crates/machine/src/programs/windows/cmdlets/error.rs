@@ -1,4 +1,4 @@
-//! Error types for cmdlets.
+//! Cmdlet errors, and constructors for the PowerShell error messages that several commands share.
 
 use crate::files::FileError;
 

@@ -1,4 +1,4 @@
-//! Cmdlets that list, create, copy, move, delete, and hash files and folders.
+//! Cmdlets that list, create, copy, move, delete, and hash files and directories.
 
 use dojo_base::clock::LabTime;
 
@@ -143,7 +143,7 @@ pub(super) const TABLE: &[Definition] = &[
     },
 ];
 
-/// Formats entries as a PowerShell table, under a heading that names their folder.
+/// Formats entries as a PowerShell table, under a heading with the path of `directory`.
 fn format_listing(directory: &Path, entries: &[&Entry], context: &ProgramContext) -> String {
     let display_path = context.files().style().display(directory);
     let rows: String = entries.iter().map(|entry| format_row(entry)).collect();
@@ -155,7 +155,7 @@ fn format_listing(directory: &Path, entries: &[&Entry], context: &ProgramContext
     )
 }
 
-/// Prints a table with a single file or folder, or nothing if `path` doesn't exist.
+/// Prints a one-row listing for a file or directory, or nothing if `path` doesn't exist.
 fn print_item(path: &Path, context: &mut ProgramContext) {
     if let Ok(entry) = context.files().find(path, &context.user) {
         let text = format_listing(&path.parent(), &[entry], context) + "\n\n";
@@ -239,7 +239,7 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
     let mut text = String::new();
     for (directory, mut entries) in groups {
         entries.retain(is_selected);
-        // PowerShell lists folders before files.
+        // PowerShell lists directories before files.
         entries.sort_by_key(|entry| !entry.is_directory());
         if params.has("Name") {
             text.extend(entries.iter().map(|entry| format!("{}\n", entry.name)));
@@ -256,8 +256,8 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
     Ok(())
 }
 
-/// Collects the entries that `Get-ChildItem` lists, grouped by folder. If a target is a folder, the
-/// result has its contents instead of the folder itself.
+/// Collects the entries that `Get-ChildItem` lists, grouped by parent directory. A target that is a
+/// directory is replaced by its contents.
 fn entries_by_directory<'a>(
     targets: &[String],
     recurse: bool,
@@ -292,7 +292,7 @@ fn entries_by_directory<'a>(
     groups
 }
 
-/// Returns the new path for `from`: inside `to` if that's a folder, and otherwise `to` itself.
+/// Returns the new path for `from`: inside `to` if `to` is a directory, and otherwise `to` itself.
 fn destination_path(from: &Path, to: &Path, context: &ProgramContext) -> Path {
     match context.files().check_can_enter(to, &context.user) {
         Ok(()) => to.join(from.name().unwrap_or_default()),
@@ -409,7 +409,7 @@ fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
             .into());
         }
 
-        // Iterate in reverse so that each folder is empty by the time it's removed.
+        // Iterate in reverse so that each directory is empty by the time it's removed.
         let files = context.files_mut();
         for path in descendants.iter().rev().chain([&path]) {
             files
@@ -420,7 +420,7 @@ fn remove_item(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
     Ok(())
 }
 
-/// Creates a file or folder along with any missing parents, and prints its listing.
+/// Creates a file or directory, along with any missing parents, and prints its listing.
 fn create_item(
     params: &Parameters,
     is_directory: bool,

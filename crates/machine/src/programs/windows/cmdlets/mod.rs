@@ -89,7 +89,7 @@ impl Run for Cmdlet {
     }
 }
 
-/// Displays a notice that a PowerShell feature isn't simulated, and returns the exit status.
+/// Displays a notice that the PowerShell feature `what` isn't simulated. Returns exit status 1.
 pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(format!(
         "{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."
@@ -108,7 +108,6 @@ impl Cmdlet {
     }
 }
 
-/// Looks up a cmdlet by its name or an alias, ignoring case.
 fn find_definition(name: &str) -> Option<&'static Definition> {
     let name = name.to_ascii_lowercase();
     TABLES.into_iter().flatten().find(|definition| {

@@ -94,7 +94,7 @@ fn get_date(params: &Parameters, context: &mut ProgramContext) -> Result<(), Cmd
 }
 
 /// Returns the services selected by `-DisplayName`, `-Name`, or the pipeline input, in that order
-/// of precedence. If there's none of those, returns every service.
+/// of precedence. If none of those is given, returns every service.
 fn selected_services(
     params: &Parameters,
     context: &ProgramContext,
@@ -171,8 +171,8 @@ fn get_service(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
     Ok(())
 }
 
-/// Starts (`true`) or stops (`false`) each selected service, once for each entry in `states`. For
-/// example, `[false, true]` restarts it.
+/// Puts each selected service through `states` in order, where `true` means running and `false`
+/// means stopped. For example, `[false, true]` restarts it.
 fn set_running(
     params: &Parameters,
     states: &[bool],
