@@ -98,7 +98,7 @@ fn evaluate_node(node: &ArithmeticExpr, text: &str, expander: &mut Expander) -> 
 }
 
 fn apply(operator: &BinaryOperator, left: i64, right: i64, text: &str) -> Result<i64, Halt> {
-    // A shift uses only the low six bits of its count.
+    // Shift counts wrap modulo 64, so `1 << 64` is 1.
     let shift = (right & 63) as u32;
     Ok(match operator {
         BinaryOperator::Power => {

@@ -21,8 +21,8 @@ const READ_USAGE: &str = "read: usage: read [-ers] [-a array] [-d delim] [-i tex
                           [-N nchars] [-p prompt] [-t timeout] [-u fd] [name ...]";
 
 impl Shell {
-    /// Runs the built-in `name`, or returns `None` if there isn't one. `variables` are the
-    /// assignments that precede the command.
+    /// Runs the built-in `name`, or returns `None` if there's no such built-in. `variables` holds
+    /// the assignments before the command name, such as the `IFS=:` in `IFS=: read a b`.
     pub(super) fn run_built_in(
         &mut self,
         name: &str,
@@ -152,7 +152,7 @@ impl Shell {
         status
     }
 
-    /// Evaluates each argument as arithmetic, and succeeds if the last result is nonzero.
+    /// Runs `let`, which evaluates each arithmetic expression and succeeds if the last is nonzero.
     fn run_let(&mut self, expressions: &[String], context: &mut ProgramContext) -> i32 {
         let mut last = 0;
         for expression in expressions {
@@ -217,7 +217,7 @@ impl Shell {
 
     fn run_alias(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if arguments.is_empty() {
-            // The predefined `ll` isn't stored with the other aliases.
+            // `ll` is predefined and isn't stored in `aliases`, so print it separately.
             if self.bash.is_interactive() && !self.bash.aliases.contains_key("ll") {
                 context.print_line(&format!("alias ll='{LL_ALIAS}'"));
             }
@@ -266,8 +266,8 @@ impl Shell {
         0
     }
 
-    /// Reads a line into variables. This finishes right away if standard input is a pipe that has a
-    /// full line or is closed. Otherwise, the shell waits and [`Self::finish_read`] completes it.
+    /// Runs `read`. If standard input is a pipe that holds a full line or is closed, the command
+    /// finishes right away. Otherwise, the shell waits for a line and calls [`Self::finish_read`].
     fn run_read(
         &mut self,
         arguments: &[String],
@@ -287,7 +287,7 @@ impl Shell {
             return Flow::Wait;
         };
 
-        // `read` only shows its prompt on a terminal.
+        // `read` shows its prompt only when the input is a terminal.
         read.prompt.clear();
         let has_line = context.pipes.unread(pipe).contains(&b'\n');
         if !has_line && !context.input_is_closed(pipe) {
@@ -352,7 +352,7 @@ impl Shell {
         Some(read)
     }
 
-    /// Completes a waiting `read` command with the line that arrived.
+    /// Assigns `line` to the variables of the waiting `read` command, if there is one.
     pub(super) fn finish_read(&mut self, line: &str, context: &ProgramContext) {
         if let Some(read) = self.bash.pending_read.take() {
             self.status = 0;
@@ -528,7 +528,6 @@ impl Shell {
     }
 }
 
-/// Parses the first argument, returning `None` if it's missing or invalid.
 fn parse_first<T: FromStr>(arguments: &[String]) -> Option<T> {
     arguments.first()?.parse().ok()
 }

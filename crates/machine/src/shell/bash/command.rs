@@ -82,7 +82,6 @@ impl Shell {
         Ok(self.run_with_streams(name, arguments, &variables, streams, context))
     }
 
-    /// Returns the definition of the alias `name`, if there is one.
     fn alias(&self, name: &str) -> Option<&str> {
         if let Some(definition) = self.bash.aliases.get(name) {
             return Some(definition);
@@ -90,7 +89,8 @@ impl Shell {
         (name == "ll" && self.bash.is_interactive()).then_some(LL_ALIAS)
     }
 
-    /// Pushes a frame for a function call. `variables` are exported until the function returns.
+    /// Pushes a frame for a function call. `variables` holds the assignments before the function's
+    /// name, as in `NAME=value func`. They stay exported until the function returns.
     fn call_function(
         &mut self,
         body: Script,
@@ -111,8 +111,9 @@ impl Shell {
         }
     }
 
-    /// Runs a built-in or program with the redirected `streams`. The shell's own streams are
-    /// restored afterward, which may be after this returns if the command runs a script or `read`.
+    /// Runs a built-in or program with the redirected `streams`, then restores the shell's own
+    /// streams. If the command starts a script or a `read` that has to wait, they're restored when
+    /// that finishes instead.
     fn run_with_streams(
         &mut self,
         name: &str,
@@ -201,8 +202,8 @@ impl Shell {
     /// Returns the shell's streams with `redirections` applied. If a file can't be opened, prints
     /// an error and returns `None`.
     ///
-    /// `substitutions_used` is the number of command substitutions that the current step expanded
-    /// before it got to its redirections.
+    /// `substitutions_used` is the number of command substitutions in the command's words and
+    /// assignments. It lets a substitution in a redirection find its own stored output.
     pub(super) fn open_redirections(
         &mut self,
         redirections: &[Redirection],
@@ -278,7 +279,8 @@ impl Shell {
 
 /// Returns the source text of a command with its first word replaced by an alias's definition.
 fn substitute_alias(definition: &str, words: &[String]) -> String {
-    // If an alias starts with its own name, prefix it with `command` so that it expands only once.
+    // An alias such as `ls='ls -l'` would expand forever. Prefixing it with `command` means that
+    // `ls` is no longer the first word, so it isn't expanded again.
     let is_recursive = definition.split_whitespace().next() == Some(words[0].as_str());
     let prefix = if is_recursive { "command" } else { "" };
 
@@ -287,7 +289,6 @@ fn substitute_alias(definition: &str, words: &[String]) -> String {
     parts.join(" ")
 }
 
-/// Expands a command's name and arguments.
 fn expand_words(expander: &mut Expander, raw_words: &[String]) -> Result<Vec<String>, Halt> {
     let takes_assignments = raw_words
         .first()
@@ -305,8 +306,8 @@ fn expand_words(expander: &mut Expander, raw_words: &[String]) -> Result<Vec<Str
     Ok(words)
 }
 
-/// Expands the assignments before a command into names and values. If `sets_variables` is `true`,
-/// each one is also applied to the shell right away, so that the next one can refer to it.
+/// Expands a command's leading `NAME=value` assignments. If `sets_variables` is `true`, each one is
+/// also applied to the shell right away, so that `b` sees the new `a` in `a=1 b=$a`.
 fn expand_assignments(
     expander: &mut Expander,
     assignments: &[Assignment],
@@ -348,7 +349,6 @@ fn print_trace(variables: &[(String, String)], words: &[String], context: &mut P
     context.print_error_line(&format!("+ {}", parts.join(" ")));
 }
 
-/// Wraps `word` in single quotes if it's empty or has special characters.
 fn quote_for_trace(word: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"_-./:=@%+,".contains(&byte);
     if !word.is_empty() && word.bytes().all(is_plain) {

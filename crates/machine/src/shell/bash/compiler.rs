@@ -55,7 +55,7 @@ impl Compiler {
         self.steps.len() - 1
     }
 
-    /// Points the jump at `index` to the next step that will be emitted.
+    /// Fills in the jump target of the step at `index`, pointing it to the next step to be emitted.
     fn patch(&mut self, index: usize) {
         let next = self.steps.len();
         match &mut self.steps[index] {
@@ -155,7 +155,6 @@ impl Compiler {
         Ok(())
     }
 
-    /// Compiles the expression inside `[[ ... ]]`.
     fn extended_test(&mut self, test: &ExtendedTestExpr) {
         match test {
             ExtendedTestExpr::And(left, right) | ExtendedTestExpr::Or(left, right) => {
@@ -228,7 +227,7 @@ impl Compiler {
             }
         }
 
-        // An `if` succeeds when none of its branches runs.
+        // If no condition is true and there's no `else`, the exit status is 0.
         if !has_else {
             self.emit(Step::SetStatus(0));
         }
@@ -302,7 +301,7 @@ impl Compiler {
             *patterns = targets;
         }
 
-        // A `case` succeeds when no pattern matches.
+        // If no pattern matches, the exit status is 0.
         self.emit(Step::SetStatus(0));
         for exit in exits {
             self.patch(exit);
@@ -334,7 +333,8 @@ impl Compiler {
     }
 }
 
-/// Adds an argument or redirection to `command`. An assignment is treated as an ordinary argument.
+/// Adds an argument or redirection to `command`. A `NAME=value` after the command name, as in
+/// `export A=1`, is added as an ordinary argument.
 fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Result<(), ParseError> {
     match item {
         CommandPrefixOrSuffixItem::Word(word)
@@ -431,8 +431,8 @@ fn convert_file_redirection(
     }
 }
 
-/// Checks that a file descriptor is one of the three standard streams. Returns `default` if the
-/// redirection doesn't specify one.
+/// Converts a redirection's file descriptor to a stream number, using `default` if there's no
+/// descriptor. Fails for anything other than 0, 1, or 2.
 fn standard_stream(descriptor: Option<i32>, default: u8) -> Result<u8, ParseError> {
     match descriptor.map(u8::try_from) {
         None => Ok(default),

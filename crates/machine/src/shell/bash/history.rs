@@ -12,7 +12,6 @@ const HISTORY_MAX: usize = 100;
 const EXPANDED_LINE_MAX: usize = 4095;
 
 impl Bash {
-    /// Records a command, unless it's blank or the shell isn't interactive.
     pub(super) fn add_to_history(&mut self, command: &str) {
         if command.trim().is_empty() || !self.is_interactive() {
             return;
@@ -74,8 +73,8 @@ impl Shell {
             let special = char::from(rest.as_bytes()[index]);
             let tail = &rest[index + 1..];
 
-            // How many bytes to consume after `special`: an escaped character, a comment, or a
-            // history designator.
+            // The number of bytes after `special` that belong with it: the character after a
+            // backslash, the comment after a `#`, or the history designator after a `!`.
             let length = match special {
                 '\'' => {
                     is_quoted = !is_quoted;
@@ -115,8 +114,8 @@ fn can_start_comment(before: &str) -> bool {
     before.is_empty() || before.ends_with([' ', '\t', ';'])
 }
 
-/// Returns `true` if a `!` can start a history reference, given the text that precedes it. It can't
-/// in `[!`, `$!`, or `${!`.
+/// Returns `true` if a `!` can start a history reference, given the text that precedes it. In `[!`,
+/// `$!`, and `${!`, the `!` is part of other syntax.
 fn can_start_reference(before: &str) -> bool {
     !before.ends_with(['[', '$']) && !before.ends_with("${")
 }

@@ -94,7 +94,7 @@ impl Frame {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Flow {
     Continue,
-    /// Waits for a child process or a line of input.
+    /// Stop running steps until a child process exits or a line of input arrives.
     Wait,
     Exit,
 }
@@ -149,7 +149,6 @@ impl Shell {
         Outcome::Running
     }
 
-    /// Returns `true` if the last command failed and `set -e` requires the shell to exit.
     fn should_exit_on_error(&self) -> bool {
         self.status != 0
             && self.bash.errexit_applies
@@ -193,7 +192,8 @@ impl Shell {
         }
     }
 
-    /// Launches a command substitution, and rewinds so that the current step runs again afterward.
+    /// Launches a command substitution and moves back one step, so that the current step runs again
+    /// once the substitution's output is available.
     fn start_substitution(&mut self, command: &str, context: &mut ProgramContext) {
         let bash = &mut self.bash;
         bash.errexit_applies = false;
@@ -218,7 +218,8 @@ impl Shell {
         context.launch = Some(Launch::Programs(vec![self.subshell(script, streams)]));
     }
 
-    /// Fails the current top-level command and skips the rest of it.
+    /// Sets the exit status to 1 and skips to the end of the current top-level command, leaving any
+    /// functions and loops that it was running.
     fn skip_top_level_command(&mut self, context: &mut ProgramContext) {
         while self.bash.frames.len() > 1 {
             self.pop_frame(context);
@@ -248,7 +249,6 @@ impl Shell {
         self.bash.timers.clear();
     }
 
-    /// Ends the innermost frame and restores the streams, arguments, and variables that it saved.
     pub(super) fn pop_frame(&mut self, context: &mut ProgramContext) {
         let Some(frame) = self.bash.frames.pop() else {
             return;
@@ -365,7 +365,8 @@ impl Shell {
         Ok(Flow::Continue)
     }
 
-    /// Returns the jump target of the first pattern that matches `word`.
+    /// Returns the step index of the first `case` branch whose pattern matches `word`, or `None` if
+    /// no pattern matches.
     fn match_case(
         &mut self,
         word: &str,

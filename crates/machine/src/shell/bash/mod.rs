@@ -6,7 +6,7 @@
 //! The [`interpreter`] runs those steps until it has to wait for a program or for the user. Its
 //! position is a stack of [`Frame`]s in [`Bash`], so it's saved along with everything else.
 //!
-//! This file has the shell's state, reads input, and prints the shell's own error messages.
+//! This file defines the shell's state, handles input, and prints the shell's own error messages.
 
 mod built_ins;
 mod command;
@@ -47,11 +47,12 @@ use crate::{
     system::machine::{Machine, MachineId},
 };
 
-/// How many lines before a syntax error to search for the end of the last complete command.
+/// When a script has a syntax error, the complete commands before it still run. This is the maximum
+/// number of lines to search backward from the error for the end of a complete command.
 const RECOVERY_LINES_MAX: usize = 50;
 
-/// The maximum size in bytes of a script that can be run up to a syntax error. Finding the last
-/// complete command means parsing the script repeatedly, so for a larger script, the shell reports
+/// The size limit, in bytes, for running the commands that precede a script's syntax error. Finding
+/// those commands means parsing the script repeatedly, so for a larger script, the shell reports
 /// the error without running anything.
 const RECOVERY_BYTES_MAX: usize = 1 << 16;
 
@@ -69,9 +70,10 @@ enum Mode {
     /// A login shell that another program started, as `su -` does.
     #[serde(rename = "user")]
     UserLogin,
-    /// Runs the script with this name, then exits.
+    /// A non-interactive shell that runs one script and exits. Contains the script's name.
     Script(String),
-    /// Runs part of another shell's script, then exits. Contains the mode of the original shell.
+    /// A copy of a shell that runs part of its script, such as `(...)` or a pipeline stage, and
+    /// exits. Contains the original shell's mode.
     #[serde(rename = "part")]
     Subshell(Box<Mode>),
 }
@@ -92,7 +94,6 @@ struct PendingRead {
     prompt: String,
     /// Whether echo is turned off, as with `read -s`.
     hidden: bool,
-    /// The variables that receive the line's fields.
     names: Vec<String>,
     /// The value of `IFS`, if it was set for this command only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -110,7 +111,8 @@ pub(super) struct Bash {
     functions: BTreeMap<String, Script>,
     /// Recent commands, oldest first. A multiline command is one entry.
     pub history: VecDeque<String>,
-    /// How many old entries have been dropped from `history`, which keeps entry numbers stable.
+    /// The number of old entries dropped from `history`. It's added to each entry's number, so that
+    /// dropping one doesn't renumber the rest.
     #[serde(rename = "dropped")]
     history_offset: usize,
     /// Lines that don't form a complete command yet, or the text of a script that hasn't started.
@@ -119,11 +121,12 @@ pub(super) struct Bash {
     /// The delimiter of the here-document that the user is typing.
     #[serde(rename = "document_end")]
     here_delimiter: Option<String>,
-    /// The state of the generator for `$RANDOM`.
+    /// The state of the pseudo-random number generator for `$RANDOM`.
     random: u64,
     /// The enabled `set` options, one letter each.
     pub options: String,
-    /// Whether `set -e` applies to the step that just ran.
+    /// Whether the most recent step is a kind whose failure triggers `set -e`, such as a command or
+    /// pipeline.
     #[serde(rename = "may_end")]
     errexit_applies: bool,
     /// The previous values of the variables that the current step has set. If the step can't
@@ -146,8 +149,8 @@ pub(super) struct Bash {
     pending_read: Option<PendingRead>,
     /// The start time of each running `time` command, innermost last.
     timers: Vec<LabTime>,
-    /// Whether the shell paused a long-running script, so that Ctrl-C can be handled, and is
-    /// waiting to be resumed.
+    /// Whether the shell has paused a long-running script and is waiting to be resumed. Pausing
+    /// gives Ctrl-C a chance to stop the script.
     #[serde(rename = "has_turn")]
     has_yielded: bool,
 }
@@ -264,7 +267,8 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
         Event::Started(arguments) => shell.start_script(arguments, context),
         Event::Line(line) if is_reading => shell.finish_read(&line, context),
         Event::Bytes(bytes) if is_reading => {
-            // `read` assigns a final line that has no newline, but still fails.
+            // The input ended without a newline. As in Bash, `read` assigns the partial line but
+            // exits with status 1.
             shell.finish_read(&String::from_utf8_lossy(&bytes), context);
             shell.status = 1;
         }
@@ -297,7 +301,8 @@ impl Shell {
 
     /// Handles a line entered at the prompt, and runs the command if it's now complete.
     fn handle_line(&mut self, line: &str, context: &mut ProgramContext) -> Outcome {
-        // A continuation line may be literal text, so it skips history expansion.
+        // A continuation line may be inside quotes or a here-document, where `!` can be literal, so
+        // expand history only on a command's first line.
         let line = if self.bash.has_pending_input() {
             Some(line.to_owned())
         } else {
@@ -311,7 +316,7 @@ impl Shell {
             None => line.clone(),
         };
 
-        // Only the delimiter can end a here-document, so there's no need to parse other lines.
+        // Only the delimiter can end a here-document, so buffer any other line without parsing.
         if let Some(delimiter) = &self.bash.here_delimiter
             && delimiter != line.trim_start_matches('\t')
         {
@@ -325,7 +330,7 @@ impl Shell {
             Err(ParseError::Incomplete) => self.bash.pending_input = Some(text),
             Err(ParseError::UnterminatedHereDocument { delimiter, .. }) => {
                 report_mistyped_delimiter(&text, &delimiter, context);
-                // The parser doesn't report the delimiter until it has seen a second line.
+                // `delimiter` is empty if the here-document has no body lines yet.
                 if !delimiter.is_empty() {
                     self.bash.here_delimiter = Some(delimiter);
                 }
@@ -433,7 +438,6 @@ impl Shell {
         self.is_login() || self.bash.mode == Mode::UserLogin
     }
 
-    /// Prints `message` to standard error, prefixed with the shell's name.
     fn print_error(&self, message: &str, context: &mut ProgramContext) {
         context.print_error_line(&format!("{}: {message}", self.error_prefix()));
     }
@@ -485,8 +489,8 @@ fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
         .find_map(|count| parser::parse(&lines[..count].concat()).ok())
 }
 
-/// Reports an event if the last line of an unterminated here-document looks like an attempt to end
-/// it, such as the delimiter with extra spaces, with quotes, or in the wrong case.
+/// Reports `ToolEvent::DocumentEndMissed` if the last line of an unterminated here-document looks
+/// like an attempt to end it, such as the delimiter with extra spaces, quotes, or the wrong case.
 fn report_mistyped_delimiter(text: &str, delimiter: &str, context: &mut ProgramContext) {
     let last_line = text.rsplit('\n').next().unwrap_or_default();
     let word = last_line.trim().trim_matches(['\'', '"']);

@@ -9,12 +9,12 @@ use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_
 
 use super::{compiler, script::Script, variables::is_identifier_char};
 
-/// The maximum nesting depth of brackets, and of compound commands. The parser recurses for each
-/// level.
+/// The maximum nesting depth of brackets or compound commands. The parser recurses for each level,
+/// so this prevents a stack overflow.
 const NESTING_MAX: usize = 40;
 
-/// The maximum number of consecutive opening parentheses. Each one doubles the parsing time,
-/// because any two of them could start an arithmetic command.
+/// The maximum number of consecutive opening parentheses. `((` can start either an arithmetic
+/// command or two subshells, and the parser tries both, so each extra `(` doubles the parsing time.
 const CONSECUTIVE_PARENTHESES_MAX: usize = 8;
 
 const TOO_DEEP: ParseError = ParseError::Unsupported("commands nested this deeply");
@@ -44,7 +44,8 @@ pub enum ParseError {
     Unsupported(&'static str),
 }
 
-/// Parses and compiles `text`.
+/// Parses and compiles `text`. Input that would hang or crash `brush-parser` is rejected as
+/// `ParseError::Unsupported`.
 pub fn parse(text: &str) -> Result<Script, ParseError> {
     if has_too_many_parentheses(text) {
         return Err(ParseError::Unsupported("this many nested parentheses"));
@@ -77,7 +78,8 @@ pub fn parse(text: &str) -> Result<Script, ParseError> {
                 line: position.line,
             })
         }
-        // A redirection's target has to be on the same line, so more input wouldn't help.
+        // The text ends with a redirection operator. Its target must be on the same line, so this
+        // is a syntax error rather than incomplete input.
         Err(_)
             if tokens
                 .last()
@@ -268,7 +270,8 @@ fn check_reserved_words(tokens: &[Token]) -> Result<(), ParseError> {
                 "case" => closers.push("esac"),
                 "{" => closers.push("}"),
                 "function" => {
-                    // Skip the function's name, so that its body is in command position.
+                    // Skip the function's name, so that the `{` after it is treated as the start of
+                    // a command.
                     tokens.next();
                     continue;
                 }

@@ -27,7 +27,8 @@ pub enum Step {
     /// Inverts the exit status, as `!` does.
     Not,
     Jump(usize),
-    /// Jumps unless the last command's outcome matches the flag (`true` means success).
+    /// A conditional jump, as `(needs_success, target)`. If `needs_success` is `true`, it jumps
+    /// when the last command failed. If it's `false`, it jumps when the last command succeeded.
     #[serde(rename = "unless")]
     JumpUnless(bool, usize),
     /// Starts a `while` or `until` loop. Contains the index of its [`Step::EndLoop`].
@@ -43,7 +44,7 @@ pub enum Step {
     NextWord,
     /// Jumps back to the start of the innermost loop.
     Repeat,
-    /// Ends the innermost loop. Its exit status is that of the last command in its body.
+    /// Ends the innermost loop and sets the exit status from the last command run in its body.
     EndLoop,
     /// Jumps to the target of the first pattern that matches `word`, or to `end` if none does.
     Case {
@@ -71,8 +72,8 @@ pub enum Step {
     ForegroundNotice,
     /// Stops the script with a notice that this feature isn't simulated.
     Unsupported(String),
-    /// Reports the syntax error in this source text by parsing it again. The error is a step so
-    /// that the commands before it still run.
+    /// Reports a syntax error by parsing the stored source text again. Making this a step delays
+    /// the message until the commands before the error have run.
     #[serde(rename = "mistake")]
     SyntaxError(String),
     /// Exits the shell.

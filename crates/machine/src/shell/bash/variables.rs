@@ -69,13 +69,12 @@ impl Shell {
             "BASH_VERSION" => Some("4.2.46(2)-release".to_owned()),
             "HOSTNAME" => Some(context.machine().host_name.clone()),
             "SECONDS" => Some((context.now().micros() / 1_000_000).to_string()),
-            // Fall back to system variables only. The context also has copies of the shell's
-            // exported variables, but the shell may have unset those since.
+            // Use `system_variable` instead of `variable`, which also searches the context's copy
+            // of the exported variables. That copy can still hold a variable that was just unset.
             _ => context.system_variable(name),
         }
     }
 
-    /// Returns the value of `IFS`, or its default if it's unset.
     pub(super) fn field_separators(&self, context: &ProgramContext) -> String {
         self.variable("IFS", context)
             .unwrap_or_else(|| DEFAULT_IFS.to_owned())

@@ -31,7 +31,6 @@ pub enum Node {
 }
 
 impl Node {
-    /// Wraps the node in [`Node::Redirected`], unless `redirections` is empty.
     pub fn with_redirections(self, redirections: Vec<Redirection>) -> Self {
         if redirections.is_empty() {
             self
@@ -141,7 +140,8 @@ pub enum ForKind {
     /// `/d` iterates over words, expanding wildcards to directory names.
     #[serde(rename = "folders")]
     Directories,
-    /// `/r` iterates over the words once for this directory and once for each directory below it.
+    /// `/r` iterates over the words once per directory in a tree. Contains the tree's root, which
+    /// is empty for the working directory.
     #[serde(rename = "below")]
     Recursive(String),
 }

@@ -14,8 +14,8 @@ const CALL_DEPTH_MAX: usize = 100;
 
 impl Interpreter<'_, '_> {
     /// Starts the batch file at `path`, whose contents are `text`. `name` and `tail` are the
-    /// command name and arguments as typed. Unless the command used `call`, the new batch file
-    /// replaces the running one instead of returning to it.
+    /// command name and arguments as typed. If one batch file starts another without `call`, the
+    /// first one ends, and control never returns to it.
     pub fn start_batch(&mut self, name: &str, path: String, text: &str, tail: &str) {
         let was_called = std::mem::take(&mut self.in_call);
         if !was_called && self.shell.cmd.is_in_batch() {

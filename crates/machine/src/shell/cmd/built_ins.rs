@@ -44,7 +44,7 @@ impl Interpreter<'_, '_> {
         };
         let tail = line.tail.trim_matches([' ', '\t']);
 
-        // Commands succeed unless they report a failure.
+        // Assume success. A command that fails sets `has_failed` again.
         self.shell.cmd.has_failed = false;
         match name.as_str() {
             "" if !line.quoted => {}
@@ -179,7 +179,7 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Runs `set /p NAME=prompt`.
+    /// Runs `set /p NAME=prompt`, which shows `prompt` and stores the user's answer in `NAME`.
     fn prompt_for_variable(&mut self, tail: &str) {
         match strip_outer_quotes(tail.trim_start()).split_once('=') {
             Some((name, prompt)) if !name.is_empty() => {
@@ -241,8 +241,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Runs a command, batch file, or label, and then returns to the caller. `call` expands `%`
-    /// variables a second time.
+    /// Runs `call`, which runs a command, batch file, or label and then returns to the caller. The
+    /// line's `%` variables were expanded before parsing, and `call` expands the result again.
     fn run_call(&mut self, tail: &str) {
         let batch = self.shell.cmd.current_batch().cloned();
         let parameters = batch

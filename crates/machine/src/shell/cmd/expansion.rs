@@ -14,8 +14,8 @@ pub type ForVariables = BTreeMap<char, String>;
 
 /// Expands `%NAME%`, `%NAME:old=new%`, and `%NAME:~start,length%`.
 ///
-/// In a batch file, pass the file's name and arguments as `batch`. This also expands `%0` through
-/// `%9` and `%*`, and turns `%%` into a literal percent sign.
+/// `batch` is the running batch file's name and arguments, or `None` at the prompt. In a batch
+/// file, `%0` through `%9` and `%*` are also expanded, and `%%` becomes a literal percent sign.
 pub fn expand_percent(
     line: &str,
     batch: Option<(&str, &[String])>,
@@ -42,7 +42,7 @@ pub fn expand_percent(
             expanded.push_str(&value);
             rest = tail;
         } else if batch.is_some() {
-            // A batch file drops an undefined variable or a stray percent sign.
+            // In a batch file, an undefined variable or a stray percent sign expands to nothing.
             rest = reference.map_or(after, |(_, tail)| tail);
         } else {
             expanded.push('%');
@@ -93,7 +93,8 @@ pub fn expand_for_variables(text: &str, variables: &ForVariables) -> String {
     expanded + rest
 }
 
-/// Parses a batch parameter from the text after a `%`. Returns its value and the remaining text.
+/// Expands a batch parameter such as `%1`, `%*`, or `%~dp0`, or the `%%` escape. `text` starts
+/// after the first `%`. Returns the value and the remaining text, or `None` if it's none of those.
 fn batch_parameter<'a>(
     text: &'a str,
     name: &str,
@@ -120,7 +121,8 @@ fn batch_parameter<'a>(
     Some((value, &rest[1..]))
 }
 
-/// Parses a `for` variable from the text after a `%`. Returns its value and the remaining text.
+/// Expands a `for` variable such as `%i` or `%~nxi`. `text` starts after the `%`. Returns the value
+/// and the remaining text, or `None` if it isn't an active loop variable.
 fn for_variable<'a>(text: &'a str, variables: &ForVariables) -> Option<(String, &'a str)> {
     let mut chars = text.chars();
     if let Some(value) = variables.get(&chars.next()?) {
@@ -205,7 +207,8 @@ fn substring(value: &str, range: &str) -> String {
 }
 
 /// Removes the quotes from `value`, then extracts the parts of the path that `modifiers` selects:
-/// `d` (drive), `p` (directory), `n` (file name), and `x` (extension).
+/// `d` (drive), `p` (directory), `n` (file name), and `x` (extension). With `f` or no modifiers,
+/// returns the whole path.
 fn apply_path_modifiers(value: &str, modifiers: &str) -> String {
     let value = value.replace('"', "");
     if modifiers.is_empty() || modifiers.contains('f') {

@@ -25,7 +25,8 @@ impl LineOptions {
             has_back_quotes: false,
         };
 
-        // A space can be a delimiter, so `delims=` extends to ` tokens=` or the end of the text.
+        // The value of `delims=` can include a space, so it can't be split off at whitespace like
+        // the other options. It runs until ` tokens=` or the end of the text.
         if let Some((before, rest)) = text.split_once("delims=") {
             let (delimiters, after) = rest.split_at(rest.find(" tokens=").unwrap_or(rest.len()));
             options.delimiters = delimiters.to_owned();
@@ -94,7 +95,6 @@ fn parse_token_range(text: &str) -> Option<RangeInclusive<usize>> {
 }
 
 impl LoopValues {
-    /// Creates one iteration for each word.
     fn from_words(words: Vec<String>) -> Self {
         Self::Strings(words.into_iter().map(|word| vec![word]).collect())
     }
@@ -168,7 +168,7 @@ impl Interpreter<'_, '_> {
         values
     }
 
-    /// Expands the items in a `for /r` loop's parentheses in `root` and each of its subdirectories.
+    /// Implements `for /r` by expanding `set` once in `root` and once in each directory below it.
     fn expand_set_recursively(&self, set: &str, root: &str) -> Vec<String> {
         let files = self.context.files();
         let root = files.with_stored_case(&self.context.resolve(&self.expand_word(root)));
@@ -188,8 +188,9 @@ impl Interpreter<'_, '_> {
         values
     }
 
-    /// Starts a `for /f` loop. The quotes around `set` determine whether it's a string, a command,
-    /// or a list of files.
+    /// Starts a `for /f` loop. `set` is a literal string if it's in double quotes, a command if
+    /// it's in single quotes, and otherwise a list of files. With `usebackq`, single quotes mark a
+    /// string and backquotes mark a command.
     fn start_line_loop(&mut self, options: LineOptions, variable: char, set: &str, body: Node) {
         let (command_quote, string_quote) = if options.has_back_quotes {
             ('`', '\'')

@@ -319,7 +319,6 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         self.expand_at_run_time(word).replace('"', "")
     }
 
-    /// Formats the working directory as the prompt shows it.
     fn display_directory(&self) -> String {
         self.context.files().style().display(&self.shell.directory)
     }
@@ -354,7 +353,6 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             || !self.context.files_matching(pattern).is_empty()
     }
 
-    /// Returns `true` if `path` is a directory that the current user can enter.
     fn can_enter(&self, path: &Path) -> bool {
         self.context
             .files()
@@ -414,7 +412,8 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         self.reject(command, reason, status);
     }
 
-    /// Marks the current command as failed, sets `%ERRORLEVEL%`, and reports a rejection event.
+    /// Marks the current command as failed and sets `%ERRORLEVEL%` to `status`, without printing
+    /// anything. `command` and `reason` go into an event that lessons can match.
     fn reject(&mut self, command: &str, reason: &'static str, status: i32) {
         self.shell.reject(command, reason, status, self.context);
         self.shell.cmd.has_failed = true;
@@ -466,7 +465,6 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
     }
 
-    /// Discards every task and ends every running batch file.
     fn abort(&mut self) {
         while let Some(batch) = self.unwind_to_batch() {
             self.end_batch(batch);

@@ -131,7 +131,6 @@ impl Parser {
         }
     }
 
-    /// Returns an error that names the next token.
     fn unexpected_token(&mut self) -> ParseError {
         let operator = ["&&", "||", "&", "|", "(", ")"]
             .into_iter()
@@ -206,8 +205,8 @@ impl Parser {
         } else if self.peek() == Some('(') {
             let mut group = self.group()?;
             if is_silent {
-                // Suppress echoing by putting the group in a list with an empty `@` command. A list
-                // that contains an `@` command is never echoed.
+                // For `@(...)`, suppress echoing by putting the group in a list with an empty `@`
+                // command. `Node::echo_text` never echoes a list that contains an `@` command.
                 group = Node::List(
                     ListOperator::Sequence,
                     vec![Node::Command("@".into()), group],
@@ -256,8 +255,8 @@ impl Parser {
         Ok(Node::Command(text).with_redirections(redirections))
     }
 
-    /// Consumes a `^` and appends the character that it escapes to `output`. At the end of a line,
-    /// it escapes the first character of the next line.
+    /// Consumes a `^` and appends the escaped character to `output`. A `^` at the end of a line
+    /// continues the command and escapes the first character of the next line.
     fn escape(&mut self, output: &mut String) -> Result<(), ParseError> {
         self.position += 1;
         match self.peek() {
@@ -463,7 +462,7 @@ impl Parser {
         })
     }
 
-    /// Parses the optional switch after `for`, and the switch's argument.
+    /// Parses a `for` loop's optional switch (`/l`, `/f`, `/d`, or `/r`) and any argument to it.
     fn for_switch(&mut self) -> Result<ForKind, ParseError> {
         Ok(match self.word()?.to_ascii_lowercase().as_str() {
             "/?" => return Err(UNSUPPORTED_HELP),

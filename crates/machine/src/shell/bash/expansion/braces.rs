@@ -75,7 +75,7 @@ fn sequence<T: ToString>(
     }
 }
 
-/// Collects words, or fails as soon as there are too many or they're too long in total.
+/// Collects words, failing as soon as they exceed `WORDS_MAX` or `EXPANSION_BYTES_MAX`.
 fn collect_limited(words: impl Iterator<Item = String>) -> Result<Vec<String>, Halt> {
     let mut collected = Vec::new();
     let mut bytes = 0;

@@ -121,8 +121,10 @@ impl Field {
     }
 }
 
-/// Expands the words of one step. They have to be expanded in the same order each time the step is
-/// restarted, because stored outputs are matched to command substitutions by position.
+/// Expands the words of one script step.
+///
+/// A step restarts after each of its command substitutions runs, and the nth substitution uses the
+/// nth stored output. Callers must therefore expand the words in the same order every time.
 pub struct Expander<'a, 'b> {
     pub shell: &'a mut Shell,
     pub context: &'a mut ProgramContext<'b>,
@@ -290,9 +292,10 @@ impl<'a, 'b> Expander<'a, 'b> {
         output.ok_or(Halt::NeedsOutput(command))
     }
 
-    /// Returns the value of `$?` and reports a [`ToolEvent::StatusRead`] event. When a step is
-    /// restarted, `$?` keeps the value that it had at this point in the step. For example, in
-    /// `echo $? $(false)`, it isn't affected by `false`.
+    /// Returns the value of `$?` and reports a [`ToolEvent::StatusRead`] event.
+    ///
+    /// A step restarts after each command substitution, which changes the shell's status. A `$?` to
+    /// the left of a substitution, as in `echo $? $(false)`, gets the status from before it ran.
     fn read_last_status(&mut self) -> i32 {
         let bash = &self.shell.bash;
         let next = self.substitutions_used;
@@ -342,7 +345,6 @@ fn is_text_starting_with(piece: &WordPieceWithSource, prefix: &str) -> bool {
     matches!(&piece.piece, WordPiece::Text(text) if text.starts_with(prefix))
 }
 
-/// Returns `true` if `pieces` is `$@` and nothing else.
 fn is_only_all_arguments(pieces: &[WordPieceWithSource]) -> bool {
     let [only] = pieces else {
         return false;

@@ -20,7 +20,8 @@ const RANDOM_MULTIPLIER: u64 = 0x5851_f42d_4c95_7f2d;
 const RANDOM_BITS: u32 = 15;
 
 impl Expander<'_, '_> {
-    /// Expands a parameter expression and appends the result to `segments`.
+    /// Expands a parameter expression and appends the result to `segments`. `quoted` is `true`
+    /// inside double quotes or a here-document, where the result isn't split or globbed.
     pub(super) fn push_parameter(
         &mut self,
         expression: ParameterExpr,
@@ -205,7 +206,6 @@ impl Expander<'_, '_> {
         Ok(value)
     }
 
-    /// Returns a parameter's value, or `None` if it's unset.
     fn value(&mut self, parameter: &Parameter) -> Result<Option<String>, Halt> {
         Ok(match parameter {
             Parameter::Named(name) if name == "RANDOM" => Some(self.next_random().to_string()),
@@ -260,7 +260,6 @@ impl Expander<'_, '_> {
         })
     }
 
-    /// Expands the parameter and then the pattern in an expression such as `${name%pattern}`.
     fn value_and_pattern(
         &mut self,
         parameter: &Parameter,
@@ -285,7 +284,6 @@ pub fn is_all_arguments(expression: &ParameterExpr) -> bool {
     )
 }
 
-/// Returns the name that error messages use for a parameter.
 fn display_name(parameter: &Parameter) -> String {
     match parameter {
         Parameter::Named(name) => name.clone(),

@@ -62,7 +62,6 @@ pub struct Assignment<'a> {
 }
 
 impl<'a> Assignment<'a> {
-    /// Parses `text`, or returns `None` if it isn't an assignment.
     pub fn parse(text: &'a str) -> Option<Self> {
         let (name, rest) = split_variable_name(text.strip_prefix('$')?);
         if name.is_empty() {
@@ -103,8 +102,8 @@ impl Interpreter<'_, '_> {
         Ok(values.join("\n"))
     }
 
-    /// Runs an assignment. An expression is assigned immediately. A command is started instead, and
-    /// its output is assigned when it finishes.
+    /// Runs an assignment. If the right side is an expression, its value is assigned immediately.
+    /// If it's a command, the command is started and its output is assigned when it finishes.
     pub(super) fn assign(&mut self, assignment: Assignment) -> Result<(), &'static str> {
         let Assignment {
             name,
@@ -212,7 +211,9 @@ impl Interpreter<'_, '_> {
         Ok(words)
     }
 
-    /// Parses a variable from the text after a `$`. Returns its value and the remaining text.
+    /// Expands the variable at the start of `text`, which follows a `$`. Returns its value and the
+    /// remaining text. `is_quoted` is `true` inside double quotes, where a `.` after the name is
+    /// literal text instead of property access.
     fn expand_variable<'a>(
         &self,
         text: &'a str,
@@ -255,7 +256,7 @@ fn has_operator(item: &str) -> bool {
     }
 }
 
-/// Adds two values if they're both integers, and concatenates them otherwise.
+/// Implements `+=`, which adds two integers and concatenates any other values.
 fn add(left: &str, right: &str) -> String {
     match (left.parse::<i64>(), right.parse::<i64>()) {
         (Ok(left), Ok(right)) => left.saturating_add(right).to_string(),

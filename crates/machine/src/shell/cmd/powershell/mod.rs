@@ -1,9 +1,9 @@
 //! The subset of PowerShell that setup guides use: commands, quotes, variables, pipes,
 //! redirections, and assignments (`docs/reference/host.md` §14.3 to 14.6).
 //!
-//! The rest of the language produces a notice. Statements are parsed into the same tree as cmd's
-//! and run by the same [`Interpreter`], so this module only adds the syntax and the simple
-//! commands.
+//! The rest of the language isn't simulated and produces a notice. Statements are parsed into cmd's
+//! syntax tree and run by the same [`Interpreter`], so this module only has to parse PowerShell's
+//! syntax and run individual commands.
 
 mod expression;
 mod parser;
@@ -118,7 +118,8 @@ impl Interpreter<'_, '_> {
             return Ok(());
         }
 
-        // `-replace` runs as a cmdlet that filters the previous stage's output.
+        // The parser turns `(command) -replace ...` into a pipeline, so the operator runs as a
+        // cmdlet that filters the command's output.
         if let Some(operands) = strip_prefix_ignoring_case(text, REPLACE_OPERATOR) {
             let operator = &text[..REPLACE_OPERATOR.len()];
             let values = self.evaluate_expression(operands)?;
@@ -179,8 +180,9 @@ impl Interpreter<'_, '_> {
             self.report_unsupported_in_powershell(command);
         } else if let Some(program) = self.find_installed(stem, true) {
             if program.id == "windows-find" {
-                // PowerShell strips the quotes that `find` requires, so users have to write
-                // `'"text"'`. Going through cmd's argument handling reproduces that.
+                // `find` requires quotes around its search string, but PowerShell strips one layer
+                // of quotes, so users have to write `'"text"'`. To reproduce that, pass the
+                // stripped arguments to `start_program`, which checks for the quotes.
                 self.start_program(&CommandLine {
                     command: name,
                     quoted: true,
@@ -266,7 +268,6 @@ impl Interpreter<'_, '_> {
     }
 }
 
-/// Joins arguments into a command line, quoting the ones that contain spaces.
 fn join_arguments(arguments: &[String]) -> String {
     let words: Vec<String> = arguments
         .iter()

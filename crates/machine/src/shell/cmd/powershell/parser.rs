@@ -16,7 +16,7 @@ use crate::shell::{
 const UNSUPPORTED_BRACKETS: ParseError =
     ParseError::Unsupported("syntax that uses parentheses, brackets, or braces");
 
-/// Parses `text` into a list of statements.
+/// Parses `text` into a `Node::List` with one node per statement, even if there's only one.
 pub fn parse(text: &str) -> Result<Node, ParseError> {
     let parser = Parser {
         chars: text.chars().peekable(),
@@ -116,7 +116,7 @@ impl Parser<'_> {
         Ok(())
     }
 
-    /// Parses what follows a `>`.
+    /// Parses the rest of an output redirection (`>`, `>>`, `2>`, or `2>&1`) after its first `>`.
     fn redirection(&mut self) {
         let is_stderr = self.command.strip_suffix('2').is_some_and(is_word_start);
         if is_stderr {
@@ -143,7 +143,7 @@ impl Parser<'_> {
                 appends,
             });
         } else {
-            // Pipe the output to `Out-File`, so that the file gets that cmdlet's encoding.
+            // In PowerShell, `> file` is equivalent to `| Out-File file`, which writes UTF-16.
             self.end_stage();
             let append_flag = if appends { "-Append " } else { "" };
             self.command = format!("Out-File {append_flag}-FilePath {file}");
@@ -196,7 +196,7 @@ impl Parser<'_> {
     }
 }
 
-/// Returns `true` if the next character after `text` would start a new word.
+/// Returns `true` if a character appended to `text` would start a new word.
 fn is_word_start(text: &str) -> bool {
     text.is_empty() || text.ends_with(' ')
 }
