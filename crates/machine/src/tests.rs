@@ -97,7 +97,6 @@ fn start(extension: &'static Extension) -> (Session, Simulator) {
     (Session::shell(1, MachineId::Instance, &world), world)
 }
 
-/// Runs `action` with a new console and returns the text that it prints.
 fn capture_output(action: impl FnOnce(&mut Console)) -> String {
     let mut console = Console::default();
     action(&mut console);

@@ -56,8 +56,8 @@ pub trait World: Any {
     /// Called when an environment variable is set or removed. A removed variable has an empty
     /// value.
     ///
-    /// Anything that the simulator stores in `derived` is inherited and saved along with the
-    /// variables.
+    /// The simulator can keep its own data about the variables in `derived`. That value is saved
+    /// with the shell and inherited by its child processes.
     fn variable_set(&self, _name: &str, _value: &str, _derived: &mut Value) {}
 }
 
@@ -78,9 +78,9 @@ pub struct Extension {
     pub programs: &'static [InstalledProgram],
     /// Looks up a program's code by ID. It must cover this crate's programs and the extension's.
     ///
-    /// `None` means that the code hasn't loaded yet, in which case a session that starts the
-    /// program waits for it. A shell can show its prompt before its code loads, but the code must
-    /// be loaded before the shell's first input.
+    /// Returns `None` if the code hasn't loaded yet. A session that starts the program then waits
+    /// for the code. Shells don't wait: they can show a prompt without their code, but it must be
+    /// loaded before they receive any input.
     pub code: fn(&str) -> Option<&'static ProgramCode>,
     /// Additional services, each paired with the operating system that it runs on.
     pub services: &'static [(Flavour, Service)],

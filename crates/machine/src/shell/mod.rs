@@ -53,15 +53,16 @@ pub struct Shell {
     last_directory: Option<Path>,
     /// Exit status of the last command.
     status: i32,
-    /// The user that the shell's child process runs as. This is only read from older saves and is
-    /// never written.
+    /// The user that the shell's child process runs as. Only older saves have this field, because
+    /// the user is now saved with the child process.
     #[serde(default, skip_serializing)]
     program_user: Option<String>,
     /// Whether cmd still has to print the blank line that separates a command's output from the
     /// next prompt (`docs/reference/host.md` §16).
     #[serde(rename = "owes_line")]
     newline_pending: bool,
-    /// State that the simulator derives from environment variables. See [`World::variable_set`].
+    /// The simulator's own data about this shell's environment variables, which it updates in
+    /// [`World::variable_set`]. Child processes inherit it.
     #[serde(
         rename = "environment",
         default,
@@ -201,7 +202,7 @@ impl Shell {
         &self.directory
     }
 
-    /// Returns `true` if this is the shell that was started by logging in to the client instance.
+    /// Returns `true` if this is the client instance's login shell. Exiting it ends the connection.
     pub fn is_login(&self) -> bool {
         self.machine == MachineId::Instance && self.bash.is_login() && self.cmd.is_login()
     }
@@ -224,8 +225,8 @@ impl Shell {
         self.bash.variables.remove(name).is_some()
     }
 
-    /// Removes and returns the child process's user name. Only a shell loaded from an older save
-    /// has one.
+    /// Takes the user that the shell's child process runs as, so that it can be moved to the child.
+    /// Returns `None` unless the shell came from an older save, which stored that user here.
     pub fn take_program_user(&mut self) -> Option<String> {
         self.program_user.take()
     }
@@ -250,7 +251,6 @@ impl Shell {
         self.bash.saved_streams().chain(self.cmd.saved_streams())
     }
 
-    /// Notifies the simulator that an environment variable changed.
     fn update_derived(&mut self, name: &str, value: &str, world: &dyn World) {
         world.variable_set(name, value, &mut self.derived);
     }
@@ -267,7 +267,6 @@ impl Shell {
         }
     }
 
-    /// Changes the working directory and remembers the previous one.
     fn change_directory(
         &mut self,
         directory: &Path,
@@ -282,7 +281,8 @@ impl Shell {
         Ok(())
     }
 
-    /// Sets the exit status and reports a rejection event for `command`. This prints nothing.
+    /// Sets the exit status and reports the failed `command` as an event that lessons can match.
+    /// This doesn't print an error message.
     fn reject(
         &mut self,
         command: &str,
@@ -304,7 +304,7 @@ impl Shell {
         self.status = context.report_other_machine(name);
     }
 
-    /// Returns `true` if `name` is a command that a real machine has but the simulator doesn't.
+    /// Returns `true` if `name` is a real command that the simulator doesn't implement.
     fn is_unsimulated(&self, name: &str) -> bool {
         is_unsupported(self.flavour, name)
     }

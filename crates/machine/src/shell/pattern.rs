@@ -100,13 +100,11 @@ impl Pattern {
     }
 }
 
-/// Compiles a glob pattern to a regex that has to match a whole string.
 fn anchored_regex(pattern: &str) -> Option<Regex> {
     let expression = pattern_to_regex_str(pattern, false).ok()?;
     Regex::new(&format!("^(?s:{expression})$")).ok()
 }
 
-/// Compiles a glob pattern to a regex that can match anywhere in a string.
 fn unanchored_regex(pattern: &str) -> Option<Regex> {
     let expression = pattern_to_regex_str(pattern, false).ok()?;
     Regex::new(&format!("(?s:{expression})")).ok()

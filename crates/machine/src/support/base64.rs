@@ -6,7 +6,7 @@ use base64::{
     prelude::BASE64_STANDARD,
 };
 
-/// A decoder for one unpadded group of up to four Base64 characters. Like the real programs, it
+/// A decoder for one unpadded group of up to four Base64 characters. Like the `base64` command, it
 /// ignores unused trailing bits.
 const GROUP_DECODER: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,

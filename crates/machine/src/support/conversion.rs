@@ -5,10 +5,9 @@ use super::decimal::{self, Decimal};
 /// The largest supported width or precision.
 const WIDTH_MAX: usize = 4096;
 
-/// The number of decimal places that `%f` prints by default.
 const DEFAULT_PRECISION: usize = 6;
 
-/// The feature name for the "not simulated" notice when [`Conversion::is_too_wide`] returns `true`.
+/// The description of the unsupported feature to report if [`Conversion::is_too_wide`] is `true`.
 pub const TOO_WIDE: &str = "formats with a width or precision over 4096";
 
 /// A parsed conversion specification: `%[flags][width][.precision]specifier`.
@@ -25,7 +24,7 @@ pub struct Conversion {
 }
 
 impl Conversion {
-    /// Parses the text that follows a `%`, and returns the conversion and the remaining text.
+    /// Parses the text that follows a `%`, returning the conversion and the remaining text.
     /// `next_argument` supplies any width or precision that's written as `*`.
     pub fn parse(text: &str, mut next_argument: impl FnMut() -> i64) -> (Self, &str) {
         let flags_end = text.find(|c| !"-+ 0#'".contains(c)).unwrap_or(text.len());

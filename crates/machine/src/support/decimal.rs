@@ -36,7 +36,6 @@ pub fn parse_prefix(text: &[u8]) -> (Decimal, &[u8]) {
     (number, rest)
 }
 
-/// Splits `text` after its leading digits.
 fn split_digits(text: &[u8]) -> (&[u8], &[u8]) {
     let digit_count = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
     text.split_at(digit_count)

@@ -20,7 +20,8 @@ pub trait FileOperation {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
 
-    /// The reason code to report in the rejection event when the operation fails on a file.
+    /// The reason code that's reported when the operation fails on a file, so that lessons can
+    /// match the failure.
     const REJECTION_REASON: &'static str = "not-done";
 
     /// Parses the arguments and returns the files to process, in order.
@@ -67,7 +68,7 @@ pub struct EachFile<W> {
     operation: W,
     /// The files that haven't been processed yet.
     files: VecDeque<String>,
-    /// The confirmation prompt for the first of `files`.
+    /// The confirmation prompt for the next file in `files`.
     question: String,
     status: i32,
 }

@@ -1,8 +1,8 @@
 //! Windows text encodings, identified by the byte order mark (BOM) at the start of a file.
 //!
-//! PowerShell writes UTF-16, which other programs can't read (`docs/reference/host.md` §14.4).
+//! PowerShell's redirections write UTF-16, which programs that expect UTF-8 can't read
+//! (`docs/reference/host.md` §14.4).
 
-/// The byte order mark for little-endian UTF-16.
 const UTF_16_BOM: &[u8] = &[0xff, 0xfe];
 
 /// The byte order mark that starts some UTF-8 files on Windows.

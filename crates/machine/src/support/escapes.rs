@@ -62,7 +62,8 @@ pub fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
     (output, true)
 }
 
-/// Returns the byte for a single-character escape such as `\n`.
+/// Returns the byte for a single-character escape such as `\n`, where `kind` is the character after
+/// the backslash. Returns `None` if `dialect` has no such escape.
 fn simple_escape(kind: char, dialect: EscapeDialect) -> Option<u8> {
     let byte = match kind {
         'a' => b'\x07',
@@ -80,7 +81,7 @@ fn simple_escape(kind: char, dialect: EscapeDialect) -> Option<u8> {
     Some(byte)
 }
 
-/// Parses up to `max_digits` leading digits, and returns their value and the remaining text.
+/// Parses up to `max_digits` leading digits, returning their value and the remaining text.
 /// Returns `None` if there are no digits.
 fn parse_digits(text: &str, radix: u32, max_digits: usize) -> Option<(u32, &str)> {
     let length = text

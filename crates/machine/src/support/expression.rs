@@ -5,7 +5,8 @@ use std::{cmp::Reverse, iter::Peekable, str::Chars};
 
 use regex_lite::{Regex, RegexBuilder, escape};
 
-/// The memory limit for a compiled regex, in bytes. It also limits how long a search can take.
+/// The memory limit for a compiled regex, in bytes. Search time grows with the regex's size, so
+/// this also keeps searches from getting too slow.
 const SIZE_MAX: usize = 100_000;
 
 /// The largest repetition count allowed in `{…}`.
@@ -115,7 +116,7 @@ impl Translator<'_> {
         };
 
         match character {
-            // These are operators when escaped in basic syntax, and when bare in extended syntax.
+            // Basic syntax writes these operators with a backslash, and extended syntax without.
             '(' | ')' | '{' | '|' | '+' | '?' if is_escaped != self.extended => {
                 self.operator(character)
             }
@@ -137,8 +138,8 @@ impl Translator<'_> {
         Ok(())
     }
 
-    /// Returns `true` at the end of an alternative, which is where `$` is an anchor in basic
-    /// syntax.
+    /// Returns `true` if the current alternative has no input left. In basic syntax, `$` is an
+    /// anchor only in that position.
     fn is_at_end(&self) -> bool {
         let rest: String = self.rest.clone().take(2).collect();
         ["", r"\)", r"\|"].contains(&&*rest)
@@ -171,15 +172,15 @@ impl Translator<'_> {
             ')' if self.extended => return self.literal(')'),
             ')' => return Err(PatternError::Invalid(r"Unmatched ) or \)")),
             '|' => self.start_alternative(),
-            // A repetition operator with nothing to repeat is a literal, except that extended
-            // syntax ignores `*`, `+`, and `?`.
+            // These operators have nothing to repeat here. Basic syntax treats them all as
+            // literals. Extended syntax treats `{` as a literal and ignores the others.
             '*' | '+' | '?' | '{' if is_at_start => {
                 if !self.extended || operator == '{' {
                     return self.literal(operator);
                 }
             }
             '{' => return self.interval(),
-            // In `regex-lite`, a `?` after another repetition operator would make it lazy.
+            // Write `?` as `{0,1}`, because `regex-lite` would read `a*?` as a lazy `a*`.
             '?' => *self.output() += "{0,1}",
             other => self.output().push(other),
         }

@@ -37,7 +37,7 @@ const BUFFER_MAX: usize = 16 << 20;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct BufferedInput {
     pub bytes: Bytes,
-    /// Whether the input was rejected, such as for exceeding the size limit.
+    /// Whether the input couldn't be buffered, for example because it exceeded the size limit.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_failed: bool,
 }
@@ -90,8 +90,9 @@ pub trait Filter {
     /// Whether input is delivered in whole lines. If not, bytes are delivered as they arrive.
     const BY_LINES: bool = true;
 
-    /// Whether [`Filter::start_input`] and [`Filter::end_input`] are called for a directory
-    /// operand, as if it were opened successfully and only reading it failed.
+    /// Whether a directory operand gets calls to [`Filter::start_input`] and [`Filter::end_input`]
+    /// around its error message. This imitates programs that open a directory successfully and
+    /// fail only when they read it.
     const OPENS_DIRECTORIES: bool = false;
 
     /// Parses the arguments and returns the files to read, in order. Both `-` and an empty list
@@ -204,7 +205,8 @@ impl<F: Filter> Run for FilterProgram<F> {
 }
 
 impl<F: Filter> FilterProgram<F> {
-    /// Removes and returns the buffered bytes that the filter can process now.
+    /// Removes and returns the buffered input. If the filter needs whole lines, an incomplete last
+    /// line stays in the buffer.
     fn take_ready_input(&mut self) -> Vec<u8> {
         let buffer = &mut self.partial_line.bytes.0;
         let end = if F::BY_LINES {

@@ -105,7 +105,7 @@ impl HeadTailRange {
         bytes.len() - tail_len
     }
 
-    /// Returns the offset at which the first `count` lines or bytes end.
+    /// Returns the offset just past the first `count` lines or bytes.
     pub fn head_end(&self, count: usize, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().min(count);

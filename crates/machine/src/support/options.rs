@@ -97,9 +97,9 @@ impl Options {
 
 /// Parses a program's arguments.
 ///
-/// `unsupported` lists the options that the real program has but that aren't simulated. It starts
-/// with all the short options as one word, followed by the long options, separated by spaces. An
-/// example is `"xy long-one long-two"`.
+/// `unsupported` lists the real program's options that aren't simulated, separated by spaces. The
+/// first word has all the short options, and each remaining word is a long option. For example,
+/// `"xy color"` stands for `-x`, `-y`, and `--color`.
 ///
 /// # Errors
 /// Reports the problem and returns the exit status, which is 1 for a usage error and 127 for an
@@ -164,7 +164,6 @@ enum OptionError {
 }
 
 impl OptionError {
-    /// Shows the error to the user and returns the exit status.
     fn report(self, program: &str, context: &mut ProgramContext) -> i32 {
         match self {
             Self::Unsupported(option) => context.report_unsupported(&format!("{program} {option}")),
@@ -293,7 +292,8 @@ fn find_long<'a>(
     option.ok_or_else(|| OptionError::Unsupported(format!("--{name}")))
 }
 
-/// Returns the usage line that a program prints before "Try '… --help'". Most don't print one.
+/// Returns the usage line that `program` prints after an invalid option, or an empty string if it
+/// doesn't print one.
 pub fn usage(program: &str) -> &'static str {
     match program {
         "grep" => "Usage: grep [OPTION]... PATTERN [FILE]...\n",

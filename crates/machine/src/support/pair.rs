@@ -55,7 +55,6 @@ impl InputPair {
             .push((file.unwrap_or("-").to_owned(), BufferedInput::default()));
     }
 
-    /// Appends `bytes` to the current input.
     pub fn append(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
         match self.inputs.last_mut() {
             Some((_, buffer)) => buffer.add(bytes, program, context),

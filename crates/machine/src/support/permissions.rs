@@ -7,10 +7,8 @@ const SETUID: u16 = 0o4000;
 const SETGID: u16 = 0o2000;
 const STICKY: u16 = 0o1000;
 
-/// Every valid mode bit.
 const ALL_BITS: u16 = 0o7777;
 
-/// The operators in a symbolic mode, such as the `+` in `u+x`.
 const OPERATORS: [char; 3] = ['+', '-', '='];
 
 /// Formats a mode as `ls -l` does, such as `rwxr-xr-x`.

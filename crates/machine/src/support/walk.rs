@@ -21,7 +21,8 @@ pub fn walk_tree(start: &str, max_depth: usize, context: &ProgramContext) -> Vec
     let mut visited = Vec::new();
     let mut stack = vec![(start.to_owned(), context.resolve(start), 0)];
     while let Some((display_path, path, depth)) = stack.pop() {
-        // Try to read the starting directory even if `max_depth` is 0, to detect any error.
+        // Listing the starting path is what reveals that it's missing or unreadable, so do that
+        // even if `max_depth` is 0.
         let listing = if depth == 0 || depth < max_depth {
             files.list(&path, user)
         } else {

@@ -16,7 +16,7 @@ pub const ACCESS_DENIED: &str = "Access is denied.";
 /// The message that cmd prints when a command's arguments are invalid.
 pub const INCORRECT_SYNTAX: &str = "The syntax of the command is incorrect.";
 
-/// Returns the Linux `strerror` text for a file error.
+/// Returns the message that Linux's `strerror` gives for a file error.
 pub fn linux_error(error: FileError) -> &'static str {
     match error {
         FileError::Missing => "No such file or directory",

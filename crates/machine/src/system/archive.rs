@@ -1,7 +1,7 @@
-//! Simulated archive files, whose contents come from the simulator that uses this crate.
+//! Simulated archive files.
 //!
-//! An archive contains a single file. Only that file's name is stored, and the simulator supplies
-//! its text when the archive is extracted.
+//! An archive contains a single file and stores only that file's name. When the archive is
+//! extracted, the simulator that uses this crate supplies the file's text.
 
 use crate::{
     ProgramContext,

@@ -19,7 +19,6 @@ pub enum Download {
     Unsupported,
 }
 
-/// Determines what downloading `url` would return.
 pub fn find(url: &str, context: &ProgramContext) -> Download {
     if let Some(package) = Package::find_by_url(url, context) {
         Download::Package(package)
@@ -62,7 +61,8 @@ pub fn save(
     let user = context.user.clone();
     let now = context.now();
 
-    // Writing an empty file first applies the usual permission checks.
+    // `write_as` checks permissions but accepts only bytes, so write an empty file with it and then
+    // replace the contents.
     let files = context.files_mut();
     files
         .write_as(&path, Vec::new(), &user, now)

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::files::{Contents, Files};
 
-/// The paths and contents of the system files that identify the instance and its OS release.
+/// The instance's files in `/etc`, as pairs of path and contents.
 const SYSTEM_FILES: [(&str, &str); 5] = [
     (
         "/etc/os-release",
@@ -120,7 +120,6 @@ PRETTY_NAME="Amazon Linux 2023"
     );
 }
 
-/// Creates the standard directories that both Linux machines have.
 fn put_system_directories(files: &mut Files) {
     files.put(
         "/home",

@@ -41,7 +41,7 @@ pub struct Machine {
     /// The working directory of a new shell.
     #[serde(rename = "start")]
     pub initial_directory: Path,
-    /// The file system, which also determines what's installed.
+    /// The file system. Software counts as installed if its programs are here.
     pub files: Files,
     /// The time of the most recent remote login, which the Linux login banner shows.
     pub last_login: Option<LabTime>,
@@ -51,7 +51,7 @@ pub struct Machine {
     /// The era that determines the operating system and program versions.
     #[serde(default, skip_serializing_if = "is_default")]
     pub era: Era,
-    /// The time that the lab started. System services have been running since then.
+    /// The time that the lab started, which is also reported as the system services' start time.
     #[serde(rename = "began", default, skip_serializing_if = "is_default")]
     pub start_time: LabTime,
 }
@@ -154,7 +154,8 @@ impl Machine {
     }
 
     /// Reads, hashes, or writes a file as `user` on behalf of a program. Relative paths are
-    /// resolved against `directory`.
+    /// resolved against `directory`. Returns the file's contents, its digest, or no bytes for a
+    /// write.
     pub(crate) fn serve(
         &mut self,
         request: FileRequest,

@@ -50,7 +50,6 @@ impl PartialEq for Package {
 }
 
 impl Package {
-    /// Finds the available package that's downloaded from `url`.
     pub(crate) fn find_by_url(url: &str, context: &ProgramContext) -> Option<Self> {
         context
             .available_packages()
@@ -85,7 +84,6 @@ impl Package {
         format!("{}-{}.x86_64", self.name, self.version)
     }
 
-    /// Returns the paths that the package's programs are installed at.
     pub(crate) fn paths(self) -> impl Iterator<Item = Path> {
         self.programs
             .iter()
@@ -120,7 +118,8 @@ impl ProgramContext<'_> {
 }
 
 impl Machine {
-    /// Creates a package's programs, then runs its setup function.
+    /// Installs a package's programs and then calls its `set_up` function. `at` becomes the files'
+    /// modification time.
     pub fn install(&mut self, package: Package, at: LabTime) {
         for (name, size) in package.programs {
             let program = Contents::Program {

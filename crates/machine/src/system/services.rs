@@ -126,15 +126,14 @@ impl ProgramContext<'_> {
         })
     }
 
-    /// Returns the daemons of the services that are running.
     pub(crate) fn daemons(&self) -> impl Iterator<Item = Daemon> {
         self.services()
             .filter(|service| self.machine().running_since(service).is_some())
             .filter_map(|service| service.daemon)
     }
 
-    /// Starts or stops a service. Starting a simulator-provided service also calls
-    /// `World::service_started`.
+    /// Starts or stops a service. When a service from the simulator's `Extension` starts, this also
+    /// calls `World::service_started`.
     pub(crate) fn set_service_running(&mut self, service: &Service, running: bool) {
         let start_time = running.then(|| self.now());
         let services = &mut self.world.machine_mut(self.machine).services;

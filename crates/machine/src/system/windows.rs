@@ -27,7 +27,7 @@ pub fn laptop() -> Machine {
     machine
 }
 
-/// Creates the client instance, which starts with an empty `Downloads` folder.
+/// Creates the client instance, which starts with an empty `Downloads` directory.
 pub fn instance() -> Machine {
     let user = "Administrator";
     let home = r"C:\Users\Administrator";

@@ -71,7 +71,8 @@ impl Interpreter<'_, '_> {
         if matches!(name.as_str(), "copy" | "move") && self.shell.cmd.is_in_batch() {
             arguments.insert(0, "/y".to_owned());
         }
-        // `find` requires quotes around its search string, so drop an unquoted one.
+        // `find` requires quotes around its search string. If the line has none, pass only the
+        // switches, as if the search string were missing.
         if is_find && !tail.contains('"') {
             arguments.retain(|argument| argument.starts_with('/'));
         }
@@ -138,7 +139,6 @@ impl Interpreter<'_, '_> {
         );
     }
 
-    /// Starts an executable or batch file from the file system.
     fn start_file(&mut self, line: &CommandLine) {
         let Some((path, contents)) = self.find_file(&line.command) else {
             self.report_unknown_command(line);
@@ -223,7 +223,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Starts a nested cmd. It's interactive unless `tail` has `/c`.
+    /// Starts a nested cmd, where `tail` is the rest of the command line. The new shell is
+    /// interactive unless `tail` includes the `/c` switch.
     pub fn start_cmd(&mut self, mut tail: &str) {
         let mut shell = self.child_shell();
         while let Some((word, rest)) = tail.split_once(' ') {
@@ -254,7 +255,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Starts PowerShell. It's interactive unless `tail` has a command.
+    /// Starts PowerShell, where `tail` is the rest of the command line. If `tail` includes a
+    /// command, the new shell runs it and exits. Otherwise, the shell is interactive.
     pub fn start_powershell(&mut self, mut tail: &str) {
         let command = loop {
             let (word, rest) = tail.split_once([' ', '\t']).unwrap_or((tail, ""));
@@ -293,8 +295,8 @@ impl Interpreter<'_, '_> {
         self.launch(Program::Shell(shell), Vec::new());
     }
 
-    /// Removes the outer quotes from the command after `/c` or `/k`, unless they enclose nothing
-    /// but the path of a file.
+    /// Removes the outer quotes from the command after `/c` or `/k`. The quotes are kept if the
+    /// whole command is the path of an existing file, as in `"C:\Program Files\a.exe"`.
     fn unquote_cmd_argument<'a>(&self, text: &'a str) -> &'a str {
         match strip_enclosing(text, '"') {
             Some(inner) if inner.contains('"') || self.find_file(inner).is_none() => inner,

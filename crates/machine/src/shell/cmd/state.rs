@@ -50,7 +50,8 @@ pub struct Cmd {
     /// Whether the last command failed, which is what `&&` and `||` test. It's separate from
     /// `%ERRORLEVEL%` because many built-ins leave that unchanged when they succeed.
     pub has_failed: bool,
-    /// Whether the shell paused after reaching `TASKS_PER_TURN` and is waiting to be resumed.
+    /// Whether the shell is waiting to be resumed. It pauses after every `TASKS_PER_TURN` tasks so
+    /// that Ctrl-C can stop a busy loop.
     #[serde(rename = "has_turn")]
     pub has_yielded: bool,
     /// PowerShell's state, or `None` if this shell is cmd.
@@ -82,7 +83,6 @@ impl Cmd {
         self.variables.clone()
     }
 
-    /// Adds the parent process's environment variables.
     pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
         self.variables.extend(variables);
     }
@@ -97,7 +97,7 @@ impl Cmd {
         })
     }
 
-    /// Returns the streams that will be restored as redirected commands finish.
+    /// Returns the streams that were in effect before each active redirection.
     pub fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
         self.tasks.iter().filter_map(|task| match task {
             Task::RestoreStreams(streams) => Some(streams),
@@ -235,7 +235,8 @@ pub struct Batch {
         skip_serializing_if = "std::ops::Not::not"
     )]
     pub saved_delayed_expansion: bool,
-    /// The variables to restore at `endlocal` or when the file ends, if it has run `setlocal`.
+    /// The variables to restore at `endlocal` or when the file ends, or `None` if no `setlocal` is
+    /// in effect.
     #[serde(rename = "variables", default, skip_serializing_if = "Option::is_none")]
     pub saved_variables: Option<BTreeMap<String, String>>,
 }
@@ -301,7 +302,7 @@ pub struct LineOptions {
     pub has_back_quotes: bool,
 }
 
-/// The state that PowerShell needs in addition to cmd's.
+/// The additional state of a shell that's running as PowerShell.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PowerShell {

@@ -59,7 +59,6 @@ fn command_end(text: &str) -> usize {
     text.len()
 }
 
-/// Splits `text` into its leading ASCII letters and everything after them.
 pub fn split_leading_letters(text: &str) -> (&str, &str) {
     let end = text
         .find(|c: char| !c.is_ascii_alphabetic())
@@ -72,7 +71,6 @@ pub fn strip_prefix_ignoring_case<'a>(text: &'a str, prefix: &str) -> Option<&'a
     start.eq_ignore_ascii_case(prefix).then_some(rest)
 }
 
-/// Returns the text between the quotes if `text` both starts and ends with `quote`.
 pub fn strip_enclosing(text: &str, quote: char) -> Option<&str> {
     text.strip_prefix(quote)?.strip_suffix(quote)
 }
