@@ -59,9 +59,9 @@ pub enum StateError {
     Removed,
     /// Another process is keeping the file locked, as a shell does while it has a lab open.
     Busy,
-    /// Initializing the file would overwrite existing state. The string describes that state.
+    /// Initializing the file would overwrite existing state. The string describes what it contains.
     AlreadyInitialized(String),
-    /// The saved state doesn't match the command-line options. The string describes that state.
+    /// The saved state doesn't match the command-line options. The string describes what's saved.
     OptionsMismatch(String),
     /// An I/O operation failed. The string says what was attempted and prefixes the error message.
     Io(&'static str, io::Error),

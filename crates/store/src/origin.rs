@@ -1,4 +1,4 @@
-//! The options that a world was created with.
+//! Records how a world was created, so that it can be created again.
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::cloud::HSMS_MAX;
@@ -74,9 +74,9 @@ impl Origin {
 
     /// Builds the world in its initial state.
     ///
-    /// The presets that start before activation need a precrypto officer, which only a cluster's
-    /// first HSM can have. If there are several addresses, those presets are replaced by
-    /// `three-hsms`, whose cluster is already active.
+    /// The `activation` and `new-client` presets start with a precrypto officer (PRECO), which only
+    /// a cluster's first HSM can have. With more than one HSM address, this uses the `three-hsms`
+    /// preset instead, whose cluster is already active.
     pub fn world(&self) -> World {
         let with_addresses =
             |preset: Preset| preset.world_at(self.flavour, self.seed, &self.addresses);

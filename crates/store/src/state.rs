@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Origin, StateError, journal};
 
-/// The value of the `program` field in every state file.
 const PROGRAM: &str = "hsm-dojo";
 /// The value of the `kind` field in a saved world. A saved lab doesn't have this field.
 const WORLD_KIND: &str = "world";
@@ -114,7 +113,6 @@ struct SavedWorld<W> {
     world: W,
 }
 
-/// Which variant of [`State`] a file contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     World,

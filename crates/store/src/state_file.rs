@@ -54,11 +54,11 @@ pub const BYTES_MAX: u64 = 1 << 30;
 /// The first bytes of every state file. A large file that starts differently is rejected without
 /// being read.
 const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
-/// How many times to retry locking a lab's file. Most commands release the lock quickly, but a
-/// shell holds it until it exits, so there's no point in waiting longer.
+/// How many times to retry locking a file that contains a lab. A shell holds that lock until it
+/// exits, so wait only long enough for a short command to finish.
 const LAB_LOCK_RETRIES: u32 = 100;
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(10);
-/// The client ID of the first process slot. Lower IDs belong to a lab's terminals.
+/// The HSM client ID for the first `ProcessSlot`. Lower IDs are reserved for a lab's terminals.
 const FIRST_PROCESS_CLIENT: u32 = 1 << 31;
 /// The directory mode bit that stops users from replacing each other's files.
 const STICKY_BIT: u32 = 0o1000;
@@ -68,7 +68,7 @@ const STICKY_BIT: u32 = 0o1000;
 pub struct StateFile {
     path: PathBuf,
     journal: RefCell<Journal>,
-    /// The world from the last save that `journal` read or wrote.
+    /// The world as `journal` last read or wrote it. Reads reuse it until the file changes.
     cached_world: RefCell<Option<SharedWorld>>,
     scope: Scope,
     corruption: CorruptionFlag,
@@ -182,7 +182,6 @@ impl StateFile {
         &self.path
     }
 
-    /// Discards everything cached about the file, so that the next read starts from scratch.
     fn clear_cache(&self) {
         self.journal.take();
         self.cached_world.take();
@@ -265,7 +264,6 @@ impl StateFile {
         client.0 >= FIRST_PROCESS_CLIENT && lock_file::is_locked(&self.slot_path(client))
     }
 
-    /// Returns the path of the lock file for `client`'s [`ProcessSlot`].
     fn slot_path(&self, client: Client) -> PathBuf {
         self.sibling_path(
             ".",
@@ -273,7 +271,6 @@ impl StateFile {
         )
     }
 
-    /// Returns this file's path with `prefix` and `suffix` added to the file name.
     fn sibling_path(&self, prefix: &str, suffix: &str) -> PathBuf {
         let mut name = OsString::from(prefix);
         name.push(self.path.file_name().unwrap_or_default());
@@ -374,7 +371,7 @@ impl StateFile {
             }
         };
 
-        // The cache only applies to a journal in the current format.
+        // The file isn't a journal in the current format, so any cached journal data is stale.
         self.clear_cache();
         result
     }
@@ -431,7 +428,7 @@ impl StateFile {
 
     /// Saves a small world as a single JSON document, or a large one as a journal.
     fn write_world(&self, shared: &SharedWorld) -> Result<(), FileError> {
-        // Ignore errors, so that a corrupted file can still be overwritten.
+        // Treat an unreadable file as missing, so that a corrupted file can still be overwritten.
         let old_file = match self.contents() {
             Ok(Some(Contents::Journal(file))) => Some(file),
             _ => None,
@@ -512,7 +509,6 @@ impl StateFile {
         Ok(())
     }
 
-    /// Returns the file's size in bytes, or `None` if it doesn't exist.
     fn size(&self) -> Option<u64> {
         fs::metadata(&self.path).ok().map(|metadata| metadata.len())
     }
@@ -526,8 +522,9 @@ impl FileLock<'_> {
     /// Unlike [`StateFile::read`], this also returns [`StateError::Emptied`] if the file has lost
     /// its contents.
     pub fn read(&self) -> Result<Option<State>, FileError> {
-        // A lock file only stays behind after a save, so if one already existed, the state file
-        // used to have contents. Otherwise, an empty file is just new, such as one from `mktemp`.
+        // The lock file is kept only once something has been saved, so if it already existed, the
+        // state file used to have contents. An empty state file without one is new, such as a file
+        // created by `mktemp`.
         if self.lock.already_existed && self.file.size() == Some(0) {
             return Err(self.file.error(StateError::Emptied));
         }
@@ -595,7 +592,6 @@ enum Contents {
     Json(String),
     /// A journal in the current format.
     Journal(File),
-    /// A format 3 journal.
     Format3(File),
     /// A format 2 journal, with the cursor just after the header.
     Format2(File),

@@ -36,7 +36,6 @@ impl CorruptionFlag {
         self.0.get()
     }
 
-    /// Returns the parsed value. If parsing failed, sets the flag and returns `empty()`.
     fn unwrap_or<T>(&self, parsed: Result<T, LoadError>, empty: fn() -> T) -> T {
         parsed.unwrap_or_else(|_| {
             self.0.set(true);
@@ -52,7 +51,8 @@ struct Chunk {
 
 /// An in-memory copy of the chunks read from one journal, excluding audit log chunks.
 ///
-/// Lazy values share ownership of the chunk text, so they can still be parsed after compaction.
+/// Compaction replaces the cache, so lazily parsed values keep their own reference to the chunk
+/// text and can still be parsed afterward.
 pub(super) struct ChunkCache {
     chunks: Rc<RefCell<BTreeMap<ChunkKey, Chunk>>>,
     spans: BTreeSet<Span>,
@@ -94,8 +94,8 @@ impl ChunkCache {
         );
     }
 
-    /// Reads the chunks at `spans`, which must all lie before `end`. Returns the keys of the chunks
-    /// that weren't already cached.
+    /// Reads and caches the chunks at `spans`, returning the keys of the newly cached ones. Fails
+    /// if the spans add up to more than `end`, the file offset where the chunks end.
     pub fn read_spans(
         &mut self,
         file: &File,
@@ -137,13 +137,13 @@ impl ChunkCache {
         Ok(spans.ok_or(Error::Corrupted)?.into_iter().collect())
     }
 
-    /// Gives `writer` the pages parsed so far, so that it can skip serializing the unchanged ones.
+    /// Gives `writer` the pages (batches of users or keys) that have been parsed so far, so that it
+    /// can skip serializing the unchanged ones.
     pub fn share_pages(&self, writer: &mut ChunkWriter) {
         writer.cache_pages(&self.reader.borrow());
     }
 }
 
-/// Creates values that are parsed from a cache on first use.
 #[derive(Clone)]
 struct LazyParser {
     reader: Rc<RefCell<ChunkReader<'static>>>,
@@ -177,7 +177,7 @@ impl LazyParser {
 /// they're used.
 pub(super) struct LazySource<'a> {
     parser: LazyParser,
-    /// Supplies the audit records that are already in memory.
+    /// The source of audit log chunks, which are cached in the writer instead of the `ChunkCache`.
     logs: &'a mut ChunkWriter,
 }
 

@@ -114,7 +114,8 @@ impl LastSave {
     }
 }
 
-/// Parses the pages at `spans`, which must all lie before `end`.
+/// Parses the page of users or keys at each span. Fails if the spans add up to more than `end`, the
+/// file offset where the pages end.
 fn read_pages<T: DeserializeOwned>(
     file: &File,
     spans: &[Span],

@@ -18,7 +18,6 @@ const TAIL_BYTES: u64 = 1 << 15;
 /// The offset and length of a line, including its line break.
 pub(super) type Span = (u64, u64);
 
-/// A line that holds a chunk.
 pub(super) struct ChunkLine<'a> {
     pub key: ChunkKey,
     pub text: &'a str,
@@ -33,8 +32,8 @@ pub(super) fn format_chunk_line(key: &ChunkKey, text: &str) -> String {
 /// parsed, because there may be thousands.
 pub(super) fn chunk_lines(bytes: &[u8], offset: u64) -> impl Iterator<Item = ChunkLine<'_>> {
     let mut next = offset;
-    // Splitting a `str` is much faster than splitting bytes. A chunk that isn't valid UTF-8 is
-    // treated as missing.
+    // Split the valid UTF-8 parts as `str`, which is much faster than splitting bytes. A journal
+    // line that contains invalid UTF-8 is skipped, so its chunk is treated as missing.
     bytes.utf8_chunks().flat_map(move |part| {
         let mut start = next;
         next += (part.valid().len() + part.invalid().len()) as u64;
@@ -99,7 +98,7 @@ pub(super) fn last_line<T: DeserializeOwned>(
         let mut offset = size;
         for line in tail.split_inclusive(|byte| *byte == b'\n').rev() {
             offset -= line.len() as u64;
-            // The tail may start in the middle of a line.
+            // The tail may start in the middle of a line, so its first line doesn't count.
             let is_complete = offset > size - length && line.ends_with(b"\n");
             if is_complete && line.starts_with(prefix) {
                 return Ok((parse_line(line)?, (offset, line.len() as u64)));
@@ -114,7 +113,7 @@ pub fn append(file: &mut File, offset: u64, bytes: &[u8]) -> io::Result<()> {
     file.set_len(offset)?;
     file.seek(SeekFrom::Start(offset))?;
     file.write_all(bytes).inspect_err(|_| {
-        // If this fails too, the next save cleans up.
+        // If the rollback also fails, the next save will truncate the partial write.
         let _ = file.set_len(offset);
     })
 }

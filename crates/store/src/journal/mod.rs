@@ -74,13 +74,12 @@ use serde::{Deserialize, Serialize};
 pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
 /// The format version in [`HEADER`].
 pub(super) const FORMAT: u32 = 4;
-/// The number of chunks per audit log that compaction keeps, which is the newest 32,768 records.
+/// How many of each audit log's newest chunks are kept by compaction. They hold 32,768 records.
 const LOG_CHUNKS_KEPT: usize = 512;
 /// A sanity limit on an audit log's chunk count. A footer that exceeds it is treated as corrupted.
 const LOG_CHUNKS_MAX: usize = 1 << 20;
 /// The minimum growth before a file is compacted, so that small files aren't rewritten constantly.
 const GROWTH_BYTES_MIN: u64 = 1 << 20;
-/// The first bytes of every footer.
 const FOOTER_START: &[u8] = b"{\"devices\":";
 
 /// Selects the optional data to read from a journal. Users, keys, and the latest audit records are
@@ -97,8 +96,8 @@ struct Footer {
     #[serde(rename = "devices")]
     hsms: Vec<HsmChunks>,
     account: AccountChunks,
-    /// The locations of the chunks that every process reads: the backup list, and the users and
-    /// keys outside of backups.
+    /// The locations of the chunks that every process reads: the backup list and each HSM's users
+    /// and keys. The contents of backups aren't included.
     spans: Vec<Span>,
     /// The size of the file right after the last compaction, not counting the footer.
     compacted_bytes: u64,
@@ -106,7 +105,7 @@ struct Footer {
     world_bytes: u64,
 }
 
-/// A world prepared for saving, as references to its chunks plus the remaining JSON.
+/// A world that's been split for saving into chunk references and the remaining JSON.
 struct SplitWorld {
     hsms: Vec<HsmChunks>,
     account: AccountChunks,
@@ -114,7 +113,8 @@ struct SplitWorld {
     world_line: String,
 }
 
-/// Returns the chunk keys of every HSM's user pages and key index, including pending HSMs.
+/// Returns the keys of the chunks that hold each HSM's users and its index of key pages. This
+/// includes HSMs that are still being created.
 fn users_and_keys<'a>(hsms: &'a [HsmChunks], account: &'a AccountChunks) -> BTreeSet<&'a ChunkKey> {
     hsms.iter()
         .chain(&account.pending)
@@ -142,7 +142,7 @@ struct LastSave {
 }
 
 impl LastSave {
-    /// Returns `true` if the save is still in the file, which may have grown since.
+    /// Returns `true` if `file` still contains this save, even if later saves have been appended.
     fn is_in(&self, file: &File) -> bool {
         let length = self.lines.len() as u64;
         file.metadata()
@@ -183,7 +183,7 @@ impl From<LoadError> for Error {
 }
 
 impl Journal {
-    /// Returns `true` if the file hasn't been saved to since this process last read or wrote it.
+    /// Returns `true` if the file hasn't changed since this process last read or wrote it.
     pub fn is_current(&self, file: &File) -> bool {
         self.last.as_ref().is_some_and(|last| {
             file.metadata()
@@ -246,7 +246,7 @@ impl Journal {
         Ok(())
     }
 
-    /// Completes a world parsed from [`Journal::read`]'s result by restoring the data in chunks.
+    /// Adds the data that's stored in chunks to a world parsed from [`Journal::read`]'s result.
     ///
     /// Keys and backups are parsed on first use. If that fails, `corruption` is set.
     pub fn attach(&mut self, world: &mut World, corruption: &CorruptionFlag) -> Result<(), Error> {
@@ -271,8 +271,8 @@ impl Journal {
     /// `old_file` is the current file, if it's a journal. An append that would take the file past
     /// `bytes_max` becomes a compaction.
     ///
-    /// After a successful write, call [`Journal::finish_save`]. In every other case, this journal
-    /// must be discarded.
+    /// After a successful write, call [`Journal::finish_save`]. Otherwise, discard this `Journal`,
+    /// because its cache may no longer match the file.
     pub fn prepare_save(
         &mut self,
         old_file: Option<&File>,
@@ -284,7 +284,7 @@ impl Journal {
             return Ok(None);
         };
 
-        // Append if the file has room to grow.
+        // Prefer to append, unless that would make the file large enough to need compaction.
         let mut old_bytes = Vec::new();
         if let Some((old_file, last)) = old_file.zip(self.last.take()) {
             let mut bytes = Vec::new();
@@ -340,8 +340,9 @@ impl Journal {
 
         self.cache.share_pages(&mut self.writer);
 
-        // If the backup list changed, it has to be written again. Mark the backups in the old list
-        // as stored, because they're already in the file even if this process never read them.
+        // A changed backup list is written again, along with any backups that aren't marked as
+        // stored. The old list's backups are already in the file, but this process may never have
+        // read them, so mark them here.
         let list_digest = world
             .account()
             .and_then(|account| account.backups.contents().digest());
@@ -419,7 +420,8 @@ impl Journal {
         Ok(chunks)
     }
 
-    /// Returns the spans for a new footer, reusing the previous ones if the chunks are the same.
+    /// Returns the file locations of the user, key, and backup list chunks, for a new footer.
+    /// Reuses the `previous` footer's locations if those chunks haven't changed.
     fn spans(&self, split: &SplitWorld, previous: Option<&Footer>) -> Result<Vec<Span>, Error> {
         let roots = users_and_keys(&split.hsms, &split.account);
         let backup_list = split.account.backup_list();

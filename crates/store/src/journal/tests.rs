@@ -61,7 +61,8 @@ fn new_world() -> World {
     Preset::ThreeHsms.world(Flavour::Linux, 1)
 }
 
-/// Adds records to an HSM's audit log by logging in and out, so `records` must be even.
+/// Adds `records` records to an HSM's audit log. The count must be even, because the records come
+/// in login and logout pairs.
 fn add_records(world: &mut World, ip: &str, records: usize) {
     for _ in 0..records / 2 {
         world.clock = world.clock.plus_micros(1);
@@ -396,7 +397,8 @@ fn changing_one_of_many_users_appends_one_page() {
     }
 }
 
-/// Checks that a state file containing any of `texts` is reported as corrupted and left unchanged.
+/// For each of `texts`, checks that a state file with that text is reported as corrupted and left
+/// unchanged.
 #[track_caller]
 fn assert_corrupted(directory: &Directory, texts: &[String]) {
     for text in texts {
@@ -414,8 +416,8 @@ fn assert_corrupted(directory: &Directory, texts: &[String]) {
     }
 }
 
-/// Returns two broken copies of a journal: one without its world line and footer, and one without
-/// just the world line.
+/// Returns two broken copies of a journal. Both lack the world line, and the first also lacks the
+/// footer.
 fn with_missing_lines(text: &str) -> [String; 2] {
     let lines: Vec<&str> = text.lines().collect();
     let chunks = &lines[..lines.len() - 2];

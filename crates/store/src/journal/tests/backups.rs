@@ -1,5 +1,5 @@
-//! Tests worlds with keys, backups, and multiple clusters: what each command parses, and that every
-//! save can be reopened.
+//! Tests journals that contain keys, backups, and multiple clusters. Each command should parse only
+//! the data it needs, and every save should reopen correctly.
 
 use std::{fs, rc::Rc};
 
@@ -34,7 +34,8 @@ fn world_with_keys(count: u32) -> World {
     world
 }
 
-/// Adds keys to every HSM in the current cluster. It clones one key because generating is slow.
+/// Adds `count` keys to every HSM in the current cluster. They're copies of an existing key,
+/// because generating keys is slow.
 fn add_keys(world: &mut World, count: u32) {
     let Some(template) = world
         .cluster
@@ -57,7 +58,6 @@ fn add_keys(world: &mut World, count: u32) {
     }
 }
 
-/// Runs a shell command on the client instance and returns its output.
 fn shell(world: &mut World, line: &str) -> String {
     let mut lab = lab_in(world);
     let mut effects = lab.apply(world.clock, FIRST_TERMINAL, Input::Line(line.to_owned()));
@@ -372,8 +372,9 @@ proptest! {
         ..ProptestConfig::default()
     })]
 
-    /// After each step, compares the reloaded world with a reference world, `expected`. That world
-    /// is never saved, so it has no digests and the comparison has to check the actual contents.
+    /// After each step, compares the reloaded world with a reference world, `expected`. Lazily
+    /// parsed values can be compared by the digests they get when saved. `expected` is never saved,
+    /// which forces a comparison of the actual contents.
     #[test]
     fn every_step_reopens_from_state_file_browser_chunks_and_lab_file(
         steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
@@ -398,7 +399,7 @@ proptest! {
                 prop_assert_eq!(expected.account().unwrap().clusters.len(), 2);
             }
 
-            // As in the real program, only a command that can restore a backup reads its contents.
+            // Like `hsm-dojo`, read backup contents only for a command that can restore a backup.
             let restores = matches!(&step, Step::Shell(line) if line.contains("create-cluster"));
             let mut one_shot = directory.file().recent_records_only();
             if restores {
