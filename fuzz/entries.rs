@@ -19,7 +19,6 @@ use hsm_dojo::{
     saved, view,
 };
 
-/// The maximum number of input lines to run. Any further lines are ignored.
 const MAX_LINES: usize = 200;
 
 /// A program that's still busy after this many ticks and file requests is considered stuck.
@@ -76,7 +75,6 @@ pub fn lines(data: &[u8]) {
     assert_eq!(load(&saved).expect("a saved lab should load").save(), saved);
 }
 
-/// Loads a saved lab along with its built-in lesson, if it has one.
 fn load(text: &str) -> Result<Lab, LoadError> {
     let saved = SavedLab::read(text)?;
     let lesson = saved.start().lesson.as_deref().and_then(course::built_in);
@@ -270,7 +268,6 @@ pub fn pem(data: &[u8]) {
     check_signing(key, kind, digest);
 }
 
-/// Checks that a private key is unchanged after it's written in each format and read back.
 fn check_key_round_trips(key: &Bytes) {
     let encryption = Encryption {
         passphrase: "kiyomizu".to_owned(),
@@ -336,7 +333,6 @@ fn write_key(key: &Bytes, form: KeyFormat) -> Bytes {
     }
 }
 
-/// Returns the second terminal, opening it if necessary.
 fn second_terminal(lab: &mut Lab) -> TerminalId {
     let existing = lab.terminals().nth(1);
     existing.unwrap_or_else(|| lab.open_shell())
@@ -379,7 +375,7 @@ fn node_change(choice: usize) -> NodeChange {
         5 => return NodeChange::Remove,
         6 => return NodeChange::LogOut,
         other => {
-            // An HSM can return only the errors that have a code.
+            // Pick only from errors that have an error code, since an HSM can't return the others.
             let errors: Vec<_> = HsmError::ALL
                 .iter()
                 .filter(|error| error.code().is_some())
@@ -390,7 +386,6 @@ fn node_change(choice: usize) -> NodeChange {
     NodeChange::Faults(vec![fault])
 }
 
-/// Applies `input` and runs the terminal's program until it's idle.
 fn apply(lab: &mut Lab, terminal: TerminalId, input: Input) {
     let effects = lab.apply(lab.world().clock, terminal, input);
     run_until_idle(lab, terminal, effects);
@@ -427,7 +422,6 @@ fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>)
     panic!("the program is still busy after {MAX_STEPS} steps");
 }
 
-/// Reads `path` if it's CMU's configuration file, and fails for any other path.
 fn read_config_file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
     let machine = &world.instance;
     if path != machine.cmu_config() {
@@ -440,8 +434,8 @@ fn read_config_file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
         .map_err(|_| FileFailure)
 }
 
-/// Checks the invariants in `docs/reference/hsm-model.md` §13. They don't apply to a lab that was
-/// loaded from edited data.
+/// Checks the invariants in `docs/reference/hsm-model.md` §13. Don't call this on a lab that was
+/// loaded from fuzzed data, because an edited save isn't required to satisfy them.
 fn check_invariants(lab: &Lab) {
     for terminal in lab.terminals() {
         assert!(
