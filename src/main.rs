@@ -14,7 +14,7 @@ fn main() {
 
 /// The entry points at which the release build is split into chunks (see `docs/loading.md`).
 ///
-/// The first call to each `wasm_split` function downloads the files of its chunk.
+/// The first call to each `wasm_split` function downloads that function's chunk.
 #[cfg(in_parts)]
 mod chunks {
     use hsm_dojo::{

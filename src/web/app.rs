@@ -39,7 +39,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
         storage::save_settings(new_settings);
         setter.set(new_settings);
     });
-    // This can't be a link to `#main`, because the URL fragment selects the page.
+    // The skip link can't be a real link to `#main`, because the URL fragment selects the page.
     let skip_to_main = Callback::from(|_| browser::focus("main"));
     // The outcome of the learner's last request, such as an import.
     let status_message = use_state(String::new);
@@ -58,8 +58,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
     storage::use_unload_confirmation();
 
-    // Decide this once per page. A new lab is saved after its first command, and a saved lab needs
-    // `Chunk::Rest`, so checking again would close the lab until that chunk loaded.
+    // Opening a saved lab requires `Chunk::Rest`, but starting a new one doesn't. Check only when
+    // the page opens. Otherwise, a new lab would count as saved after its first command, and it
+    // would disappear until that chunk loaded.
     let route_needs_rest = use_memo((route.clone(), *generation), |(route, _)| {
         loading::needs_rest_chunk(route)
     });
@@ -135,7 +136,6 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     }
 }
 
-/// Renders the header at the top of every page.
 fn masthead(notice: Html, settings_dialog: Html) -> Html {
     html! {
         <header class="masthead">
@@ -162,9 +162,9 @@ fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
         move |(route, message)| {
             browser::set_title(&route.title());
 
-            // An import changes the message and the URL at the same time, but `route` updates
-            // later. Compare URLs instead of routes so that this late update doesn't clear the
-            // import's message.
+            // Clear the message if the URL has changed since it was shown. An import sets both the
+            // message and the URL, but `route` only catches up on a later render. Comparing routes
+            // would mistake that for navigation and clear the import's message.
             let hash = browser::hash();
             let (previous_message, previous_hash) =
                 previous.replace((message.clone(), hash.clone()));

@@ -42,11 +42,11 @@ pub enum Chunk {
     Teaching,
 }
 
-/// The entry points for the learner pages other than the home page and the lab, and for the
-/// Settings dialog and the learning platform connection.
+/// The entry points into `Chunk::Rest` for the Settings dialog, the learning platform connection,
+/// and every learner page except the home page and the lab.
 pub(super) struct LearnerPages {
     pub page: fn(&Route, Option<Rc<Lesson>>) -> Html,
-    /// Wraps a lab in the exam page, if there's an exam.
+    /// Wraps a lab in the exam page if its address has a time limit.
     pub wrap_lab: fn(LabAddress, Option<Rc<Lesson>>, Html) -> Html,
     pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
     pub connect_platform: fn(&str, fn()),
@@ -73,7 +73,8 @@ static SAVED_LABS: SavedLabs = SavedLabs {
     task_form: lesson::task_form,
 };
 
-/// The entry points for the instructor pages and the lesson loader, which the tasks page also uses.
+/// The entry points into `Chunk::Teaching`: the instructor pages and the lesson loader. The
+/// learner's tasks page also uses the loader.
 pub(super) struct InstructorPages {
     pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
     pub load_lesson: fn(&str, &str) -> Result<Rc<CustomLesson>, String>,
@@ -116,25 +117,25 @@ pub(super) fn instructor_pages() -> Option<&'static InstructorPages> {
     INSTRUCTOR.get()
 }
 
-/// Registers [`Chunk::Shell`] for Linux.
+/// Makes the Linux programs in [`Chunk::Shell`] available and marks that chunk as loaded.
 pub fn register_linux() {
     registry::register(LINUX_CODE);
     HAS_LINUX.set(true);
 }
 
-/// Registers [`Chunk::Shell`] for Windows.
+/// Makes the Windows programs in [`Chunk::Shell`] available and marks that chunk as loaded.
 pub fn register_windows() {
     registry::register(WINDOWS_CODE);
     HAS_WINDOWS.set(true);
 }
 
-/// Registers [`Chunk::Tools`].
+/// Makes the programs in [`Chunk::Tools`] available and marks that chunk as loaded.
 pub fn register_tools() {
     registry::register(TOOL_CODE);
     HAS_TOOLS.set(true);
 }
 
-/// Registers [`Chunk::Rest`] and the chunks before it.
+/// Makes the programs and pages in [`Chunk::Rest`] and all earlier chunks available.
 pub fn register_rest() {
     if is_loaded(Chunk::Rest) {
         return;
@@ -148,7 +149,7 @@ pub fn register_rest() {
     LEARNER.set(Some(&LEARNER_PAGES));
 }
 
-/// Registers every chunk.
+/// Makes the programs and pages in every chunk available, including the instructor pages.
 pub fn register_all() {
     register_rest();
     INSTRUCTOR.set(Some(&INSTRUCTOR_PAGES));

@@ -33,9 +33,9 @@ pub enum LabAddress {
     },
     /// A lab with no lesson.
     Sandbox {
-        /// The URL's `preset` parameter.
+        /// The scenario to start from, selected by the URL's `preset` parameter.
         preset: Preset,
-        /// The URL's `host` parameter.
+        /// The machines' operating system, selected by the URL's `host` parameter.
         flavour: Flavour,
     },
 }
@@ -78,8 +78,8 @@ impl LabAddress {
 
     /// Applies the `exam` parameter of a URL query, if there is one.
     ///
-    /// Returns `None` if the parameter is invalid or this is a sandbox. Ignoring an invalid value
-    /// would open the exam as a regular exercise, with hints.
+    /// Returns `None` if the parameter is invalid or is applied to a sandbox. An invalid value
+    /// isn't ignored, because that would open the exam as a regular exercise, with hints.
     pub fn with_query(self, query: &str) -> Option<Self> {
         let Some(rest) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else {
             return Some(self);
@@ -171,8 +171,8 @@ impl LabAddress {
         }
     }
 
-    /// Returns the [`Start`] for a new lab at this address. For a custom lesson, the preset and
-    /// operating system are only defaults.
+    /// Returns the [`Start`] for a new lab at this address. A custom lesson's address has no preset
+    /// or operating system, so the defaults are used.
     pub fn start(self, seed: u64) -> Start {
         let (preset, flavour) = match self {
             Self::Lesson {

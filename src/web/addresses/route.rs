@@ -85,7 +85,7 @@ impl Route {
     }
 }
 
-/// Decodes percent-encoding. Malformed text is returned unchanged.
+/// Decodes percent-encoded text, or returns it unchanged if the encoding is malformed.
 fn percent_decode(text: &str) -> String {
     js_sys::decode_uri_component(text).map_or_else(|_| text.to_owned(), String::from)
 }

@@ -9,7 +9,7 @@ pub fn now() -> String {
 
 /// Returns the current Unix time in milliseconds.
 pub fn now_millis() -> u64 {
-    // The cast saturates.
+    // Casting a float to an integer saturates, so a clock set before 1970 gives 0.
     Date::now() as u64
 }
 

@@ -7,7 +7,7 @@ use super::element_as;
 /// Opens the browser's print dialog.
 pub fn print() {
     if let Some(window) = web_sys::window() {
-        // The browser reports printing problems itself.
+        // Ignore any error, because the browser reports printing problems itself.
         _ = window.print();
     }
 }

@@ -89,7 +89,7 @@ pub fn icon_url() -> Option<String> {
         .get_attribute("href")
 }
 
-/// Returns the script URL that the HTML page declares in a `data-<purpose>` attribute.
+/// Returns a script's URL from the HTML page's `data-<purpose>` attribute, such as `data-worker`.
 pub fn script_url(purpose: &str) -> Option<String> {
     let attribute = "data-".to_owned() + purpose;
     document()?
@@ -120,7 +120,8 @@ pub fn root_data(name: &str) -> Option<String> {
         .get_attribute(&("data-".to_owned() + name))
 }
 
-/// Appends a link to the header's navigation bar, where it stays for the life of the page.
+/// Appends a link to the header's navigation bar, where it stays until the page is reloaded.
+/// Returns the new node, or `None` if it couldn't be added.
 pub fn add_nav_link(text: &str, url: &str) -> Option<web_sys::Node> {
     let link = document()?.create_element("a").ok()?;
     link.set_text_content(Some(text));
@@ -134,7 +135,7 @@ pub fn add_nav_link(text: &str, url: &str) -> Option<web_sys::Node> {
 
 /// Sets the CSS custom property `--<name>` on the root element. An empty value removes it.
 ///
-/// The Content Security Policy blocks inline styles in the markup, but it allows this.
+/// This uses the CSSOM because the Content Security Policy blocks `style` attributes in markup.
 pub fn set_root_style(name: &str, value: &str) {
     let root = document()
         .and_then(|document| document.document_element())

@@ -14,7 +14,6 @@ pub fn micros() -> u64 {
     let millis = web_sys::window()
         .and_then(|window| window.performance())
         .map_or(0.0, |performance| performance.now());
-    // The cast saturates, and NaN becomes 0.
     (millis * 1000.0) as u64
 }
 
@@ -121,12 +120,13 @@ fn fit_to_viewport(viewport: &VisualViewport) {
     set_root_style("visible-height", &height);
 
     if is_covered {
-        // Some browsers scroll to the focused field, which is unnecessary now that the whole page
-        // fits. Other resizes, such as a phone hiding its address bar, must not scroll the page.
+        // Some browsers scroll the page to reveal the focused field. Undo that, since the whole
+        // page now fits above the keyboard. Other resizes, such as a phone hiding its address bar,
+        // must leave the scroll position alone.
         window.scroll_to_with_x_and_y(0.0, 0.0);
     }
     if let Ok(event) = Event::new("resize") {
-        // The terminal scrolls to its last line on this event.
+        // Fire a `resize` event so that the terminal scrolls to its last line.
         _ = window.dispatch_event(&event);
     }
 }

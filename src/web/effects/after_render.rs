@@ -9,7 +9,7 @@ use crate::web::browser;
 
 /// Runs `callback` once all pending state changes have been rendered.
 pub fn after_render(callback: impl FnOnce() + 'static) {
-    // Yew has already scheduled the render on the same queue, so the render runs first.
+    // Yew schedules pending renders with `spawn_local` too, so they run before this task.
     yew::platform::spawn_local(async move { callback() });
 }
 

@@ -22,7 +22,6 @@ use crate::{
     },
 };
 
-/// How fast a demonstration types.
 #[derive(Clone, Copy)]
 struct Pace {
     chars_per_tick: usize,
@@ -82,7 +81,8 @@ pub fn use_demonstration(handle: &LabHandle) {
     });
 }
 
-/// Starts a timer that types `line` and then submits it.
+/// Starts a timer that types `line` and then submits it. `number` identifies the line, so that the
+/// model can ignore a late submission after the demonstration has moved on.
 fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>) -> Interval {
     let pace = Pace::from_settings(handle.settings());
     // Ctrl-D has no characters to type.
@@ -158,8 +158,8 @@ fn is_stop_key(event: &KeyboardEvent) -> bool {
     let is_character = key.chars().count() == 1;
 
     if browser::is_field_focused() {
-        // On-screen keyboards don't report which key was pressed, so unknown keys count too. The
-        // terminal handles Enter itself.
+        // Count every key except these, because on-screen keyboards don't report which key was
+        // pressed. Enter is excluded because the terminal handles it.
         is_character
             || !matches!(
                 key.as_str(),

@@ -73,8 +73,8 @@ impl RunnerState {
     /// Picks the next job to run, taking the terminals in round-robin order.
     fn next_job(&self) -> Option<(TerminalId, Rc<Job>)> {
         let model = self.handle.model();
-        // While a chunk is loading, a finished job's result may still be queued. Its terminal would
-        // appear to be waiting for the job, which would then run twice.
+        // Inputs are queued while part of the app is downloading, including job results. A terminal
+        // with a queued result still appears to be waiting, so its job would run twice.
         if model.is_waiting_for_chunk() {
             return None;
         }
@@ -85,7 +85,6 @@ impl RunnerState {
             .min_by_key(|(id, _)| (*id <= self.last_terminal, *id))
     }
 
-    /// Doubles `millis` for each failure, up to [`BACKOFF_MAX_MILLIS`].
     fn backoff(&self, millis: u32) -> u32 {
         // Eight doublings are well past the limit, and capping the shift prevents overflow.
         (millis << self.failures.min(8)).min(BACKOFF_MAX_MILLIS)
@@ -114,8 +113,8 @@ impl Runner {
         let mut state = self.0.borrow_mut();
         let Some((terminal, job)) = state.next_job() else {
             if state.worker.is_none() {
-                // No job is waiting, so the learner must have canceled the command after the worker
-                // failed. Reset the backoff for the next command.
+                // No job needs a worker, for example because the learner canceled the command after
+                // the worker failed. Cancel any restart and reset the backoff.
                 state.failures = 0;
                 state.timer = None;
             }
@@ -148,7 +147,7 @@ impl Runner {
                 self.set_idle();
                 self.run_next();
             }
-            // This input triggers a render, which starts the next job.
+            // Passing the result to the lab triggers a render, which starts the next job.
             (Some((terminal, job)), Some(Some(output))) => {
                 self.set_idle();
                 self.0.borrow_mut().failures = 0;
@@ -165,7 +164,6 @@ impl Runner {
         state.timer = None;
     }
 
-    /// Terminates the worker, schedules a restart, and reports the failure to the model.
     fn fail(&self) {
         self.stop();
 
