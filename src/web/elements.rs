@@ -95,7 +95,8 @@ pub fn list(tag: &'static str, class: &str, name: &str, items: Vec<Html>) -> Htm
 
 /// Renders a dropdown from `(value, label, selected)` options. `name` is its accessible name.
 pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callback<Event>) -> Html {
-    // Mark the option itself, because a `value` on the `<select>` is lost when the options change.
+    // Set `selected` on the option, because a `value` on the `<select>` is lost when the options
+    // change.
     let options = options
         .into_iter()
         .map(|(value, label, selected)| html! { <option {value} {selected}>{ label }</option> });
@@ -116,7 +117,8 @@ pub const fn bool_attribute(value: bool) -> &'static str {
     if value { "true" } else { "false" }
 }
 
-/// Renders a text page's `<main>` element, which the "Skip to main content" button focuses.
+/// Renders the `<main>` element for any page other than the lab page. The "Skip to main content"
+/// button focuses this element.
 pub fn page(class: &str, children: Vec<Html>) -> Html {
     html! {
         <main id="main" tabindex="-1" class={classes!("page", class.to_owned())}>
@@ -125,7 +127,7 @@ pub fn page(class: &str, children: Vec<Html>) -> Html {
     }
 }
 
-/// Renders the outcome of a request in a live region.
+/// Renders a status message, such as "Copied," in an ARIA live region.
 ///
 /// Render it even when `text` is empty, so that screen readers announce the next message.
 pub fn status(text: &str) -> Html {

@@ -22,7 +22,6 @@ const LOAD_FAILED: &str = "Couldn't load this part of HSM Dojo. Either you're of
     server isn't responding. Your saved work is safe. Try again, and if that doesn't help, reload \
     the page.";
 
-/// The state of a chunk's download.
 #[derive(Clone, Copy, PartialEq)]
 enum Status {
     Loading,
@@ -31,10 +30,11 @@ enum Status {
     Retrying,
 }
 
-/// A function that downloads and registers a chunk, then calls `on_done` even if that failed.
+/// A function that downloads and registers a chunk. It calls `on_done` whether or not it succeeds.
 pub type Fetch = fn(Chunk, on_done: Box<dyn FnOnce()>);
 
-/// Set by `src/main.rs`, and only in builds that are split into chunks.
+/// The function that downloads chunks. `src/main.rs` sets it only in builds that are split into
+/// chunks.
 static FETCHER: OnceLock<Fetch> = OnceLock::new();
 
 /// Installs the function that downloads chunks. Only the first call has any effect.
@@ -52,9 +52,10 @@ pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
     }
 }
 
-/// Returns `true` if the page for `route` can't open until [`Chunk::Rest`] has loaded. That applies
-/// to the pages in that chunk, and to any lab that starts from saved state, because any program
-/// could be running in it.
+/// Returns `true` if the page for `route` can't open until [`Chunk::Rest`] has loaded.
+///
+/// That chunk contains the less common pages and programs. A lab that starts from saved state also
+/// needs it, because the lab could have been saved while any program was running.
 pub fn needs_rest_chunk(route: &Route) -> bool {
     match route {
         Route::Lab(LabAddress::Custom { .. }) => true,
@@ -65,6 +66,7 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
 }
 
 /// Returns the next chunk to download for a page, or `None` if all of its chunks have loaded.
+/// `needs_rest` is the result of `needs_rest_chunk` for the same route.
 pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
     let flavour = if let Route::Lab(address) = route {
         address.start(0).flavour

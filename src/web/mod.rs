@@ -48,7 +48,8 @@ pub use deprecated::root::*;
 /// Installs the crash page, connects to the learning platform if there is one, and mounts the app
 /// in the `#app` element.
 pub fn run() {
-    // A plain Trunk build is a single module, so everything is available from the start.
+    // A build that isn't split into chunks has nothing to download later, so register all of the
+    // code and lessons now.
     #[cfg(not(in_parts))]
     {
         deferred::register_all();

@@ -18,17 +18,17 @@ use super::{
 /// The query string that tells the app, at startup, to reset the lab named in the URL fragment.
 const RESET_QUERY: &str = "?aside";
 
-/// The session storage key under which the crash page records the route of the lab it offered to
-/// reset.
+/// The session storage key that holds the route of the lab that crashed.
 ///
-/// Any site can link to a URL with [`RESET_QUERY`], so a reset is honored only for this route.
+/// Any site could link to a URL with [`RESET_QUERY`], so the app resets a lab only if the crash
+/// page stored its route here first.
 const OFFERED_RESET_KEY: &str = "hsm-dojo.offered";
 
 /// Installs a panic hook that logs the panic to the console and shows the crash page.
 pub fn install() {
     yew::set_custom_panic_hook(Box::new(|info| {
         console::error_1(&JsValue::from_str(&info.to_string()));
-        // If this fails too, there's no other way to tell the learner.
+        // Ignore failure, because there's no other way to tell the learner about the crash.
         _ = show(&summary(info));
     }));
 }
@@ -55,7 +55,7 @@ fn summary(info: &PanicHookInfo) -> String {
 /// Returns `None` if the crash page is already showing or couldn't be built completely.
 pub fn show(summary: &str) -> Option<()> {
     let document = web_sys::window()?.document()?;
-    // Only the first panic is informative.
+    // If an earlier panic already opened the crash page, keep its error details on screen.
     if document.query_selector(".panic").ok()?.is_some() {
         return None;
     }
@@ -82,7 +82,6 @@ pub fn show(summary: &str) -> Option<()> {
     offer_reset(&document, &page)
 }
 
-/// Adds a link that downloads all saved work.
 fn offer_download(document: &Document, page: &Element) -> Option<()> {
     child(document, page, "p", storage::EXPORT_WARNING)?;
     let url = browser::file_url(&storage::export_everything(Vec::new()));

@@ -54,7 +54,8 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
         </section>
     };
 
-    // The step's header is sticky and stays in view, so it can't be the scroll target.
+    // Scroll to an empty anchor instead of the step's header. The header is sticky and always in
+    // view, so scrolling to it wouldn't return to the top of the step.
     let anchor = html! { <span id="current-step" /> };
     Html::from_iter([anchor, group("div", "step-header", header), section])
 }
@@ -79,7 +80,6 @@ fn unmet_conditions(handle: &LabHandle) -> Html {
     group("div", "unmet-conditions", children)
 }
 
-/// Renders the warning for a step that can't be undone on a real cluster.
 fn irreversible_warning(reason: &str) -> Html {
     // Open a new tab so that the learner doesn't leave the terminal.
     let worksheet_link = html! {
@@ -118,7 +118,8 @@ pub fn step_status(handle: &LabHandle) -> Html {
     let last_step = handle.model().lab().steps().pop();
     let message = match (handle.model().current_step(), last_step) {
         (Some(step), _) => format!("{}: {}", progress_label(handle), step.title),
-        // If the last step is optional, "Lesson complete." was already announced when it began.
+        // A lesson is complete once its required steps are done. If it ends with an optional step,
+        // "Lesson complete." has already been announced.
         (None, Some((last, _))) if last.optional => "No steps remaining.".to_owned(),
         (None, Some(_)) => "Lesson complete.".to_owned(),
         (None, None) => String::new(),
@@ -130,8 +131,6 @@ pub fn step_status(handle: &LabHandle) -> Html {
     }
 }
 
-/// Returns the current step's position, prefixed with "Lesson complete." if only optional steps are
-/// left.
 fn progress_label(handle: &LabHandle) -> String {
     let prefix = if handle.model().lab().is_complete() {
         "Lesson complete. "

@@ -15,7 +15,8 @@ use crate::{
 
 const LIST_ID: &str = "hints";
 
-/// Renders the hints that the learner has revealed so far, followed by the step's buttons.
+/// Renders the hints that the learner has revealed so far, followed by whichever of the "Hint,"
+/// "I'm done," and "Show me" buttons apply to `step`.
 pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     let model = handle.model();
     let ladder = model.hints();

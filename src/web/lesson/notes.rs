@@ -25,7 +25,8 @@ const OTHER_TAB_WARNING: &str = "This lab was changed in another tab or window. 
     switch to the work from the other tab. Choose \"Keep this version\" to continue here and save \
     the other tab's work as a recovery copy, which you can find in Settings.";
 
-/// Renders the notes, plus `placeholder` if input is waiting for a chunk to load.
+/// Renders the coach notes, notices, and warnings. `placeholder` is the loading message to show
+/// while the learner's input is waiting for part of the app to download.
 ///
 /// The live region is always present and isn't atomic, so screen readers announce each note once.
 pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
@@ -124,7 +125,6 @@ fn coach_note(handle: &LabHandle, text: &Document, is_dead_end: bool) -> Vec<Htm
     children
 }
 
-/// Returns a click handler that dispatches `action` and then returns focus to the terminal.
 fn act_and_focus_terminal(handle: &LabHandle, action: Action) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {

@@ -56,7 +56,6 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
     }
 }
 
-/// Returns the command that starts `tool` on the sandbox's operating system.
 fn start_command(tool: &str, sandbox: LabAddress) -> &'static str {
     let is_windows = matches!(
         sandbox,

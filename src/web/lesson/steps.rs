@@ -44,7 +44,6 @@ pub fn steps_completed_early(handle: &LabHandle) -> Html {
         .collect()
 }
 
-/// Renders a completed step's instructions, preceded by a warning if the step is irreversible.
 fn step_instructions(handle: &LabHandle, step: &Step) -> Html {
     let warning = step
         .irreversible

@@ -34,7 +34,8 @@ pub fn lesson_summary(handle: &LabHandle) -> Html {
 fn summary_contents(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
     let lab = handle.model().lab();
     if lab.is_exam() {
-        // Findings and takeaways could help other learners who are still taking the exam.
+        // Omit the findings and takeaways, which could give away answers to other learners who are
+        // still taking the exam.
         return vec![
             text_element("h2", "", "Lesson complete"),
             text_element("p", "", "Choose \"Submit\" to see your result."),
@@ -63,7 +64,6 @@ fn summary_contents(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
     children
 }
 
-/// Renders a list under a heading, or returns `None` if there are no items.
 fn titled_list(title: &str, items: Vec<Html>) -> Option<Html> {
     if items.is_empty() {
         return None;

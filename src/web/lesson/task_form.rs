@@ -22,7 +22,7 @@ use crate::{
 
 const TITLE_ID: &str = "task-title";
 
-/// The ID of the row that has the "Create task" button while the form is closed.
+/// The ID of the row that contains the "Create task" button. It gets focus when the form closes.
 const CLOSED_FORM_ID: &str = "task-closed";
 
 const VISIBILITY_WARNING: &str = "Anyone with the task file or link can inspect it to see the \
@@ -142,7 +142,6 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
     }
 }
 
-/// Renders the "Create task" button, which starts a new draft.
 fn closed_form(handle: &LabHandle, save: &Callback<FormState>) -> Html {
     let handle = handle.clone();
     let onclick = save.reform(move |_| {
@@ -215,7 +214,6 @@ fn starting_point(handle: &LabHandle, form: &FormState, save: &Callback<FormStat
     group("fieldset", "", children)
 }
 
-/// Renders a checkbox for each part of the interface that a task can hide from learners.
 fn hide_checkboxes(draft: &Draft, on_change: &Callback<Draft>) -> Html {
     let checkboxes = HIDEABLE.map(|(id, label)| {
         let checked = draft.hides(id);

@@ -31,7 +31,7 @@ const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still 
 pub struct GoalEditorProps {
     /// The sandbox in which the instructor is solving the task.
     pub handle: LabHandle,
-    /// The world at the task's starting point.
+    /// The simulated environment at the task's starting point.
     pub start: World,
     pub draft: Draft,
     /// Receives the updated draft when a condition is added or removed.
@@ -92,7 +92,6 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
     }
 }
 
-/// Renders one condition, noting whether it was met at the starting point and whether it's met now.
 fn criterion_item(props: &GoalEditorProps, criterion: &TaskCriterion) -> Html {
     let sentence = parse_inline(&criterion.sentence());
 
@@ -202,8 +201,8 @@ fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callbac
     group("div", "field", children)
 }
 
-/// Builds a condition from the type and values selected in the picker, and returns it as a one-item
-/// list. Returns an error message if the values don't form a valid goal.
+/// Validates the condition entered in the picker. It's returned as a one-item list because
+/// `on_add` also handles "Capture goal from lab," which can add several conditions at once.
 fn new_criterion(kind_id: &str, values: &[String]) -> Result<Vec<TaskCriterion>, String> {
     let values: Vec<_> = values.iter().map(String::as_str).collect();
     let criterion = TaskCriterion::new(kind_id, &values);

@@ -10,7 +10,7 @@ use crate::{
     },
 };
 
-/// The maximum number of commands that the history lists for undo, and separately for redo.
+/// The history lists at most this many commands to undo, and at most this many to redo.
 const MAX_HISTORY_ITEMS: usize = 30;
 
 pub fn undo_controls(handle: &LabHandle) -> Html {
@@ -37,7 +37,8 @@ pub fn undo_controls(handle: &LabHandle) -> Html {
         children.push(undo_history(handle));
     }
 
-    // The buttons come last, because the pane's last row stays visible while the pane scrolls.
+    // Put the buttons last, because the style sheet can pin this row to the bottom of the pane
+    // while the rest of the pane scrolls.
     let buttons = vec![
         input_button(handle, "Undo", Input::Undo, undo_tooltip),
         input_button(handle, "Redo", Input::Redo, redo_tooltip),

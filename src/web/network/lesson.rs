@@ -1,5 +1,4 @@
-//! Fetches the lesson for the current route, and renders the loading and error pages that stand in
-//! for it.
+//! Fetches the lesson for the current route, and renders a loading or error page until it arrives.
 //!
 //! A lab can't be opened without its lesson, so saved state isn't read until the lesson has loaded.
 
@@ -97,8 +96,8 @@ impl Loader {
 
     /// Parses and caches the server's response.
     ///
-    /// If the response isn't the lesson, the error is its HTTP status code, or `None` if the server
-    /// didn't respond.
+    /// On failure, the error holds the HTTP status code, or `None` if the server didn't respond. A
+    /// successful response that isn't a valid lesson is an error with status 200.
     fn receive(
         &mut self,
         exercise: Exercise,
@@ -173,8 +172,9 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     Err(error_page(exercise, failure, retry))
 }
 
-/// Starts downloading a lesson. When the download ends, this passes the outcome to `set_failure`,
-/// which triggers a render. That's skipped if `visit` is stale because the learner navigated away.
+/// Starts downloading a lesson. When the download ends, this calls `set_failure` with the failure,
+/// or with `None` on success, to trigger a render. It skips that call if the learner has navigated
+/// away, in which case `visit` no longer matches the loader's.
 fn start_fetch(
     exercise: Exercise,
     visit: u32,
@@ -198,7 +198,6 @@ fn start_fetch(
     });
 }
 
-/// Reports a failure if the download is still running after [`SLOW_RESPONSE_MS`].
 fn report_if_slow(
     visit: u32,
     loader: Rc<RefCell<Loader>>,

@@ -2,7 +2,8 @@
 //!
 //! [`use_lesson`] fetches a lesson when it's opened. [`fetch_certificates`] fetches the HSM
 //! certificates in the background, and [`use_offline`] starts the service worker that caches the
-//! app. Both of those wait until the more urgent downloads are done. See `docs/loading.md`.
+//! app. The certificates and the service worker wait for more urgent downloads to finish first. See
+//! `docs/loading.md`.
 
 mod assets;
 mod lesson;

@@ -85,9 +85,9 @@ pub fn notification_area(
             OfflineStatus::Idle => ("", "", None),
             OfflineStatus::Ready => ("Ready to work offline.", "Dismiss", None),
             OfflineStatus::Unavailable(message) => (message.as_str(), "Dismiss", None),
-            // Hide the update during a lesson, but only while the new worker is still waiting.
-            // Otherwise, another tab has already applied the update and this version's cached files
-            // are gone, so the learner needs to know now.
+            // Don't interrupt a lesson with an update that's still waiting to be applied. If no
+            // worker is waiting, another tab has already applied the update and this version's
+            // cached files are gone, so the learner needs to know now.
             OfflineStatus::UpdateAvailable(registration)
                 if in_lesson && registration.waiting().is_some() =>
             {
@@ -176,7 +176,8 @@ fn unavailable(error: &JsValue) -> OfflineStatus {
     ))
 }
 
-/// Reports new versions of the app for as long as the page is open.
+/// Sets the status to `UpdateAvailable` whenever a new version of the app finishes downloading. The
+/// listeners stay active until the page closes.
 fn watch_updates(
     container: &ServiceWorkerContainer,
     registration: &ServiceWorkerRegistration,
@@ -249,8 +250,8 @@ fn verify_and_report(
     let url = format!("sw.js?{}", browser::seed());
     browser::fetch_text(&url, move |response| match response {
         Ok(text) if text.trim_end().ends_with(SIGNATURE) => set_status.set(status),
-        // An HTML response, such as a sign-in page, couldn't have been installed as a worker, so it
-        // says nothing about the one that was. Leave that worker registered.
+        // An HTML response, such as a sign-in page, can't be the script that the browser installed,
+        // so it doesn't prove that the worker is bad. Leave the worker registered.
         Ok(text) if text.trim_start().starts_with('<') => {}
         Ok(_) => {
             _ = registration.unregister();

@@ -25,7 +25,6 @@ const TICK_MILLIS: u32 = 250;
 /// The minutes remaining at which the countdown warns the learner, in ascending order.
 const WARNING_MINUTES: [u64; 2] = [1, 5];
 
-/// The exam rules that the introduction page lists after the time limit.
 const RULES: [&str; 4] = [
     "Hints, coaching tips, \"Show me,\" and \"Undo\" are turned off. As on a real HSM, you can't \
      take back a command.",
@@ -43,7 +42,7 @@ const RETAKE_WARNING: &str = "This exercise has already been taken as an exam in
 #[derive(Clone, PartialEq, Properties)]
 pub struct ExamPageProps {
     pub address: LabAddress,
-    /// The time limit.
+    /// The exam's total time limit, as opposed to the time remaining.
     pub minutes: u32,
     pub lesson: Rc<Lesson>,
     /// The lab page to show while the exam is in progress.
@@ -82,8 +81,8 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
     }
 }
 
-/// Returns `page`, unless the learner is taking the same lesson as an exam at another address. In
-/// that case, this redirects to the exam.
+/// Returns `page`, or redirects to the exam if the learner is in the middle of an exam on the same
+/// lesson and `address` refers to something other than that exam.
 ///
 /// Practicing the lesson or reading an earlier result would give the learner an unfair advantage.
 pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {

@@ -59,7 +59,6 @@ fn hero() -> Html {
     group("div", "hero", children)
 }
 
-/// Renders a decorative terminal session that's hidden from screen readers.
 fn example_terminal() -> Html {
     const LINES: [(&str, &str); 8] = [
         ("aws-cloudhsm > ", "cluster activate"),
@@ -84,7 +83,6 @@ fn example_terminal() -> Html {
     html! { <div class="example-terminal" aria-hidden="true"><pre>{ for lines }</pre></div> }
 }
 
-/// Renders shortcuts to the shell basics lesson and the drills.
 fn other_starting_points() -> Html {
     let shell_link = link(
         "button quiet",
@@ -201,7 +199,6 @@ fn describe_attempt(attempt: &AttemptSummary) -> String {
     format!("{time}, {commands}, {hints}{show_me}")
 }
 
-/// Renders the cards for the shell basics lesson, the sandbox, and the password worksheet.
 fn extras() -> Html {
     let cards = vec![
         extra_card(

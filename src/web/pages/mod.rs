@@ -65,11 +65,10 @@ pub fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html
     })
 }
 
-/// Calls `render` with `lesson`, or with the custom lesson saved for `address` if `lesson` is
-/// `None`.
+/// Renders a page that needs a lesson. If `lesson` is `None`, this looks up the custom lesson saved
+/// for `address` and shows an error page if there isn't one.
 ///
-/// Shows an error page instead if there's no such lesson, and redirects to the exam if one is in
-/// progress for the lesson.
+/// If an exam on the same lesson is in progress, this redirects to the exam instead.
 fn page_with_lesson(
     address: LabAddress,
     lesson: Option<Rc<Lesson>>,

@@ -28,7 +28,7 @@ impl Pane {
         }
     }
 
-    /// Returns the ID of the pane's element.
+    /// Returns the pane's HTML `id`, which is used to focus it and in ARIA attributes.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Lesson => "pane-lesson",

@@ -12,13 +12,11 @@ use crate::{
     },
 };
 
-/// A sequence of lessons about one tool or topic.
 struct LearningPath {
-    /// The short name that's used in labels such as "CMU lessons".
+    /// The short name for labels, such as "CMU" in "CMU lessons".
     name: &'static str,
-    /// The text below the start button that says who the path is for.
+    /// Who the path is for. This text appears below the start button.
     audience: &'static str,
-    /// The heading above the path's lessons.
     title: &'static str,
     description: &'static str,
     /// The start button's label, or `None` if learners should take another path first.

@@ -132,7 +132,6 @@ fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
     (result, unreadable_count)
 }
 
-/// Downloads the result file and returns a status message.
 fn download(result: &ResultFile) -> String {
     browser::download(&result.file_name(), &result.write());
     format!(
@@ -141,7 +140,8 @@ fn download(result: &ResultFile) -> String {
     )
 }
 
-/// Opens the browser's print dialog and returns an empty status message.
+/// Opens the browser's print dialog. The unused argument and the empty status message let
+/// `export_form` treat this the same way as `download`.
 fn print(_: &ResultFile) -> String {
     browser::print();
     String::new()

@@ -19,13 +19,12 @@ const MAX_PERCENT: u8 = 60;
 /// The setting value that lets the style sheet choose a pane's width.
 const DEFAULT_WIDTH: u8 = 0;
 
-/// How far one press of an arrow key moves a splitter.
 const STEP_PERCENT: u8 = 2;
 
 /// A splitter's width in CSS pixels. The splitter is centered on the edge of its pane.
 const SPLITTER_WIDTH: f64 = 9.0;
 
-/// The side of the terminal that a splitter is on. The variants are in the order of [`WIDTHS`].
+/// Which side of the terminal a splitter is on. The discriminant is an index into [`WIDTHS`].
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Side {
     Left,
@@ -41,7 +40,7 @@ impl Side {
 }
 
 pub fn splitter(handle: &LabHandle, side: Side) -> Html {
-    // If the cluster panel is the only side pane, it can be on the left.
+    // In the "cluster" view, the lesson pane is hidden and the cluster panel can be on the left.
     let (pane, label) = if side == Side::Right || handle.settings().is("view", "cluster") {
         (Pane::Cluster, "Cluster panel width")
     } else {
@@ -106,7 +105,8 @@ fn width_at(splitter: &Element, x: f64, side: Side) -> Option<u8> {
         Side::Left => from_left,
         Side::Right => 1.0 - from_left,
     };
-    // The cast saturates, and it converts NaN to 0.
+    // Round to the nearest percent. The cast saturates and converts NaN to 0, so it's safe even if
+    // the page has no width.
     let percent = (fraction * 100.0 + 0.5) as u8;
     Some(percent.clamp(MIN_PERCENT, MAX_PERCENT))
 }
@@ -128,7 +128,8 @@ fn width_after_key(key: &str, side: Side) -> Option<u8> {
     Some(percent.clamp(MIN_PERCENT, MAX_PERCENT))
 }
 
-/// Starts a drag on `pointerdown`. For later events in the drag, returns the pane's new width.
+/// Captures the pointer on `pointerdown`. For each later event in the drag, returns the pane's new
+/// width. Returns `None` for `pointerdown` itself and for events outside a drag.
 fn track_drag(event: &PointerEvent, side: Side) -> Option<u8> {
     let splitter = event.target()?.dyn_into::<Element>().ok()?;
     if event.type_() == "pointerdown" {

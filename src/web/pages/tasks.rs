@@ -59,7 +59,8 @@ pub fn TasksPage() -> Html {
     page("", children)
 }
 
-/// Reads a task or custom lesson from a file, which can be either shared JSON or TOML source.
+/// Reads a task or custom lesson. A `.toml` file is parsed as lesson source, and any other file as
+/// the JSON that an instructor shares with learners.
 async fn read_task_file(file: &web_sys::File) -> Result<Handout, String> {
     let name = file.name();
     let text = browser::read_exchange_file(file).await?;
@@ -146,7 +147,7 @@ fn parse_link(link: &str) -> Result<Handout, String> {
     })
 }
 
-/// Renders the error page for a URL that refers to a task that isn't saved in this browser.
+/// Renders the error page shown when the URL's task isn't saved in this browser.
 pub fn task_not_found() -> Html {
     error_page(
         "Task not found in this browser",

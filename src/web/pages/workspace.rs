@@ -84,8 +84,8 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     } else {
         "in-sandbox"
     };
-    // Projector view keeps this section of the cluster panel on screen, because it's the subject of
-    // the lesson.
+    // A lesson can feature one section of the cluster panel, such as the audit log. Projector view
+    // keeps that section on screen.
     let featured_section = lesson
         .and_then(|lesson| lesson.featured_view.as_deref())
         .filter(|section| !lab.conceals(section));
@@ -154,7 +154,6 @@ fn terminal_pane_contents(
     ]
 }
 
-/// Passes the HSMs' certificates to the lab once they've been fetched.
 #[hook]
 fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>) {
     let handle = handle.clone();
@@ -177,8 +176,8 @@ fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     });
 }
 
-/// Opens the lab on the first render. Returns a handle to the lab and the initial state of its
-/// storage record.
+/// Opens the lab on the first render. Returns a handle to the lab, along with what was found in
+/// storage, which determines whether and when the lab gets saved.
 #[hook]
 fn use_lab(
     address: LabAddress,

@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The minimum time that a pending change stays on screen, even if the learner turned waiting off.
+/// The minimum time that a pending change stays on screen, even if simulated delays are turned off.
 const MIN_WAIT_MILLIS: u64 = 3_000;
 
 /// Renders the account diagram, or nothing if the lab hasn't used an AWS account yet.
@@ -125,7 +125,6 @@ fn zone_frame(zone: &Zone) -> Html {
     group("li", class, children)
 }
 
-/// Renders the milestones from the cluster's CSR to its activation, marking the completed ones.
 fn activation_checklist(view: &AccountView) -> Html {
     let items = view.milestones.iter().map(|&(name, is_done)| {
         let class = if is_done { "done" } else { "" };

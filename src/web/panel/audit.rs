@@ -117,7 +117,8 @@ enum Export {
     Download,
 }
 
-/// Returns a click handler that exports the visible records in the log service's raw format.
+/// Returns a click handler that copies or downloads the visible records, formatted as they appear
+/// in CloudWatch Logs.
 fn on_export(handle: &LabHandle, export: Export) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
@@ -133,7 +134,8 @@ fn on_export(handle: &LabHandle, export: Export) -> Callback<MouseEvent> {
     })
 }
 
-/// Renders a record as a one-line summary that expands to show the raw record.
+/// Renders a record as a one-line summary that expands to show the raw record. If `show_address` is
+/// set, the summary includes the HSM's IP address.
 fn record_item(handle: &LabHandle, row: &AuditRow, show_address: bool) -> Html {
     let event = row.event;
     let columns = row.columns();

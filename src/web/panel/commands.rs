@@ -39,7 +39,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     children
 }
 
-/// Returns the tool whose commands to list.
+/// Returns the tool whose commands the tab should list.
 ///
 /// A tool that the learner selected stays selected until a different program runs in the terminal.
 /// Without a selection, this returns the running tool, or the first tool if none is running.

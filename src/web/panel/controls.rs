@@ -86,10 +86,10 @@ pub fn show_message(handle: &LabHandle, message: String) {
     handle.dispatch(Action::Panel(PanelChange::Status(message)));
 }
 
-/// Renders a placeholder for `section` if the current step conceals it to avoid giving away the
-/// answer.
+/// Renders a placeholder if the current step hides `section` to avoid giving away the answer.
+/// Returns `None` if the section is visible.
 ///
-/// A step can conceal `users`, `audit`, or `picture`. Returns `None` if `section` isn't concealed.
+/// The sections that a step can hide are `users`, `audit`, and `picture` (the cluster diagram).
 pub fn concealed_placeholder(handle: &LabHandle, section: &str) -> Option<Html> {
     let is_concealed = handle.model().lab().conceals(section);
     is_concealed.then(|| text_element("p", "concealed", view::CONCEALED_MESSAGE))

@@ -29,7 +29,8 @@ const FRAME_GAP: usize = 4;
 /// of the frame's stroke falls outside the frame.
 const MARGIN: usize = 6;
 
-/// The number of machine cards, which come before the HSM cards.
+/// The number of machine cards (the local computer and the client instance). They come first in the
+/// diagram's list of cards, so this is also the index of the first HSM's card.
 const MACHINE_CARDS: usize = 2;
 
 /// Renders the diagram, laid out for either a wide or a narrow panel.
@@ -130,8 +131,9 @@ fn gate_icon(gate: HsmIcon) -> Html {
 
 /// Renders each HSM's latest event as a pulse that travels along the link and flashes on the card.
 ///
-/// `frame` also flashes if the events activated the cluster. Each batch of events gets a new Yew
-/// key, which recreates the elements so that the animation plays exactly once.
+/// If the events activated the cluster, `frame`, which surrounds the whole diagram, also flashes.
+/// Each batch of events gets a new Yew key, which recreates the elements so that the animation
+/// plays exactly once.
 fn event_pulses(handle: &LabHandle, cards: &[Card], frame: Area) -> Html {
     let pulses = handle.model().pulses();
     let mut groups = Vec::new();

@@ -116,7 +116,7 @@ pub fn file_button(
     html! { <button key={label} type="button" {id} {onclick}>{ label }</button> }
 }
 
-/// Sends the outcome of editing to the program that opened the editor.
+/// Sends the edited text to the program that opened the editor, or tells it to quit without saving.
 ///
 /// If the program can't save the file, it reports the error and the editor stays open.
 fn close(handle: &LabHandle, exit: Exit) {
@@ -154,7 +154,7 @@ fn on_key_down(handle: &LabHandle, is_vim: bool) -> Callback<KeyboardEvent> {
 
         let exit = match (event.ctrl_key(), event.key().as_str()) {
             (true, "s" | "o") => Exit::Save,
-            // If text is selected, let the browser cut it.
+            // Ctrl-X exits only if nothing is selected. Otherwise, it cuts the selection as usual.
             (true, "x") if selection_start == caret => Exit::IfUnchanged,
             (false, "Enter") if is_vim && caret == Some(field.text_length()) => {
                 let text = field.value();

@@ -25,8 +25,7 @@ const ADD_HSM_ID: &str = "add-hsm";
 /// The maximum number of users in the "Logged in elsewhere" list.
 const MAX_USERS: usize = 12;
 
-/// The options that the Faults tab offers for the number of consecutive operations that an HSM
-/// rejects.
+/// The choices for how many operations in a row an HSM rejects when it's set to fail.
 const FAILURE_COUNTS: [u8; 2] = [1, 3];
 
 const INTRO: &str = "Inject a fault to see how the CloudHSM tools respond. A tool doesn't notice a \
@@ -73,10 +72,11 @@ fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
     keyed(address, group("section", "command", children))
 }
 
-/// Lists the faults that the learner can inject. Each option's value is the fault's saved form.
+/// Lists the faults that the learner can inject. Each option's value is a fault specification that
+/// `Fault::parse_list` accepts, such as `slow`.
 ///
-/// The HSM's current faults appear together as the selected option. Selecting a scheduled fault
-/// adds it to them, and selecting `healthy` clears them all.
+/// The HSM's current faults appear together as the selected option. Selecting a fault that affects
+/// only upcoming operations, such as `fails`, adds it to them. Selecting `healthy` clears them all.
 fn fault_options(current: &Faults) -> Vec<SelectOption> {
     let mut values = Vec::new();
     for value in ["healthy", "slow", "unreachable", "drops", "drops done"] {
@@ -110,8 +110,8 @@ fn parse_faults(value: &str) -> NodeChange {
     NodeChange::Faults(Fault::parse_list(value).unwrap_or_default())
 }
 
-/// Lists the users that a simulated second client can log in as. The appliance user and locked-out
-/// users are omitted.
+/// Lists the users that a simulated second client can log in as. The appliance user (AU) and
+/// locked-out users are omitted unless they're already logged in.
 fn login_options(node: &Node) -> Vec<SelectOption> {
     let hsm = node.hsm();
     let logged_in = hsm.logged_in_elsewhere();

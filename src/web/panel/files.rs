@@ -66,7 +66,6 @@ fn selected_machine(handle: &LabHandle) -> &Machine {
     model.lab().world().machine(id)
 }
 
-/// Renders the machine's files that match the search text, grouped by directory.
 fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
     let controls = vec![
         search_field(handle, "Search files"),
@@ -87,13 +86,11 @@ fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
     children
 }
 
-/// Renders a file's owner, mode, and size.
 fn metadata(entry: &Entry) -> Html {
     let text = format!("{} {:o}, {} bytes", entry.owner, entry.mode, entry.size());
     text_element("span", "muted", &text)
 }
 
-/// Renders the open file, either read-only or in the editor.
 fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
     let state = handle.model().panel();
     let path = &state.files_open;
@@ -170,7 +167,8 @@ fn on_save(handle: &LabHandle, machine: MachineId) -> Callback<MouseEvent> {
             return;
         };
 
-        // A new undo snapshot means that the lab accepted the change.
+        // The lab takes an undo snapshot only if it accepts the change, so compare snapshot numbers
+        // to find out whether the save succeeded.
         let previous_snapshot = handle.model().lab().next_undo_snapshot();
         put_open_file(&handle, machine, Some(browser::field_value(&editor)));
         if handle.model().lab().next_undo_snapshot() != previous_snapshot {

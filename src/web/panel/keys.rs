@@ -93,7 +93,6 @@ fn usage_cell(row: &KeyRow) -> Html {
     group("td", "", children)
 }
 
-/// Renders a line of secondary text below a cell's main text.
 fn caption(text: &str) -> Html {
     text_element("span", "cell-caption", text)
 }

@@ -19,7 +19,8 @@ use crate::web::{
 /// Renders the cluster panel, including its diagrams and tabs.
 pub fn cluster_panel(handle: &LabHandle) -> Html {
     let state = handle.model().panel();
-    // Only the Users tab fits in a narrow panel.
+    // Unless the learner has chosen a width, expand the panel for every tab except Users, which is
+    // the only one that fits in a narrow panel.
     let is_wide = state.wide.unwrap_or(state.tab != PanelTab::Users);
 
     // Render both the narrow and the wide diagram. The style sheet shows the one that fits.
@@ -55,7 +56,6 @@ pub fn cluster_panel(handle: &LabHandle) -> Html {
     }
 }
 
-/// Renders the cluster's state and the button that expands or shrinks the panel.
 fn header(handle: &LabHandle, is_wide: bool) -> Html {
     let state = handle.model().lab().world().cluster.state().word();
     let class = format!("cluster-state {}", state.to_ascii_lowercase());

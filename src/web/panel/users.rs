@@ -97,7 +97,6 @@ fn single_hsm_table(users: &[UserRow], show_roles: bool) -> Html {
     table(&["ID", "Type", "Name", "Failed logins"], rows.collect())
 }
 
-/// Renders the table that compares users across HSMs, followed by the button that transposes it.
 fn comparison(
     handle: &LabHandle,
     users: &[UserRow],
@@ -200,7 +199,6 @@ fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
     group("td", class, children)
 }
 
-/// Renders status badges for a user, such as "logged in" and "locked".
 fn badges(cell: &UserCell) -> Vec<Html> {
     let mut badges = Vec::new();
     if cell.logged_in {
@@ -222,8 +220,8 @@ fn failed_logins(cell: &UserCell) -> String {
     format!("{} of {}", cell.failures, cell.lockout_threshold)
 }
 
-/// Returns the CloudHSM CLI role for a user type, without the appliance user's parenthesized
-/// suffix.
+/// Returns the CloudHSM CLI role for a user type, shortening `internal(APPLIANCE_USER)` to
+/// `internal`.
 fn short_role(user_type: UserType) -> &'static str {
     role_name(user_type).split('(').next().unwrap_or_default()
 }

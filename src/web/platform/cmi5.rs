@@ -36,7 +36,7 @@ struct Request {
     url: String,
     /// The authorization token. It's empty in the request that fetches the token.
     token: String,
-    /// The content type and the content.
+    /// The `Content-Type` header's value and the request body.
     body: Option<(&'static str, String)>,
     /// Whether the request should complete even if the page closes.
     ///
@@ -180,7 +180,8 @@ fn background_timeout() -> AbortSignal {
 
 struct PendingStatement {
     statement: Statement,
-    /// The name to add to [`Receipt::delivered`], if later sessions must not repeat the statement.
+    /// The name to add to [`Receipt::delivered`] so that later sessions don't resend the statement,
+    /// or `None` if it can be sent again.
     receipt_name: Option<String>,
 }
 
@@ -191,13 +192,13 @@ struct Session {
     token: String,
     /// The timestamp for the `initialized` statement.
     start_timestamp: String,
-    /// The Unix time at which the session started.
+    /// When the session started, in milliseconds since the Unix epoch.
     start_millis: u64,
     /// The verbs of the statements that have been delivered in this session.
     sent_verbs: RefCell<Vec<Verb>>,
     timestamps: RefCell<Timestamps>,
-    /// The unanswered requests that end the session. This is `None` until the session starts
-    /// closing.
+    /// The session's final requests, each of which is removed once it gets a response. This is
+    /// `None` until the session starts closing.
     closing: RefCell<Option<VecDeque<Request>>>,
 }
 
@@ -222,7 +223,8 @@ impl Session {
         self.timestamps.borrow_mut().issue(browser::now_millis())
     }
 
-    /// Returns the verbs that this session still has to send, in order.
+    /// Returns the verbs that this session still has to send, in order. If `is_ending` is set, the
+    /// list ends with `terminated`.
     fn pending_verbs(&self, report: Option<&Report>, is_ending: bool) -> Vec<Verb> {
         let mut verbs = vec![Verb::Initialized];
         if let Some(report) = report {
@@ -267,8 +269,9 @@ impl Session {
             });
         }
 
-        // Interactions could push the final requests over the `keepalive` size limit, so when the
-        // session is ending, leave them for the next one.
+        // Interactions (mistakes and drill results) could push the final requests over the
+        // browser's size limit for `keepalive` requests, so leave them for the next session if
+        // this one is ending.
         if !is_ending && let Some(report) = report {
             for interaction in &report.interactions {
                 pending.push(PendingStatement {
@@ -351,7 +354,8 @@ impl Session {
             receipt_name,
         } in statements
         {
-            // Nothing may follow `terminated` (9.3.8).
+            // The session may have started closing during the previous request, and cmi5 forbids
+            // any statement after `terminated` (section 9.3.8).
             if self.is_closing() {
                 return receipt;
             }
@@ -360,7 +364,8 @@ impl Session {
                 .send(&background_timeout())
                 .await
             {
-                // 409 means that the platform already has the statement and its response was lost.
+                // 409 Conflict means that the platform already has the statement, because an
+                // earlier request got through even though its response was lost.
                 Some((200..=299 | 409, _)) => {}
                 // A platform may reject interactions. Keep going so that the record is still saved.
                 Some((400..=499, _)) if statement.verb == Verb::Answered => {}

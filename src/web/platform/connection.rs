@@ -9,7 +9,7 @@ use crate::platform::Report;
 pub struct Receipt {
     /// Whether the platform accepted the entire report.
     pub is_accepted: bool,
-    /// The names of the delivered items that may be sent only once, such as interactions. Later
+    /// Identifies the send-once items, such as interactions, that the platform received. Later
     /// reports must omit them.
     pub delivered: Vec<String>,
 }
@@ -40,7 +40,7 @@ pub struct LaunchedLesson {
     pub connection: Rc<dyn Connection>,
     /// The platform's ID for the learner.
     pub learner: String,
-    /// The encoded record from an earlier session, if the platform has one.
+    /// The learner's encoded progress from an earlier session, if the platform has any.
     pub record: Option<String>,
     /// Whether the learner gets credit for this session. It's `false` in browse and review mode.
     pub is_for_credit: bool,

@@ -1,4 +1,4 @@
-//! The browser's copy of each lesson's platform record.
+//! The browser's copy of the progress record that a learning platform keeps for each lesson.
 //!
 //! This module keeps different learners' data apart, and decides whether to resume the lab in the
 //! browser or the one on the platform.
@@ -40,8 +40,8 @@ pub fn switch_learner(learner: &str) {
         return;
     }
 
-    // Ignore failure. If even this small write doesn't fit, this learner can't save any work that
-    // the next learner might see.
+    // Ignore failure. If even this small write doesn't fit, the learner can't save any work either,
+    // so there will be nothing to hide from the next learner.
     _ = storage.write(LEARNER_KEY, &digest);
 }
 
@@ -70,7 +70,8 @@ pub fn load(address: LabAddress) -> Option<Record> {
 
 /// Writes a lesson's record to browser storage.
 ///
-/// Errors are ignored. The lab is saved first, and the learner is already warned if that fails.
+/// Errors are ignored. This runs after the lab is saved, so the learner has already been warned if
+/// storage is full or blocked.
 pub fn save(address: LabAddress, record: &Record) {
     if let Ok(storage) = BrowserStorage::open() {
         _ = storage.write(&storage_key(address), &saved::write(record));

@@ -54,7 +54,6 @@ const SCORE_TOO_LOW: &str = "Your score is below the passing score because \"Sho
 const PRIVACY_WARNING: &str = "This lab is saved to the learning platform. The platform's \
     administrators can read your lab files and everything you type in a shell.";
 
-/// The reporting state for the lesson that the platform launched.
 struct Reporter {
     standard: Standard,
     /// `None` if connecting to the platform failed.
@@ -70,7 +69,7 @@ struct Reporter {
     /// The passing score, from 0 to 1. It's cleared after the learner is warned about a low score,
     /// so that the warning appears only once.
     mastery: Option<f64>,
-    /// How many interactions (mistakes and drill results) the lab had when it was last observed.
+    /// The number of interactions (mistakes and drill results) at the last call to `observe`.
     interaction_count: usize,
     /// The target of the "Back to course" link, until that link has been added to the page.
     return_url: Option<String>,
@@ -152,7 +151,8 @@ fn on_lab_saved(lab: &LabHandle) {
 
 /// Sends any unsent changes to the platform.
 fn flush() {
-    // The reporter must not be borrowed during `send`, which may call `on_receipt` synchronously.
+    // Release the borrow on `REPORTER` before calling `send`, which may call `on_receipt`
+    // synchronously and borrow it again.
     if let Some((connection, report)) = with_reporter(Reporter::start_send) {
         connection.send(report, Box::new(on_receipt));
     }
@@ -169,7 +169,6 @@ fn on_receipt(receipt: Receipt) {
     }
 }
 
-/// Ends the session because the page is unloading.
 fn leave() {
     let Some(mut reporter) = REPORTER.take() else {
         return;
@@ -178,7 +177,8 @@ fn leave() {
         connection.leave(reporter.final_report());
     }
     if let Some(window) = web_sys::window() {
-        // The browser may restore the page from its back/forward cache, but the session is over.
+        // Reload if the browser restores this page from its back/forward cache, because the
+        // restored page would no longer have a session.
         EventListener::once(&window, "pageshow", |_| browser::reload()).forget();
     }
 }
@@ -197,7 +197,8 @@ fn add_exit_link(return_url: String) {
     .forget();
 }
 
-/// Ends the session, and then redirects the current window or frame to the platform (cmi5 10.2.6).
+/// Ends the session, then redirects the current window or frame to `return_url`. See section 10.2.6
+/// of the cmi5 specification.
 fn exit(return_url: String) {
     let redirect = Box::new(move || browser::replace(&return_url));
     let session = with_reporter(|reporter| {
@@ -381,9 +382,10 @@ impl Reporter {
 
     /// Builds the report that ends the session.
     ///
-    /// The final report never gets a receipt, so any failing result is marked as delivered in
-    /// advance, in both the browser's record and the one being sent. The report's own `sent` list
-    /// doesn't get that mark, so the result is still sent this time.
+    /// No `Receipt` comes back for the final report, so a failing result is marked as sent in
+    /// advance to keep the next session from repeating it. The mark goes in both the browser's
+    /// record and the one being sent. It's left out of the report's own `sent` set, so this report
+    /// still includes the result.
     fn final_report(&mut self) -> Option<Report> {
         let report = self.report()?;
         if report.score.is_none() {
@@ -398,8 +400,8 @@ impl Reporter {
         })
     }
 
-    /// Returns the next report and marks it as in flight, or returns `None` if nothing can or needs
-    /// to be sent right now.
+    /// Returns the next report and marks it as in flight. Returns `None` if nothing has changed,
+    /// another report is in flight, the session is ending, or reporting isn't possible.
     fn start_send(&mut self) -> Option<(Rc<dyn Connection>, Report)> {
         self.has_timer = false;
         if self.is_sending || self.is_exiting || !self.has_unsent_changes {

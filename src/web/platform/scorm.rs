@@ -23,7 +23,6 @@ const UNSUPPORTED_ELEMENT: [&str; 2] = ["401", "402"];
 /// The error code for an element that has no value yet.
 const VALUE_NOT_INITIALIZED: &str = "403";
 
-/// An open session with a SCORM platform.
 struct Scorm {
     edition: Edition,
     api: JsValue,
@@ -124,7 +123,8 @@ impl Scorm {
         })
     }
 
-    /// Calls an API function by its SCORM 2004 name. Returns `None` if it's missing or it throws.
+    /// Calls an API function. `name` is the SCORM 2004 name, which is translated for SCORM 1.2.
+    /// Returns `None` if the function is missing or throws an exception.
     fn call(&self, name: &str, arguments: &[&str]) -> Option<String> {
         let function = Reflect::get(&self.api, &self.edition.function(name).into()).ok()?;
         let arguments: Array = arguments

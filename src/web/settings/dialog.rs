@@ -14,7 +14,6 @@ use crate::{
 
 const DIALOG_ID: &str = "settings";
 
-/// The keys and description of each entry in the keyboard shortcut reference.
 const SHORTCUTS: [(&str, &str); 10] = [
     ("↑ ↓", "Browse command history"),
     ("Ctrl-R", "Search command history"),
@@ -96,7 +95,8 @@ pub fn close() {
 
 /// Renders the body of the Settings dialog.
 ///
-/// Call this only through [`deferred`], or it becomes part of the first download.
+/// Call this only through [`deferred`]. A direct call would pull its code into the app's initial
+/// download.
 pub fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
     let fields = SETTINGS
         .iter()

@@ -10,7 +10,7 @@ use crate::web::{
     storage::{self, BrowserStorage, RecoveryCopy},
 };
 
-/// The size limit for an imported file. It's more than a browser will store for one site.
+/// The size limit for an imported file, set higher than a browser's local storage quota.
 const MAX_IMPORT_MEGABYTES: u64 = 12;
 
 const STORAGE_HELP: &str = "Your work is saved in this browser and isn't sent anywhere unless you \

@@ -23,9 +23,10 @@ pub struct TimedAction {
 pub enum Action {
     /// Queues lines for the terminal. Each one is submitted as soon as there's a prompt.
     Submit(Vec<String>),
-    /// Passes an input other than a line to the lab.
+    /// Passes an input, such as Ctrl-C or a job's result, to the lab. Typed lines use `Submit`.
     Input(Input),
-    /// Advances the lab's clock to the earliest wake time and wakes the programs that are due.
+    /// Advances the lab's clock to when the next sleeping program is due, and wakes that program
+    /// along with any others that are due at the same time.
     Wake,
     /// Reports that the web worker failed. The jobs that are waiting will be retried.
     JobsFailed,
@@ -78,8 +79,8 @@ pub enum Action {
 }
 
 impl Action {
-    /// Returns `true` if this action means that the learner is using the lab or a terminal. Such an
-    /// action stops any running demonstration.
+    /// Returns `true` if this action takes control of the lab or a terminal, as submitting a line
+    /// does. Such an action stops any running demonstration. Timers, hints, and notes don't count.
     pub fn is_learner_action(&self) -> bool {
         !matches!(
             self,

@@ -20,7 +20,8 @@ pub struct Demonstration {
     pub(super) home: TerminalId,
     /// The line being typed, or `None` while the program isn't prompting for one.
     pub line: Option<Rc<str>>,
-    /// The number of the current line, starting at 1. It tells consecutive identical lines apart.
+    /// The current line's sequence number, starting at 1. It distinguishes consecutive lines that
+    /// have the same text.
     pub number: u64,
     /// Supplies the lines that complete the step.
     pub(super) guide: Guide,

@@ -65,15 +65,15 @@ impl Model {
         self.apply(micros, id, Input::Hint);
     }
 
-    /// Checks the current step at the learner's request.
     pub(super) fn check(&mut self, micros: u64, id: TerminalId) {
         self.apply(micros, id, Input::Check);
         self.is_check_requested = true;
     }
 
-    /// Advances the lab's clock to the earliest wake time and wakes the programs that are due then.
+    /// Advances the lab's clock to the earliest timer and wakes the programs waiting for it. Does
+    /// nothing if a terminal has a queued line to submit first.
     ///
-    /// Less real time may have passed, because the learner can shorten simulated delays.
+    /// The clock jumps by the full delay, even if the learner's settings shortened the real wait.
     pub(super) fn wake(&mut self, micros: u64) {
         if self.terminals.iter().any(Terminal::is_ready) {
             return;
@@ -181,7 +181,6 @@ impl Model {
         }
     }
 
-    /// Updates the notes, the cluster panel, and the terminal for one of the lab's effects.
     pub(super) fn show_effect(&mut self, id: TerminalId, effect: &Effect) {
         match effect {
             Effect::Notice(text) | Effect::NotSimulated(text) => self.notes.notify(text),

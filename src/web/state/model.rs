@@ -1,7 +1,7 @@
 //! The lab page's model and its reducer.
 //!
-//! The reducer is pure, so each action carries its own timestamp. Saving, timers, and focus are
-//! handled by hooks that inspect the model after each render.
+//! The reducer is pure and can't read the clock, so each action carries its own timestamp. Saving,
+//! timers, and focus are handled by hooks that inspect the model after each render.
 
 use std::rc::Rc;
 
@@ -264,7 +264,7 @@ impl Model {
             Action::Panel(change) => self.panel.apply(change),
             Action::ShowTerminal => {
                 self.active_terminal = id;
-                // The choice of terminal is saved, so this counts as a change.
+                // The active terminal is part of the saved state, so trigger a save.
                 self.change_count += 1;
             }
             Action::StopDemonstration => {}

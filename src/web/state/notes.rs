@@ -14,7 +14,7 @@ pub struct Note {
     pub kind: NoteKind,
 }
 
-/// A note's type and text. The type determines how it's styled and announced to screen readers.
+/// A note's type and text. The type determines how it's styled and how long it stays on screen.
 #[derive(Clone, Debug, PartialEq)]
 pub enum NoteKind {
     /// A message from the simulator itself, such as that a feature isn't simulated.
@@ -76,7 +76,7 @@ impl Notes {
         self.next_id += 1;
     }
 
-    /// Adds a [`NoteKind::Notice`].
+    /// Shows `text` as a [`NoteKind::Notice`], which disappears when the learner enters a line.
     pub fn notify(&mut self, text: impl Into<String>) {
         self.add(NoteKind::Notice(text.into()));
     }

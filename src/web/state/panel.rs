@@ -53,7 +53,7 @@ pub struct PanelState {
     pub commands_tool: Option<(&'static str, &'static str)>,
     /// The index of the HSM whose audit log is shown, or `None` for all HSMs.
     pub audit_hsm: Option<usize>,
-    /// Whether the Audit tab shows only failed operations.
+    /// Whether the Audit log tab shows only failed operations.
     pub audit_failed_only: bool,
     /// Whether the learner has turned off auto-scroll in the Audit log tab.
     pub audit_follow_off: bool,
@@ -78,7 +78,7 @@ pub enum PanelChange {
     More,
     /// Shows the audit log of the HSM at this index, or of all HSMs for `None`.
     AuditHsm(Option<usize>),
-    /// Switches the Audit tab between failed operations and all operations.
+    /// Switches the Audit log tab between showing only failed operations and showing all of them.
     ToggleAuditFailedOnly,
     /// Turns automatic scrolling to new audit records on or off.
     ToggleAuditFollow,

@@ -16,17 +16,19 @@ use crate::{
 #[derive(Clone, Default)]
 pub(super) struct Pending {
     actions: VecDeque<TimedAction>,
-    /// The number of program groups that were loaded the last time the oldest action was tried.
+    /// The value of `registry::loaded_groups` when the oldest action was last tried. The action
+    /// can't succeed until that value changes.
     groups_at_last_try: usize,
 }
 
 impl Pending {
     fn push(&mut self, timed: TimedAction) {
         match timed.action {
-            // Don't queue a wake-up behind other actions. Its only purpose was to retry them.
+            // While actions are queued, `Wake` is dispatched only to retry them, which the caller
+            // is about to do. There's no need to queue it too.
             Action::Wake if !self.actions.is_empty() => return,
             // Ctrl-C discards type-ahead, as it does in a real terminal. It also discards any
-            // queued wake-up or job result that would resume the interrupted command.
+            // queued `Wake` or job result that would resume the interrupted command.
             Action::Input(Input::Interrupt) => {
                 self.discard_input(|terminal| terminal == timed.terminal);
             }
@@ -40,8 +42,8 @@ impl Pending {
         self.actions.push_back(timed);
     }
 
-    /// Discards all queued wake-ups. For terminals that match `is_affected`, this also discards
-    /// queued lines, Ctrl-D presses, and job results.
+    /// Discards every queued `Wake` action. For terminals that match `is_affected`, this also
+    /// discards queued lines, Ctrl-D presses, and job results.
     fn discard_input(&mut self, is_affected: impl Fn(TerminalId) -> bool) {
         self.actions.retain(|timed| match timed.action {
             Action::Wake => false,

@@ -33,7 +33,7 @@ impl Model {
     }
 
     /// Returns `true` if the step can't be advanced from this terminal. In that case, this also
-    /// shows the lesson's advice, such as to use another terminal.
+    /// shows the lesson's advice, such as a suggestion to switch to another terminal.
     fn explain_if_blocked(&mut self, id: TerminalId) -> bool {
         let Some(situation) = self
             .lab
@@ -56,7 +56,6 @@ impl Model {
             .filter(|paused| paused.terminal == id);
     }
 
-    /// Stops the demonstration and removes its note.
     pub(super) fn stop_demonstration(&mut self) {
         if self.demonstration.take().is_some() {
             self.notes
@@ -129,7 +128,6 @@ impl Model {
         }
     }
 
-    /// Pauses the demonstration until the learner has answered a password prompt.
     fn pause_for_password(&mut self, terminal: TerminalId) {
         self.paused_demonstration = self.demonstration.clone().map(|current| Demonstration {
             terminal,

@@ -7,14 +7,13 @@ use crate::{
     view::{SAVED_LINES, Screen, ScreenPosition},
 };
 
-/// The number of undo steps whose screens are saved across a reload. The same limit applies to
-/// redo.
+/// Screens are saved across a reload for at most this many undo steps and this many redo steps.
 const SAVED_MAX: usize = 12;
 
 /// How many copies of cleared screens are kept for undo.
 const CLEARED_MAX: usize = 10;
 
-/// The screen of each terminal, with the terminal's ID.
+/// Each terminal's ID and screen.
 pub type Screens = Vec<(TerminalId, Screen)>;
 
 /// The data that's saved with a lab's screens so that undo and redo work after a reload.
@@ -50,10 +49,9 @@ impl ScreenHistory {
 #[derive(Clone, Default)]
 pub struct SnapshotScreens(Vec<Entry>);
 
-/// The screens for one snapshot.
 #[derive(Clone)]
 struct Entry {
-    /// The snapshot's number in the lab.
+    /// The number that the lab assigned to the undo snapshot.
     number: u64,
     /// Each screen's end position when the snapshot was taken, as returned by [`end_positions`].
     ends: Vec<usize>,
@@ -194,7 +192,8 @@ pub fn end_positions(screens: &Screens) -> Vec<usize> {
         .iter()
         .flat_map(|(id, screen)| {
             let end = screen.end();
-            // There are never enough blocks for the cast to truncate.
+            // `usize` has 32 bits on wasm32, but a screen never has enough output blocks for
+            // `next_id` to exceed that.
             [*id as usize, end.next_id as usize, end.line_count]
         })
         .collect()

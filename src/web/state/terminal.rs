@@ -16,7 +16,8 @@ pub struct Fill {
     pub number: u64,
     /// The text that replaces the field's contents.
     pub text: String,
-    /// Whether to select the text's placeholder, if it has one, so that typing replaces it.
+    /// Whether to select the first placeholder in `text`, such as `<YourPassword>`, so that typing
+    /// replaces it.
     pub select: bool,
 }
 
@@ -158,7 +159,7 @@ impl Terminal {
         self.screen.apply(effect);
     }
 
-    /// Puts `text` in the input field, with its placeholder selected.
+    /// Puts `text` in the input field and selects its first placeholder, such as `<YourPassword>`.
     pub fn fill_input(&mut self, text: String) {
         self.fill = Fill {
             number: self.fill.number + 1,

@@ -26,7 +26,7 @@ impl Model {
         }
     }
 
-    /// Switches a terminal to the command history of the program that's currently reading it.
+    /// Switches a terminal to the command history of its foreground program.
     pub(super) fn sync_history(&mut self, id: TerminalId) {
         let key = self
             .lab
@@ -58,7 +58,7 @@ impl Model {
         self.show_terminal(opened);
     }
 
-    /// Switches to one of the lab's terminals, which may have just been opened.
+    /// Makes `id` the active terminal, first creating its UI state if the lab has just opened it.
     pub(super) fn show_terminal(&mut self, id: TerminalId) {
         if self.active_terminal != id {
             self.active_terminal = id;

@@ -4,9 +4,9 @@
 //! never removes an attempt. An attempt can diverge, for example if it's continued in two tabs or
 //! from an older exported file. Each version is then kept as a separate branch.
 //!
-//! When a lab is opened, its attempt is found by comparing the start settings, clock, counts, and
-//! steps. If none matches, a new attempt begins. That attempt lacks the earlier inputs, so it can't
-//! be replayed.
+//! When a lab is opened, it's matched to a stored attempt that has the same start settings, clock,
+//! activity counts, and completed steps. If there's no match, a new attempt begins. The new attempt
+//! lacks the inputs that led to the lab's current state, so it can't be replayed.
 
 use std::rc::Rc;
 
@@ -20,7 +20,7 @@ use crate::{
     web::{addresses::LabAddress, browser},
 };
 
-/// Returns the stored attempts at a lesson, and the number of its records that couldn't be read.
+/// Returns the stored attempts at a lesson, along with the number that couldn't be read.
 pub fn attempts(lesson_id: &str) -> (Vec<DatedAttempt>, usize) {
     let keys = fallback_store::keys(&format!("{ATTEMPT_PREFIX}{lesson_id}."));
     let attempts: Vec<DatedAttempt> = keys

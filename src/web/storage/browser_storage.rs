@@ -147,7 +147,8 @@ impl BrowserStorage {
     /// to list the keys only once. The cache doesn't reflect later writes or removals.
     pub fn cached_keys(&self) -> &BTreeSet<String> {
         self.cached_keys.get_or_init(|| {
-            // `collect` sorts first, which would add another sort routine to the download.
+            // Use `extend` instead of `collect`, which sorts its input and would add another copy
+            // of the sorting code to the WebAssembly binary.
             let mut keys = BTreeSet::new();
             keys.extend(self.keys());
             keys

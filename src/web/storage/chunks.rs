@@ -12,8 +12,7 @@ use super::{
 };
 use crate::lab::ChunkKey;
 
-/// Provides access to a lab's stored chunks, either those of its state or those of its terminal
-/// output.
+/// One of a lab's two sets of stored chunks: either its state or its terminal output.
 pub struct ChunkStore<'a> {
     storage: &'a BrowserStorage,
     /// The part of each storage key that comes before the digest.
@@ -41,7 +40,6 @@ impl<'a> ChunkStore<'a> {
         self.prefix.clone() + chunk.as_str()
     }
 
-    /// Returns `true` if a storage key belongs to this set of chunks.
     fn owns(&self, key: &str) -> bool {
         key.strip_prefix(&self.prefix)
             .is_some_and(|digest| !digest.contains('.'))
@@ -97,16 +95,16 @@ impl<'a> ChunkStore<'a> {
         in_use.extend(chunks.iter().map(|chunk| self.storage_key(chunk)));
         for key in self.storage.cached_keys() {
             if self.owns(key) && !in_use.contains(key) {
-                // A leftover chunk only wastes space.
+                // Ignore failure, because a leftover chunk only wastes space.
                 _ = self.storage.remove(key);
             }
         }
     }
 }
 
-/// Returns the chunks that the record under `key` owns, as `(storage key, value)` pairs.
+/// Returns the chunks that belong to the record under `key`, as `(storage key, value)` pairs.
 ///
-/// An undo history owns none, because the chunks that it refers to belong to its lab.
+/// The list is empty for an undo history, because the chunks that it refers to belong to its lab.
 pub fn owned_chunks(storage: &BrowserStorage, key: &str) -> Vec<(String, String)> {
     if let Some(name) = key.strip_prefix(LAB_PREFIX) {
         ChunkStore::for_lab(storage, name).records()

@@ -6,7 +6,8 @@ use super::{fallback_store, keys::CUSTOM_LESSON_PREFIX, lab_record::remove_lab};
 use crate::{authoring::Handout, lab::CustomLesson, web::addresses::LabAddress};
 
 thread_local! {
-    /// The most recently requested lesson. Pages request their lesson on every render.
+    /// The most recently requested lesson. Pages request their lesson on every render, so caching
+    /// it avoids parsing it each time.
     static CACHE: RefCell<Option<Rc<CustomLesson>>> = const { RefCell::new(None) };
 }
 

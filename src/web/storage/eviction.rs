@@ -12,7 +12,9 @@ use super::{
 };
 use crate::{course::drill::DrillId, web::addresses::LabAddress};
 
-/// Calls `write`. While it keeps failing, evicts the least important record and tries again.
+/// Calls `write`, evicting one record at a time and retrying until it succeeds. If it never does,
+/// the evicted records are restored. `address` is the lab being saved, whose undo history and
+/// screens are evicted last.
 pub fn write_with_eviction(
     storage: &BrowserStorage,
     address: LabAddress,
@@ -56,7 +58,6 @@ fn eviction_order(storage: &BrowserStorage, address: LabAddress) -> Vec<String> 
     keys
 }
 
-/// Returns `true` if `key` is the storage key for a drill's undo history or screens.
 fn is_drill_history_key(key: &str) -> bool {
     [UNDO_PREFIX, SCREENS_PREFIX]
         .iter()
