@@ -19,7 +19,8 @@ fn key(address: LabAddress) -> String {
     EXAM_PREFIX.to_owned() + &address.name()
 }
 
-/// Extracts the time limit in minutes from an exam's storage key.
+/// Extracts the time limit in minutes from an exam's storage key, which ends with a name such as
+/// `exam-30.activate-linux`.
 fn minutes_in_key(key: &str) -> Option<u32> {
     let name = key.strip_prefix(EXAM_PREFIX)?.strip_prefix("exam-")?;
     name.split('.').next()?.parse().ok()
@@ -31,7 +32,8 @@ impl ExamSession {
         fallback_store::read(&key(address))
     }
 
-    /// Returns the address of every started exam for the lesson at `address`, with any time limit.
+    /// Returns the addresses of the exams that the learner has started for the lesson at `address`.
+    /// There can be several, because each time limit has its own address.
     pub fn started_exams(address: LabAddress) -> Vec<LabAddress> {
         let keys = fallback_store::keys(EXAM_PREFIX);
         keys.iter()

@@ -1,8 +1,8 @@
 //! Exports saved work as plain JSON files that include the program name and a format version.
 //!
-//! There are two formats. A *lab file* holds one complete lab, in the format that the `hsm-dojo`
-//! command opens, plus `screens` and `attempts` fields. A *records file* (`RecordsFile`, from
-//! "Export everything") holds this browser's storage records exactly as they're stored.
+//! There are two formats. A *lab file* holds one complete lab. It uses the same format as the
+//! `hsm-dojo` command, with extra `screens` and `attempts` fields. A *records file* (`RecordsFile`,
+//! from "Export everything") holds this browser's storage records exactly as they're stored.
 
 use dojo_base::saved;
 use serde::{Serialize, Serializer};
@@ -72,7 +72,7 @@ pub fn export_everything(overrides: Vec<(String, String)>) -> String {
     records_file(&records)
 }
 
-/// Builds a records file from `(key, value)` pairs.
+/// Builds a records file (the "Export everything" format) from storage keys and their values.
 pub fn records_file(records: &[(String, String)]) -> String {
     saved::write(&RecordsFile {
         program: PROGRAM,

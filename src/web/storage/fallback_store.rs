@@ -93,7 +93,7 @@ pub fn retry(storage: &BrowserStorage, prefix: &str) -> Result<(), StorageError>
     Ok(())
 }
 
-/// Removes a record from both memory and storage.
+/// Removes a record from both memory and storage, ignoring storage errors.
 pub fn remove(key: &str) {
     remove_from_memory(key);
     if let Ok(storage) = BrowserStorage::open() {
@@ -122,7 +122,6 @@ pub fn in_memory() -> Vec<(String, String)> {
     IN_MEMORY.with_borrow(Clone::clone)
 }
 
-/// Discards the records that exist only in memory.
 pub fn clear_memory() {
     IN_MEMORY.take();
 }

@@ -2,8 +2,8 @@
 
 use dojo_base::{saved, saved::Value};
 
-/// The current format version for browser storage records. Terminal output that's split into pieces
-/// has its own version, `PIECES_FORMAT`.
+/// The current format version for browser storage records. Terminal output that spans several
+/// records uses `PIECES_FORMAT` instead.
 pub const FORMAT: u32 = 1;
 
 /// Checks a record's `format` field. Call this before reading any other field, because a newer

@@ -38,8 +38,8 @@ use crate::{
 /// Storage records as `(key, value)` pairs.
 type Records = Vec<(String, String)>;
 
-/// The maximum number of records in an imported file. A real export can't reach this, because
-/// browsers store about 5 million characters and a record with its key takes more than 500.
+/// The maximum number of records in an imported file. A real export never has this many, because
+/// browser storage holds about 5 million characters and a record and its key take more than 500.
 const RECORDS_MAX: usize = 10_000;
 
 /// The validated contents of an exported file, ready to pass to [`import()`].
@@ -48,7 +48,7 @@ pub enum Contents {
     Lab {
         /// Where the lab will be stored.
         address: LabAddress,
-        /// The lab's head: its main record, which refers to the data in `chunks`.
+        /// The JSON for the lab's main record, which refers to the data in `chunks`.
         lab: String,
         /// The lab's chunks, with their storage keys.
         chunks: Records,
@@ -150,7 +150,8 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
         exam_minutes: address.exam(),
     });
 
-    // Store the lab in chunks. A lab that fit in storage as chunks might not fit as one document.
+    // Split the lab into chunks, which store repeated data only once. A lab that fit in storage
+    // before it was exported might not fit as a single document.
     let mut writer = ChunkWriter::default();
     let chunked = lab.save_chunked(&mut writer);
     let chunks = chunked
@@ -172,8 +173,8 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
     })
 }
 
-/// Extracts the records with HSM Dojo keys from a records file. Returns `None` if any of their
-/// values isn't a string.
+/// Collects HSM Dojo's records from a file's `records` object, skipping other apps' keys. Returns
+/// `None` if `tree` isn't an object or one of HSM Dojo's values isn't a string.
 fn read_records(tree: &Value) -> Option<Contents> {
     let mut records = Vec::new();
     for (key, value) in tree.as_object()? {
@@ -261,7 +262,8 @@ fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageErr
     Ok(())
 }
 
-/// Returns the lab's address if `text` is a readable lab and `key` is the correct key for it.
+/// Returns the address of the lab in the record `text`, reading the lab's chunks from `records`.
+/// Returns `None` if the record isn't a readable lab or `key` belongs to a different lab.
 fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
     let name = key.strip_prefix(LAB_PREFIX)?;
     let mut chunks = ChunkReader::new(|chunk| {
@@ -286,7 +288,7 @@ fn restore_record(
     text: &str,
 ) -> Result<(), StorageError> {
     // Chunks are restored along with the records that refer to them. Learning platform records
-    // aren't imported, because they identify whoever was using the exporting browser.
+    // aren't imported, because they belong to the learner who exported the file.
     if is_chunk_key(key) || key == LEARNER_KEY || key.starts_with(PLATFORM_PREFIX) {
         return Ok(());
     }
@@ -363,7 +365,8 @@ fn back_up_unreadable_record(
         .map(drop)
 }
 
-/// Stores a lab with its screens, undo history, and chunks, unless it's already stored.
+/// Stores a lab with its screens, undo history, and chunks. Does nothing if an identical lab is
+/// already stored.
 fn restore_lab(
     storage: &BrowserStorage,
     records: &Records,
@@ -377,7 +380,8 @@ fn restore_lab(
     if is_unchanged {
         return Ok(());
     }
-    // Exams don't allow undo, and replacing one with an earlier export would get around that.
+    // Never replace a stored exam. Otherwise, a learner could undo mistakes by importing an earlier
+    // export.
     if address.exam().is_some() && is_stored(address) {
         return Ok(());
     }

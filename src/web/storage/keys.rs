@@ -1,4 +1,4 @@
-//! The browser storage keys.
+//! Defines the keys that HSM Dojo uses in browser storage.
 //!
 //! Every key in this table starts with `hsm-dojo.1.`, and `<name>` identifies a lesson, drill,
 //! task, exam, or sandbox. `docs/saving.md` lists the format versions. Chunks and pieces, which are
@@ -28,7 +28,7 @@ use crate::web::addresses::LabAddress;
 /// The prefix of every HSM Dojo key, including recovery copies.
 const APP_PREFIX: &str = "hsm-dojo.";
 
-/// The prefix of every record's storage key. Recovery copies use a different prefix.
+/// The prefix of every storage key except those for recovery copies.
 pub const RECORD_PREFIX: &str = "hsm-dojo.1.";
 
 pub const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
@@ -47,7 +47,7 @@ pub const UNDO_PREFIX: &str = "hsm-dojo.1.trail.";
 /// The prefix for the chunks of a lab and its undo history.
 pub const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
 
-/// The prefix for the pieces of a lab's terminal output.
+/// The key prefix for pieces, the records that hold a lab's older terminal output.
 pub const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
 
 /// The storage key for a digest that identifies the learner who owns the stored work. It's set only
@@ -65,7 +65,7 @@ pub const CUSTOM_LESSON_PREFIX: &str = "hsm-dojo.1.own.";
 
 pub const DRAFT_PREFIX: &str = "hsm-dojo.1.draft.";
 
-/// Returns the storage key for a lab's head, the main record that refers to its chunks.
+/// Returns the storage key for a lab's main record, also called its head.
 pub fn lab_key(address: LabAddress) -> String {
     LAB_PREFIX.to_owned() + &address.name()
 }
@@ -93,7 +93,7 @@ pub fn is_chunk_key(key: &str) -> bool {
     key.starts_with(CHUNK_PREFIX) || key.starts_with(OUTPUT_PREFIX)
 }
 
-/// Returns `true` if the key belongs to HSM Dojo and not to another app on the same site.
+/// Returns `true` if the key belongs to HSM Dojo. Other apps on the same origin share its storage.
 pub fn is_app_key(key: &str) -> bool {
     key.starts_with(APP_PREFIX)
 }

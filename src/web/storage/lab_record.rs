@@ -19,12 +19,13 @@ use crate::{
     web::{addresses::LabAddress, deferred, state::ScreenHistory},
 };
 
-/// Returns a lab's head record, or `None` if the lab isn't stored.
+/// Reads the JSON for a lab's main record, or returns `None` if the lab isn't stored.
 pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> {
     BrowserStorage::open()?.read(&lab_key(address))
 }
 
-/// Saves any of the lab's chunks that aren't stored yet, then its head record. Returns the head.
+/// Writes any of the lab's chunks that aren't stored yet, followed by its main record (the head).
+/// Returns the head's JSON.
 ///
 /// # Errors
 ///
@@ -48,7 +49,7 @@ pub fn save_lab(
 
 /// The serialized records of a lab that's being imported.
 pub struct LabRecords<'a> {
-    /// The head record, or the whole lab as a single document.
+    /// The lab's main record. If the lab isn't split into chunks, this is the whole lab.
     pub lab: &'a str,
     pub screens: Option<&'a str>,
     pub undo: Option<&'a str>,
@@ -146,7 +147,7 @@ pub fn back_up_stored_lab(
 }
 
 /// Exports a stored lab as a lab file. If the lab is unreadable, or the code that parses labs
-/// hasn't been downloaded yet, this returns a records file with the lab's raw records instead.
+/// hasn't been downloaded yet, this exports its raw records in the "Export everything" format.
 fn stored_lab_file(
     storage: &BrowserStorage,
     name: &str,
@@ -189,7 +190,8 @@ pub fn assemble_lab_file(
 /// Combines a lab's head and chunks into one document, or returns `None` if they're unreadable.
 fn assemble_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<String> {
     let chunk_store = ChunkStore::for_lab(storage, name);
-    // A corrupted head might not look chunked, so also check whether any chunks are stored.
+    // A lab that was saved without chunks is already one document. Check for stored chunks too,
+    // because `is_chunked` can return `false` for a corrupted head.
     if !is_chunked(head) && chunk_store.records().is_empty() {
         return Some(head.to_owned());
     }
@@ -251,7 +253,8 @@ pub fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
         if let Some(name) = key.strip_prefix(LAB_PREFIX) {
             back_up_stored_lab(name, reason)?;
         } else if lab_name(&key).is_some() || is_chunk_key(&key) {
-            // The lab's recovery copy may still need this record, so it's removed below.
+            // Screens, undo history, and chunks are removed in the second loop, because a lab that
+            // hasn't been backed up yet may need them for its recovery copy.
             continue;
         } else {
             let text = storage.read(&key)?.unwrap_or_default();
@@ -276,7 +279,7 @@ fn is_learner_work(key: &str) -> bool {
     !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER_KEY].contains(&key)
 }
 
-/// Removes a lab's stored chunks, except those that the lab uses and those in `undo_chunks`.
+/// Removes a lab's stored chunks unless `lab` still uses them or they're listed in `undo_chunks`.
 pub fn remove_unused_chunks(
     storage: &BrowserStorage,
     address: LabAddress,

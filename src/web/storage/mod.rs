@@ -7,8 +7,8 @@
 //! depend on how many commands have run. The exception is the current attempt at a lesson, which is
 //! always written in full.
 //!
-//! [`open_lab()`] restores a lab, and the component that [`saving()`] renders saves it after every
-//! input. All access to local storage goes through [`BrowserStorage`].
+//! [`open_lab()`] restores a lab, and [`saving()`] renders a component that saves the lab after
+//! every input. All access to local storage goes through [`BrowserStorage`].
 //!
 //! A save either succeeds completely or leaves storage unchanged, so the last saved lab always
 //! opens. `saver.rs` decides when to write, `eviction.rs` frees space when storage is full, and

@@ -1,6 +1,7 @@
 //! Restores a saved lab. Any record that can't be used is moved to a recovery copy.
 //!
-//! An undo history that is older than its lab is ignored, because undoing would skip commands.
+//! If the stored undo history is older than the lab, it's ignored, because a single undo would
+//! revert several commands.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -29,7 +30,7 @@ pub struct OpenedLab {
     pub lab: Lab,
     /// Each terminal's restored output. A terminal that isn't listed starts out empty.
     pub screens: Vec<(TerminalId, Screen)>,
-    /// The data that lets undo and redo restore the screens.
+    /// The saved screen positions that let undo and redo restore each terminal's output.
     pub screen_history: ScreenHistory,
     /// Problems to report to the learner, such as a record that couldn't be read.
     pub warnings: Vec<String>,
@@ -46,7 +47,8 @@ pub struct OpenedRecord {
     /// The lab's main record as it was read from storage, for detecting later writes by other tabs.
     /// This is `None` if there was no readable record.
     pub last_seen_head: Option<Rc<str>>,
-    /// Whether the lab has to be saved even if the learner enters nothing.
+    /// Whether the lab needs to be saved right away, without waiting for input. This is set for a
+    /// new exam and for a lab that was migrated from an earlier release.
     pub is_outdated: bool,
 }
 
@@ -55,8 +57,8 @@ thread_local! {
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
 }
 
-/// Makes the next [`open_lab()`] call for `address` open `lab`. Use this for a lab that couldn't be
-/// stored.
+/// Keeps `lab` in memory for the next [`open_lab()`] call at `address` to open. This lets the
+/// learner resume a lab from a learning platform even if it couldn't be written to storage.
 pub fn open_next(address: LabAddress, lab: SavedLab) {
     NEXT.set(Some((address, lab)));
 }
@@ -86,7 +88,6 @@ pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
     OpenedLab::new(address, Lab::new(new_start(address), lesson))
 }
 
-/// Returns a [`Start`] with a random seed and the current date.
 fn new_start(address: LabAddress) -> Start {
     address
         .start(browser::seed())
@@ -156,7 +157,8 @@ impl OpenedLab {
             opened.lab = resume(saved_lab, lesson);
             opened.screens = Vec::new();
             opened.screen_history = ScreenHistory::default();
-            // If a lab is still stored here, its recovery copy didn't fit. Don't overwrite it.
+            // `open_next` is used when an import fails, so any lab that's still stored here has no
+            // recovery copy. Don't overwrite it.
             opened.record.may_save &= !is_stored(address);
         }
 

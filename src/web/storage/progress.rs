@@ -95,7 +95,8 @@ impl SavedProgress {
         record.done.extend(progress.done().iter().cloned());
         if lab.is_complete() {
             record.complete = true;
-            // A completed lab is saved repeatedly, so renumber its attempt only if it changed.
+            // This runs on every save, even after the lesson is complete. Assign a new sequence
+            // number only if the summary changed, so that an old attempt doesn't become the newest.
             let saved_number = before.result.as_ref().map_or(0, |attempt| attempt.number);
             let mut attempt = AttemptSummary::from_lab(lab, saved_number);
             if before.result.as_ref() != Some(&attempt) {
@@ -184,7 +185,8 @@ pub fn add_progress(storage: &BrowserStorage, imported: SavedProgress) -> Result
     write_progress(storage, book, warning.is_some())
 }
 
-/// Writes the progress record. Fails instead of overwriting a stored record that couldn't be read.
+/// Writes the progress record. If `read_failed` is set and the unreadable record is still in
+/// storage, there was no room for its recovery copy, so this fails instead of overwriting it.
 fn write_progress(
     storage: &BrowserStorage,
     mut book: SavedProgress,

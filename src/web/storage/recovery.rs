@@ -3,12 +3,12 @@
 //! A lab or the progress record is copied here before it's removed or replaced, unless the learner
 //! erases everything. The copy's key is `hsm-dojo.aside.<key>.<number>`, plus a suffix for the
 //! [`RecoveryReason`]: `.replaced`, `.tabs`, `.failure`, `.platform`, or none if the record was
-//! unreadable. Settings lists the copies, but the app never overwrites or reopens one. If there's
-//! no room for a copy, the original stays under its own key and isn't overwritten.
+//! unreadable. The Settings dialog lists the copies, but the app never overwrites or reopens one.
+//! If there's no room for a copy, the original stays under its own key and isn't overwritten.
 //!
 //! An unreadable record is copied unchanged. A readable lab is copied with its screens but without
-//! its undo history, in one of the [export](super::export) formats: a lab file normally, or a
-//! records file if the app hasn't finished loading.
+//! its undo history, in one of the [export](super::export) formats. That's normally a lab file, or
+//! a records file if the app hasn't finished loading.
 
 use super::{
     BrowserStorage, StorageError,
@@ -17,14 +17,14 @@ use super::{
     keys::{RECORD_PREFIX, RECOVERY_PREFIX},
 };
 
-/// The reason that a recovery copy was made. It's stored as a suffix of the copy's key.
+/// Why a recovery copy was made. The reason is stored as a suffix on the copy's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecoveryReason {
     /// The record was corrupted or came from a newer version.
     Unreadable,
     /// An import replaced the record.
     Replaced,
-    /// Two browser tabs changed the same lab, and this version wasn't chosen.
+    /// Two browser tabs changed the same lab, and the learner didn't keep this version.
     Tabs,
     /// The learner reset the lab from the crash page.
     Crash,
@@ -37,7 +37,7 @@ pub enum RecoveryReason {
 pub struct RecoveryCopy {
     /// The copy's storage key.
     pub key: String,
-    /// The reason that the copy was made.
+    /// Why the copy was made, as indicated by the key's suffix.
     pub reason: RecoveryReason,
     /// The size of the copy in UTF-16 code units.
     pub length: u32,
@@ -165,7 +165,8 @@ impl BrowserStorage {
 /// Tries to move an unreadable record to a recovery copy. Returns a warning for the learner, and
 /// whether the record was moved.
 ///
-/// The warning starts with "Couldn't open `description`: `cause`."
+/// In the warning, `description` names the record (such as "the saved lab") and `cause` explains
+/// what's wrong with it.
 pub fn set_aside_unreadable(
     storage: &BrowserStorage,
     key: &str,

@@ -6,9 +6,9 @@
 //! is hidden or closed. The first save also asks the browser to make storage persistent.
 //!
 //! A tab may write a lab's records only if it was the last tab to read or write them. If another
-//! tab has changed them, this tab stops saving and asks the learner which version to keep. Any work
-//! that the choice would discard gets a recovery copy. If the learner leaves without choosing, this
-//! tab's unsaved work gets one.
+//! tab has changed them, this tab stops saving and asks the learner which version to keep. The
+//! other version is saved as a recovery copy. If the learner leaves without choosing, this tab's
+//! unsaved work is saved as a recovery copy.
 
 use std::rc::Rc;
 
@@ -27,8 +27,8 @@ use crate::{
     web::state::{Action, LabHandle},
 };
 
-/// A lab whose head record is larger than this is written on a timer, so that saving doesn't delay
-/// a command's output.
+/// If a lab's main record is larger than this, the write is deferred to a timer so that saving
+/// doesn't delay a command's output.
 const LARGE_HEAD_BYTES: usize = 200_000;
 
 const NO_ROOM_FOR_BOTH: &str = "There isn't enough space to keep a copy of the other tab's work, \
@@ -45,7 +45,7 @@ enum TabOwnership {
     ThisTab,
     /// Another tab has written the lab since this tab last did.
     OtherTab,
-    /// No tab may write, because [`OpenedRecord::may_save`] was `false`.
+    /// The lab must not be saved at all, because [`OpenedRecord::may_save`] was `false`.
     ReadOnly,
     /// Another tab has erased the lab, so this tab must not write it back.
     Erased,
@@ -58,21 +58,20 @@ enum TabOwnership {
 pub struct Saver {
     handle: LabHandle,
     ownership: TabOwnership,
-    /// The lab's head record as this tab last read or wrote it.
+    /// The lab's main record as this tab last read or wrote it. If the stored record differs,
+    /// another tab has changed it.
     last_seen_head: Option<String>,
     chunk_writer: ChunkWriter,
     /// The lab's attempts as of the last write.
     saved_attempts: Vec<Rc<Attempt>>,
-    /// The model's takeover count at the last save. A change means that the learner has chosen to
-    /// keep this tab's version of the lab over another tab's.
+    /// How many times the learner had chosen to keep this tab's version over another tab's, as of
+    /// the last save. Comparing this with the model's count detects a new choice.
     takeover_count: u64,
     /// Whether the learner has been warned that saving isn't working.
     has_warned: bool,
-    /// Whether the most recent write of the lab failed.
     last_write_failed: bool,
-    /// Whether the lab's record needs to be written.
     is_lab_dirty: bool,
-    /// Whether the screens and undo history need to be written.
+    /// Whether the screens and undo history have changes that haven't been written yet.
     is_history_dirty: bool,
     /// Whether there are changes that haven't been saved to the lab's record or a recovery copy.
     has_unsaved_work: bool,
@@ -103,7 +102,7 @@ impl Saver {
         }
     }
 
-    /// Returns the most recent handle that the saver was given.
+    /// Returns the handle from the most recent call to `new` or `save`.
     pub fn handle(&self) -> &LabHandle {
         &self.handle
     }
@@ -113,15 +112,16 @@ impl Saver {
         self.is_history_dirty
     }
 
-    /// Performs the immediate writes for the latest change, leaving the rest to [`Saver::flush`].
+    /// Writes the attempts, the progress, and the lab. Screens, undo history, and large labs are
+    /// left for [`Saver::flush`]. Returns the actions that report any conflict or storage error.
     pub fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
         self.handle = handle.clone();
         let model = handle.model();
         let wants_takeover = self.takeover_count != model.takeover_count();
         self.takeover_count = model.takeover_count();
         if model.change_count() == 0 && !wants_takeover {
-            // There's nothing to save yet, but another tab may have written the lab before this one
-            // started listening.
+            // There's nothing to save yet, but another tab may have written the lab before this tab
+            // started listening for `storage` events.
             return self.check_other_tab().into_iter().collect();
         }
 
@@ -157,7 +157,8 @@ impl Saver {
             .collect()
     }
 
-    /// Writes the attempts that have changed, even if another tab owns the lab.
+    /// Writes the attempts that have changed, even if another tab owns the lab. Returns the error
+    /// if the write fails.
     fn write_attempts(&mut self) -> Option<StorageError> {
         let lab = self.handle.model().lab();
         if self.ownership == TabOwnership::Erased || lab.attempts().is_empty() {
@@ -179,7 +180,8 @@ impl Saver {
         true
     }
 
-    /// Writes the lab if this tab owns it. Check for writes from other tabs before calling this.
+    /// Writes the lab if this tab owns it. Returns a warning if the write fails and the learner
+    /// hasn't been warned yet. Check for writes from other tabs before calling this.
     fn write_lab(&mut self) -> Option<Action> {
         if self.ownership != TabOwnership::ThisTab {
             return None;
@@ -194,7 +196,7 @@ impl Saver {
             Ok(head) => {
                 self.last_seen_head = Some(head);
                 if self.last_write_failed {
-                    // Saving has recovered, so the next failure deserves a new warning.
+                    // Saving works again, so warn the learner if it fails in the future.
                     self.has_warned = false;
                 }
                 self.last_write_failed = false;
@@ -224,7 +226,8 @@ impl Saver {
         Some(Action::Warn(error.warning()))
     }
 
-    /// Checks whether another tab has written or erased the lab, and gives up ownership if so.
+    /// Checks whether another tab has written or erased the lab. If so, this tab stops saving, and
+    /// the returned action tells the learner.
     ///
     /// This also runs on each save, because the browser's `storage` event can arrive too late.
     pub fn check_other_tab(&mut self) -> Option<Action> {
@@ -252,7 +255,8 @@ impl Saver {
         }
     }
 
-    /// Performs the deferred writes, and retries the lab if an earlier write failed.
+    /// Performs the deferred writes and retries saving the lab if an earlier write failed. Returns
+    /// an action if there's a conflict or storage error to report.
     pub fn flush(&mut self) -> Option<Action> {
         if !self.is_lab_dirty && !self.is_history_dirty {
             return None;
@@ -321,7 +325,6 @@ impl Saver {
         !self.has_unsaved_work
     }
 
-    /// Makes a recovery copy of this tab's version of the lab.
     fn back_up(&self) -> Result<(), StorageError> {
         let model = self.handle.model();
         back_up_lab(

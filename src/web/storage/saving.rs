@@ -21,7 +21,7 @@ use crate::web::{
     state::{Action, LabHandle},
 };
 
-/// How long deferred writes are batched before they're flushed.
+/// How long to wait after an input before writing the screens, the undo history, or a large lab.
 const FLUSH_DELAY_MILLIS: u32 = 300;
 
 /// A saver and its flush timer, shared by the component and the event listeners.
@@ -53,7 +53,7 @@ struct SavingProps {
     record: OpenedRecord,
 }
 
-/// Renders an invisible component that saves the lab for as long as it's mounted.
+/// Renders an invisible component that keeps the lab saved while the component is mounted.
 pub fn saving(handle: &LabHandle, record: &OpenedRecord) -> Html {
     html! { <Saving handle={handle.clone()} record={record.clone()} /> }
 }
@@ -205,7 +205,7 @@ impl SharedSaver {
             on(&window, "storage", Self::on_storage_event),
         ];
         if let Some(document) = window.document() {
-            // A phone can kill a hidden page without warning, so save now.
+            // A mobile browser can kill a hidden page without warning, so save when it's hidden.
             listeners.push(on(&document, "visibilitychange", |shared, _| {
                 shared.flush();
             }));

@@ -32,7 +32,7 @@ const COMMANDS_PER_PIECE: u64 = 16;
 #[derive(Serialize, Deserialize)]
 struct SavedScreens {
     format: u32,
-    /// The first terminal's screen.
+    /// The first terminal's screen. Any additional terminals are in `other_screens`.
     screen: Screen,
     #[serde(rename = "further", default)]
     other_screens: Vec<(TerminalId, Screen)>,
@@ -63,8 +63,8 @@ impl SavedScreens {
     }
 }
 
-/// Serializes the last lines of each screen, with passwords masked, as the single JSON document
-/// that exported files use.
+/// Serializes the most recent lines of each screen as a single JSON document, for use in an
+/// exported file. Passwords are masked.
 pub fn serialize_screens(screens: &[(TerminalId, Screen)], history: ScreenHistory) -> String {
     saved::write(&SavedScreens {
         history: masked_history(history),
@@ -134,8 +134,8 @@ pub fn save_screens(
     Ok(())
 }
 
-/// Splits a screen's output into pieces of 16 commands and removes all but the newest from the
-/// screen. Returns each removed piece's key and JSON.
+/// Groups a screen's output into pieces of 16 commands each. The newest piece can still change, so
+/// it stays on the screen. The others are removed and returned as `(key, JSON)` pairs.
 fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
     let blocks = screen.take_blocks();
     let mut pieces = blocks.chunk_by(|a, b| a.id / COMMANDS_PER_PIECE == b.id / COMMANDS_PER_PIECE);
@@ -148,8 +148,8 @@ fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
         .collect()
 }
 
-/// Loads a lab's terminal output, given the JSON of its main record. The error is a message for the
-/// learner.
+/// Loads the terminal output for the lab called `name`. `text` is the JSON for the output's main
+/// record. The error is a message for the learner.
 pub fn read_screens(
     storage: &BrowserStorage,
     name: &str,
@@ -183,7 +183,8 @@ pub fn screens_from_tree(
     let mut screens = record.other_screens;
     screens.insert(0, (FIRST_TERMINAL, record.screen));
 
-    // Reject duplicates, or a small record could expand enormously by repeating one piece.
+    // Reject duplicates. Otherwise, a small record could exhaust memory by listing the same piece
+    // many times.
     let repeats_a_terminal = has_duplicates(screens.iter().map(|(id, _)| id.to_string()));
     let repeats_a_piece = record
         .pieces

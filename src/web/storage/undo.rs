@@ -1,4 +1,4 @@
-//! Stores a lab's undo history. This is the least important record, so its size is capped.
+//! Stores a lab's undo history, capping its size to leave room for more important records.
 
 use super::{BrowserStorage, StorageError, chunks::ChunkStore, keys::undo_key};
 use crate::{

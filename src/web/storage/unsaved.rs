@@ -1,4 +1,4 @@
-//! An in-memory fallback for labs that the browser couldn't store. They last until the page closes.
+//! Keeps labs in memory when the browser can't store them. They're lost when the page closes.
 
 use std::cell::RefCell;
 
@@ -15,7 +15,8 @@ pub struct UnsavedLab {
     pub address: LabAddress,
     pub lab: Lab,
     pub screens: Vec<(TerminalId, Screen)>,
-    /// The lab's head record as this tab last read or wrote it.
+    /// The lab's main record as this tab last read or wrote it. When the lab is reopened, this is
+    /// used to detect whether another tab has saved it since.
     pub last_seen_head: Option<String>,
 }
 
@@ -29,12 +30,10 @@ pub fn keep_unsaved(lab: UnsavedLab) {
     UNSAVED.with_borrow_mut(|labs| labs.push(lab));
 }
 
-/// Returns a copy of the in-memory lab at `address`, if there is one.
 pub fn unsaved_lab(address: LabAddress) -> Option<UnsavedLab> {
     UNSAVED.with_borrow(|labs| labs.iter().find(|lab| lab.address == address).cloned())
 }
 
-/// Returns `true` if any lab exists only in memory.
 pub fn has_unsaved() -> bool {
     UNSAVED.with_borrow(|labs| !labs.is_empty())
 }

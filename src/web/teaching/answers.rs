@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// The most drills that can be looked up at once.
+/// The maximum number of drills that can be looked up at once.
 const DRILLS_MAX: usize = 100;
 
 const LEAD: &str = "Choose a drill's level and enter its number to see what's wrong with the \

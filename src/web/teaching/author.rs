@@ -127,7 +127,6 @@ struct VersionProps {
     certificates: Option<Rc<Certificates>>,
 }
 
-/// The outcome of running a lesson's tests.
 struct TestRun {
     /// The [`WatchedFile::revision`] that was tested. The outcome is hidden once the file changes.
     revision: u64,

@@ -122,7 +122,8 @@ async fn verify_files(
     files.borrow_mut().pending += opened.len();
     rerender.force_update();
 
-    // The app fetches the certificates in the background and retries until it has them.
+    // Wait for the HSM certificates. The app keeps retrying the download until it succeeds, so
+    // there's no error to handle here.
     let mut runner = loop {
         let certificates = files.borrow().certificates.clone();
         match certificates {
@@ -188,7 +189,8 @@ fn progress_message(files: &Files) -> String {
     format!("{verified} of {} verified.", view::pluralize(total, "file"))
 }
 
-/// Renders warnings about unreadable files, unverified results, and the class as a whole.
+/// Renders warnings about unreadable files and unverified results, followed by the class report's
+/// remarks.
 fn warning_list(class: &ClassReport, files: &Files) -> Html {
     let mut warnings = files.errors.clone();
     for index in class.included_results() {

@@ -1,7 +1,7 @@
 //! The pages for instructors and lesson authors.
 //!
-//! An overview page creates exam links and leads to the other pages, which verify a class's
-//! results, show the answers to drills, and test custom lessons. [`page`] routes between them.
+//! The overview page creates exam links. From there, an instructor can go on to verify a class's
+//! results, look up the answers to drills, or test a custom lesson. [`page`] does the routing.
 //!
 //! These pages and the lesson loader ([`load_lesson`]) form a chunk that's downloaded on demand.
 //! The rest of the web app must reach them through `deferred`, because a direct call would pull
@@ -37,8 +37,8 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
     }
 }
 
-/// Parses a lesson file. If the file supports two hosts, this returns the version for the host
-/// named in its `host` field.
+/// Parses a lesson file. If the lesson has both Linux and Windows versions, this returns the one
+/// that's named in the file's `host` field.
 ///
 /// # Errors
 ///
@@ -47,13 +47,13 @@ pub fn load_lesson(file_name: &str, text: &str) -> Result<Rc<CustomLesson>, Stri
     load_versions(file_name, text).map(|mut versions| versions.remove(0).custom_lesson)
 }
 
-/// Parses a lesson file into one version per host, starting with the default host.
+/// Parses a lesson file into one version for each host (Linux or Windows) that it supports. The
+/// default host's version comes first.
 fn load_versions(file_name: &str, text: &str) -> Result<Vec<authoring::LessonFile>, String> {
     authoring::load_all(file_name, text)
         .map_err(|error| format!("line {}: {}", error.line, error.message))
 }
 
-/// Returns the URL fragment for an instructor page.
 fn page_hash(page: &str) -> String {
     format!("{}/{page}", addresses::INSTRUCTORS)
 }

@@ -77,8 +77,8 @@ fn link_button(url: &str, label: &str) -> Html {
     group("p", "row", vec![link("button", url, label)])
 }
 
-/// Returns a [`select`] option for each drill level. An option's value is a drill ID without its
-/// number, such as `drill-easy-`.
+/// Returns a `(value, label, is_selected)` option for each drill level, to pass to [`select`]. The
+/// value is a drill ID without its number, such as `drill-easy-`.
 pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, String, bool)> {
     drill::Level::ALL.into_iter().map(move |level| {
         let value = format!("{}-{}-", drill::TEMPLATE, level.name());
@@ -88,7 +88,7 @@ pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, Str
     })
 }
 
-/// A form that builds a link to take a lesson or drill as a timed exam.
+/// A form that generates a link for taking a lesson or drill as a timed exam.
 #[function_component]
 fn ExamLink() -> Html {
     let selected = use_state_eq(|| course::catalog()[0].id.to_owned());

@@ -18,7 +18,7 @@ use crate::{
     web::browser::{self, Worker},
 };
 
-/// How long the worker has to start, or to finish a job.
+/// How long to wait for the worker to start or to finish a job before giving up.
 const WORKER_TIMEOUT_MS: u32 = 60_000;
 
 /// How long a replay may run before it yields to the browser.
@@ -28,7 +28,7 @@ const TIME_SLICE_MICROS: u64 = 50_000;
 /// worker fails or times out.
 type Listener = Rc<RefCell<Option<Box<dyn FnOnce(Option<String>)>>>>;
 
-/// A [`Runner`] for the web app, which cancels the replay if the user navigates to another page.
+/// A [`ReplayRunner`] for the web app. It cancels the replay if the user navigates to another page.
 pub struct BrowserRunner {
     certificates: Rc<Certificates>,
     worker: Option<Worker>,

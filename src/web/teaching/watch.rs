@@ -1,8 +1,8 @@
 //! Watches the lesson file that an author has opened, and updates their lab when the file changes.
 //!
-//! Watching continues on every page of the app. Reloading a changed file requires a file handle,
-//! which only browsers such as Chrome and Edge provide. Without one, the author is asked to open
-//! the file again.
+//! Watching continues when the author goes to another page in the app. Reloading a changed file
+//! requires the File System Access API, which only some browsers (such as Chrome and Edge) support.
+//! In other browsers, the author is asked to open the file again.
 
 use std::{cell::RefCell, rc::Rc, time::Duration};
 
@@ -32,7 +32,7 @@ const FILE_PICKER: &str = "showOpenFilePicker";
 
 /// A lesson file that the author has selected.
 pub enum Source {
-    /// A file from an `<input>` element, which is only a snapshot from when it was selected.
+    /// A file from an `<input>` element. It can't be reloaded after it changes on disk.
     File(web_sys::File),
     /// A `FileSystemFileHandle`, which always provides the file's current contents.
     Handle(JsValue),
@@ -42,7 +42,7 @@ pub enum Source {
 #[derive(Clone)]
 pub struct WatchedFile {
     pub name: String,
-    /// One version of the lesson for each host in the file, or the first error.
+    /// A version of the lesson for each host (Linux or Windows), or the first error in the file.
     pub versions: Result<Rc<[LessonFile]>, String>,
     /// Whether changes to the file are picked up automatically.
     pub auto_reloads: bool,
@@ -53,8 +53,8 @@ pub struct WatchedFile {
 /// A lab that the author opened from the watched file.
 struct AuthorLab {
     address: LabAddress,
-    /// The lesson ID from the file. Editing the file changes `address`, so this ID and `host` are
-    /// used to recognize a new version of the same lesson.
+    /// The lesson ID from the file. Every edit gives the lesson a new `address`, so this ID and
+    /// `host` are used to recognize a new version of the same lesson.
     lesson_id: String,
     host: String,
 }
@@ -74,7 +74,7 @@ thread_local! {
     static STATE: RefCell<State> = RefCell::default();
 }
 
-/// Returns the watched file, and rerenders the component whenever it changes.
+/// Returns the watched file and rerenders the calling component whenever the file changes.
 #[hook]
 pub fn use_watched_file() -> Option<WatchedFile> {
     let rerender = use_force_update();
@@ -97,7 +97,7 @@ async fn call_method(object: &JsValue, name: &str) -> Option<JsValue> {
     JsFuture::from(Promise::resolve(&result)).await.ok()
 }
 
-/// Returns `true` if [`pick_file`] works in this browser.
+/// Returns `true` if the browser has the File System Access API, which [`pick_file`] requires.
 pub fn supports_file_handles() -> bool {
     get_method(&js_sys::global(), FILE_PICKER).is_some()
 }
@@ -250,7 +250,7 @@ pub fn prepare_lab(version: &LessonFile) -> LabAddress {
 
 /// Copies the saved lab at `from` to `to`, switching it to `version` of the lesson.
 ///
-/// Does nothing if `to` already has a saved lab, or if `version` starts from a different world.
+/// Does nothing if `to` already has a saved lab or if `version` has a different starting scenario.
 fn copy_progress(from: LabAddress, to: LabAddress, version: &LessonFile) {
     let old = storage::open_lab(from, None);
     let Some(lab) = old

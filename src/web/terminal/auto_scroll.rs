@@ -1,8 +1,8 @@
 //! Keeps a terminal scrolled to its latest line.
 //!
-//! Auto-scrolling pauses when the learner scrolls up, and resumes when they enter another line. A
-//! reversed flex column would do this without code, but its layout takes most of a frame once the
-//! terminal has 10,000 lines.
+//! Auto-scrolling pauses when the learner scrolls up and resumes when they enter another line. CSS
+//! could do this with `flex-direction: column-reverse`, but that layout takes most of a frame once
+//! the terminal has 10,000 lines.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -13,7 +13,7 @@ use yew::prelude::*;
 /// How far from the bottom, in CSS pixels, the learner can scroll before auto-scrolling pauses.
 const PAUSE_DISTANCE: i32 = 120;
 
-/// The values that a terminal needs to wire up auto-scrolling.
+/// The state and callbacks that `use_auto_scroll` returns for a terminal to use in its markup.
 pub struct AutoScroll {
     /// The reference to attach to the scrolling element.
     pub scroller: NodeRef,
@@ -27,8 +27,8 @@ pub struct AutoScroll {
 
 struct ScrollState {
     is_following: Cell<bool>,
-    /// The scrolling element's heights when they were last recorded. Browsers also fire `scroll`
-    /// when the heights change, which shouldn't be mistaken for the learner scrolling up.
+    /// The most recently recorded content and viewport heights. Browsers also fire `scroll` when
+    /// these change, so they're used to tell a resize apart from the learner scrolling up.
     heights: Cell<Heights>,
 }
 

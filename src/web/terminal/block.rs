@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use crate::view::Block;
 
-/// The maximum number of lines in a block that's rendered with a styled element per line. A longer
-/// block's output is rendered as plain text.
+/// If a block has more lines than this, its output is rendered as plain text instead of as one
+/// styled element per line.
 pub const MAX_STYLED_LINES: usize = 1_000;
 
 /// Long output is split into segments of this many lines, which the browser lays out on demand.
@@ -17,7 +17,8 @@ const SEGMENT_LINES: usize = 1_000;
 #[derive(Clone, Properties)]
 pub struct BlockProps {
     pub block: Rc<Block>,
-    /// Whether this is the screen's last block. If so, `PromptLine` renders its final line instead.
+    /// Whether this is the screen's last block. If so, its final line is unfinished, and
+    /// `PromptLine` renders that line in front of the prompt.
     pub is_last: bool,
 }
 
@@ -39,7 +40,7 @@ pub fn BlockView(BlockProps { block, is_last }: &BlockProps) -> Html {
         return Html::default();
     }
 
-    // In a long block, only the first line, which has the command, keeps its styling.
+    // In a long block, only the first line (the prompt and command) keeps its styling.
     let (styled, unstyled) = if lines.len() > MAX_STYLED_LINES {
         lines.split_at(1)
     } else {
@@ -50,7 +51,8 @@ pub fn BlockView(BlockProps { block, is_last }: &BlockProps) -> Html {
         .enumerate()
         .map(|(index, line)| styled_line(index, line, index + 1 == lines.len()));
 
-    // Yew uses keys only if every sibling has one, so the lines get their own fragment.
+    // Yew ignores `key` attributes unless every sibling has one, so the keyed lines go in their own
+    // fragment.
     html! {
         <div class="block" role="group" aria-label={format!("Command {}", block.id + 1)}>
             <>{ for styled_lines }</>

@@ -24,7 +24,8 @@ pub fn complete(line: &str, candidates: Vec<String>) -> Option<Completion> {
         });
     }
 
-    // The common prefix can differ from the typed word in case, so use it only if it's longer.
+    // Matching can be case-insensitive, so the candidates' common prefix may be shorter than the
+    // typed word. Replace the word only if that makes it longer.
     let completed = if prefix.len() > word.len() {
         prefix
     } else {

@@ -40,7 +40,7 @@ pub fn apply(input: &HtmlInputElement, edit: Edit) {
     place_caret(input, new_caret);
 }
 
-/// Replaces the whole line and moves the caret to the end.
+/// Replaces the input's text and moves the caret to the end.
 pub fn set_line(input: &HtmlInputElement, text: &str) {
     browser::set_input_value(input, text);
     place_caret(input, text.encode_utf16().count());

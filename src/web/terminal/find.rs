@@ -19,7 +19,6 @@ const MAX_MATCHES: usize = 2_000;
 /// The value of `NodeFilter.SHOW_TEXT`, which limits a tree walker to text nodes.
 const SHOW_TEXT: u32 = 4;
 
-/// Which search match to jump to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Target {
     Newest,
@@ -37,7 +36,6 @@ pub fn search_field_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-find")
 }
 
-/// Renders the search bar for the terminal that `handle` refers to.
 pub fn search_bar(handle: &LabHandle, on_close: Callback<()>) -> Html {
     html! { <SearchBar handle={handle.clone()} {on_close} /> }
 }
@@ -209,7 +207,8 @@ fn scroll_to_center(range: &Range) {
     scroller.set_scroll_top(scroller.scroll_top().saturating_add(distance as i32));
 }
 
-/// Replaces the highlights that the style sheet uses for all matches and for the current one.
+/// Highlights every range in `matches` and gives `current` a separate style. Any previous
+/// highlights are cleared.
 fn highlight_matches(matches: &[Range], current: Option<&Range>) {
     // This fails if the browser doesn't support highlights, which is harmless.
     if set_highlight("found", matches.iter()).is_ok() {

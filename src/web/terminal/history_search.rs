@@ -9,7 +9,6 @@ use yew::prelude::*;
 use super::editing;
 use crate::web::state::LabHandle;
 
-/// The state of a history search that's in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HistorySearch {
     pub query: String,
@@ -22,9 +21,9 @@ pub struct HistorySearch {
 /// Handles the keys that control a history search. Returns `true` if the key was consumed.
 ///
 /// - Ctrl-R starts a search or moves to an older match.
-/// - Enter and Tab put the match on the line.
-/// - Escape and Ctrl-G cancel the search and restore the original line. So do the up and down
-///   arrows, which then browse the history as usual.
+/// - Enter and Tab put the matching command in the input.
+/// - Escape and Ctrl-G cancel the search and restore the original line.
+/// - The up and down arrows cancel the search and then browse the history as usual.
 /// - Ctrl-C and Ctrl-D end the search and then have their usual effect.
 pub fn handle_search_key(
     handle: &LabHandle,

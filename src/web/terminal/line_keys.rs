@@ -81,7 +81,7 @@ fn expects_single_key(handle: &LabHandle) -> bool {
         .is_some_and(|prompt| prompt.kind == PromptKind::Key)
 }
 
-/// Translates a navigation key into the equivalent pager command.
+/// Maps a `KeyboardEvent.key` value to the equivalent `less` command, such as `j` for `ArrowDown`.
 fn pager_key(name: &str) -> Option<&'static str> {
     Some(match name {
         "ArrowDown" => "j",
@@ -108,7 +108,8 @@ pub fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
     }
 }
 
-/// Returns the action bound to a key. Returns `None` during IME composition.
+/// Returns the action bound to a key, or `None` if the browser should handle the key. All keys are
+/// left to the browser during input method (IME) composition.
 fn bound_action(event: &KeyboardEvent, input: &HtmlInputElement) -> Option<KeyAction> {
     if event.is_composing() || event.alt_key() || event.meta_key() {
         return None;
@@ -154,7 +155,8 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
         }
         KeyAction::EndOfInput if input.value().is_empty() => handle.input(Input::EndOfInput),
         KeyAction::ClearScreen => handle.dispatch(Action::ClearScreen),
-        // History is disabled at a password prompt so that a password can't end up in it.
+        // Disable history at a password prompt. Browsing the history saves the current line as a
+        // draft, which would expose a partially typed password.
         KeyAction::PreviousCommand if !is_masked => {
             handle.dispatch(Action::RecallOlder(input.value()));
         }
@@ -167,15 +169,14 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
     }
 }
 
-/// Clears the input and returns the line that it contained.
 fn take_line(input: &HtmlInputElement) -> String {
     let line = input.value();
     browser::set_input_value(input, "");
     line
 }
 
-/// Returns the line's completion, or `None` if the line is blank, assistance is off, or nothing
-/// matches.
+/// Completes the last word in the input. Returns `None` if the line is blank, tab completion is
+/// turned off in Settings, or nothing matches.
 fn complete_line(handle: &LabHandle, input: &HtmlInputElement) -> Option<Completion> {
     let line = input.value();
     if line.trim().is_empty() || handle.settings().is("assist", "off") {

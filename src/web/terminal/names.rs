@@ -1,5 +1,5 @@
-//! A terminal's accessible names and element IDs. External tools depend on these, so don't change
-//! them.
+//! Builds a terminal's accessible names and element IDs. Users' tests and scripts can rely on the
+//! accessible names (see `docs/stable-names.md`), so don't change them.
 
 use crate::lab::{FIRST_TERMINAL, TerminalId};
 

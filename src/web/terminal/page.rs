@@ -1,4 +1,5 @@
-//! Renders the scrollback one page of blocks at a time.
+//! Renders the scrollback. Each command and its output form a block, and consecutive blocks are
+//! grouped into pages.
 //!
 //! Recent pages have styled elements for each line. Older pages become plain text, so that the
 //! number of elements doesn't keep growing with every command.

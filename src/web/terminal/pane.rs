@@ -25,8 +25,8 @@ use crate::{
 /// Hidden terminals stay mounted so that they keep their state, such as a partially typed line.
 pub fn terminals(handle: &LabHandle) -> Html {
     let model = handle.model();
-    // Yew uses keys only if every sibling has one, so the terminals get their own list. Otherwise,
-    // a new terminal could reuse the elements of a closed one.
+    // Yew ignores `key` attributes unless every sibling has one, so the terminals go in their own
+    // list. Without keys, a new terminal could reuse a closed terminal's elements.
     let panes: Html = model
         .terminals()
         .iter()
@@ -120,8 +120,8 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
     }
 }
 
-/// Returns a click handler that focuses the prompt, or opens the plain text dialog if the click was
-/// on a long block's button.
+/// Returns the click handler for a terminal's output. Clicking the button above long output opens
+/// the plain text dialog, and clicking anywhere else focuses the prompt.
 ///
 /// Focus doesn't move while text is selected, because that would clear the selection. Focusing
 /// doesn't scroll either, so both clicks of a double-click land on the same word.
@@ -167,8 +167,8 @@ fn truncation_notice() -> String {
 
 /// Returns the message that screen readers announce when output is too long to read aloud.
 ///
-/// The message includes the command's number, because a live region is announced only when its text
-/// changes.
+/// The message includes the command's number so that it differs from the previous message. Screen
+/// readers announce a live region only when its text changes.
 fn long_output_announcement(handle: &LabHandle) -> String {
     match handle.terminal().screen.last() {
         Some(last) if last.visible_lines().len() > MAX_STYLED_LINES => {

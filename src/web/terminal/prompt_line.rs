@@ -114,7 +114,7 @@ fn use_input_effects(handle: &LabHandle, input: &NodeRef, is_masked: bool, is_vi
         }
     });
 
-    // On a wide screen, focus the terminal when it becomes visible.
+    // Focus the terminal when it becomes visible, but only in the wide layout.
     use_effect_with(
         (handle.terminal_id(), is_visible),
         |&(terminal, is_visible)| {
@@ -124,7 +124,8 @@ fn use_input_effects(handle: &LabHandle, input: &NodeRef, is_masked: bool, is_vi
         },
     );
 
-    // Apply each new request to fill the input, such as a command recalled from the history.
+    // Fill the input whenever the model asks to, such as when a command is recalled from the
+    // history. A request number of 0 means that there hasn't been a request yet.
     let request = handle.terminal().fill().clone();
     use_effect_with((request, input.clone()), |(request, input)| {
         if request.number > 0
@@ -163,8 +164,8 @@ fn on_input(
     })
 }
 
-/// If the typed line is too long for the input, shows a copy that wraps onto multiple lines,
-/// including the caret or selection.
+/// An `<input>` can't wrap, so if the typed line doesn't fit, this shows a wrapped copy of the line
+/// with the same caret position or selection.
 ///
 /// The copy also appears if the line has bidirectional formatting characters, which it shows as
 /// escape codes. It never appears for a password.
@@ -176,8 +177,8 @@ fn update_wrapped_line(event: &Event) {
         return;
     };
 
-    // Hide the copy first so that the input is measured at its normal width. Setting an attribute
-    // fails only if its name is invalid.
+    // Hide the copy first so that the input is measured at its normal width. The result can be
+    // ignored, because `set_attribute` fails only for an invalid attribute name.
     _ = wrapped.set_attribute("hidden", "");
     let has_bidi_controls = matches!(escape_bidi(&input.value()), Cow::Owned(_));
     let needs_copy = (has_bidi_controls || input.scroll_width() > input.client_width())
@@ -199,7 +200,6 @@ fn update_wrapped_line(event: &Event) {
     }
 }
 
-/// Returns the message to show below the prompt while `count` lines are queued.
 fn queue_status(count: usize) -> String {
     match count {
         0 => String::new(),

@@ -15,7 +15,7 @@ use crate::{
     },
 };
 
-/// The values of the terminal text size setting, in ascending order.
+/// The choices for the terminal's text size, as percentages in ascending order.
 const TEXT_SIZES: [&str; 5] = ["85", "100", "115", "135", "160"];
 
 /// Renders the toolbar.
@@ -27,7 +27,7 @@ pub fn toolbar(
     on_search: &Callback<()>,
     previous_view: &mut &'static str,
 ) -> Html {
-    // Yew uses keys only if every sibling has one, so the tabs get their own list.
+    // Yew ignores `key` attributes unless every sibling has one, so the tabs go in their own list.
     let tabs: Html = handle
         .model()
         .terminals()
@@ -147,7 +147,7 @@ fn view_toggles(handle: &LabHandle, previous_view: &mut &'static str) -> [Html; 
     ]
 }
 
-/// Returns the value of the `view` setting that shows the given panes next to the terminal.
+/// Returns the `view` setting's value for the given lesson pane and cluster panel visibility.
 const fn view_with_panes(lesson: bool, cluster: bool) -> &'static str {
     match (lesson, cluster) {
         (true, true) => "all",
@@ -179,7 +179,7 @@ fn view_toggle(
     }
 }
 
-/// Renders a button that changes the text size in every terminal by `step` sizes.
+/// Renders a button that makes every terminal's text larger (`step` is 1) or smaller (-1).
 fn text_size_button(
     handle: &LabHandle,
     label: &'static str,

@@ -68,7 +68,6 @@ pub fn touch_row(handle: &LabHandle) -> Html {
     }
 }
 
-/// Simulates a keystroke in the terminal's input.
 fn press(terminal: TerminalId, stroke: &Stroke) {
     let Some(input) =
         browser::element_as::<HtmlInputElement>(&browser::terminal_input_id(terminal))
