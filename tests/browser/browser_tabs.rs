@@ -1,4 +1,4 @@
-//! Saving a lab that's open in two browser tabs, doesn't fit in storage, or is very large.
+//! Tests saving when a lab is open in two browser tabs, doesn't fit in storage, or is very large.
 //!
 //! In each case, the app must avoid losing work and warn the learner when it can't save.
 
@@ -15,7 +15,8 @@ const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
 const LESSON: &str = "#/lesson/activate-linux";
 const LESSON_LAB: &str = "hsm-dojo.1.lab.activate-linux";
 
-/// Returns the given recovery copy of [`LAB`] from a conflict between tabs. `number` starts at 1.
+/// Reads a recovery copy of [`LAB`] that was made after a conflict between tabs. Copies are
+/// numbered from 1.
 fn recovery_copy(number: u32) -> Option<String> {
     read_record(&format!("hsm-dojo.aside.{LAB}.{number}.tabs"))
 }

@@ -36,7 +36,8 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
     page.submit("pwd").await;
     let (result, _) = download_result(&page, ID, "Ann").await;
 
-    // Each attempt's hint count, command count, and whether its recording starts with a gap.
+    // Reduce each attempt to its hint count, its command count, and whether inputs are missing from
+    // the start of its recording.
     let summarize = |entry: &hsm_dojo::results::AttemptEntry| {
         (
             entry.claim.hints,

@@ -1,6 +1,7 @@
 //! Exporting and importing saved work.
 //!
-//! An exported file imports without losing anything, and a failed import changes nothing.
+//! Importing an exported file must restore all of its data, and a failed import must leave storage
+//! unchanged.
 
 use hsm_dojo::web::{addresses::SANDBOX, settings, storage};
 use js_sys::{Array, Function, Reflect};
@@ -56,7 +57,7 @@ async fn capture_download(page: &TestPage, button: &str) -> (String, String) {
     (name, text)
 }
 
-/// Imports `text` as a file named `chosen.json`, and waits for the status message to change.
+/// Imports `text` as a file named `chosen.json` and waits for the status message to change.
 async fn import_file(page: &TestPage, text: &str) {
     let file = File::new_with_str_sequence(&Array::of1(&text.into()), "chosen.json").unwrap();
     let data = DataTransfer::new().unwrap();

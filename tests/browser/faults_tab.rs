@@ -20,12 +20,11 @@ fn dropdown_selector(dropdown: &str, address: &str) -> String {
     format!("select[aria-label='{dropdown}, {address}']")
 }
 
-/// Returns the text of the selected option in one of an HSM's dropdowns.
 fn selected_option(page: &TestPage, dropdown: &str, address: &str) -> String {
     page.text(&(dropdown_selector(dropdown, address) + " option:checked"))
 }
 
-/// Selects the option with the given text in one of an HSM's dropdowns.
+/// Selects the option labeled `text` in a dropdown for the HSM whose IP address is `address`.
 async fn select_option(page: &TestPage, dropdown: &str, address: &str, text: &str) {
     let field = page.get(&dropdown_selector(dropdown, address));
     let options = field.query_selector_all("option").unwrap();
@@ -96,7 +95,7 @@ async fn diagram_shows_unreachable_hsm() {
     );
 
     page.click("Faults").await;
-    // Scheduling a one-time fault doesn't clear the ongoing one.
+    // Scheduling a one-time fault doesn't make an unreachable HSM reachable again.
     select_option(
         &page,
         "Condition",

@@ -55,7 +55,7 @@ async fn edit_file(page: &TestPage, name: &str) {
     assert_eq!(focused_id(), "file-text");
 }
 
-/// Runs a command such as `vi notes`, and waits for the editor to take the focus.
+/// Runs a command such as `vi notes` and waits for the editor to receive focus.
 async fn launch_editor(page: &TestPage, line: &str) {
     page.set_input(line);
     page.press_key("Enter");

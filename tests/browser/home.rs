@@ -10,7 +10,6 @@ use web_sys::Element;
 
 use crate::support::{TestPage, assert_contains, set_field, wait_for_render};
 
-/// Returns the `href` of each element under `parent` that matches `selector`.
 fn links(parent: &Element, selector: &str) -> Vec<String> {
     let elements = parent.query_selector_all(selector).unwrap();
     let href = |index| {

@@ -34,13 +34,14 @@ const MOCK_WORKER: &str = "return class extends EventTarget {
 /// Part of the notice that appears while a command is waiting on a failed worker.
 const WORKER_FAILED_NOTICE: &str = "This command needs HSM Dojo's cryptography module";
 
-/// A guard that mocks web workers and timers of one second or longer until it's dropped.
+/// A guard that mocks web workers until it's dropped. It also intercepts timers of one second or
+/// longer, so that tests can trigger timeouts and restarts without waiting.
 struct MockWorkers {
     /// Every worker that the app has started, oldest first.
     list: Array,
     /// Callbacks for timers of one second or longer. They run only on [`Self::fire_timers`].
     timers: Array,
-    /// The element that gives the app the worker's URL.
+    /// A `<script>` element whose `data-worker` attribute gives the app the worker's URL.
     script: Element,
     _overrides: [Override; 3],
 }
@@ -128,7 +129,7 @@ impl MockWorkers {
         self.dispatch("message", &saved::write(&output));
     }
 
-    /// Runs jobs and sends their output until the terminal shows a prompt.
+    /// Acts as the worker, running each job and returning its output, until the command finishes.
     async fn run_jobs(&self, page: &TestPage) {
         while !page.is_ready() {
             let job = self.take_job().await;
@@ -137,7 +138,6 @@ impl MockWorkers {
         }
     }
 
-    /// Fires every pending timer of one second or longer.
     fn fire_timers(&self) {
         let timers = self.timers.slice(0, self.timers.length());
         self.timers.set_length(0);

@@ -186,7 +186,7 @@ async fn supports_undo_redo_and_starting_over() {
     assert_contains(&page.text(".hsm"), "logged in");
 }
 
-/// Opens a lesson with delays turned off, so that demonstrations enter a whole line at a time.
+/// Opens a lesson with delays turned off, so that **Show me** types a whole line at a time.
 async fn open_without_delays(address: &str) -> TestPage {
     TestPage::with_record(address, "hsm-dojo.1.settings", "waiting=none").await
 }

@@ -31,7 +31,8 @@ fn saved_lab() -> String {
 /// [`wait_for_request`] can detect the request.
 const PENDING_RESPONSE: &str = "new Promise(() => { window.asked = true; })";
 
-/// Waits until the app calls a `fetch` mocked with [`PENDING_RESPONSE`]. Resets `window.asked`.
+/// Waits until the app calls a `fetch` mocked with [`PENDING_RESPONSE`], then clears `window.asked`
+/// so that the next request can be detected too.
 async fn wait_for_request() {
     let was_requested = || js_sys::eval("window.asked").unwrap().is_truthy();
     wait_until("a request", was_requested).await;
@@ -61,12 +62,13 @@ async fn reopen_lesson(page: &TestPage, response: &str) -> Override {
 
 #[wasm_bindgen_test]
 async fn failed_fetch_shows_reason_and_can_be_retried() {
-    // Clear storage from the home page, because `TestPage::fresh` would wait for the lesson.
+    // Clear storage by opening the home page. Calling `TestPage::fresh` with the lesson's address
+    // would fetch the lesson before the test could mock the response.
     TestPage::fresh(HOME).await.close().await;
     local_storage().set_item(LAB, &saved_lab()).unwrap();
     let before = all_records();
 
-    // The request is pending.
+    // While the request is pending, the page shows only a loading message.
     let pending = mock_fetch(PENDING_RESPONSE);
     let page = TestPage::mount(LESSON).await;
     wait_for_request().await;
@@ -79,7 +81,7 @@ async fn failed_fetch_shows_reason_and_can_be_retried() {
     );
     drop(pending);
 
-    // The network is down.
+    // A network failure shows an error with a retry button.
     let offline = reopen_lesson(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
     wait_for_alert(
         &page,
@@ -99,7 +101,7 @@ async fn failed_fetch_shows_reason_and_can_be_retried() {
     );
     drop(offline);
 
-    // The server responds, but not with the expected lesson.
+    // If the server sends anything but the expected lesson, the page suggests reloading instead.
     for (response, status) in [
         (
             "Promise.resolve(new Response('gone', { status: 404 }))",

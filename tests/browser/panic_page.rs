@@ -1,4 +1,4 @@
-//! The crash page, and its link that moves a lab to a recovery copy so the learner can start over.
+//! The crash page, including the link that moves a crashed lab to a recovery copy and starts over.
 
 use hsm_dojo::web::{
     addresses::Route,

@@ -75,7 +75,6 @@ impl Launch {
         Reflect::get(&self.api, &"data".into()).unwrap()
     }
 
-    /// Returns the value of a SCORM data element, or an empty string if it isn't set.
     fn value(&self, name: &str) -> String {
         Reflect::get(&self.data(), &name.into())
             .unwrap()
@@ -107,9 +106,9 @@ impl Launch {
     }
 }
 
-/// Clears the browser's saved data and returns empty platform data.
+/// Clears the browser's saved data. Returns an empty `data` object to pass to `Launch::new`.
 async fn reset_browser() -> JsValue {
-    // A page saves when it's dropped, so let the previous test's page finish first.
+    // Let the previous test's page finish saving first, or it could write to the cleared storage.
     wait_for_render().await;
     local_storage().clear().unwrap();
     drop_unsaved();
@@ -285,7 +284,8 @@ async fn unreadable_suspend_data_is_not_overwritten() {
 
 #[wasm_bindgen_test]
 async fn unsent_progress_is_reported_on_next_launch() {
-    // A standard notice always mentions the platform once, so a second mention must be a warning.
+    // Every launch shows a notice that mentions the platform, so a second mention means that
+    // there's also a warning.
     let has_warning =
         |launch: &Launch| launch.page.notes().matches("learning platform").count() > 1;
     for failure in ["throw", "Get", "Set", "Commit"] {

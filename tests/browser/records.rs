@@ -20,7 +20,7 @@ use crate::support::{
 const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
 const SCREEN: &str = "hsm-dojo.1.screen.sandbox.activation.linux";
 
-/// Returns a recovery copy of the record at `key`. Numbers start at 1.
+/// Reads a recovery copy of the record under `key`. Copies are numbered from 1.
 fn recovery_copy(key: &str, number: u32) -> Option<String> {
     read_record(&format!("hsm-dojo.aside.{key}.{number}"))
 }

@@ -27,7 +27,7 @@ const LOG_PREFIX: &str = "hsm-dojo.1.log.";
 const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
 
 async fn reset_storage() {
-    // A page saves when it's dropped, so let the previous test's page finish first.
+    // Let the previous test's page finish saving first, or it could write to the cleared storage.
     wait_for_render().await;
     local_storage().clear().unwrap();
 }
@@ -144,8 +144,8 @@ async fn save_size_does_not_grow_with_session_length() {
     let mut headless = HeadlessLab::start();
     let mut written = Vec::new();
 
-    // Compare a short session with one of over 2,000 commands. They differ by a whole number of
-    // chunks, so both have the same number of audit records and commands left over after chunking.
+    // Compare a short session with one of over 2,000 commands. Their lengths differ by a whole
+    // number of chunks, so the data that doesn't yet fill a chunk is the same size in both.
     for commands in [10, 10 + 32 * CHUNK_EVENTS] {
         headless.run_commands_up_to(commands);
         headless.save();

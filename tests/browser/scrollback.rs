@@ -16,7 +16,6 @@ use yew::Reducible;
 
 use crate::support::{CMU, TestPage, document, wait_for_render, wait_until};
 
-/// Pastes commands into the terminal and waits for all of them to finish.
 async fn paste_and_wait(page: &TestPage, lines: &str) {
     page.paste(lines);
     wait_for_render().await;
@@ -115,7 +114,7 @@ impl HeadlessLab {
         self.0 = self.0.clone().reduce(timed);
     }
 
-    /// Submits a line and wakes the lab until no timers are pending.
+    /// Submits a line and runs it to completion, firing each timer immediately.
     fn run(&mut self, line: &str) {
         self.dispatch(Action::Submit(vec![line.to_owned()]));
         while self.0.micros_to_wake().is_some() {

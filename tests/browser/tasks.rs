@@ -71,7 +71,7 @@ async fn task_keeps_learners_work_and_hides_authors_history() {
     assert_eq!(read_record(LAB), learners_lab);
     page.close().await;
 
-    // In a browser that has never seen the task, importing the lab brings the task with it.
+    // The exported lab includes its task, so it can be imported in a browser that lacks the task.
     let page = TestPage::fresh(&format!("#/lesson/{id}")).await;
     assert_eq!(page.text("h1"), "Task not found in this browser");
 

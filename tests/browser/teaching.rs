@@ -13,7 +13,7 @@ use crate::support::{
 
 const CONNECT: &str = "Connect to the client instance";
 
-/// Runs `lines` in CMU in the users lesson, and returns the result file for the learner `name`.
+/// Opens the `users` lesson, runs `lines` in CMU, and returns a result file for the learner `name`.
 async fn result_file_for(name: &str, lines: &[&str]) -> String {
     let page = TestPage::fresh("#/lesson/users").await;
     page.click(CONNECT).await;

@@ -20,7 +20,6 @@ fn labeled_input(page: &TestPage, name: &str) -> HtmlInputElement {
         .unwrap()
 }
 
-/// Enters a line in the second terminal and waits for its next prompt.
 async fn submit_in_second(page: &TestPage, line: &str) {
     let input = labeled_input(page, "Terminal 2 input");
     enter_line(&input, line);

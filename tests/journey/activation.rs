@@ -123,7 +123,7 @@ pub fn reload_and_check(page: &Page) {
 }
 
 /// Asserts that the output exactly matches the full transcript and contains AWS's documented lines
-/// in order. Pass the passwords as they should appear on screen: after a reload, they're masked.
+/// in order. Pass each password as it should appear on screen, which is `MASK` after a reload.
 pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_password: &str) {
     let command_line = format!("{}{}", lesson.instance_prompt, lesson.cmu_command);
     let gap = lesson.prompt_gap;

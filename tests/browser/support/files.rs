@@ -36,7 +36,8 @@ pub fn choose_files(page: &TestPage, files: &[(&str, &str)]) {
     run_js(body, &[&page.get("main input[type=file]"), &files]);
 }
 
-/// Opens the result page of exercise `id` and downloads the result as the learner `name`.
+/// Opens the result page for exercise `id`, enters `name` as the learner's name, and downloads the
+/// result.
 ///
 /// Returns the parsed result and the file's raw contents.
 pub async fn download_result(page: &TestPage, id: &str, name: &str) -> (ResultFile, String) {

@@ -1,4 +1,4 @@
-//! Serves the built-in lessons to the app in place of a web server.
+//! Serves the built-in lessons through a mock `fetch`, so that the tests don't need a web server.
 
 use hsm_dojo::course::Exercise;
 use js_sys::{Object, Reflect};

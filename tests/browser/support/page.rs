@@ -37,7 +37,7 @@ impl TestPage {
 
     /// Clears local storage, stores `text` under `key` unless `key` is empty, and opens `address`.
     pub async fn with_record(address: &str, key: &str, text: &str) -> Self {
-        // A page saves when it's dropped, so let the previous test's page finish first.
+        // Let the previous test's page finish saving, or it could write to the cleared storage.
         wait_for_render().await;
         local_storage().clear().unwrap();
         storage::drop_unsaved();
@@ -102,18 +102,18 @@ impl TestPage {
         wait_for_render().await;
     }
 
-    /// Returns the first element that matches `selector`, if any.
     pub fn find(&self, selector: &str) -> Option<Element> {
         self.root.query_selector(selector).unwrap()
     }
 
-    /// Returns the first element that matches `selector`, and panics if there isn't one.
+    /// Returns the first element that matches `selector`. Panics if there isn't one.
     pub fn get(&self, selector: &str) -> Element {
         self.find(selector)
             .unwrap_or_else(|| panic!("no element matches {selector}"))
     }
 
-    /// Counts the `h1` headings, ignoring the `.fallback-heading` used when a pane is hidden.
+    /// Counts the `h1` headings, except for the `.fallback-heading` that stands in for the title
+    /// while the lesson pane is hidden.
     pub fn h1_count(&self) -> u32 {
         self.root
             .query_selector_all("h1:not(.fallback-heading)")
@@ -121,7 +121,6 @@ impl TestPage {
             .length()
     }
 
-    /// Returns the text content of the first element that matches `selector`.
     pub fn text(&self, selector: &str) -> String {
         self.get(selector).text_content().unwrap_or_default()
     }
@@ -131,7 +130,7 @@ impl TestPage {
         find_button(&self.root, text)
     }
 
-    /// Clicks the first button whose text is exactly `text`, and waits for the page to render.
+    /// Clicks the first button whose text is exactly `text`, then waits for the page to render.
     pub async fn click(&self, text: &str) {
         self.button(text)
             .unwrap_or_else(|| panic!("no button {text}"))
@@ -139,14 +138,14 @@ impl TestPage {
         wait_for_render().await;
     }
 
-    /// Like [`Self::click`], but looks only in the cluster panel's tab `id`, such as `audit`.
+    /// Like [`Self::click`], but searches only one tab of the cluster panel. `id` identifies the
+    /// tab, such as `audit`.
     pub async fn click_in_panel(&self, id: &str, text: &str) {
         let panel = self.get(&format!("#panel-{id}"));
         find_button(&panel, text).unwrap().click();
         wait_for_render().await;
     }
 
-    /// Clicks the first element that matches `selector`, and waits for the page to render.
     pub async fn click_element(&self, selector: &str) {
         self.get(selector)
             .dyn_into::<HtmlElement>()
@@ -155,12 +154,11 @@ impl TestPage {
         wait_for_render().await;
     }
 
-    /// Clicks the element whose `aria-label` is `label`, and waits for the page to render.
+    /// Clicks the element whose `aria-label` is `label`, then waits for the page to render.
     pub async fn click_labeled(&self, label: &str) {
         self.click_element(&format!("[aria-label='{label}']")).await;
     }
 
-    /// Returns the terminal's input field.
     pub fn input(&self) -> HtmlInputElement {
         self.get("[aria-label='Terminal input']")
             .dyn_into()

@@ -1,4 +1,4 @@
-//! Reads local storage, and simulates other tabs and a full quota.
+//! Helpers that read local storage and simulate writes from other tabs or an exceeded quota.
 
 use js_sys::{Function, Reflect};
 use wasm_bindgen::JsValue;
@@ -10,7 +10,6 @@ pub fn local_storage() -> Storage {
     window().local_storage().unwrap().unwrap()
 }
 
-/// Returns the value that local storage has for `key`, if any.
 pub fn read_record(key: &str) -> Option<String> {
     local_storage().get_item(key).unwrap()
 }
