@@ -42,7 +42,8 @@ fn steps_are_announced_on_a_phone() {
     );
 }
 
-/// The terminal converts old output to plain text, which must not be announced a second time.
+/// The terminal collapses old output into plain text blocks. That changes the DOM, but it must not
+/// make a screen reader announce the output again.
 #[test]
 fn long_session_is_announced_once() {
     let page = Page::open("#/sandbox?preset=single");
@@ -129,7 +130,6 @@ fn nonblank_lines(text: &str) -> Vec<&str> {
         .collect()
 }
 
-/// Connects to the client instance and completes every step with real keystrokes.
 fn complete_lesson(page: &Page, lesson: &Lesson) {
     page.click(CONNECT_BUTTON);
     page.await_prompt(lesson.instance_prompt);
@@ -146,7 +146,6 @@ fn record_announcements(page: &Page, action: impl FnOnce(&Page)) -> Vec<Announce
     page.eval("window.announced")
 }
 
-/// Returns the text of each announcement that came from `region`.
 fn announced_in<'a>(announcements: &'a [Announcement], region: &str) -> Vec<&'a str> {
     announcements
         .iter()

@@ -112,8 +112,8 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
 
     let final_records = page.records();
     for (&key, text) in &corrupted {
-        // An attempt's key is never reused, so a corrupt attempt can stay where it is. Any other
-        // corrupt record must move to a recovery copy.
+        // The app never writes to an old attempt's storage key, so a corrupt attempt can stay where
+        // it is. Any other corrupt record would be overwritten, so it must move to a recovery copy.
         let keeps_key = key.starts_with("hsm-dojo.1.attempt.");
         let is_preserved = final_records
             .iter()
@@ -352,7 +352,6 @@ fn open_lesson() -> Page {
     page
 }
 
-/// Presses Ctrl-C, and waits for the terminal to echo `^C` and show `prompt`.
 #[track_caller]
 fn interrupt(page: &Page, prompt: &str) {
     let interrupt_count = || page.output().matches("^C").count();
@@ -363,7 +362,6 @@ fn interrupt(page: &Page, prompt: &str) {
     page.await_prompt(prompt);
 }
 
-/// Presses Ctrl-D, and waits for the terminal to respond and show `prompt`.
 #[track_caller]
 fn end_input(page: &Page, prompt: &str) {
     let before = page.output();

@@ -29,7 +29,7 @@ pub fn enter_server_mode(page: &Page) {
     page.run("server 0", SERVER_PROMPT);
 }
 
-/// Repeats `getCert` until it succeeds.
+/// Repeats `getCert` until it succeeds. The command fails until the app has loaded `assets.pem`.
 pub fn get_cert_with_retries(page: &Page) {
     page.wait_until("getCert to succeed", || {
         page.run(GET_CERT, SERVER_PROMPT);

@@ -27,8 +27,8 @@ fn activate_with_cloudhsm_cli_on_windows() {
     );
 }
 
-/// Activates the cluster and logs in with the new password, then checks that the password wasn't
-/// stored.
+/// Activates the cluster and logs in with the new password, then checks that the password doesn't
+/// appear in browser storage. `start_cli` is the command line that starts CloudHSM CLI on `host`.
 fn activate(host: &str, shell_prompt: &str, start_cli: &str) {
     let page = Page::open(&format!("#/sandbox?preset=activation&host={host}"));
     page.await_prompt(shell_prompt);
@@ -76,7 +76,6 @@ fn activate(host: &str, shell_prompt: &str, start_cli: &str) {
     page.assert_no_errors();
 }
 
-/// Reloads the page and checks that the prompt and output are restored.
 fn reload_and_check(page: &Page, prompt: &str) {
     let output = page.output();
     page.reload();

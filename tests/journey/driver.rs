@@ -20,13 +20,13 @@ use tempfile::TempDir;
 use thirtyfour::{Capabilities, WebDriver};
 use tokio::runtime::{Builder, Runtime};
 
-/// Controls access to the test machine. Browsers normally hold a read lock and run in parallel.
-/// Timing-sensitive work takes the write lock so that it runs alone.
+/// Keeps other browsers from competing with a timing-sensitive test for the CPU. Most tests hold a
+/// read lock and run in parallel. A timing-sensitive test takes the write lock and runs alone.
 static MACHINE_LOCK: RwLock<()> = RwLock::new(());
 
-/// How many times to try connecting to a driver that doesn't report when it's listening.
+/// How many times to try connecting to a newly started driver before giving up.
 const CONNECT_ATTEMPTS_MAX: usize = 2_000;
-/// How many times to launch a program that keeps exiting before it's ready.
+/// How many times to launch a driver or virtual display that exits during startup.
 const LAUNCH_ATTEMPTS_MAX: usize = 5;
 const POLL_INTERVAL: Duration = Duration::from_millis(25);
 
@@ -55,7 +55,7 @@ pub fn isolate(command: &mut Command, directory: &Path) {
     ] {
         command.env(variable, directory);
     }
-    // A visible browser needs the display credentials in the real home directory.
+    // A visible browser needs the real home directory, where `.Xauthority` grants display access.
     if !is_headed() {
         command.env("HOME", directory);
     }
@@ -87,7 +87,8 @@ pub enum BrowserKind {
 }
 
 impl BrowserKind {
-    /// Reads the browser from `HSM_DOJO_BROWSER`, defaulting to Chromium.
+    /// Reads the browser name from `HSM_DOJO_BROWSER`, defaulting to Chromium. Panics if the name
+    /// is unknown.
     pub fn from_env() -> Self {
         match std::env::var("HSM_DOJO_BROWSER").as_deref() {
             Err(_) | Ok("" | "chromium") => Self::Chromium,
@@ -99,8 +100,8 @@ impl BrowserKind {
         }
     }
 
-    /// Returns the driver executable. An environment variable can override the default name, which
-    /// is looked up on the `PATH`.
+    /// Returns the driver's path from its environment variable, or its default name if that's
+    /// unset.
     fn driver_program(self) -> OsString {
         let (variable, name) = match self {
             Self::Chromium => ("CHROMEDRIVER", "chromedriver"),
@@ -110,7 +111,6 @@ impl BrowserKind {
         std::env::var_os(variable).unwrap_or_else(|| name.into())
     }
 
-    /// Builds the session's capabilities from `webdriver.json`.
     fn capabilities(self) -> Capabilities {
         let text = include_str!("../../webdriver.json");
         let config: Value =
@@ -138,14 +138,14 @@ impl BrowserKind {
                     apply_headed_mode(options, "-headless"),
                 );
             }
-            // `WebKitWebDriver` finds the browser and starts it with no profile by default.
+            // No options are needed, because the driver finds the browser and uses an empty
+            // profile.
             Self::Webkit => {}
         }
         capabilities
     }
 }
 
-/// Returns `true` if the browser window should be visible.
 fn is_headed() -> bool {
     std::env::var_os("HSM_DOJO_HEADED").is_some()
 }
@@ -174,7 +174,7 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Opens a browser with an empty profile.
+    /// Opens a browser with an empty profile. Other tests' browsers can run at the same time.
     pub fn open() -> Self {
         Self::open_with("normal", share_machine())
     }
@@ -274,7 +274,6 @@ impl Drop for Browser {
     }
 }
 
-/// A running driver process and the resources that it needs.
 struct Driver {
     // Fields drop in this order, so the display outlives the programs that use it.
     _process: Process,

@@ -1,4 +1,4 @@
-//! HSM keys, which the web worker generates and uses, and which must survive a reload.
+//! Generating an HSM key in the web worker, then signing with it after a page reload.
 
 use crate::{lesson::LINUX, page::Page};
 

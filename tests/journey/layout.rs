@@ -12,7 +12,7 @@ const ROOT_DIR_PROMPT: &str = "[ec2-user@ip-10-0-0-10 /]$ ";
 
 const THREE_HSMS_ROUTE: &str = "#/sandbox?preset=three-hsms";
 
-/// Evaluates to the terminal's visible width and the width of its content.
+/// A JavaScript expression that evaluates to the terminal's visible width and content width.
 const TERMINAL_WIDTHS: &str = "(terminal => [terminal.clientWidth, terminal.scrollWidth])(
     document.querySelector('.scroller'))";
 

@@ -1,10 +1,10 @@
 //! Routes, prompts, and commands for the two activation lessons.
 
-/// CMU's prompt in global mode.
+/// CMU's prompt in global mode, where commands go to every HSM in the cluster.
 pub const CMU_PROMPT: &str = "aws-cloudhsm>";
 /// CMU's confirmation prompt for a critical command, such as `changePswd`.
 pub const CONFIRM_PROMPT: &str = "Do you want to continue(y/n)?";
-/// CMU's prompt after a command fails on a server.
+/// CMU's prompt after a command fails on an HSM.
 pub const RETRY_PROMPT: &str = "Retry/Ignore/Abort?(R/I/A):";
 /// CMU's prompt for a password that isn't echoed (`-hpswd`).
 pub const PASSWORD_PROMPT: &str = "Enter password: ";
@@ -69,7 +69,7 @@ impl Lesson {
     }
 }
 
-/// The activation lesson for Amazon Linux.
+/// The lesson in which the learner activates a cluster with CMU from an Amazon Linux instance.
 pub const LINUX: Lesson = Lesson {
     route: "#/lesson/activate-linux",
     title: "Activate a cluster from Linux",
@@ -86,7 +86,7 @@ pub const LINUX: Lesson = Lesson {
     prompt_gap: "",
 };
 
-/// The activation lesson for Windows Server.
+/// The lesson in which the learner activates a cluster with CMU from a Windows Server instance.
 pub const WINDOWS: Lesson = Lesson {
     route: "#/lesson/activate-windows",
     title: "Activate a cluster from Windows",

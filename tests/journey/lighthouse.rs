@@ -50,7 +50,8 @@ pub fn audit(url: &str, categories: &[&str]) -> Report {
     }
 }
 
-/// Returns the Chromium flags that the other tests use, separated by spaces.
+/// Returns the Chromium flags from `webdriver.json`, so that Lighthouse runs the browser the same
+/// way as the other tests.
 fn chrome_flags() -> String {
     let config: Value = serde_json::from_str(include_str!("../../webdriver.json"))
         .expect("webdriver.json should be valid JSON");

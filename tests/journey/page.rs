@@ -20,7 +20,7 @@ use crate::{
 /// stopped changing. A round takes about 15 seconds on an idle machine, or longer on a slow page.
 const POLLS_PER_ROUND: usize = 500;
 
-/// The maximum rounds of polling (see [`POLLS_PER_ROUND`]), even if the page is still changing.
+/// The maximum number of polling rounds. After that, a wait fails even if the page is changing.
 const POLL_ROUNDS_MAX: usize = 20;
 
 /// How many times to try clicking a covered or hidden element. Each try takes about a second.
@@ -81,7 +81,7 @@ impl Page {
         page
     }
 
-    /// Like [`Page::open`], but serves the given directory instead of the build under test.
+    /// Like [`Page::open`], but serves the files in `directory` instead of the app's usual build.
     pub fn open_directory(directory: &Path, route: &str) -> Self {
         let page = Self::start();
         page.site.serve(directory);
@@ -89,13 +89,13 @@ impl Page {
         page
     }
 
-    /// Directs later commands to the page's first frame.
+    /// Switches to the page's first `<iframe>`, so that later calls act on its contents.
     pub fn enter_frame(&self) {
         self.browser
             .with_session(async |session| session.enter_frame(0).await);
     }
 
-    /// Directs later commands to the top-level page.
+    /// Switches back to the top-level page after `enter_frame`.
     pub fn leave_frame(&self) {
         self.browser
             .with_session(async |session| session.enter_default_frame().await);
@@ -206,8 +206,8 @@ impl Page {
         self.await_chunks();
     }
 
-    /// Waits until each of the app's lazily loaded chunks has either loaded or failed. A shell
-    /// prompt isn't proof of that, because the shell can respond earlier.
+    /// Waits until each of the app's lazily loaded chunks has either loaded or failed. Waiting for
+    /// a prompt isn't enough, because the prompt appears before the chunks load.
     #[track_caller]
     pub fn await_chunks(&self) {
         self.wait_until_js(
@@ -216,8 +216,8 @@ impl Page {
         );
     }
 
-    /// Starts collecting errors. This does nothing in Chromium, whose console log is always
-    /// available.
+    /// Injects a script that collects page errors in Firefox and `WebKit`. Chromium doesn't need
+    /// it, because its driver can read the console log.
     fn record_errors(&self) {
         if self.browser.kind() != BrowserKind::Chromium {
             self.execute(RECORD_ERRORS, Vec::new());
@@ -403,7 +403,8 @@ impl Page {
         value
     }
 
-    /// Polls `condition` until it returns `true`.
+    /// Polls `condition` until it returns `true`. If the wait times out, `description` says in the
+    /// panic message what the test was waiting for.
     #[track_caller]
     pub fn wait_until(&self, description: &str, mut condition: impl FnMut() -> bool) {
         self.wait_for(description, || if condition() { Some(()) } else { None });
@@ -491,8 +492,8 @@ impl Page {
         self.wait_until(&format!("the echo of {line:?}"), || self.output() != before);
     }
 
-    /// Focuses the terminal, inserts `line`, and presses Enter. This is much faster than sending a
-    /// keystroke for each character.
+    /// Focuses the terminal, inserts `line` all at once, and presses Enter. This is much faster
+    /// than sending a keystroke for each character.
     #[track_caller]
     fn submit(&self, line: &str) {
         self.focus_terminal();
@@ -521,6 +522,7 @@ impl Page {
     }
 
     /// Calls `send_line`, then waits until the scrollback has changed and `prompt` is showing.
+    /// `line` is used only in the timeout message.
     #[track_caller]
     fn await_response(&self, line: &str, prompt: &str, send_line: impl FnOnce()) {
         let before = self.output();
@@ -671,8 +673,8 @@ impl Page {
         self.click_on(&format!("page.button({})", json!(name)));
     }
 
-    /// Clicks the `name` button that shares a note, dialog, or form with the `neighbor` button. Use
-    /// this when several buttons have the same name.
+    /// Clicks the button called `name` in the same note, dialog, or form as the button called
+    /// `neighbor`. Use this when several buttons have the same name.
     #[track_caller]
     pub fn click_beside(&self, neighbor: &str, name: &str) {
         self.click_on(&format!(
@@ -682,7 +684,7 @@ impl Page {
         ));
     }
 
-    /// Waits for an element to appear and clicks it.
+    /// Waits until the JavaScript `expression` evaluates to an element, then clicks that element.
     ///
     /// The driver doesn't scroll to an element that's inside the viewport but behind a sticky bar.
     /// If the click is blocked, this scrolls the element to the center and tries again.
@@ -728,7 +730,8 @@ impl Page {
         self.eval("page.links()")
     }
 
-    /// Sets the terminal's input without key events, as an input method or browser extension does.
+    /// Replaces the text in the terminal's input field without sending key events, as an input
+    /// method editor (IME) or a browser extension does.
     #[track_caller]
     pub fn set_input(&self, text: &str) {
         let script = "const [input] = [...document.querySelectorAll('input')]
@@ -817,7 +820,7 @@ impl Page {
         storage.to_string()
     }
 
-    /// Returns the contents of local storage, by key.
+    /// Returns every key and value in local storage.
     pub fn records(&self) -> BTreeMap<String, String> {
         self.eval("({ ...localStorage })")
     }
@@ -967,7 +970,7 @@ fn is_retryable_click_error(error: &WebDriverError) -> bool {
     )
 }
 
-/// Returns a string property of an accessibility node, or an empty string if it's missing.
+/// Returns a property of an accessibility node, such as `role`, or an empty string if it's missing.
 fn property<'a>(node: &'a Value, key: &str) -> &'a str {
     node[key]["value"].as_str().unwrap_or_default()
 }
@@ -979,7 +982,6 @@ fn role_and_name(node: &Value) -> (String, String) {
     )
 }
 
-/// Looks up the children of an accessibility node in `tree`.
 fn children<'a>(tree: &'a [Value], node: &Value) -> Vec<&'a Value> {
     // A text node's children are inline boxes that only repeat its text.
     if property(node, "role") == STATIC_TEXT_ROLE {

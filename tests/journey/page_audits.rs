@@ -260,7 +260,8 @@ const THEMES: &[Theme] = &[
 /// The panes that a phone shows one at a time.
 const PANES: [&str; 3] = ["Lesson", "Terminal", "Cluster"];
 
-/// The axe rules that depend on color, which is the only difference between themes.
+/// The axe rules that depend on color. Themes change only colors, so no other rule needs to be
+/// checked in more than one theme.
 const COLOR_RULES: [&str; 2] = ["color-contrast", "link-in-text-block"];
 
 /// The body of a JavaScript function that runs axe and returns one message for each element that
@@ -325,7 +326,8 @@ fn phone_layout_passes_axe_in_every_theme() {
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
-/// Audits the current page in every theme. Returns each finding with the themes where it occurs.
+/// Audits the current page in every theme. Returns each finding, prefixed with `scene`, along with
+/// the themes where it occurs.
 ///
 /// The first theme is checked against every rule, and the rest against only [`COLOR_RULES`].
 fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static str>> {

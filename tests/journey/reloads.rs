@@ -1,7 +1,7 @@
 //! Completes the lessons in which the learner writes files, reloading the page along the way.
 //!
-//! `make test-long` reloads after every line. Other runs do that only in the lesson with the widest
-//! variety of prompts, and reload after every eighth line in the rest.
+//! Under `make test-long`, every test reloads after each line. Otherwise, the tests reload after
+//! every eighth line, except in `quorum-first-time`, which has the widest variety of prompts.
 
 use hsm_dojo::lab::FIRST_TERMINAL;
 
@@ -64,7 +64,7 @@ fn complete_with_reloads(lesson_id: &str, reload_interval: usize) {
     page.assert_no_errors();
 }
 
-/// Returns the scrollback of the named terminal, or `None` unless its prompt ends with `prompt`.
+/// Returns the named terminal's scrollback if its prompt ends with `prompt`, or `None` otherwise.
 fn output_at_prompt(page: &Page, name: &str, prompt: &str) -> Option<String> {
     page.eval(&format!(
         "page.prompt({name:?})?.endsWith({prompt:?}) ? page.output({name:?}) : null"

@@ -18,7 +18,8 @@ use std::{
     time::Duration,
 };
 
-/// The URL path of the app. It isn't the root, so any absolute path in the app fails to load.
+/// The URL path of the app. It's a subdirectory so that tests fail if the app uses a root-relative
+/// URL, such as `/icon.svg`.
 const BASE_PATH: &str = "/deep/er/";
 
 /// A blank page on the app's origin, where a test can edit storage while the app isn't running.
@@ -116,10 +117,10 @@ pub struct Site {
     thread: Option<JoinHandle<()>>,
 }
 
-/// The directory being served, along with the other state that the server's threads share.
+/// State shared by the server's threads.
 struct ServerState {
     root: Mutex<PathBuf>,
-    /// The active fault. It applies to any file whose name contains the substring.
+    /// A pattern and the fault to apply to any file whose name contains that pattern.
     fault: Mutex<Option<(String, Fault)>>,
     requests: Mutex<Vec<LoggedRequest>>,
     closed: AtomicBool,
@@ -187,7 +188,7 @@ impl Site {
         *lock(&self.state.fault) = None;
     }
 
-    /// Reads the file behind `url` from disk. Returns `None` if this server has no such file.
+    /// Reads the file that `url` refers to from disk. Returns `None` if there's no such file.
     pub fn file_text(&self, url: &str) -> Option<String> {
         let path = url.strip_prefix(&format!("http://{}", self.address))?;
         let content = fs::read(self.state.resolve(path)?).ok()?;
@@ -284,7 +285,8 @@ impl Response {
         self.headers = vec![format!("Location: {BASE_PATH}{page}")];
     }
 
-    /// Substitutes an uncompressed body, and removes every header except `Content-Type`.
+    /// Replaces the body with uncompressed bytes. Only the `Content-Type` header is kept, so that
+    /// the response no longer claims to be gzipped.
     fn replace_body(&mut self, body: Vec<u8>) {
         self.headers.truncate(1);
         self.body = body;
@@ -298,7 +300,8 @@ struct RawResponse {
 }
 
 impl ServerState {
-    /// Returns the active fault if it applies to the URL path.
+    /// Returns the active fault if its pattern matches the file name in `path`. A request for the
+    /// app's directory counts as `./index.html`.
     fn fault_for(&self, path: &str) -> Option<Fault> {
         let name = match file_name(path)? {
             "" => "./index.html",
@@ -421,7 +424,7 @@ impl ServerState {
         Some(response)
     }
 
-    /// Maps a URL path to a file path. Returns `None` if it would lead outside the directory.
+    /// Maps a URL path to a file path. Returns `None` if it's outside the directory being served.
     fn resolve(&self, path: &str) -> Option<PathBuf> {
         let name = match file_name(path)? {
             "" | INDEX_ALIAS => Path::new("index.html"),
@@ -440,13 +443,13 @@ fn file_name(path: &str) -> Option<&str> {
     path.strip_prefix(BASE_PATH)?.split('?').next()
 }
 
-/// Returns `true` if the page has its own Content Security Policy.
 fn declares_policy(html: &[u8]) -> bool {
     html.windows(POLICY_HEADER.len())
         .any(|window| window == POLICY_HEADER.as_bytes())
 }
 
-/// Compresses the file at `path`, using its `content` as the cache key.
+/// Compresses the file at `path` with `gzip`. `content` must be that file's contents. It's the
+/// cache key, so identical files are compressed only once.
 fn gzip(path: &Path, content: Vec<u8>) -> Vec<u8> {
     let mut cache = lock(&GZIP_CACHE);
     let compressed = cache.entry(content).or_insert_with(|| {

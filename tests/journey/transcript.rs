@@ -1,8 +1,8 @@
 //! The expected CMU output for cluster activation.
 //!
-//! The source is the transcript on the activation page of AWS's documentation, which omits some of
-//! what CMU prints. Tests therefore check the terminal twice: it must contain the documented lines
-//! in order, and it must exactly match the full transcript.
+//! It's based on the cluster activation transcript in AWS's documentation, which omits some of
+//! CMU's output. Tests therefore make two checks: the terminal must contain the documented lines in
+//! order, and it must exactly match a full transcript that includes the omitted output.
 
 /// The console blocks from AWS's activation page, verbatim, starting at the first command.
 const DOCUMENTED: &str = "\
@@ -45,13 +45,12 @@ Connecting to server 'server1': hostname '10.0.1.12', port 2225...
 Connected to server 'server1': hostname '10.0.1.12', port 2225.
 E2E enabled on server 0(server1)";
 
-/// The one line of output that the documented transcript omits.
+/// A line that CMU prints after the password change, but that AWS's transcript leaves out.
 const OMITTED_LINE: &str = "changePswd success on server 0(server1)";
 
 /// What CMU prints when it exits.
 pub const EXIT_MESSAGE: &str = "\ndisconnecting from servers, please wait...";
 
-/// Returns AWS's documented transcript with `<NewPassword>` replaced by `password`.
 pub fn documented_transcript(password: &str) -> String {
     DOCUMENTED.replace("<NewPassword>", password)
 }

@@ -22,7 +22,7 @@ fn windows_activation_completes_without_network_requests() {
     activate_without_reloads(&WINDOWS);
 }
 
-/// The lesson's solution never reaches these two prompts, so they need their own reload test.
+/// The other activation tests never reach these two prompts, so they don't cover a reload there.
 #[test]
 fn reload_resumes_at_retry_and_password_confirmation_prompts() {
     let page = open_lesson(&LINUX);

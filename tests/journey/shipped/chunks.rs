@@ -18,8 +18,8 @@ const REST_CHUNK: &str = "-later-rest-";
 
 const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
 
-// Download limits in compressed KB. They're meant to catch accidents, such as a large dependency in
-// the first chunk. Raise them if a feature or a simpler design needs more room.
+// Download limits in KB, after compression. They catch accidents, such as a large dependency in the
+// initial download. Raise them if a feature or a simpler design needs more room.
 const FIRST_PROMPT_KB_MAX: f64 = 950.0;
 const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_350.0;
 
@@ -214,7 +214,6 @@ fn lesson_with_staged_account_opens_before_chunks_load() {
     page.await_cluster_state("INITIALIZED");
 }
 
-/// Waits until some record in local storage contains `text`.
 fn await_saved(page: &Page, text: &str) {
     page.wait_until(text, || {
         page.records().values().any(|record| record.contains(text))

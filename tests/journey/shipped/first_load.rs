@@ -100,7 +100,7 @@ fn slow_app_replaces_loading_warning_when_it_starts() {
     }
 }
 
-/// Tests a first visit once per fault, injecting the fault into the file that matches `file`.
+/// Simulates one first visit per fault, applying the fault to files whose names contain `file`.
 ///
 /// Except under `make test-long`, this tries only a quarter of the faults, selected by `shard`.
 /// Across all the tests, each fault is still tried on one required file and one optional file.

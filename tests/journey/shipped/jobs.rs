@@ -15,7 +15,6 @@ use crate::{
 
 const SANDBOX_ROUTE: &str = "#/sandbox";
 
-/// The prefix of the web worker's file names.
 const WORKER_PREFIX: &str = "hsm-dojo-crypto-";
 
 /// The message shown when a command needs the web worker but the worker failed to load.
@@ -24,7 +23,7 @@ const WORKER_MISSING: &str = "This command needs HSM Dojo's cryptography module"
 /// A command that needs the worker but finishes almost immediately.
 const GENERATE_SMALL_KEY: &str = "openssl genrsa -out quick.key 1024";
 
-/// How many tries a test gets to finish without blocking the main thread for over 50 ms. A busy
+/// How many times a test can try to finish without blocking the main thread for over 50 ms. A busy
 /// machine can cause such a stall by chance, but is unlikely to do so every time.
 const ATTEMPTS_MAX: usize = 20;
 
@@ -42,8 +41,8 @@ fn open_without_service_worker() -> Page {
     page
 }
 
-/// Waits until key generation has finished or printed more than `count` dots, one for each
-/// candidate prime.
+/// Waits until `openssl genrsa` has finished or printed more than `count` progress dots. It prints
+/// one dot for each candidate prime.
 fn await_progress_dots(page: &Page, count: usize) {
     // The unfinished line isn't in the scrollback yet, so read the whole terminal.
     let dots =
@@ -69,7 +68,7 @@ fn long_tasks_during_key_generation(page: &Page) -> Option<u32> {
         "named('Terminal 2 output').textContent.includes('/home/ec2-user')",
     );
 
-    // By this point, the worker has sent several progress updates.
+    // Wait for several progress updates from the worker, so that the count includes rendering them.
     await_progress_dots(page, 20);
     let (is_busy, long_tasks) =
         page.eval("[named('Terminal').dataset.busy === 'true', window.longTasks]");
@@ -114,8 +113,8 @@ fn certificate_operations_keep_app_responsive() {
     page.await_prompt(LINUX.instance_prompt);
     page.execute(COUNT_LONG_TASKS, Vec::new());
 
-    // AWS checks the signature and rejects the certificate because a different CA issued it. That
-    // leaves the cluster unchanged for the next attempt.
+    // `initialize-cluster` checks the signature and fails, because `a.crt` didn't issue `b.crt`.
+    // That's deliberate: the cluster doesn't change, so the loop can repeat these commands.
     let lines = [
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -subj /CN=A \
          -keyout a.key -out a.crt",

@@ -23,7 +23,7 @@ const EXTENSIONS: &str = "https://w3id.org/xapi/cmi5/context/extensions";
 const CATEGORIES: &str = "https://w3id.org/xapi/cmi5/context/categories";
 const VERBS: &str = "http://adlnet.gov/expapi/verbs/";
 
-/// The score that's needed to pass, on a scale from 0 to 1.
+/// The minimum passing score, on a scale from 0 to 1.
 const MASTERY_SCORE: f64 = 0.8;
 
 /// The length of a UUID in its hyphenated form.
@@ -60,7 +60,7 @@ struct State {
     request_session: usize,
     /// Whether the latest session has fetched its token, which it can do only once.
     token_issued: bool,
-    /// The active fault. It applies to any request whose method and URL contain the substring.
+    /// A pattern and the fault to apply to any request whose method and URL contain that pattern.
     fault: Option<(&'static str, LrsFault)>,
     /// The state document in which the app saves the learner's work.
     record: Option<String>,
@@ -135,8 +135,8 @@ impl Lrs {
         .join("&")
     }
 
-    /// Applies `fault` to every request whose method and URL contain `pattern`. For example, `PUT`
-    /// matches every request that a lesson makes after launching, except for the last one.
+    /// Applies `fault` to every request whose method and URL, such as `POST /token?session=1`,
+    /// contain `pattern`. This replaces any previous fault.
     pub fn set_fault(&self, pattern: &'static str, fault: LrsFault) {
         self.state().fault = Some((pattern, fault));
     }
@@ -151,7 +151,7 @@ impl Lrs {
         self.state().verbs()
     }
 
-    /// Returns the number of statements that have this verb.
+    /// Counts the stored statements with `verb`, which is a short name such as `passed`.
     pub fn verb_count(&self, verb: &str) -> usize {
         with_verb(&self.state().statements, verb).count()
     }
@@ -167,7 +167,7 @@ impl Lrs {
         self.state().record.is_some()
     }
 
-    /// Describes each violation of the specification so far.
+    /// Returns a description of each cmi5 rule that the app has broken so far.
     pub fn violations(&self) -> Vec<String> {
         let state = self.state();
         let mut violations = state.violations.clone();
@@ -286,7 +286,6 @@ impl State {
             .collect()
     }
 
-    /// Records `rule` as a violation unless `is_met` is true.
     fn require(&mut self, is_met: bool, rule: &str) {
         if !is_met {
             self.violations.push(rule.to_owned());
@@ -451,7 +450,7 @@ impl State {
         (200, json!(ids).to_string())
     }
 
-    /// Records every rule that a new statement breaks.
+    /// Adds a violation for each cmi5 rule that `statement` breaks.
     fn validate(&mut self, statement: &Value) {
         let session_has_ended = with_verb(&self.statements, "terminated")
             .any(|terminated| session_of(terminated) == session_of(statement));
@@ -572,7 +571,7 @@ struct TimelineEntry {
 
 /// Checks the order of verbs within each session and across the registration (9.3).
 ///
-/// Timestamps determine the order, so two statements in one session must not have the same one.
+/// The order is determined by timestamp, so equal timestamps within a session are also a violation.
 fn order_violations(statements: &[(String, Value)]) -> Vec<String> {
     let mut timeline: Vec<_> = statements
         .iter()
@@ -614,7 +613,7 @@ fn duration_violations(statements: &[(String, Value)]) -> Vec<String> {
             .filter(|start| start["context"]["extensions"] == end["context"]["extensions"])
             .any(|start| {
                 let elapsed = (time_of_day(end) - time_of_day(start)).rem_euclid(SECONDS_PER_DAY);
-                // Allow for durations being reported in whole seconds.
+                // The app reports durations in whole seconds, so allow for rounding.
                 (elapsed - duration(end)).abs() > 1.5
             });
         if is_incorrect {

@@ -1,6 +1,6 @@
 //! Offline mode and updates. The app must always run one complete version, never a mix of two.
 //!
-//! The update tests call the build under test version A, and derive a version B from it.
+//! In the update tests, version A is the build being tested, and version B is a modified copy.
 
 use std::{fs, path::Path, process::Command};
 
@@ -300,7 +300,6 @@ fn app_works_without_service_workers() {
     }
 }
 
-/// Opens the Linux lesson and waits until the app is cached for offline use.
 fn open_cached_lesson() -> Page {
     let page = Page::open(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
@@ -309,7 +308,8 @@ fn open_cached_lesson() -> Page {
     page
 }
 
-/// Caches the app and switches to the sandbox, where updates are offered immediately.
+/// Waits until the app is cached, then switches to the sandbox. The app offers an update there
+/// right away, whereas in a lesson it waits until the learner finishes.
 fn open_cached_sandbox() -> Page {
     let page = open_cached_lesson();
     page.click("Sandbox");
@@ -368,8 +368,8 @@ fn assert_version(page: &Page, version: &str) {
     assert_eq!(page.eval::<Vec<String>>(FILE_VERSIONS), [version; 3]);
 }
 
-/// Builds version B in a temporary directory by changing three files of the build under test, then
-/// rerunning the final build step, `scripts/offline`.
+/// Creates an updated build, version B, in a temporary directory. It copies the current build,
+/// edits three files, and reruns `scripts/offline` to generate a matching service worker.
 pub fn build_version_b() -> TempDir {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let write = |name: &str, contents: String| {

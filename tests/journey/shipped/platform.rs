@@ -96,11 +96,11 @@ struct ScormVersion {
     api_global: &'static str,
     learner_element: &'static str,
     status_element: &'static str,
-    /// The element in which the app reports the current step.
+    /// The data model element in which the app reports the learner's current lesson step.
     location_element: &'static str,
     score_element: &'static str,
     time_element: &'static str,
-    /// The value of the score element when the learner gets a perfect score.
+    /// The value of `score_element` for a perfect score.
     perfect_score: &'static str,
     /// The size limit of `cmi.suspend_data`, in characters.
     suspend_data_max: usize,
@@ -133,7 +133,8 @@ const SCORM_2004: ScormVersion = ScormVersion {
 };
 
 impl ScormVersion {
-    /// Launches the lesson in a new browser profile, on a platform that has `initial_data` stored.
+    /// Launches the lesson in a new browser profile. `initial_data` holds the platform's starting
+    /// values, keyed by data model element.
     fn launch(&self, package: &TempDir, initial_data: &Value) -> Page {
         self.write_platform_page(package, initial_data, "");
         let page = Page::open_directory(package.path(), PLATFORM_PAGE);
@@ -151,7 +152,8 @@ impl ScormVersion {
         )
         .expect("failed to copy scorm-again");
 
-        // The page records the values that the API accepts in `told`, and the rest in `errors`.
+        // The page's script records accepted values in `window.told` and rejected ones in
+        // `window.errors`.
         let Self {
             api_class,
             api_global,
@@ -247,8 +249,8 @@ impl ScormVersion {
         assert_eq!(page.console_errors(), Vec::<String>::new());
     }
 
-    /// Fails a drill by using **Show me**, then checks that the app reports the drill as a SCORM
-    /// interaction and ends the attempt.
+    /// Clicks **Show me** in a drill, which drops the score below the passing mark. Then checks
+    /// that the app reports the drill as a SCORM interaction and ends the attempt.
     ///
     /// Both arguments are `(data model element, value)` pairs. The first is the passing score that
     /// the platform sets, and the second is the exit mode that the app should report.
@@ -327,7 +329,8 @@ impl ScormVersion {
                 page.click(CONNECT_BUTTON);
                 page.await_prompt(LINUX.instance_prompt);
                 if expects_warning {
-                    // A standard notice mentions the platform once, so wait for a second mention.
+                    // The page always has a privacy notice that mentions the learning platform, so
+                    // the warning is the second match.
                     page.wait_until(&format!("a warning about {name}"), || {
                         page.text().matches("learning platform").count() > 1
                     });
@@ -405,7 +408,6 @@ fn new_lesson_session(lrs: &Lrs) -> String {
     format!("hsm-dojo.html?lesson=activate-linux&{}", lrs.launch())
 }
 
-/// Launches the lesson in a new cmi5 session and a new browser profile.
 fn launch_cmi5(package: &TempDir, lrs: &Lrs) -> Page {
     Page::open_directory(package.path(), &new_lesson_session(lrs))
 }

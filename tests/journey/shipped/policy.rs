@@ -116,7 +116,6 @@ fn open_lesson() -> Page {
     page
 }
 
-/// Waits until the browser reports a violation of this directive.
 #[track_caller]
 fn await_violation(page: &Page, directive: &str) {
     page.wait_until(&format!("a violation of {directive}"), || {

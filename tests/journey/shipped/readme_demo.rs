@@ -15,7 +15,6 @@ use crate::{
 const WIDTH: u32 = 1280;
 const HEIGHT: u32 = 760;
 
-/// How many characters are typed between frames.
 const CHARACTERS_PER_FRAME: usize = 5;
 
 // How long a frame is shown while typing, after a command's output, and at the end.
@@ -26,7 +25,6 @@ const FINAL_DELAY_MS: u16 = 5_000;
 /// The most colors that an 8-bit indexed PNG can have.
 const PALETTE_SIZE: usize = 256;
 
-/// Red, green, and blue components.
 type Color = [u8; 3];
 
 struct Frame {
@@ -110,7 +108,6 @@ fn build_palette(frames: &[Frame]) -> Vec<Color> {
         .collect()
 }
 
-/// Returns the index of the palette entry that's closest to `color`.
 fn nearest_index(palette: &[Color], color: Color) -> u8 {
     let distance = |candidate: &Color| {
         candidate

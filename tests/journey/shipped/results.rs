@@ -34,7 +34,6 @@ fn download_result(page: &Page, directory: &TempDir, name: &str) -> PathBuf {
     path
 }
 
-/// Runs `hsm-dojo verify`, asserts that it succeeds, and returns its output.
 fn verify(path: &Path) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"))
         .arg("verify")

@@ -9,7 +9,6 @@ use crate::{
     site::Fault,
 };
 
-/// The local storage key of the Linux activation lesson's lab.
 const LAB_KEY: &str = "hsm-dojo.1.lab.activate-linux";
 
 #[test]
@@ -34,7 +33,7 @@ fn exported_lab_imports_into_another_browser() {
     page.await_cluster_state("INITIALIZED");
     page.await_text("File imported");
 
-    // The message must still be there after the service worker takes control.
+    // The import confirmation must stay visible after the service worker takes control of the page.
     page.wait_until_js(
         "the service worker to take control",
         "navigator.serviceWorker.controller !== null",

@@ -19,7 +19,8 @@ const SETTINGS: [&str; 2] = [
     r#"{"format":1,"chosen":[["theme","dark"]]}"#,
 ];
 
-/// Evaluates to `true` if a service worker controls the page and every file in `sw.js` is cached.
+/// A JavaScript expression that's `true` if a service worker controls the page and every file
+/// listed in `sw.js` is cached.
 const IS_FULLY_CACHED: &str = "(async () => {
     const files = (await (await fetch('sw.js')).text()).match(/^    \\['/gm).length;
     const [name] = await caches.keys();
@@ -27,8 +28,8 @@ const IS_FULLY_CACHED: &str = "(async () => {
     return !!navigator.serviceWorker.controller && kept.length === files;
 })()";
 
-/// Evaluates to `true` if no service worker is waiting to take over and the active one, if any, is
-/// the app's own. The app's worker identifies itself by replying to a message.
+/// A JavaScript expression that's `true` if no service worker is waiting to take over and the
+/// active one, if any, belongs to this app. Only the app's worker replies to the `name` message.
 const HAS_NO_FOREIGN_WORKER: &str = "(async () => {
     const registration = await navigator.serviceWorker.getRegistration();
     if (!registration) return true;
@@ -39,7 +40,7 @@ const HAS_NO_FOREIGN_WORKER: &str = "(async () => {
     return !registration.waiting && Promise.race([answer, silence]);
 })()";
 
-/// Checks for a new service worker, and resolves once it has either installed or failed.
+/// A script that checks for a new service worker and resolves once it has installed or failed.
 const CHECK_FOR_UPDATE: &str = "(async () => {
     const registration = await navigator.serviceWorker.ready;
     await registration.update().catch(() => {});
@@ -79,7 +80,8 @@ fn check_redirects(scenario: Scenario, shard: usize) {
     let redirects = [
         ("./index.html", Fault::RedirectToPortal),
         ("./index.html", Fault::RedirectToAlias),
-        // `./index.html` matches only the directory URL. This pattern matches the file's URL too.
+        // The pattern `./index.html` matches only a request for the app's directory. Without `./`,
+        // it also matches a request for `index.html` by name.
         ("index.html", Fault::RedirectToPortal),
     ];
     for (pattern, fault) in effort::shard(redirects, shard, 3) {
@@ -168,8 +170,8 @@ fn corrupt_cached_script_or_style_sheet_is_repaired() {
 
 /// Corrupts the cached copy of each file, and checks that the next visit restores it.
 ///
-/// Except under `make test-long`, each file gets only one of five shards of [`CORRUPTIONS`]. The
-/// first file gets `first_shard`, the second gets the next shard, and so on.
+/// `make test-long` tries all of [`CORRUPTIONS`] on each file. Other runs split the list into five
+/// shards and try shard `first_shard` on the first file, the next shard on the second, and so on.
 fn check_cache_repair(files: &[&str], first_shard: usize) {
     let page = Page::start_nonblocking();
     reset_browser(&page);
@@ -233,8 +235,8 @@ const FOREIGN_WORKERS: [Fault; 10] = [
         addEventListener('activate', event => event.waitUntil(
             caches.keys().then(names => Promise.all(names.map(name => caches.delete(name))))));",
     ),
-    // A worker that never finishes installing. It has to be last, because it keeps the browser
-    // busy.
+    // A worker that never finishes installing. It has to be last, because the pending installation
+    // would block the service worker updates in later cases.
     Fault::Body("addEventListener('install', event => event.waitUntil(new Promise(() => {})));"),
 ];
 
@@ -295,7 +297,8 @@ fn repair_page_removes_offline_copy() {
     assert_recovers(&page);
 }
 
-/// Removes the service worker and its caches, and saves [`SETTINGS`].
+/// Removes the service worker and its caches, then stores [`SETTINGS`] so that a test can check
+/// that saved data survives.
 fn reset_browser(page: &Page) {
     page.clear_app_cache();
     page.execute(
@@ -304,7 +307,6 @@ fn reset_browser(page: &Page) {
     );
 }
 
-/// Opens the lesson and waits until the app is cached for offline use.
 fn cache_app(page: &Page) {
     page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
