@@ -156,7 +156,7 @@ fn format_outcome(Outcome { output, status }: &Outcome) -> String {
 
 /// Runs `command` in the real Bash, in an empty directory and with a fixed environment.
 fn run_in_bash(command: &str) -> Outcome {
-    // Avoid the user's own temporary directory, because a space in its path would change results.
+    // Use `/tmp` instead of `$TMPDIR`, whose path might contain a space and change a case's output.
     let directory = tempfile::tempdir_in("/tmp").unwrap();
     // Some errors terminate a script but not an interactive shell. Run the command in a subshell so
     // that its exit status is printed even then.

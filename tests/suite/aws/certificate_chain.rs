@@ -39,7 +39,8 @@ impl OpensslDirectory {
         }
     }
 
-    /// Returns one of the HSM's certificates in PEM format.
+    /// Returns one of the HSM's certificates in PEM format. `number` is a `getCert` certificate
+    /// type, such as `HSM_CERT`.
     fn certificate(&self, hsm: &Hsm, number: u32) -> &str {
         let name = hsm.certificate(CertificateKind::from_number(number).unwrap());
         name.and_then(|name| self.certificates.text(&name))
@@ -70,8 +71,8 @@ impl OpensslDirectory {
         printed.trim_end().to_owned()
     }
 
-    /// Returns `true` if the certificate verifies against `chain`, both at the default lab time and
-    /// nine years later.
+    /// Returns `true` if the certificate verifies against `chain`, both at a lab's default start
+    /// time and nine years later.
     fn verifies(&self, pem: &str, chain: &[&str]) -> bool {
         self.put("verified.crt", pem);
         self.put("chain.crt", &chain.concat());
@@ -80,7 +81,7 @@ impl OpensslDirectory {
             let (printed, succeeded) = self.openssl(&format!(
                 "verify -attime {time} -CAfile chain.crt verified.crt"
             ));
-            // Make sure that a failure is caused by the chain and not by bad arguments.
+            // Only a chain error mentions the depth. Any other failure means the test is broken.
             assert!(succeeded || printed.contains("depth lookup"), "{printed}");
             succeeded
         })
@@ -184,7 +185,8 @@ fn customer_ca_issued_the_cluster_certificate_for_the_first_hsm() {
     assert!(!directory.verifies(cluster_cert, &[manufacturer_root]));
     assert_eq!(anchor, assets::installed(assets::CUSTOMER_CA).unwrap());
 
-    // Both issuers signed the same CSR, so the certificates have the same key and subject.
+    // The cluster certificate is issued from the first HSM's CSR, so it has the same public key and
+    // subject as that HSM's certificate.
     assert_eq!(
         directory.inspect(cluster_cert, "-pubkey -subject"),
         directory.inspect(hsm_cert, "-pubkey -subject")
@@ -265,7 +267,7 @@ fn trust_anchor_is_recognized_after_openssl_reformats_it() {
         TrustVerdict::NotACertificate
     );
 
-    // Some systems have no default OpenSSL configuration file.
+    // Give `openssl req` a minimal configuration file, because some systems have no default one.
     directory.put("new.cnf", "[req]\ndistinguished_name = name\n[name]\n");
     let (printed, succeeded) = directory.openssl(
         "req -config new.cnf -x509 -newkey rsa:2048 -nodes -keyout new.key -subj /CN=another \
@@ -275,7 +277,8 @@ fn trust_anchor_is_recognized_after_openssl_reformats_it() {
     assert_eq!(verdict("-in new.crt"), TrustVerdict::Untrusted);
 }
 
-/// The contents of `customerCA.crt` in labs that were saved without a certificate chain.
+/// The contents of `customerCA.crt` in labs saved by older releases, whose HSMs had no certificate
+/// chain.
 const LEGACY_TRUST_ANCHOR: &str = "\
 -----BEGIN CERTIFICATE-----
 MIIDlzCCAn+gAwIBAgIBATANBgkqhkiG9w0BAQsFADB1MQswCQYDVQQGEwJVUzEL

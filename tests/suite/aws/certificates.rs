@@ -1,4 +1,5 @@
-//! Checks certificates and CSRs across the emulated OpenSSL, the service, and a real OpenSSL.
+//! Checks that the emulated OpenSSL, the simulated CloudHSM API, and a real OpenSSL accept each
+//! other's certificates and CSRs.
 
 use std::fs;
 
@@ -13,7 +14,8 @@ use crate::support::{
 
 const REFERENCE: &str = include_str!("../../../docs/reference/cluster-setup.md");
 
-/// Returns a shell for 2026 and one for 2023, each with a new cluster's CSR in `cluster.csr`.
+/// Returns two shells, one with the software versions of 2026 and one with those of 2023. Each has
+/// a new cluster's CSR in `cluster.csr`.
 fn both_eras() -> [Shell; 2] {
     [Preset::EmptyAccount, Preset::EmptyAccount2023]
         .map(|preset| Shell::new(preset, Flavour::Linux).with_csr())
@@ -269,8 +271,8 @@ fn interactive_signing_session_matches_the_reference() {
         }
     }
 
-    // The transcript is from OpenSSL 3.0. Version 3.2 differs only in the subject line, which the
-    // reference quotes separately.
+    // The reference transcript is from OpenSSL 3.0, but the lab emulates 3.2. Their output differs
+    // only in the subject line, and the reference quotes the 3.2 form separately.
     let subject = subject_line(&shell.0.screen);
     assert!(REFERENCE.contains(&format!("`{subject}`")), "{subject}");
     assert_eq!(
@@ -345,7 +347,7 @@ fn layout(text: &str) -> Vec<String> {
         }
         let mut line = line.replace(" = ", "=");
         if let Some(start) = VARYING_FIELDS.iter().find_map(|name| line.find(name)) {
-            // Keep just enough of the field's name to identify it.
+            // Drop the value, keeping only the first five characters of the field name.
             line.truncate(start + 5);
         }
         lines.push(line);

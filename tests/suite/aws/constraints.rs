@@ -1,5 +1,5 @@
-//! Violates each constraint in the operation table once, both through the AWS CLI and by calling
-//! the service directly.
+//! Tests every parameter constraint in `OPERATIONS` with a request that violates it, both through
+//! the AWS CLI and by calling the service directly.
 
 use dojo_base::{
     clock::{Era, LabTime},
@@ -71,7 +71,8 @@ impl Case {
         }
     }
 
-    /// Nests the invalid value inside a larger one, keeping the expected errors.
+    /// Uses `wrap` to embed the invalid value in a list, map, or structure. The expected errors
+    /// stay the same.
     fn inside(self, wrap: impl FnOnce(Value) -> Value) -> Self {
         Self {
             value: wrap(self.value),
@@ -105,7 +106,6 @@ fn valid_value(shape: &Shape) -> Value {
     }
 }
 
-/// Returns a valid structure that has only the required members.
 fn minimal_structure(members: &[Member]) -> Request {
     members
         .iter()
@@ -299,7 +299,6 @@ impl Harness {
     }
 }
 
-/// Converts a request to command-line options, one per member.
 fn as_options(request: &Request) -> Vec<String> {
     let option = |(name, value): (&String, &Value)| match value {
         Value::Bool(true) => format!("--{}", kebab_case(name)),
@@ -334,7 +333,8 @@ fn each_constraint_is_enforced_by_the_client_or_the_service() {
             assert_eq!(status, expected_status, "{label}\n{error}");
             assert!(error.contains(expected), "{label}\n{error}");
 
-            // Only JSON input can give a member a value of the wrong type.
+            // Repeat the request with ordinary options. Skip the wrong-type cases (a float), which
+            // only JSON input can express.
             if !request.values().any(Value::is_f64) {
                 let (status, error) = harness.run_cli(operation, &as_options(request));
                 assert_eq!(status, expected_status, "{label}\n{error}");

@@ -17,8 +17,9 @@ const NEW_CA: &str =
 const SIGN_CSR: &str =
     "openssl x509 -req -in csr -set_serial 1 -CA ca.crt -CAkey ca.key -days 99 -out signed.crt";
 
-/// Creates a directory that has an uninitialized cluster in the state file `start`, the cluster's
-/// CSR, and a CA. `key_spec` is the argument to `openssl req -newkey` for the CA key.
+/// Creates a directory that contains a CA, a state file named `start` with an uninitialized
+/// cluster, and that cluster's CSR. `key_spec` is the argument to `openssl req -newkey` for the CA
+/// key.
 fn with_ca(key_spec: &str) -> NativeEnv {
     real_programs::require("openssl");
     let native = NativeEnv::new();
@@ -36,7 +37,8 @@ fn with_ca(key_spec: &str) -> NativeEnv {
     native
 }
 
-/// Runs `initialize-cluster` on a fresh copy of the cluster, in the state file `world`.
+/// Copies the `start` state file to `world` and runs `initialize-cluster` on the copy. `signed` and
+/// `anchor` are the file names of the signed certificate and the trust anchor.
 fn initialize(native: &NativeEnv, signed: &str, anchor: &str) -> RunOutput {
     native.bash(&format!(
         "cp start world; HSM_DOJO_STATE=world HSM_DOJO_STRICT=1 hsm-dojo aws cloudhsmv2 \

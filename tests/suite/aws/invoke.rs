@@ -32,7 +32,7 @@ fn invoke(world: &mut World, operation: &str, request: &Value) -> Result<Value, 
     })
 }
 
-/// Returns an account with an active cluster and a newly created one, along with their IDs.
+/// Returns a world with an active cluster and a newly created one, and their IDs in that order.
 fn two_clusters() -> (World, [String; 2]) {
     let mut world = WorldBuilder::preset(Preset::ActiveCluster).world();
     let active = world.cluster.id().to_owned();
@@ -63,7 +63,7 @@ fn new_cluster_becomes_uninitialized_over_time() {
 fn call_first_completes_changes_that_are_due() {
     let (mut world, [_, created]) = two_clusters();
     world.clock = world.clock.plus_micros(HOUR);
-    // This request fails validation, so no handler runs.
+    // Use an invalid request, so that the state change can't come from the operation's handler.
     invoke(&mut world, "CreateHsm", &json!({})).unwrap_err();
     world.cluster.select_id(&created);
     assert_eq!(world.cluster.state(), ClusterState::Uninitialized);

@@ -20,13 +20,14 @@ fn create_store(name: &str, cluster: &str) -> String {
     )
 }
 
-/// Builds the `aws kms <verb>-custom-key-store` command for the lab's key store.
+/// Builds a command such as `aws kms connect-custom-key-store`. The test shell replaces `{store}`
+/// with the key store's ID.
 fn store_command(verb: &str) -> String {
     format!("aws kms {verb}-custom-key-store --custom-key-store-id {{store}}")
 }
 
-/// Returns a shell with a connected key store. `$key` is the ID of the store's only key, and `$old`
-/// is the ID of its cluster.
+/// Returns a shell with a connected key store that has one key. The shell variable `$key` holds the
+/// key's ID, and `$old` holds the cluster's ID.
 fn with_key() -> Shell {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     shell.ok(&format!("old={{cluster}}; {CREATE_KMS_USER}"));
@@ -38,7 +39,8 @@ fn with_key() -> Shell {
     shell
 }
 
-/// Creates the cluster `$new` from a backup of `$old`, with HSMs in two Availability Zones.
+/// Restores a backup of cluster `$old` to a new cluster with HSMs in two Availability Zones. Stores
+/// the new cluster's ID in the shell variable `$new`.
 fn restore_cluster(shell: &mut Shell) {
     shell.ok(
         "aws cloudhsmv2 create-hsm --cluster-id $old --availability-zone us-west-2a; sleep 600",

@@ -37,8 +37,8 @@ fn each_repair_drill_quotes_the_actual_output() {
         .filter(|lesson| lesson.id.starts_with("repair-"));
     assert_eq!(drills.clone().count(), 17);
 
-    // Skip `repair-key-approval`, because reproducing its error message takes two terminals. A
-    // near-miss script in that drill's file covers the message instead.
+    // Skip `repair-key-approval`, because reproducing its error message takes two terminals. A test
+    // script in that drill's own lesson file checks the message instead.
     for drill in drills.filter(|drill| drill.id != "repair-key-approval") {
         let text = support::course_file(&drill.id).unwrap();
         let (_, rest) = text.split_once("\n    $ ").unwrap();

@@ -37,7 +37,8 @@ fn masked(text: &str) -> String {
     text
 }
 
-/// Runs an example's command on the current cluster and compares the output.
+/// Runs a reference example with the lab's cluster ID substituted, and asserts that the masked
+/// output matches.
 #[track_caller]
 fn replay(shell: &mut Shell, (command, expected): (&str, &str)) {
     let command = command.replace("cluster-igklspoyj5v", "{cluster}");
@@ -47,7 +48,8 @@ fn replay(shell: &mut Shell, (command, expected): (&str, &str)) {
 #[test]
 fn responses_match_the_reference() {
     let mut shell = Shell::empty_account();
-    // The reference's timestamps have fractional seconds, which aren't printed when they're zero.
+    // The CLI omits fractional seconds when they're zero. Move the clock off a whole second so that
+    // timestamps have the same format as in the reference.
     shell.ok("sleep 0.069");
     replay(&mut shell, examples("5.1")[0]);
     shell.wait_for("State", "UNINITIALIZED");
@@ -152,7 +154,7 @@ fn common_script_queries_work() {
 
 #[test]
 fn error_format_matches_each_cli_version() {
-    // Windows has a newer AWS CLI than Linux does.
+    // The emulated Windows instance has a newer AWS CLI version than the Linux instance.
     let mut linux = Shell::empty_account();
     let mut windows = Shell::new(Preset::EmptyAccount, Flavour::Windows);
     let create =

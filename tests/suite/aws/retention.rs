@@ -30,7 +30,7 @@ fn set_retention(shell: &mut Shell, days: u16) {
     ));
 }
 
-/// Returns an active cluster with three backups, all created on the same day.
+/// Returns a shell whose active cluster has three backups, all created on the same day.
 fn with_three_backups() -> Shell {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     for _ in 0..2 {

@@ -112,7 +112,8 @@ fn every_operation_handles_missing_and_malformed_values() {
         let (printed, status) = shell.run_with_status(&command);
         assert_eq!(status == 252, !required.is_empty(), "{command}\n{printed}");
         for member in required {
-            // A missing Boolean flag is reported later, and only if no other option is missing.
+            // The usage error lists every missing option except Boolean flags, which the CLI checks
+            // only after the other arguments have parsed.
             if member.shape != Shape::Boolean {
                 let option = format!("--{}", kebab_case(member.name));
                 assert!(printed.contains(&option), "{printed}");

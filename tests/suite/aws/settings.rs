@@ -7,7 +7,8 @@ const AWS: &str = "hsm-dojo aws --state w.json";
 /// An AWS CLI command that counts clusters. It prints 1 in the lab's Region and 0 in any other.
 const COUNT: &str = "cloudhsmv2 describe-clusters --query 'length(Clusters)'";
 
-/// Sets up two profiles: `dr`, which is in another Region, and `plain`, which has no Region.
+/// Sets up two AWS CLI profiles: `dr`, whose Region differs from the lab's, and `plain`, which has
+/// no Region.
 fn with_profiles() -> NativeEnv {
     let native = NativeEnv::installed("--preset active-cluster");
     native.bash_ok(&format!(

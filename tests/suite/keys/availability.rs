@@ -124,9 +124,9 @@ fn partial_share_or_attribute_change_is_inconsistent_until_repeated() {
     }
 }
 
-/// Runs a command that waits for at least one job and returns its output, saving and reloading the
-/// lab before each of the first three inputs. If `removes_hsms` is set, every HSM is removed while
-/// the first job is pending.
+/// Runs `line`, which must start a cryptographic job, and returns its output. The lab is saved and
+/// reloaded before the line and before each of the first two job results. If `removes_hsms` is set,
+/// every HSM is removed while the first job is pending.
 fn run_with_reloads(shell: &Shell, line: &str, removes_hsms: bool) -> String {
     let mut lab = shell.0.lab.clone();
     let mut printed = String::new();

@@ -107,7 +107,7 @@ impl Application {
         )
     }
 
-    /// Generates a P-384 key pair, and returns the public key and then the private key.
+    /// Generates a P-384 key pair and returns it as `[public, private]`.
     fn generate_pair(&mut self) -> [FoundKey; 2] {
         let mut client = self.client();
         let order = KeySpec {

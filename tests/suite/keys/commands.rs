@@ -123,7 +123,7 @@ fn key_list_filters_and_paginates() {
     );
 }
 
-/// Returns commands that fail to generate a key, each with its error message.
+/// Returns invalid key generation commands, each paired with its expected error message.
 fn invalid_generate_commands() -> Vec<(String, &'static str)> {
     let policy = "This operation violates the current configured/FIPS policies";
     vec![
@@ -204,8 +204,8 @@ fn invalid_generate_commands() -> Vec<(String, &'static str)> {
     ]
 }
 
-/// Returns commands that fail to import or use a key, each with its error message. `wrapped` is a
-/// wrapped RSA private key in Base64.
+/// Returns invalid commands for importing or using a key, each paired with its expected error
+/// message. `wrapped` is a wrapped RSA private key in Base64.
 fn invalid_import_and_use_commands(wrapped: &str) -> Vec<(String, &'static str)> {
     vec![
         (
@@ -291,9 +291,8 @@ fn invalid_sizes_curves_and_data_are_rejected() {
     shell.data(&format!("{UNWRAP} rsa-private --data {wrapped}"));
 }
 
-/// Checks which Boolean attributes can be changed against the "Set" column in
-/// `docs/reference/cloudhsm-cli-keys.md` §9. Each one is flipped and flipped back on both HSM
-/// types.
+/// The "Set" column in `docs/reference/cloudhsm-cli-keys.md` §9 says which attributes can be
+/// changed. This tries to flip each Boolean attribute and flip it back, on both HSM types.
 #[test]
 fn attributes_are_settable_as_documented() {
     let reference = include_str!("../../../docs/reference/cloudhsm-cli-keys.md");

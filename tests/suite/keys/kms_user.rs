@@ -11,14 +11,15 @@ use crate::support::{
     key_tools::{CLI, HSM_ADDRESSES},
 };
 
-/// Builds the `aws kms <verb>-custom-key-store` command for the lab's key store.
+/// Builds a command such as `aws kms connect-custom-key-store`. The test shell replaces `{store}`
+/// with the key store's ID.
 fn store_command(verb: &str) -> String {
     format!("aws kms {verb}-custom-key-store --custom-key-store-id {{store}}")
 }
 
 /// Reconnects the key store and returns its connection state and error code.
 fn reconnect(shell: &mut Shell) -> String {
-    // Disconnecting fails if the key store is already disconnected.
+    // Ignore errors from `disconnect`, which fails if the key store is already disconnected.
     let line = format!(
         "{} 2>/dev/null; {}",
         store_command("disconnect"),

@@ -15,7 +15,8 @@ use crate::support::{aws_shell::Shell, real_programs, run_job};
 
 const SIGN_AND_VERIFY: &str = "--public-attributes verify=true --private-attributes sign=true";
 
-/// CloudHSM CLI in a lab, and a real directory to run OpenSSL in. Both have the same `data` file.
+/// A lab running CloudHSM CLI, and a temporary directory for the real OpenSSL. Each has an
+/// identical file named `data` to sign and verify.
 struct Fixture {
     shell: Shell,
     directory: TempDir,
@@ -32,7 +33,6 @@ impl Fixture {
         fixture
     }
 
-    /// Writes a file in OpenSSL's directory.
     fn put(&self, name: &str, bytes: &[u8]) {
         fs::write(self.directory.path().join(name), bytes).unwrap();
     }
@@ -49,8 +49,8 @@ impl Fixture {
         output.stdout
     }
 
-    /// Generates a key pair in the HSM with the labels `{name}` and `{name}.pub` and exports the
-    /// public key to the file `pub` in OpenSSL's directory.
+    /// Generates a key pair in the HSM, labeled `{name}` (private) and `{name}.pub` (public).
+    /// Exports the public key to a file named `pub` in OpenSSL's directory.
     fn generate(&mut self, name: &str, options: &str) {
         self.shell.data(&format!(
             "key generate-asymmetric-pair {options} --private-label {name} \
@@ -76,7 +76,7 @@ impl Fixture {
         ));
     }
 
-    /// Runs a CloudHSM CLI command and decodes a Base64 field of its response.
+    /// Runs a CloudHSM CLI command and decodes the Base64 field `member` from its response.
     fn bytes(&mut self, line: &str, member: &str) -> Vec<u8> {
         BASE64_STANDARD
             .decode(self.shell.data(line)[member].as_str().unwrap())
@@ -112,7 +112,7 @@ impl Fixture {
         format!("crypto verify {command} --signature-path long.sig")
     }
 
-    /// Unwraps `wrapped` into a new key called `label` and returns that key's check value.
+    /// Unwraps `wrapped` into a new key called `label` and returns its key check value (KCV).
     fn unwrap_key(
         &mut self,
         mechanism: &str,
@@ -205,7 +205,7 @@ fn rsa_signatures_interoperate() {
 
 const DER_INTEGER: u8 = 0x02;
 const DER_SEQUENCE: u8 = 0x30;
-/// The DER prefix byte that means the next byte holds a length from 128 to 255.
+/// The first byte of a long-form DER length. It means that the length is in the next byte.
 const DER_LONG_LENGTH: u8 = 0x81;
 
 /// Converts an ECDSA signature from the HSM's format, `r` followed by `s`, to DER.
@@ -393,12 +393,12 @@ fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
 
 /// The key-encryption key for the wrapping tests.
 const KEK: [u8; 32] = [7; 32];
-/// The 192-bit AES key that gets wrapped and unwrapped.
 const PAYLOAD: [u8; 24] = [9; 24];
 const OPENSSL_OAEP: &str = " -pkeyopt rsa_padding_mode:oaep -pkeyopt rsa_oaep_md:sha256";
 const CLI_OAEP: &str = "--hash-function sha256 --mgf mgf1-sha256";
 
-/// Returns the OpenSSL command for AES key wrap, with or without padding.
+/// Returns the OpenSSL command for AES key wrap with the standard IV: RFC 5649 if `is_padded` is
+/// set, or RFC 3394 otherwise.
 fn aes_wrap_command(key: &[u8], is_padded: bool) -> String {
     let (name, iv) = if is_padded {
         ("wrap-pad", "A65959A6")
@@ -534,8 +534,9 @@ fn check_private_key_wrapping(fixture: &mut Fixture) {
     fixture.openssl("dgst -sha384 -prverify ec -signature sig data");
 }
 
-/// Checks AES-GCM key wrapping. `openssl enc` doesn't support GCM, so this compares the ciphertext
-/// with CTR mode starting at counter 2. It checks the tag by unwrapping the key again.
+/// Checks AES-GCM key wrapping. `openssl enc` doesn't support GCM, but GCM encrypts in CTR mode
+/// starting at counter 2, so this compares the ciphertext with CTR output. It checks the
+/// authentication tag by unwrapping the key again.
 fn check_gcm_wrapping(fixture: &mut Fixture, check_value: &str) {
     let gcm = "cloudhsm-aes-gcm --tag-length-bits 96 --aad 0x10";
     let mut wrapped = fixture.bytes(&wrap_command(gcm, "aes-no-pad", "kek"), "wrapped_key_data");

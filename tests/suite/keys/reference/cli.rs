@@ -87,7 +87,8 @@ fn help_matches_the_reference() {
     }
 }
 
-/// Masks random values, replacing each with its length and each certificate body with `...`.
+/// Masks the values that vary between runs. A random field, such as a signature, becomes its
+/// length, and a certificate body becomes `...`.
 fn masked(text: &str) -> String {
     let members =
         "key-reference|_reference|check-value|modulus|ec-point|iv|signature|wrapped_key_data";
@@ -108,7 +109,8 @@ struct PendingExamples(Vec<Example>);
 
 impl PendingExamples {
     /// Runs the first pending example that starts with `prefix`, checks its output, and returns the
-    /// response's `data` field. `replacements` applies to both the command and the expected output.
+    /// response's `data` field. Each `(old, new)` pair in `replacements` is first applied to the
+    /// example's command and expected output.
     #[track_caller]
     fn replay(&mut self, shell: &mut Shell, prefix: &str, replacements: &[(&str, &str)]) -> Value {
         let Some(index) = self
@@ -243,7 +245,8 @@ fn replay_keys(examples: &mut PendingExamples) {
         ],
     );
 
-    // Each mechanism's wrapped key must be as long as the example in the table in section 4.12.
+    // Each mechanism's wrapped key must have the same length as its example in §4.12 of the
+    // reference.
     let table_row =
         Regex::new(r"(?m)^\| `([a-z0-9-]*aes-[a-z0-9-]+)` \|.*\| `([A-Za-z0-9+/=]{32,})`").unwrap();
     let text = reference("cloudhsm-cli-keys");
@@ -335,7 +338,8 @@ fn replay_quorum(examples: &mut PendingExamples) {
     };
     let file = String::from_utf8(shell.read_file("crypto_user1.token")).unwrap();
     assert_eq!(mask_token(&file), mask_token(block("{\n  \"version\"")));
-    // This Base64 prefix encodes the number 2, service 5, token 2, and key handle 6.
+    // `approval_data` starts with a constant 2, then service 5, token ID 2, and key handle 6. The
+    // layout is in `docs/reference/cloudhsm-cli.md` §8.2.
     assert!(file.contains("\"AAIABQAAAAIAAAAAAAAAB"), "{file}");
 }
 
@@ -408,7 +412,7 @@ fn reference_lists_exactly_the_inferred_messages() {
         .filter_map(|row| Some(row.strip_prefix("| `")?.split_once("` |")?.0))
         .collect();
 
-    // In `inferred.rs`, each message's name is on the line after its citation.
+    // In `inferred.rs`, each constant's name is on the line after its citation.
     let source = include_str!("../../../../crates/cluster/src/inferred.rs");
     let cited_names = source
         .split("cloudhsm-cli-keys.md` §15:")

@@ -26,7 +26,8 @@ fn blocks(markdown: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns the output of the first example in the named reference file that starts with `command`.
+/// Finds the first example whose command line starts with `command` in `docs/reference/{name}.md`,
+/// and returns its output.
 fn published_output(name: &str, command: &str) -> String {
     for block in blocks(&reference(name)) {
         let Some((first_line, output)) = block.split_once('\n') else {
