@@ -17,7 +17,7 @@ use crate::{
 
 /// Adds copies of the first key in the `keys` preset until each HSM has `total` keys.
 fn fill_with_keys(world: &mut World, total: u32) {
-    // The preset's own keys have the handles 6 to 15.
+    // The preset's ten keys use handles 6 through 15.
     const FIRST_HANDLE: u32 = 6;
     const FIRST_FREE_HANDLE: u32 = 16;
 

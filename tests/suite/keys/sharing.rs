@@ -96,8 +96,8 @@ fn signing_key_walkthrough_in_the_manual_works() {
     );
 }
 
-/// Generates a quorum token for the key `label` and has `users` approve it. The token file is named
-/// after the label.
+/// Generates a quorum token for the key named `label` and has `users` approve it. `service` is
+/// `usage` or `management`. The token is saved in a file that's also named `label`.
 fn approve_token(shell: &mut Shell, service: &str, label: &str, users: &[&str]) {
     shell.data(&format!(
         "quorum token-sign generate --service key-{service} --token {label} \
@@ -158,7 +158,8 @@ fn quorum_controls_key_use_sharing_and_rotation() {
     approve_token(&mut shell, "management", "2027", &["alice", "bob", "carol"]);
     shell.data(&(share("2027", "billing") + " --approval 2027"));
 
-    // Archive the old key under a wrapping key that also needs approval, then restore it once.
+    // Archive the old key under a wrapping key that also needs approval, then restore it. A second
+    // restore fails because the first one used up the token.
     shell.data(&format!(
         "{GENERATE_AES} archive --attributes wrap=true unwrap=true --share-crypto-users bob \
          --manage-key-quorum-value 2 --use-key-quorum-value 2"

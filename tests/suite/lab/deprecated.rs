@@ -1,4 +1,4 @@
-//! Checks that code that uses deprecated API names still compiles and works.
+//! Checks that the deprecated API names still compile and work.
 
 #![expect(deprecated, reason = "the former names are what's being tested")]
 

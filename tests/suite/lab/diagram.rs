@@ -114,7 +114,6 @@ fn assert_valid_layout(lab: &Lab, wide: bool) {
     assert_eq!(addresses.len(), count, "{addresses:?}");
 }
 
-/// Returns the text of the quorum labels on all cards.
 fn quorum_labels(lab: &Lab, wide: bool) -> Vec<String> {
     view::diagram(lab, wide)
         .cards

@@ -74,7 +74,6 @@ fn change_copies_only_the_affected_hsm() {
     assert_eq!(shared_hsms(&before, &terminal), [true, false, true]);
 }
 
-/// A snapshot must not duplicate users and files that haven't changed.
 #[test]
 fn change_copies_little_of_a_large_cluster() {
     let mut terminal = Terminal::cmu(Preset::Big);

@@ -79,7 +79,8 @@ fn input_to_an_unknown_terminal_is_ignored() {
 
 #[test]
 fn quit_and_interrupt_log_different_audit_events() {
-    // See `docs/reference/hsm-model.md` §10.6 and `docs/reference/README.md`, "Words and checks".
+    // The expected events come from `docs/reference/hsm-model.md` §10.6 and
+    // `docs/reference/README.md`, "Words and checks".
     let opcodes = |lines: &[&str]| {
         let mut terminal = Terminal::cmu(Preset::Activation);
         terminal.play(lines);

@@ -26,7 +26,8 @@ proptest! {
         let mut terminal = Terminal::cmu(Preset::ThreeHsms);
         for input in inputs {
             terminal.apply(match input {
-                // Shell input is saved unmasked, so replace the password unless CMU is running.
+                // Only the HSM tools mask passwords. If CMU has exited, the line goes to the shell
+                // and is saved as is, so remove the word that the test searches for below.
                 Input::Line(line) if terminal.lab.session(1).unwrap().program() != cmu::PROGRAM => {
                     Input::Line(line.replace("Sesame", "Barley"))
                 }
@@ -126,7 +127,6 @@ fn fuzz_seeds_load_and_run() {
     }
 }
 
-/// Reads a fuzz target's seed corpus, in file name order.
 fn seeds(target: &str) -> Vec<Vec<u8>> {
     let directory = format!("{}/fuzz/seeds/{target}", env!("CARGO_MANIFEST_DIR"));
     let mut paths: Vec<_> = fs::read_dir(directory)
@@ -140,7 +140,7 @@ fn seeds(target: &str) -> Vec<Vec<u8>> {
         .collect()
 }
 
-/// One way to corrupt a file. Each variant's `f64` is the position, as a fraction of the length.
+/// One way to corrupt a file. Each variant's `f64` is the position, as a fraction of the file size.
 #[derive(Clone, Debug)]
 enum Mutation {
     SetByte(f64, u8),

@@ -1,5 +1,5 @@
-//! Tests that the views match the state of the lab: the user table, the audit log, the diagram's
-//! pulses, and the command and file lists.
+//! Tests that the views match the lab's state: the user table, the audit log, the diagram's pulses
+//! (animations for new audit events), and the command and file lists.
 //!
 //! The diagram's layout and labels are tested in [`super::diagram`].
 
@@ -29,7 +29,6 @@ pub(super) const CMU: &str =
 pub(super) const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
 const PRESETS: [Preset; 3] = [Preset::Activation, Preset::Single, Preset::ThreeHsms];
 
-/// The lines that the property test picks from.
 const LINES: [&str; 20] = [
     CMU,
     CLI,
@@ -53,8 +52,8 @@ const LINES: [&str; 20] = [
     "^lock CO",
 ];
 
-/// Types `line`, unless it's one of two shortcuts: `^undo` undoes a command, and `^lock <type>`
-/// locks out `admin` by logging in with a wrong password six times.
+/// Types `line`, with two extra shortcuts: `^undo` undoes a command, and `^lock <type>` locks out
+/// `admin` by logging in with a wrong password six times.
 fn play(terminal: &mut Terminal, line: &str) {
     if line == "^undo" {
         terminal.apply(Input::Undo);

@@ -18,7 +18,7 @@ use crate::support::{
 };
 
 /// Runs `hsm-dojo lesson` in a directory where `x.toml` contains `text`. Returns the exit status
-/// and the standard output followed by the standard error.
+/// and the combined output (standard output, then standard error).
 fn run_lesson_command(text: &str, arguments: &[&str]) -> (i32, String) {
     let directory = tempfile::tempdir().unwrap();
     fs::write(directory.path().join("x.toml"), text).unwrap();
@@ -58,7 +58,7 @@ fn template_passes_with_unix_or_windows_line_endings() {
     }
 }
 
-/// Returns the code blocks in the lesson format guide that are marked with `language`.
+/// Returns the fenced code blocks in `docs/lesson-format.md` that are tagged with `language`.
 fn guide_blocks(language: &str) -> impl Iterator<Item = &'static str> {
     let blocks = include_str!("../../../docs/lesson-format.md")
         .split("```")
@@ -102,8 +102,8 @@ fn snippets_in_the_guide_pass_when_added_to_the_template() {
 #[expect(clippy::too_many_lines, reason = "one flat table of cases")]
 fn errors_and_failed_tests_name_the_line_and_field() {
     let users = "id = \"users\"";
-    // Each case replaces `from` with `to`. The error must be on the template line that contains
-    // `at`.
+    // Each case replaces `from` with `to` in the template. The error must include `message` and
+    // point to the first template line that contains `at`.
     for (from, to, at, message) in [
         (
             "format = 2",
@@ -310,7 +310,7 @@ fn malformed_lessons_do_not_cause_a_panic_or_hang() {
         }
     }
 
-    // Count the inputs that load, to make sure that this exercises the lesson test runner too.
+    // Only inputs that load reach the lesson test runner, so check that enough of them do.
     let mut tested = 0;
     for text in &texts {
         let Ok(loaded) = authoring::load("x", text) else {

@@ -4,7 +4,7 @@ use hsm_dojo::course;
 
 use super::common::{authored_lessons, load_lesson, selected_lessons};
 
-/// Asserts that a lesson has exactly these steps, given as an ID and whether the step is optional.
+/// Asserts that a lesson has exactly the `expected` steps, each given as `(id, is_optional)`.
 #[track_caller]
 fn assert_steps(id: &str, expected: &[(&str, bool)]) {
     let lesson = load_lesson(id);

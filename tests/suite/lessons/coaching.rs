@@ -55,7 +55,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
                 &[&script, "createUser CU a password1", "quit", "EOF"],
                 "script-lacks-answer",
             ),
-            // The `users` lesson makes this mistake on purpose in one of its steps.
+            // The `users` lesson asks the learner to try an invalid username, so it's exempt.
             (
                 has_cmu && lesson.id != "users",
                 &["^tool", "^as-admin", "createUser CU a-b secret12", "y"],
@@ -76,7 +76,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
             terminal.play(&["^connect"]);
             let mut notes = notes_after(&mut terminal, lines);
 
-            // Only notes with a takeaway count as mistakes.
+            // Keep only the notes about mistakes, which are the ones that have a takeaway.
             let loaded = terminal.lab.lesson().unwrap();
             notes.retain(|id| loaded.note(id).unwrap().takeaway.is_some());
             if notes != [expected] {

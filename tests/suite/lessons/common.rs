@@ -40,7 +40,6 @@ pub fn selected_lessons() -> Vec<Lesson> {
     selected_ids().iter().map(|id| load_lesson(id)).collect()
 }
 
-/// Starts a lesson and completes every step before `step`.
 pub fn terminal_before(authored: &LoadedLesson, step: &str) -> Terminal {
     Terminal::before(&authored.lesson.id, step)
 }
@@ -49,7 +48,6 @@ pub fn terminal_at_start(authored: &LoadedLesson) -> Terminal {
     terminal_before(authored, &authored.lesson.steps[0].id)
 }
 
-/// Pairs each step's ID with its test scripts.
 pub fn step_tests(authored: &LoadedLesson) -> impl Iterator<Item = (&str, &StepTests)> {
     authored
         .lesson
@@ -69,13 +67,14 @@ pub fn step_state(terminal: &Terminal, id: &str) -> StepState {
     state
 }
 
-/// Returns the ID of the situation that the learner is in, if any.
+/// Returns the ID of the learner's current situation (a state in which the step's normal solution
+/// won't work), or `None` if the learner is on track.
 pub fn current_situation(terminal: &Terminal) -> Option<String> {
     let situation = terminal.lab.situation(FIRST_TERMINAL)?;
     Some(situation.id.clone())
 }
 
-/// Returns `true` if the learner is in a situation that has no recovery steps.
+/// Returns `true` if the learner is stuck in a state that the lesson has no recovery steps for.
 pub fn is_dead_end(terminal: &Terminal) -> bool {
     terminal
         .lab
@@ -83,7 +82,7 @@ pub fn is_dead_end(terminal: &Terminal) -> bool {
         .is_some_and(|situation| situation.recovery.is_empty())
 }
 
-/// Types every line that **Show me** offers for `step`, then requests a check.
+/// Types every line that **Show me** offers for `step`, then asks the lab to check the step.
 pub fn follow_guide(terminal: &mut Terminal, step: &Step) {
     // The guide leaves a placeholder wherever the learner has to choose a password.
     let password = if step.id == "change-password" {

@@ -32,7 +32,7 @@ fn drill_id(number: u32) -> DrillId {
     }
 }
 
-/// Starts a CMU drill whose level is determined by `number`.
+/// Starts the CMU drill with this number, which also picks its level from `LEVELS`.
 fn start_drill(number: u32) -> Terminal {
     Terminal::lesson(&drill_id(number).to_string())
 }
@@ -55,7 +55,6 @@ fn repair_solution(drill: &Terminal) -> Vec<String> {
     repair_step(drill).solution.clone()
 }
 
-/// Returns a document's `Debug` output, so that tests can search its text.
 fn debug_text(document: &Document) -> String {
     format!("{document:?}")
 }
@@ -72,7 +71,8 @@ fn hint_texts(drill: &Terminal) -> Vec<String> {
     hints.iter().map(|hint| debug_text(&hint.text)).collect()
 }
 
-/// Counts a drill's problems. Each one has exactly one hint with a code block.
+/// Counts a drill's problems by counting hints. Each problem has exactly one hint that contains a
+/// code block.
 fn problem_count(drill: &Terminal) -> usize {
     repair_step(drill)
         .hints
@@ -151,7 +151,7 @@ fn partial_solutions_do_not_solve_a_drill() {
     }
 }
 
-/// Returns `solution` without the command `omitted` or the `y` that confirms it.
+/// Returns `solution` without the `omitted` command and its `y` confirmation, if it has one.
 fn without_command<'a>(solution: &'a [String], omitted: &str) -> Vec<&'a str> {
     let mut lines: Vec<&str> = solution
         .iter()
@@ -225,7 +225,8 @@ fn commands_in_the_hints_solve_a_drill() {
                 continue;
             };
 
-            // Shell commands require leaving CMU, and CMU commands require a login.
+            // The hints don't include setup. Quit CMU before a shell command and restart it
+            // afterward, and log in before a CMU command.
             let mut lines: Vec<&str> = listing.lines().collect();
             if lines[0].starts_with("sudo") {
                 lines.insert(0, "quit");
@@ -591,7 +592,7 @@ fn quorum_drill_requires_its_whole_solution() {
             let mut terminal = inspected.clone();
             terminal.attempt(&lines);
 
-            // A new token is needed only if the old one has expired.
+            // The drill can be solved without `getToken` unless the existing token has expired.
             let is_redundant = omitted.starts_with("getToken") && !is_token_expired;
             assert_eq!(
                 terminal.lab.is_complete(),

@@ -47,12 +47,10 @@ fn load(text: &str) -> Result<Vec<LoadedLesson>, LessonError> {
     loader::load_all("x.toml", text, ("shared.toml", ""))
 }
 
-/// Returns the 1-based number of the first line that contains `needle`.
 fn line_of(text: &str, needle: &str) -> usize {
     text.lines().position(|line| line.contains(needle)).unwrap() + 1
 }
 
-/// Runs `hsm-dojo lesson check` and returns its exit status and output.
 fn check(text: &str) -> (Option<i32>, String) {
     let directory = tempfile::tempdir().unwrap();
     fs::write(directory.path().join("x.toml"), text).unwrap();
@@ -208,7 +206,8 @@ fn an_unknown_next_lesson_is_reported_at_the_override() {
 
 #[test]
 fn a_shared_situation_that_does_not_fit_is_reported_at_the_override() {
-    // `admin-gone` applies to a step that this lesson doesn't have.
+    // The shared situation `admin-gone` refers to the step `activate-cluster`, which this lesson
+    // doesn't have.
     let text = LESSON.replace(
         "[windows]\n",
         "shared = []\n[windows]\nshared = [\"admin-gone\"]\n",

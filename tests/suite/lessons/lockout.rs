@@ -8,8 +8,8 @@ use crate::{
     tools::faults::enter_in_terminal,
 };
 
-/// Returns `true` if a user is locked out on any HSM, which is enough for CloudHSM CLI to reject
-/// the user's logins.
+/// Returns `true` if the user is locked out on at least one HSM. That's enough to make a CloudHSM
+/// CLI login fail.
 fn is_locked(terminal: &Terminal, name: &str) -> bool {
     let nodes = terminal.cluster().nodes();
     nodes.iter().any(|node| {
@@ -27,8 +27,8 @@ fn has_note(terminal: &Terminal, id: &str) -> bool {
 #[test]
 fn every_dead_end_is_a_lockout_that_undo_reverses() {
     for authored in authored_lessons() {
-        // Skip lessons where a lockout isn't a dead end. Cluster setup and `shell-basics` don't
-        // need an officer, and the quorum preset has six officers.
+        // Skip lessons that the learner can finish with `admin` locked out. Cluster setup and
+        // `shell-basics` don't need a crypto officer, and the `quorum` preset has six of them.
         let lesson = &authored.lesson;
         if lesson.world == "empty-account"
             || lesson.id == "shell-basics"

@@ -1,5 +1,5 @@
-//! Plays every built-in lesson: its solutions, the test scripts in its file, and the feedback that
-//! an incomplete step gives.
+//! Plays every built-in lesson to check its solutions, its test scripts, and the feedback on
+//! incomplete steps.
 
 use hsm_dojo::{
     assets::Certificates,
@@ -96,8 +96,8 @@ fn solutions_never_trigger_a_situation() {
     }
 }
 
-/// Runs one group of each lesson's own tests, as `hsm-dojo lesson check` does. The notes and
-/// situations that a lesson takes from `shared.toml` are tested too.
+/// Calls `run_group` on each lesson to run one kind of test that `hsm-dojo lesson check` runs, and
+/// asserts that none fail. This includes the notes and situations imported from `shared.toml`.
 fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
     let mut failures = Failures::default();
     for id in selected_ids() {
@@ -161,7 +161,7 @@ fn near_misses_get_feedback_on_what_is_missing() {
                 let mut terminal = terminal_before(authored, step);
                 terminal.attempt(near_miss);
 
-                // A step doesn't have to give feedback if the learner confirms when it's done.
+                // Steps with an **I'm done** button aren't required to give feedback here.
                 let needs_feedback = terminal
                     .lab
                     .current_step()

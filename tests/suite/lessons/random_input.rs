@@ -20,7 +20,7 @@ use super::common::{
 };
 use crate::support::{Terminal, effort};
 
-/// The number of random walks through each lesson in a full run.
+/// The number of random walks through each lesson when `HSM_DOJO_TEST_EFFORT` is `full`.
 const WALKS: u32 = 2;
 
 /// On each move, a random walk has a 1 in `RESTART_ODDS` chance of restarting at a random step.
@@ -32,7 +32,7 @@ const SOLVE_ODDS: usize = 3;
 /// How many of the most recent lines a failure report includes.
 const REPORTED_LINES: usize = 12;
 
-/// How many times a full run tries **Show me** in each lesson.
+/// How many times to try **Show me** in each lesson when `HSM_DOJO_TEST_EFFORT` is `full`.
 const GUIDE_RUNS: u32 = 60;
 
 /// The maximum number of random lines to type before **Show me** takes over.
@@ -102,8 +102,8 @@ fn guide_completes_the_step_after_random_input() {
     failures.assert_none();
 }
 
-/// Types random lines and checks the lesson's claims after each one. The walk occasionally restarts
-/// at a random step so that it visits all of them.
+/// Types random lines and checks the lesson's `Claims` after each one. The walk occasionally
+/// restarts at a random step so that it also reaches the later steps.
 fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failures) {
     let steps = &authored.lesson.steps;
     let plausible = plausible_lines(authored);
@@ -111,8 +111,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
     let mut terminal = terminal_at_start(authored);
     let mut history: Vec<String> = Vec::new();
 
-    // Quick runs, which mutation testing uses, get the long walk too, because few other tests cover
-    // as much code.
+    // A quick run normally does less work, but here it makes as many moves as a full run. Mutation
+    // testing uses quick runs, and few other tests cover as much code as this one.
     for _ in 0..effort::select(500, 150, 500) {
         if random.below(RESTART_ODDS) == 0 {
             let step = &random.choose(steps).id;
@@ -126,8 +126,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
             _ => random.choose(&plausible).clone(),
         };
 
-        // A coach note's claims only have to be true at the moment that it appears, so type a
-        // solution one line at a time and check after each.
+        // A coach note has to be accurate only at the moment it appears, and a later line could
+        // change the state. Type a solution one line at a time and check after each line.
         let solved_step = choice
             .strip_prefix('^')
             .and_then(|id| steps.iter().find(|step| step.id == id));
@@ -156,7 +156,6 @@ fn type_line(terminal: &mut Terminal, line: &str) {
     }
 }
 
-/// Returns the distinct lines in a lesson's solutions and test scripts.
 fn plausible_lines(authored: &LoadedLesson) -> Vec<String> {
     let mut lines = BTreeSet::<&String>::new();
     lines.extend(authored.lesson.steps.iter().flat_map(|step| &step.solution));
@@ -187,7 +186,8 @@ struct Claims {
 
 impl Claims {
     fn new(authored: &LoadedLesson) -> Self {
-        // Convert the goals by way of JSON, as the build does when it compiles a lesson.
+        // The loader and the lab have separate `Goal` types. Convert through JSON, as the build
+        // does when it compiles a lesson.
         let convert = |claims: &[(String, dojo_lesson::Goal)]| {
             claims
                 .iter()

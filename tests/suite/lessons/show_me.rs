@@ -1,5 +1,4 @@
-//! Tests for the guide behind **Show me**, which has to complete a step from wherever the learner
-//! is.
+//! Tests that **Show me** can complete a step no matter what the learner has already typed.
 
 use dojo_lesson::loader::LoadedLesson;
 use hsm_dojo::{

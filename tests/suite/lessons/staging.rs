@@ -27,7 +27,8 @@ fn three_hsms() -> World {
     Preset::ThreeHsms.world(Flavour::Linux, 1)
 }
 
-/// Returns a change that takes effect at the start of a lesson, on one HSM or on all of them.
+/// Returns a change that takes effect at the start of a lesson. `server` is the target HSM's IP
+/// address, or `None` for every HSM.
 fn initial_change(server: Option<&str>, action: WorldChange) -> Change {
     Change {
         after: None,
@@ -37,7 +38,6 @@ fn initial_change(server: Option<&str>, action: WorldChange) -> Change {
     }
 }
 
-/// Applies a change and returns `true` if it succeeded.
 fn apply(server: Option<&str>, what: WorldChange, world: &mut World) -> bool {
     staging::apply(&initial_change(server, what), world).is_ok()
 }
@@ -55,7 +55,6 @@ fn password(text: &str) -> UserState {
     UserState::Password(text.to_owned())
 }
 
-/// Returns a change that puts the crypto user `bob` in the given state.
 fn bob(with: UserState) -> WorldChange {
     WorldChange::SetUser {
         user_type: "CU".to_owned(),
@@ -64,7 +63,6 @@ fn bob(with: UserState) -> WorldChange {
     }
 }
 
-/// Returns the ID and name of each user on an HSM.
 fn users<'a>(world: &'a World, ip: &str) -> Vec<(u32, &'a str)> {
     let hsm = world.cluster.hsm_at(ip).unwrap();
     hsm.users()
@@ -546,8 +544,8 @@ fn loader_explains_invalid_changes() {
     }
 }
 
-/// The web app displays a new lab before any emulated program has been downloaded, so starting a
-/// lesson must not run one unless the lesson's setup types commands.
+/// The web app displays a new lab before it has downloaded the emulated programs. Starting a lesson
+/// therefore must not run a program, unless one of the lesson's changes has `typed` lines.
 #[test]
 #[expect(deprecated, reason = "the method is still part of the stable API")]
 fn lesson_without_typed_lines_starts_without_running_a_program() {

@@ -10,7 +10,6 @@ use hsm_dojo::{
 
 use crate::support::{Terminal, load_lab};
 
-/// Starts a lesson, then takes a hint, starts CMU, and fails one login.
 fn lesson_in_progress() -> Terminal {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.apply(Input::Hint);

@@ -43,7 +43,8 @@ fn scheduled_faults_specify_a_command_server_and_step() {
                 continue;
             }
 
-            // CMU commands are in camel case, which tells them apart from the other arguments.
+            // The second word must be a CMU command. Those are in camel case (`createUser`), and no
+            // other word that can appear there has an uppercase letter.
             let command = fault.split(' ').nth(1).unwrap_or_default();
             assert!(
                 command.contains(char::is_uppercase),
@@ -113,7 +114,8 @@ fn steps_that_say_to_log_out_require_a_logout() {
     }
 }
 
-/// A view that would give away the answer to a question has to be hidden from the first step on.
+/// A step hides a view that would give away its answer. If an earlier step showed that view, the
+/// learner would have seen the answer already.
 #[test]
 fn views_are_never_concealed_after_being_visible() {
     for entry in course::catalog() {

@@ -19,9 +19,9 @@ const USERS: [&str; 3] = ["alice", "bob", "carol"];
 /// The user ID of `USERS[0]`. The remaining users have consecutive IDs.
 const FIRST_USER_ID: usize = 3;
 const ADDRESSES: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
-/// The handle of the first generated key. The preset's own keys have used up the lower ones.
+/// The handle of the first generated key. The preset has already assigned the lower handles.
 const FIRST_HANDLE: u32 = 16;
-/// Enough time for the service to synchronize keys between HSMs.
+/// Enough simulated time for AWS's periodic key synchronization to run.
 const SYNC_WAIT_MICROS: u64 = 20 * 60_000_000;
 
 /// The expected state of a key on one HSM. Users are indexes into `USERS`.
@@ -49,7 +49,7 @@ enum ToolKind {
 enum Action {
     Generate,
     Delete,
-    /// Shares the key with a user, or unshares it.
+    /// Shares the key with `user`, or unshares it if `is_shared` is `false`.
     Share {
         user: usize,
         is_shared: bool,
@@ -60,7 +60,7 @@ enum Action {
         from: usize,
         to: usize,
     },
-    /// Waits for the service to synchronize keys.
+    /// Advances the clock until AWS has synchronized keys between the HSMs.
     Wait,
 }
 
@@ -68,7 +68,7 @@ enum Action {
 #[derive(Clone, Copy, Debug)]
 struct StepFault {
     hsm: usize,
-    /// Whether the HSM is unreachable, as opposed to rejecting the operation.
+    /// `true` if the HSM is unreachable, or `false` if it responds but rejects the operation.
     is_unreachable: bool,
 }
 
@@ -78,7 +78,7 @@ struct Step {
     /// Whether to use CloudHSM CLI if it supports the action.
     prefers_cli: bool,
     user: usize,
-    /// Selects one of the handles that have been assigned so far, or the next unused one.
+    /// Picks the key to act on. It wraps around to an assigned handle or the next unused one.
     key: usize,
     fault: Option<StepFault>,
 }
@@ -123,7 +123,7 @@ impl Step {
             .is_none_or(|fault| fault.hsm != hsm || !fault.is_unreachable)
     }
 
-    /// Returns the lines to enter in the tool, separated by newlines.
+    /// Returns the newline-separated commands that perform this step on the key with `handle`.
     fn input(self, handle: u32) -> String {
         let filter = format!("--filter key-reference={handle}");
         match (self.action, self.tool()) {
@@ -155,7 +155,7 @@ impl Step {
 }
 
 impl StepFault {
-    /// Returns the simulator's fault that makes `action` fail.
+    /// Converts this to a simulator `Fault` that makes `action` fail.
     fn to_fault(self, action: Action) -> Fault {
         if self.is_unreachable {
             return Fault::parse("unreachable").unwrap();
@@ -201,7 +201,7 @@ struct Model {
     /// The keys on each HSM, by handle.
     hsms: Vec<BTreeMap<u32, Key>>,
     next_handle: u32,
-    /// Whether CloudHSM CLI's key availability check is enabled.
+    /// Whether CloudHSM CLI's key availability check, which requires two HSMs, is enabled.
     checks_availability: bool,
     /// The handles of keys deleted from at least one HSM. Synchronization doesn't restore them.
     deleted: BTreeSet<u32>,
@@ -240,8 +240,8 @@ impl Model {
             return;
         }
 
-        // The first reachable HSM has the highest node ID, so it generates the key and sends it to
-        // the others.
+        // The tools create a key on the reachable HSM with the highest node ID, then copy it to the
+        // others. In this cluster, node IDs decrease along the list, so that HSM is the first one.
         let source = reachable[0];
         let holders: Vec<_> = reachable
             .iter()
@@ -311,7 +311,6 @@ impl Model {
         }
     }
 
-    /// Counts the distinct keys that a user can see across all HSMs.
     fn visible_key_count(&self, user: usize) -> usize {
         let handles: BTreeSet<_> = self
             .hsms
@@ -425,7 +424,8 @@ fn run(hsm_count: usize, checks_availability: bool, steps: &[Step]) -> TestCaseR
             world
                 .cluster
                 .set_fault(ADDRESSES[fault.hsm], Fault::Healthy);
-            // Only KMU's daemon reconnects automatically, and only if it still has another HSM.
+            // Restart the tool so that it reconnects to the HSM. KMU doesn't need this, because its
+            // daemon reconnects by itself as long as it stayed connected to another HSM.
             if fault.is_unreachable && (kind != ToolKind::Kmu || hsm_count == 1) {
                 *tool = start(kind, world);
             }
@@ -449,8 +449,8 @@ fn run(hsm_count: usize, checks_availability: bool, steps: &[Step]) -> TestCaseR
     Ok(())
 }
 
-/// Checks each HSM's keys against the model. Also checks that an HSM has the same key hash as the
-/// first HSM exactly when their keys have the same ownership and sharing.
+/// Checks each HSM's keys against the model. Also checks that an HSM's key hash matches the first
+/// HSM's if and only if both have the same keys, with the same owners and shared users.
 fn compare_keys(model: &Model, world: &World, context: &str) -> TestCaseResult {
     let user_index = |name: &String| USERS.iter().position(|user| user == name).unwrap();
     let ownership = |keys: &BTreeMap<u32, Key>| {

@@ -12,8 +12,8 @@ use crate::support::{
     native::{CMU_CONFIG_PATH, NativeEnv, run},
 };
 
-/// The field names of a text record in order, each with the tabs that follow it. The last two
-/// appear only in records about a user.
+/// A text record's field names, in order, each paired with the tabs that follow it. The last two
+/// fields appear only in records about a user.
 const FIELDS: [(&str, &str); 9] = [
     ("Sequence No", "\t\t"),
     ("Reboot counter", "\t\t"),

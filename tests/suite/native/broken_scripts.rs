@@ -10,7 +10,7 @@ use super::custom_ca::with_certificates;
 use crate::support::real_programs;
 
 /// Shell commands that set every script's variables and create `users.csv`. `AWS` is an absolute
-/// path because Python version managers change `PATH`.
+/// path because a Python version manager can reorder `PATH` and put the real `aws` first.
 const SETUP: &str = "export AWS=$PWD/bin/aws CMU=$PWD/bin/cloudhsm_mgmt_util \
     CLI=$PWD/bin/cloudhsm-cli CONFIGURE_CLI=$PWD/bin/configure-cli CONFIGURE=$PWD/bin/configure \
     CLOUDHSM_ETC=$PWD/etc POLL=0 CA_PASSPHRASE=Ginkakuji9 CO_PASSWORD=co12345 \
@@ -229,7 +229,7 @@ fn pexpect_scripts_must_send_the_right_lines() {
 }
 
 const EMPTY_ACCOUNT: &str = "--preset empty-account";
-/// The facts that are true once cluster setup is complete.
+/// The `hsm-dojo check` conditions that must be true once cluster setup is complete.
 const CLUSTER_READY: &str = "'state ACTIVE' 'user alice type crypto-user on all'";
 
 /// Runs [`assert_catches_mistake`] on a script that sets up a cluster from scratch. Also asserts

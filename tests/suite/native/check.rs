@@ -184,7 +184,6 @@ fn generate_key(native: &NativeEnv, label: &str) {
     );
 }
 
-/// Asserts that `hsm-dojo check` finds `fact` to be true or false, as `expected` specifies.
 #[track_caller]
 fn assert_fact(native: &NativeEnv, fact: &str, expected: bool) {
     let expected_status = if expected { 0 } else { 1 };

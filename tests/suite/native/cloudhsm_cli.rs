@@ -15,7 +15,8 @@ const PROMPT: &str = "aws-cloudhsm > ";
 const ENTER_PASSWORD: &str = "Enter password:";
 const CONFIRM_PASSWORD: &str = "Confirm password:";
 
-/// Runs CloudHSM CLI on the state file `world`, with extra environment variables and input.
+/// Runs CloudHSM CLI against a state file named `world`, with extra environment `variables` and
+/// `input` on standard input.
 fn run_cli_with(
     native: &NativeEnv,
     variables: &[(&str, &str)],
@@ -33,12 +34,12 @@ fn run_cli(native: &NativeEnv, args: &[&str]) -> RunOutput {
     run_cli_with(native, &[], "", args)
 }
 
-/// Splits a command line at spaces. Quoting isn't supported.
 fn split_args(line: &str) -> Vec<&str> {
     line.split(' ').collect()
 }
 
-/// Checks a command's error code and exit status and returns the `data` field of its output.
+/// Asserts that a command's `error_code` and exit status both equal `code`, then returns the `data`
+/// field of its JSON output.
 fn response_data(result: &RunOutput, code: i32) -> Value {
     let response: Value = serde_json::from_str(&result.stdout)
         .unwrap_or_else(|error| panic!("{error}: {}", result.stdout));
@@ -47,12 +48,10 @@ fn response_data(result: &RunOutput, code: i32) -> Value {
     response["data"].clone()
 }
 
-/// Asserts that a command succeeded and returns the `data` field of its output.
 fn expect_success(result: &RunOutput) -> Value {
     response_data(result, 0)
 }
 
-/// Asserts that a command failed and returns its error message.
 fn expect_error(result: &RunOutput) -> String {
     response_data(result, 1).as_str().unwrap().to_owned()
 }

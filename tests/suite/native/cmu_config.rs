@@ -1,5 +1,5 @@
-//! Tests how standalone CMU reads its configuration file. If there's no world yet, the servers in
-//! that file become the new world's HSMs.
+//! Tests how standalone CMU reads its configuration file. If there's no saved state yet, the
+//! simulator creates a cluster with one HSM for each server in that file.
 
 use std::{fs, process::Command};
 

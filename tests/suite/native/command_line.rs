@@ -1,5 +1,5 @@
-//! Tests the options of `hsm-dojo`, along with the help, man page, and shell completions that are
-//! generated from the same table.
+//! Tests the `hsm-dojo` command's options, help, man page, and shell completions, which are all
+//! generated from one table.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,6 @@ use crate::support::{
     native::{CMU_CONFIG_PATH, NativeEnv, run},
 };
 
-/// Returns the output of `hsm-dojo --generate FORMAT`.
 fn generate(format: &str) -> String {
     let result = run(NativeEnv::new().dojo(&["--generate", format]), "");
     assert_eq!(result.stderr, "", "{format}");
@@ -19,8 +18,6 @@ fn generate(format: &str) -> String {
     result.stdout
 }
 
-/// Runs `hsm-dojo` with `args` and returns the help text. Panics if the command fails or prints to
-/// standard error.
 fn help(args: &[&str]) -> String {
     let result = run(NativeEnv::new().dojo(args), "");
     assert_eq!(result.stderr, "", "{args:?}");
@@ -56,7 +53,6 @@ fn reachable_pages() -> String {
         .collect()
 }
 
-/// Returns the man page with its escapes removed.
 fn man_page_text() -> String {
     generate("man")
         .replace("\\fB", "")

@@ -10,7 +10,6 @@ use crate::support::{
     native::{CMU_CONFIG_PATH, NativeEnv, run},
 };
 
-/// Everything that [`run_scenario`] produces.
 struct Artifacts {
     state_file: Vec<u8>,
     audit_log: String,
@@ -39,7 +38,8 @@ fn run_scenario(seed_args: &[&str]) -> Artifacts {
             lines,
         );
     }
-    // Log in often enough that the state file also contains earlier saves.
+    // Grow the audit log until the state file switches to the append-only journal format, so that
+    // the comparison covers that format too.
     for _ in 0..30 {
         run_step(
             command_without_env(&native, "bin/cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]),

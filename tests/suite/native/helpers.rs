@@ -15,7 +15,6 @@ pub const UNSIMULATED_COMMAND: &str = "quorum token-sign set-timeout --generated
 /// The start of the notice that [`UNSIMULATED_COMMAND`] produces.
 pub const UNSIMULATED_NOTICE: &str = "HSM Dojo doesn't simulate quorum token-sign set-timeout";
 
-/// Asserts that a process exited with `status`. The failure message includes its output.
 #[track_caller]
 pub fn assert_status(result: &RunOutput, status: i32) {
     assert_eq!(

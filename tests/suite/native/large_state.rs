@@ -18,14 +18,16 @@ use crate::support::{
 
 /// A format 3 journal with 65 keys, a backup of them, and a third HSM that's still being created.
 const FORMAT_3: &str = include_str!("../../samples/backups_3.txt");
-/// The world from [`FORMAT_3`] in format 4, plus a key store, a deleted cluster, an unsupported
-/// call, and a fourth HSM that's still being created.
+/// The world from [`FORMAT_3`] in format 4. It adds a KMS key store, a deleted cluster, a recorded
+/// call to an unsimulated AWS service, and a fourth HSM that's still being created.
 const FORMAT_4: &str = include_str!("../../samples/backups_4.txt");
-/// A lab in a format 3 bundle, with 65 keys, a backup of them, and an HSM that's being created.
+/// A lab saved as a format 3 bundle (one file that includes all of its chunks). It has 65 keys, a
+/// backup of them, and an HSM that's being created.
 const BUNDLE: &str = include_str!("../../samples/bundle_3.txt");
 const CLUSTER: &str = "cluster-al5vqoyqeiv";
 
-/// Runs `hsm-dojo` on the state file `world`, with `alice`'s CloudHSM CLI login in the environment.
+/// Runs `hsm-dojo` against a state file named `world`, with `alice`'s CloudHSM CLI credentials in
+/// the environment.
 fn run_as_alice(native: &NativeEnv, line: &str) -> RunOutput {
     let mut command = native.dojo(&line.split(' ').collect::<Vec<_>>());
     command.envs([
@@ -36,7 +38,6 @@ fn run_as_alice(native: &NativeEnv, line: &str) -> RunOutput {
     run(command, "")
 }
 
-/// Runs a command with [`run_as_alice`], asserts that it succeeds, and returns its output.
 #[track_caller]
 fn run_ok(native: &NativeEnv, line: &str) -> String {
     let result = run_as_alice(native, line);
@@ -299,7 +300,7 @@ fn damaged_keys_block_only_commands_that_use_keys() {
     run_ok(&native, "cli user list");
     run_ok(&native, "aws cloudhsmv2 describe-clusters");
 
-    // No command modified the damaged page, so repairing it restores every key.
+    // The failed commands left the damaged data untouched, so undoing the edit restores every key.
     native.write_file(
         "world",
         read_state_file(&native).replace(r#""label":"x7""#, r#""label":"k7""#),

@@ -10,9 +10,8 @@ use crate::support::{
     native::{CMU_CONFIG_PATH, NativeEnv, PipedProcess, run},
 };
 
-/// A journal saved in format 2.
 const FORMAT_2: &str = include_str!("../../samples/long_log.txt");
-/// A journal saved in format 3, which also has pages of users.
+/// A journal saved in format 3. Unlike format 2, it stores users in separate chunks.
 const FORMAT_3: &str = include_str!("../../samples/long_log_3.txt");
 const JOURNAL_HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
 const CONNECTED: &str = "E2E enabled on server 0(10.0.2.9)";
@@ -33,7 +32,6 @@ fn is_journal(native: &NativeEnv) -> bool {
         .starts_with(JOURNAL_HEADER)
 }
 
-/// Creates a single-HSM world, then logs in and out `count` times.
 fn world_after_logins(count: usize) -> NativeEnv {
     let native = NativeEnv::new();
     let mut command = native.cmu_with_state_file();

@@ -17,7 +17,6 @@ Connected to server 'server1': hostname '10.0.1.12', port 2225.
 E2E enabled on server 0(server1)
 ";
 
-/// The CMU commands that activate a new cluster.
 pub(super) const ACTIVATION_INPUT: &str = "listUsers\nloginHSM PRECO admin password\n\
                                            changePswd PRECO admin NewPassword1\ny\nlistUsers\n\
                                            quit\n";

@@ -155,7 +155,7 @@ fn sigterm_restores_the_terminal() {
     terminal.expect_exit(143);
 
     let mut shell = PtyTerminal::new(PROGRAM, &[]);
-    // Once the prompt appears, the line editor reads keys and echoes them itself.
+    // Type a key and wait for its echo, so that the signal arrives while the line editor is active.
     wait_for(&mut shell, "$ ");
     send_keys(&mut shell, "x");
     wait_for(&mut shell, "x");
@@ -164,7 +164,6 @@ fn sigterm_restores_the_terminal() {
     shell.expect_exit(143);
 }
 
-/// Returns the command that starts CMU on the client instance.
 fn cmu_command() -> String {
     format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}")
 }
@@ -548,8 +547,8 @@ fn messages_wrap_between_words_at_the_terminal_width() {
 
 /// Starts or resumes the activation lesson in the state file `lab` and waits for `prompt`.
 ///
-/// Simulator messages are discarded, so the prompt must be the first output. The exception is a
-/// shell prompt, which follows the line editor's escape codes.
+/// Simulator messages are discarded, so a program's prompt must be the very first output. A shell
+/// prompt may be preceded by the line editor's escape codes.
 fn open_activation_lesson(native: &Rc<NativeEnv>, prompt: &str) -> PtyTerminal {
     let script = r#"exec "$0" --lesson activate-linux --state lab 2>/dev/null"#;
     let mut terminal =

@@ -20,7 +20,6 @@ use crate::support::{
 
 const CONNECTING: &str = "Connecting to server '10.0.2.9': hostname '10.0.2.9', port 2225...\n";
 
-/// Creates a world with three HSMs and sets `fault` on the second.
 fn three_hsms_with_fault(fault: &str) -> NativeEnv {
     let native = NativeEnv::new();
     let mut command = native.cmu_with_state_file();

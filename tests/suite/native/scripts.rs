@@ -20,7 +20,6 @@ fn repo_root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Describes how to run one kind of script.
 struct Interpreter {
     extension: &'static str,
     /// The program, followed by the arguments that go before the script's path.
@@ -112,7 +111,6 @@ impl SharedWorld {
         );
     }
 
-    /// Applies `inspect` to each HSM in the state file.
     fn map_hsms<T>(&self, inspect: impl Fn(&Hsm) -> T) -> Vec<T> {
         self.native
             .world()

@@ -330,7 +330,7 @@ fn every_command_accepts_a_lab_as_its_state_file() {
         steps.stderr
     );
 
-    // A shell has exclusive use of a lab while it's running.
+    // Unlike a shared world, a state file that holds a lesson stays locked while its shell runs.
     let mut shell = native.dojo(&["--state", "lab"]);
     let mut child = shell
         .stdin(Stdio::piped())

@@ -1,11 +1,10 @@
-//! Checks that every citation of the reference in a comment points to a file and section that
-//! exist.
+//! Checks that every `docs/reference` citation in a comment points to an existing file and section.
 
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
 use super::helpers::{assert_no_problems, read, root, rust_files};
 
-/// The directory of the reference. Every citation starts with this path.
+/// The directory that documents the real tools. Every citation starts with this path.
 const REFERENCE: &str = "docs/reference/";
 
 /// Returns the text of `line` if the whole line is a comment.
@@ -46,7 +45,7 @@ fn comments(source: &str) -> Vec<(usize, String)> {
 
 #[derive(Debug, PartialEq)]
 struct Citation<'a> {
-    /// The file's path within the reference, without `.md`.
+    /// The file's path relative to `REFERENCE`, without the `.md` extension.
     file: &'a str,
     /// The cited section, or `None` if the citation is for the whole file.
     section: Option<Section<'a>>,
@@ -149,8 +148,8 @@ fn leading_heading(text: &str) -> Option<&str> {
     Some(text.strip_prefix('"')?.split_once('"')?.0)
 }
 
-/// Returns the row ID at the start of `text`. To tell an ID from ordinary prose, it must be
-/// followed by punctuation or the end of the text.
+/// Returns the row ID, such as `user-busy`, at the start of `text`. A word counts as an ID only if
+/// punctuation or the end of the text follows it, which rules out most ordinary prose.
 fn leading_row_id(text: &str) -> Option<&str> {
     let end = text
         .find(|c: char| !c.is_ascii_lowercase() && c != '-')

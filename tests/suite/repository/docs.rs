@@ -84,7 +84,7 @@ fn loads_without(fact: &FactKind, omitted: &str) -> bool {
     Fact::parse(fact.name, &fields).is_ok()
 }
 
-/// Formats the Fields cell of a row in the table of facts or events.
+/// Formats the Fields cell that `docs/lesson-format.md` should have for a fact or event.
 fn fields_cell(fields: &[&str], is_marked_optional: impl Fn(&str) -> bool) -> String {
     if fields.is_empty() {
         return "None".to_owned();
@@ -103,8 +103,8 @@ fn fields_cell(fields: &[&str], is_marked_optional: impl Fn(&str) -> bool) -> St
     entries.join(", ")
 }
 
-/// Returns the first `columns` cells of each row, joined with `|`, from the Markdown table whose
-/// header starts with `header`.
+/// Finds the Markdown table whose header starts with `header`. Returns each row's first `columns`
+/// cells, joined with `|`.
 fn table_rows(markdown: &str, header: &str, columns: usize) -> BTreeSet<String> {
     markdown
         .lines()

@@ -56,7 +56,7 @@ fn no_inferred_message_is_duplicated_elsewhere() {
         .replacen("argument --{}: expected one argument", "", 1)
         // cmd has an unrelated message that starts like one of CloudHSM CLI's.
         .replacen("Environment variable {prefix} not defined", "", 1)
-        // Public sources confirm these messages for KMU and the AWS API.
+        // These KMU and AWS API messages overlap with inferred ones but have public sources.
         .replace("(-e) is missing or invalid", "")
         .replace("'{id}' was not found.", "");
 
@@ -73,8 +73,8 @@ fn no_inferred_message_is_duplicated_elsewhere() {
     }
 }
 
-/// Parses the reference's table of CloudHSM CLI messages into pairs of a message and its evidence
-/// tags.
+/// Parses the table of CloudHSM CLI messages in `reference`. Returns each message with its evidence
+/// tags, such as `[INF]`.
 fn message_table(reference: &str) -> Vec<(&str, &str)> {
     let (_, table) = reference.split_once("| Text | Known from |\n").unwrap();
     table

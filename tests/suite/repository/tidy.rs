@@ -43,8 +43,8 @@ fn every_test_file_is_declared_as_a_module() {
     assert_no_problems(&problems);
 }
 
-/// Crate dependencies already keep the cluster's types out of `crates/machine`. This test also
-/// catches paths and names in strings and comments.
+/// `crates/machine` must stay free of HSM-specific code. It can't import the cluster's types, but
+/// the compiler wouldn't catch an HSM-related path or name in a string or comment.
 #[test]
 fn machine_crate_never_mentions_hsms() {
     let problems: Vec<_> = rust_files()

@@ -10,7 +10,7 @@ use proptest::test_runner::TestRunner;
 
 use crate::support::{self, learner::Learner};
 
-/// Exercises that run quickly because they don't generate an RSA key, which takes about a second.
+/// Exercises that run quickly because they don't generate RSA keys. Each key takes about a second.
 const FAST_EXERCISES: [&str; 10] = [
     "activate-linux",
     "activate-windows",

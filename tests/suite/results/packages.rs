@@ -23,8 +23,8 @@ const PACKAGES: [&str; 3] = [
     "hsm-dojo-cmi5.zip",
 ];
 
-/// Runs `scripts/scorm` on `page` and returns the directory that it wrote the packages to. If
-/// `lessons` is empty, the packages contain the whole course.
+/// Runs `scripts/scorm` on the HTML in `page`. Returns the directory containing the packages, along
+/// with the script's output. If `lessons` is empty, the packages contain the whole course.
 fn build_packages(page: &str, lessons: &[&str]) -> (TempDir, Output) {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("page.html");

@@ -127,7 +127,8 @@ fn error_message(error: HsmError) -> String {
     .to_owned()
 }
 
-/// Applies CloudHSM CLI's own length check, which is stricter than the HSM's.
+/// Returns `true` if `PASSWORDS[password]` passes CloudHSM CLI's length check, which is stricter
+/// than the HSM's.
 fn has_valid_length(password: usize) -> bool {
     (8..=32).contains(&PASSWORDS[password].len())
 }
@@ -147,7 +148,6 @@ impl Model {
         }
     }
 
-    /// Returns the HSMs that CloudHSM CLI is connected to.
     fn cli_servers(&self) -> Vec<usize> {
         (0..self.hsms.len())
             .filter(|server| self.connected[CLI_CLIENT][*server])
@@ -252,8 +252,8 @@ impl Model {
         copies != 0 && copies != servers.len()
     }
 
-    /// Sends a read-only request to every HSM. Lost sessions are ignored as long as at least one
-    /// HSM is still connected.
+    /// Sends a read-only request to every connected HSM, ignoring lost sessions as long as one
+    /// connection remains. `command` is the name that faults match, as in `Operation::Read`.
     fn read(&mut self, command: &'static str) -> Outcome {
         for outcome in self.broadcast(&Operation::Read(command)) {
             if outcome != Err(HsmError::SessionLost) {
@@ -270,7 +270,6 @@ impl Model {
     fn list_users(&mut self) -> Result<Summary, HsmError> {
         self.read("listUsers")?;
 
-        // Collect each user's role and lock state from every HSM that has the user.
         let servers = self.cli_servers();
         let mut users: BTreeMap<(usize, String), Vec<(&str, bool)>> = BTreeMap::new();
         for user in servers.iter().flat_map(|server| &self.hsms[*server].users) {
@@ -337,8 +336,8 @@ fn require_all(outcomes: &[Outcome]) -> Outcome {
     outcomes.iter().copied().collect()
 }
 
-/// Combines the outcomes of a change that some HSMs may already have. Those HSMs fail with
-/// `already_done`, which counts as an error only if all of them do.
+/// Combines the outcomes of a change that may already be in effect on some HSMs. Those HSMs return
+/// the `already_done` error, which is ignored unless every HSM returns it.
 fn require_remaining(mut outcomes: Vec<Outcome>, already_done: HsmError) -> Outcome {
     let hsm_count = outcomes.len();
     outcomes.retain(|outcome| *outcome != Err(already_done));

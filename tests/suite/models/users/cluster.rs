@@ -47,8 +47,8 @@ impl Model {
         model
     }
 
-    /// Exits a tool and closes its sessions. Reachable HSMs log `opcode`, and unreachable ones log
-    /// `CN_APP_FINALIZE`.
+    /// Exits a tool and closes its sessions. Where a user is still logged in, a reachable HSM logs
+    /// `opcode`, and an unreachable one logs `CN_APP_FINALIZE`.
     pub fn exit(&mut self, client: usize, opcode: &'static str) {
         if client == CLI_CLIENT {
             self.is_cli_running = false;
@@ -80,7 +80,6 @@ impl Model {
         self.hsms[server].perform(client, operation)
     }
 
-    /// Drops a client's connection to an HSM, if it still has one.
     pub fn disconnect(&mut self, client: usize, server: usize) {
         if mem::take(&mut self.connected[client][server]) {
             self.hsms[server].close_session(client, "CN_APP_FINALIZE");

@@ -38,7 +38,7 @@ pub enum Command {
     ChangePassword(Credentials),
     Delete(UserArgs),
     Logout,
-    /// The full line of a command that doesn't modify users.
+    /// A command that doesn't modify users, such as `listUsers`. Holds the whole command line.
     Read(&'static str),
     Server(usize),
     Exit,
@@ -193,7 +193,6 @@ pub enum CmuState {
     },
 }
 
-/// Why a command failed on one server.
 enum Failure {
     Hsm(HsmError),
     InvalidUserType,
@@ -224,8 +223,8 @@ impl Model {
     /// Makes a random command more likely to succeed, by pointing it at an existing user or by
     /// replacing it with the login or `server` command that has to come first.
     ///
-    /// `roll` is a random number below 100 that selects the user. If it's below 30, the command is
-    /// left unchanged.
+    /// `roll` is a random number from 0 to 99 that picks the user. A roll below 30 leaves the
+    /// command unchanged, so that invalid commands are still tested.
     pub fn make_plausible(&self, client: usize, command: Command, roll: usize) -> Command {
         if roll < 30 {
             return command;
@@ -282,7 +281,7 @@ impl Model {
         }
     }
 
-    /// Returns the servers that a command runs on in the client's current mode.
+    /// Returns the servers that a command runs on: one in server mode, or all in global mode.
     fn targets(&self, client: usize) -> Range<usize> {
         match self.server_mode[client] {
             Some(server) => server..server + 1,
@@ -353,8 +352,9 @@ impl Model {
         }
     }
 
-    /// Runs a command on each target from `first_server` on. A command that modifies users stops
-    /// at the first failure and prompts for what to do.
+    /// Runs a command on each target server, starting at `first_server`. A command that modifies
+    /// users stops at the first failure and prompts for what to do. `deleted` holds the users that
+    /// it deleted before an earlier prompt, in case of a rollback.
     fn run(
         &mut self,
         client: usize,
@@ -432,7 +432,7 @@ impl Model {
         }
     }
 
-    /// Copies a user between HSMs. An error includes the server that it came from.
+    /// Copies a user between HSMs. On failure, returns the failing server's index and its error.
     fn copy_user(
         &mut self,
         client: usize,

@@ -20,7 +20,8 @@ pub enum FaultKind {
     Healthy,
     Slow,
     Unreachable,
-    /// Drops the session during an operation, which may or may not take effect first.
+    /// Drops the session during an operation. If `completes` is set, the operation takes effect
+    /// first.
     Drops {
         completes: bool,
     },
@@ -31,19 +32,16 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    /// Returns `true` if the fault waits for an operation to trigger it.
     fn is_scheduled(self) -> bool {
         matches!(self, Self::Drops { .. } | Self::Fails { .. })
     }
 
-    /// Returns `true` if the fault stays in effect until it's cleared or replaced.
     fn is_persistent(self) -> bool {
         matches!(self, Self::Slow | Self::Unreachable)
     }
 }
 
 impl FaultModel {
-    /// Builds the simulator's equivalent `Fault` by formatting this one as text and parsing it.
     pub fn to_fault(&self) -> Fault {
         let target: String = [self.command, self.user]
             .iter()
@@ -122,7 +120,8 @@ impl FaultList {
             .any(|fault| fault.kind == FaultKind::Unreachable)
     }
 
-    /// Uses up one occurrence of the first scheduled fault that satisfies `predicate`.
+    /// Triggers the first `Drops` or `Fails` fault that satisfies `predicate` and returns its kind.
+    /// The fault is removed once it has no repeats left.
     pub fn trigger(&mut self, predicate: impl Fn(&FaultModel) -> bool) -> Option<FaultKind> {
         let index = self
             .0
@@ -138,9 +137,9 @@ impl FaultList {
         Some(kind)
     }
 
-    /// Adds a fault. A persistent fault goes first and replaces any other persistent fault. A
-    /// scheduled fault replaces an existing one that's the same apart from its repeat count, or
-    /// goes last if there isn't one.
+    /// Adds a fault, or clears the list for `Healthy`. `Slow` and `Unreachable` go first and
+    /// replace each other. Any other fault is appended, unless the list already has the same fault
+    /// (ignoring the repeat count), in which case it replaces that one.
     pub fn set(&mut self, fault: FaultModel) {
         let is_replaced = |other: &FaultModel| match (other.kind, fault.kind) {
             (

@@ -50,8 +50,8 @@ pub enum Operation<'a> {
     Extract(u32),
     /// Adds a user to the destination HSM of `syncUser`.
     Insert(User),
-    /// A read-only request. The string is the CMU command name that a fault can target, or empty if
-    /// there's no such name.
+    /// A read-only request. The string names the CMU command, such as `listUsers`, so that a fault
+    /// can target it. It's empty if the request doesn't correspond to a command.
     Read(&'static str),
 }
 
@@ -92,7 +92,6 @@ impl Operation<'_> {
     }
 }
 
-/// The state of one client's session on an HSM.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Session {
     Closed,
@@ -102,7 +101,6 @@ pub enum Session {
     LoggedIn(u32),
 }
 
-/// The expected state of one HSM.
 #[derive(Clone, Debug)]
 pub struct HsmModel {
     /// Sorted by ID.
@@ -177,7 +175,6 @@ impl HsmModel {
         }
     }
 
-    /// Returns the name of the user that an operation affects.
     fn subject<'a>(&self, client: usize, operation: &Operation<'a>) -> Option<&'a str> {
         match operation {
             Operation::Read(_) => None,

@@ -2,8 +2,8 @@
 
 use hsm_dojo::{cloud::ClusterState, host::World, hsm::UserType};
 
-/// Checks invariants 3, 4, and 10 of `docs/reference/hsm-model.md` §13, and that each audit log is
-/// in chronological order.
+/// Checks invariants 3, 4, and 10 from `docs/reference/hsm-model.md` §13. Also checks that each
+/// audit log is in chronological order.
 pub fn assert_invariants(world: &World) {
     let mut has_preco = false;
     for node in world.cluster.nodes() {

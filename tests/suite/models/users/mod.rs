@@ -78,13 +78,13 @@ enum Step {
         roll: usize,
     },
     Cli(cli::Command),
-    /// Exits CloudHSM CLI, by typing `quit` if the flag is set and by interrupting it otherwise.
+    /// Exits CloudHSM CLI with the `quit` command, or with Ctrl-C if `quit` is `false`.
     ExitCli {
         quit: bool,
     },
     /// Sets a fault on the HSM with this index, modulo the number of HSMs.
     Fault(usize, FaultModel),
-    /// Exits CMU, by typing `quit` if the flag is set and by interrupting it otherwise.
+    /// Exits CMU with the `quit` command, or with Ctrl-C if `quit` is `false`.
     ExitCmu {
         client: usize,
         quit: bool,
@@ -122,7 +122,6 @@ fn any_admin_type() -> impl Strategy<Value = UserType> {
     prop_oneof![6 => Just(UserType::Co), 1 => Just(UserType::Preco), 1 => Just(UserType::Pco)]
 }
 
-/// Builds a world whose HSMs have the same users as the models.
 fn build_world(hsms: &[HsmModel]) -> World {
     let account = |user: &User| TestUser {
         user_type: user_type_name(user.user_type),

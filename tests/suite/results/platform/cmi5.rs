@@ -14,7 +14,7 @@ use crate::support::Terminal;
 /// The context extension that holds the session ID.
 const SESSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";
 
-/// The total number of bytes that a browser will send while a page is closing.
+/// The most request body data, in bytes, that a browser will send while a page is closing.
 const CLOSING_BUDGET: usize = 65_536;
 
 fn launch() -> Launch {
@@ -256,7 +256,8 @@ fn closing_record_shrinks_to_fit_alongside_the_statements() {
     let terminal = complete_lesson(None);
     let report = report(Standard::Cmi5, &record_for(&terminal), &terminal);
 
-    // Returns whether the record includes the lab, or `None` if there's no room for a record.
+    // Given a statement's length, returns whether the progress record still includes the saved lab,
+    // or `None` if the record doesn't fit at all.
     let includes_lab = |statement_len| {
         let statement = Statement {
             verb: Verb::Terminated,
