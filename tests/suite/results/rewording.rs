@@ -149,8 +149,8 @@ fn completion_and_counts_are_still_compared_without_ids() {
             verdict(&saved::write(&forged)),
             Verdict::Edited(format!("attempt 1, {field}"))
         );
-        // A result from another version may replay differently, so a mismatch isn't reported as a
-        // forgery.
+        // With a recomputed checksum, only replay reveals the edit. An earlier version could have
+        // simulated the lesson differently, so the mismatch isn't reported as a forgery.
         assert!(
             matches!(
                 verdict(&results::with_checksum(forged)),

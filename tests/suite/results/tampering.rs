@@ -144,7 +144,8 @@ fn replay_detects_edits_despite_a_recomputed_checksum() {
         collect_leaves(original.pointer(claim).unwrap(), claim, &mut paths);
     }
 
-    // Step titles and takeaways aren't compared. The `rewording` module tests those.
+    // Verification ignores the wording of step titles and coach notes, so skip those fields. The
+    // `rewording` module covers them.
     let is_wording = |path: &str| {
         ["claim/stopped_at", "claim/shown/0", "/teaches"]
             .iter()

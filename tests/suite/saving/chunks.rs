@@ -34,7 +34,8 @@ impl Store {
         self.write(parts)
     }
 
-    /// Stores a save's new chunks. Returns the head and the bytes written, including the head.
+    /// Stores any chunks that aren't stored yet. Returns the head and the number of bytes written,
+    /// which includes the head's length.
     fn write(&mut self, parts: ChunkedSave) -> (String, usize) {
         let mut bytes = parts.head.len();
         for key in parts.chunks {
@@ -57,7 +58,7 @@ impl Store {
     }
 }
 
-/// Starts CMU and runs the given number of commands, each of which adds an audit record.
+/// Starts CMU and runs `commands` alternating logins and logouts, each adding an audit record.
 fn cmu_after_commands(commands: usize) -> Terminal {
     let mut terminal = Terminal::cmu(Preset::Activation);
     log_in_and_out(&mut terminal, commands);

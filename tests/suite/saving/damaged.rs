@@ -42,7 +42,7 @@ fn replacements_for(value: &Value) -> Vec<Value> {
             }
         }
         Value::Object(map) => {
-            // Remove each field, and then put it back under another name.
+            // For each field, try one copy with the field removed and one with it renamed.
             for name in map.keys() {
                 let mut modified = map.clone();
                 let value = modified.remove(name).unwrap_or_default();
@@ -83,7 +83,8 @@ fn assert_survives(text: &str, open: fn(&[u8])) {
     assert_subtree_survives(text, "", effort::stride(97, 1), open);
 }
 
-/// Like [`assert_survives`], but changes only every `stride`th value under the JSON pointer `root`.
+/// Like [`assert_survives`], but changes only one in every `stride` values under the JSON pointer
+/// `root`.
 fn assert_subtree_survives(text: &str, root: &str, stride: usize, open: fn(&[u8])) {
     let tree: Value = serde_json::from_str(text).unwrap();
     let mut pointers = Vec::new();
@@ -161,8 +162,8 @@ fn save_during_delete_user(fault: Fault, setup_lines: &[&str]) -> String {
     terminal.lab.save()
 }
 
-/// Opening a lab immediately serves a pending file request, so a command that kept requesting files
-/// would make loading hang.
+/// Loading a lab serves any pending file request right away. If the saved answers don't match the
+/// command's requests, the command must not keep requesting files, or loading would hang.
 #[test]
 fn command_with_mismatched_saved_answers_terminates() {
     let mut terminal = Terminal::sandbox(Preset::Single);

@@ -17,7 +17,8 @@ use crate::support::{
     solution::solution,
 };
 
-/// Enters each line in a freshly saved and reloaded lab, and returns the last line's output.
+/// Enters `lines`, saving and reloading the lab before each one. Returns the screen since the last
+/// reload.
 fn play_with_reloads(lines: &[&str]) -> String {
     let mut terminal = Terminal::sandbox(Preset::Single);
     for line in lines {
@@ -112,7 +113,8 @@ fn older_lab_reports_its_masked_files_once() {
     let mut terminal = Terminal::from_lab(load_lab(named_sample("lab", "masked-files")).unwrap());
     terminal.play(&["pwd"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
-    // `session.log` isn't listed, because the asterisks in its CAUTION banner aren't masked text.
+    // `session.log` also contains asterisks, but they're part of CMU's CAUTION box and not a masked
+    // password, so the notice doesn't list that file.
     assert!(
         notice.contains(": /home/ec2-user/approval.txt, /home/ec2-user/hello.txt. "),
         "{notice}"
@@ -167,8 +169,8 @@ fn native_shell_reports_masked_files_once() {
 
 /// Plays a lesson with the `hsm-dojo` command, killing and restarting the process after each line.
 ///
-/// Give each test that calls this a name ending in `outlives_its_processes`, so that
-/// `.cargo/mutants.toml` skips it.
+/// Give each test that calls this a name ending in `outlives_its_processes`. These tests are too
+/// slow for mutation testing, and `.cargo/mutants.toml` skips them by that suffix.
 fn play_restarting_after_each_line(id: &str) {
     let native = NativeEnv::new();
     let mut first_terminal_prompt: Option<String> = None;

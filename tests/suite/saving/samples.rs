@@ -55,7 +55,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         "\ne is 65537 (0x10001)\nEnter pass phrase for a.key:\n\
          Verifying - Enter pass phrase for a.key:\n[",
     ),
-    // This lab's `CLOUDHSM_PIN` was saved as a mask and a digest.
+    // The release that saved this lab replaced the password in `CLOUDHSM_PIN` with asterisks and a
+    // digest. CloudHSM CLI must still be able to log in with it.
     (
         "masked-files",
         &[
@@ -418,7 +419,8 @@ fn find_lost_cmu_value(old: &Value, new: &Value, path: &str) -> Option<String> {
     Some(format!("{path}: {missing} is missing"))
 }
 
-/// Returns the server and user of each entry in the array `name` within CMU's state.
+/// Returns the server and user for each deletion that a running `deleteUser` has made so far.
+/// `name` is the field that lists them, which differs between the old and new formats.
 fn deleted_users<'a>(state: &'a Value, name: &str) -> Vec<(&'a Value, Option<&'a Value>)> {
     let Some(entries) = find_field(state, name).and_then(Value::as_array) else {
         return Vec::new();
@@ -465,7 +467,6 @@ fn labs_from_earlier_versions_load_unchanged() {
     }
 }
 
-/// Returns what a terminal's foreground program is waiting for.
 fn waiting_for(lab: &Lab, terminal: TerminalId) -> Option<Waiting> {
     lab.session(terminal)?.waiting(lab.world())
 }
@@ -485,7 +486,6 @@ fn serve_file_requests(terminal: &mut Terminal) {
     }
 }
 
-/// Loads a saved lab and serves its pending file requests.
 fn open_lab(record: &str) -> Terminal {
     let mut terminal = Terminal::from_lab(load_lab(record).unwrap());
     serve_file_requests(&mut terminal);
@@ -687,7 +687,8 @@ fn assert_undo_and_redo_round_trip(mut lab: Lab) {
     assert_eq!(undoable_state(&redone), undoable_state(&latest));
 }
 
-/// Returns a saved lab's `state` field. It excludes the tally, which undo doesn't roll back.
+/// Returns a saved lab's `state` field, the part that undo restores. Running totals, such as the
+/// command count, are stored outside it.
 fn undoable_state(saved: &str) -> Value {
     serde_json::from_str::<Value>(saved).unwrap()["state"].take()
 }

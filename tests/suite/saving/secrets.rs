@@ -14,7 +14,8 @@ use crate::support::Terminal;
 
 const LINES: &str = include_str!("secrets.txt");
 
-/// Returns a terminal at the prompt that `place`, a section heading in `secrets.txt`, refers to.
+/// Returns a terminal that's waiting at the prompt named by `place`, which is a section heading in
+/// `secrets.txt`.
 fn terminal_at(place: &str) -> Terminal {
     let sandbox = |flavour| Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1));
     let mut terminal = match place {
@@ -69,8 +70,8 @@ fn all_saved_data(terminal: &Terminal) -> String {
     .join("\n")
 }
 
-/// Parses `secrets.txt` into pairs of a section heading and a line. The line is split at its
-/// guillemets, so every second segment is a password.
+/// Parses `secrets.txt` into `(section heading, line)` pairs. Each line is split at the `«` and `»`
+/// marks around its passwords, so the segments at odd indexes are the passwords.
 fn parse_cases() -> Vec<(&'static str, Vec<&'static str>)> {
     let mut place = "";
     let mut cases = Vec::new();

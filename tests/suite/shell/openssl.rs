@@ -19,7 +19,7 @@ const THREAD_ID: &str = "140271926343568";
 /// Enters `lines` and returns a transcript, with the prompt shortened to `$ `, the thread ID
 /// replaced with `<tid>`, and each row of progress dots shortened to `...`.
 ///
-/// Panics if the terminal has any notices.
+/// Panics if the simulator has shown a notice, such as one about an unsupported option.
 fn transcript(terminal: &mut Terminal, lines: &[&str]) -> String {
     terminal.screen = PROMPT.to_owned();
     terminal.play(lines);
@@ -45,7 +45,6 @@ fn transcript(terminal: &mut Terminal, lines: &[&str]) -> String {
         .to_owned()
 }
 
-/// Returns the exit status of the previous command.
 fn exit_status(terminal: &mut Terminal) -> String {
     transcript(terminal, &["echo $?"])
         .replace("$ echo $?\n", "")
@@ -146,7 +145,7 @@ fn pkeyutl_signs_a_two_factor_digest_without_hashing_it() {
     assert!(text.contains("-out token1.sig.bin\n$ base64 -w0"), "{text}");
     assert!(text.contains("\n344 token1.sig.b64\n"), "{text}");
 
-    // The last command passed the Base64 text instead of the decoded digest.
+    // The last command fails because it signs the Base64 text instead of the decoded digest.
     let error = "Public Key operation error\n\
                  <tid>:error:0408E08F:rsa routines:PKEY_RSA_SIGN:invalid digest length:\
                  rsa_pmeth.c:228:\n";

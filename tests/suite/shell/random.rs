@@ -510,7 +510,7 @@ fn cmd_survives_deep_nesting_and_runaway_commands() {
     }
 }
 
-/// Asserts that the shell can still run a command after `line` and Ctrl-C.
+/// Runs `line`, presses Ctrl-C, and asserts that the shell can still run another command.
 fn assert_shell_recovers(flavour: Flavour, line: &str) {
     let mut lab = Lab::new(Start::sandbox(Preset::Activation, flavour, 1), None);
     enter(&mut lab, line, |_| {});

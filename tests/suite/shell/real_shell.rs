@@ -117,7 +117,8 @@ fn assert_matches_recording(name: &str) {
     );
 }
 
-/// Runs `case` in the lab. Returns `None` if the result matches the recording.
+/// Runs `case` in the lab and describes how the result differs from the recording. Returns `None`
+/// if they match.
 fn describe_mismatch(case: &Case) -> Option<String> {
     let command = &case.command;
     let Some(expected) = &case.expected else {

@@ -223,7 +223,7 @@ fn editor_stays_open_until_saved_or_closed() {
     terminal.apply(Input::File(Err(FileFailure)));
     assert_eq!(last_output(&mut terminal, &["cat notes"]), "one\n");
 
-    // Only root can save this file.
+    // Only root can write to `client.crt`, so saving fails without `sudo` and succeeds with it.
     for (editor, error) in [
         ("vim", "E212: Can't open file for writing"),
         ("nano", "[ Error writing /opt/cloudhsm"),
@@ -314,7 +314,7 @@ fn urandom_is_an_endless_stream_of_seeded_bytes() {
         assert_eq!(run_in_sandbox(&[line]), expected, "{line}");
     }
 
-    // The test terminal sends Ctrl-C to a command that keeps running.
+    // `wc` would never finish, so the test terminal interrupts it. Status 130 means SIGINT.
     assert_eq!(run_in_sandbox(&["wc -c /dev/urandom", "echo $?"]), "130\n");
 }
 

@@ -1,4 +1,4 @@
-//! Assertions about text that print the whole text when they fail.
+//! Substring assertions that print the full text when they fail.
 
 #[track_caller]
 pub fn assert_contains(text: &str, expected: &str) {
@@ -13,7 +13,6 @@ pub fn assert_not_contains(text: &str, unexpected: &str) {
     );
 }
 
-/// Asserts that `pattern` occurs exactly `count` times in `text`.
 #[track_caller]
 pub fn assert_occurrences(text: &str, pattern: &str, count: usize) {
     assert_eq!(

@@ -7,7 +7,7 @@ use hsm_dojo::{
 
 use crate::support::{self, Terminal};
 
-/// The two subnets that the reference uses, in Availability Zones `a` and `b`.
+/// The two subnet IDs used in `docs/reference`, in Availability Zones `a` and `b`.
 pub const SUBNETS: &str = "subnet-fd54af9b subnet-49a1bc00";
 
 /// A command line that creates a CA and uses it to sign `cluster.csr`.
@@ -41,7 +41,7 @@ impl Shell {
         shell
     }
 
-    /// Opens a Linux shell with an empty AWS account in the current era.
+    /// Opens a Linux shell with an empty AWS account and the latest software versions.
     pub fn empty_account() -> Self {
         Self::new(Preset::EmptyAccount, Flavour::Linux)
     }
@@ -68,7 +68,6 @@ impl Shell {
             .to_owned()
     }
 
-    /// Runs a command and returns its output and exit status.
     pub fn run_with_status(&mut self, line: &str) -> (String, i32) {
         let printed = self.run(line);
 
@@ -97,7 +96,8 @@ impl Shell {
     /// Returns the error in the form `ExceptionName: message`.
     #[track_caller]
     pub fn aws_error(&mut self, line: &str) -> String {
-        // Even a rejected request first applies any state changes that have come due.
+        // Every request, even a rejected one, first completes pending state transitions whose delay
+        // has elapsed. Do the same to the expected account so that those don't count as changes.
         let world = self.0.lab.world();
         let mut before = world.account().cloned();
         if let Some(account) = &mut before {
@@ -139,7 +139,6 @@ impl Shell {
         panic!("{query} is {}", self.query_cluster(query));
     }
 
-    /// Reads a file in the home directory.
     pub fn read_file(&self, name: &str) -> Vec<u8> {
         support::read_instance_file(self.0.lab.world(), &format!("/home/ec2-user/{name}"))
             .unwrap_or_else(|_| panic!("couldn't read {name}"))
@@ -190,7 +189,8 @@ impl Shell {
     /// Completes the lesson `the-whole-road`, which leaves an active cluster with two HSMs.
     pub fn active() -> Self {
         let mut terminal = Terminal::lesson("the-whole-road");
-        // Timestamps on a whole second print without a fraction, so move the clock off of one.
+        // The AWS CLI omits a timestamp's fractional seconds when they're zero. Offset the clock so
+        // that timestamps have a fraction, as real ones do.
         terminal.play(&["sleep 0.069"]);
         for step in terminal.lab.lesson().unwrap().steps.clone() {
             terminal.attempt(&step.solution);

@@ -59,7 +59,8 @@ pub fn slow_proptest_config(usual: u32, all: u32) -> ProptestConfig {
     }
 }
 
-/// Returns an argument for `step_by` that samples a list of cases. It's 1 in a full run.
+/// Returns an argument for `step_by` that samples a list of cases: `quick` in a quick run, `usual`
+/// in a normal run, and 1 (every case) in a full run.
 pub fn stride(quick: usize, usual: usize) -> usize {
     select(quick, usual, 1)
 }

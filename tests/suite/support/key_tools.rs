@@ -76,7 +76,6 @@ impl Shell {
         assert!(output.contains("returned: 0x00"));
     }
 
-    /// Logs out of CloudHSM CLI and logs back in as `user`.
     pub fn switch_user(&mut self, user: &str) {
         self.run("logout");
         self.data(&login_command(user));

@@ -51,8 +51,8 @@ pub fn load_authored(id: &str) -> Option<LoadedLesson> {
         .find(|version| version.lesson.id == id)
 }
 
-/// Reads the file in `static/courses` that defines a lesson. Its Linux and Windows versions share
-/// one file.
+/// Reads the file in `static/courses` that defines a lesson, or returns `None` if there isn't one.
+/// A lesson's Linux and Windows versions share one file.
 pub fn course_file(id: &str) -> Option<String> {
     let name = id.trim_end_matches("-linux").trim_end_matches("-windows");
     std::fs::read_to_string(format!(

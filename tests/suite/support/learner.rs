@@ -26,10 +26,10 @@ pub const DATE: &str = "2026-12-26T10:00:00.000Z";
 /// The upper bound on the random pause before each input.
 const MAX_PAUSE_MICROS: usize = 5_000_000;
 
-/// How long each cryptographic job takes.
+/// How much simulated time passes before a cryptographic job's result arrives.
 const JOB_MICROS: u64 = 30_000;
 
-/// How many ticks a busy program gets before the learner presses Ctrl-C, `INTERRUPT_MICROS` later.
+/// How many ticks a program can run without advancing the clock before the learner presses Ctrl-C.
 const INTERRUPT_TURN: usize = 20;
 const INTERRUPT_MICROS: u64 = 1_000;
 
@@ -100,7 +100,6 @@ impl Learner {
         Self::new(Lab::new(start, course::built_in(id).map(Rc::new)))
     }
 
-    /// Returns a random number in `0..limit`.
     pub fn random_below(&mut self, limit: usize) -> usize {
         (0..limit).new_tree(&mut self.random).unwrap().current()
     }

@@ -63,7 +63,6 @@ impl NativeEnv {
         names
     }
 
-    /// Writes a file in the directory and returns its path.
     pub fn write_file(&self, name: &str, contents: impl AsRef<[u8]>) -> PathBuf {
         fs::write(self.path(name), contents).unwrap();
         self.path(name)
@@ -191,7 +190,7 @@ pub struct PipedProcess {
 }
 
 impl PipedProcess {
-    /// Spawns a CMU command and waits for its first prompt.
+    /// Spawns `command`, which must start CMU, and waits for the first prompt.
     pub fn start(command: Command) -> Self {
         Self::start_with_prompt(command, CMU_PROMPT)
     }
@@ -250,7 +249,8 @@ impl PipedProcess {
     }
 }
 
-/// Finds `start` in a code block of a lesson's introduction and returns the block from there on.
+/// Returns the code listing from a lesson's introduction that contains `start`, from that text to
+/// the end of the listing.
 pub fn lesson_listing(lesson: &str, start: &str) -> String {
     let text = course::built_in(lesson).unwrap().text;
     let listing = text.0.iter().find_map(|block| match block {

@@ -70,7 +70,6 @@ echo "status $status"
 stty -a | tr ' ;' '\n\n' | grep -x -e echo -e -echo -e icanon -e -icanon
 "#;
 
-/// A program running on a pseudoterminal.
 pub struct PtyTerminal {
     pub session: PtySession,
     process: Pid,
@@ -111,14 +110,13 @@ impl PtyTerminal {
         }
     }
 
-    /// Starts CMU and waits for its first prompt.
     pub fn cmu() -> Self {
         let mut terminal = Self::new("cloudhsm_mgmt_util", &[CMU_CONFIG_PATH]);
         terminal.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
         terminal
     }
 
-    /// Starts CMU and logs in as the PRECO.
+    /// Starts CMU and logs in as `admin`, the precrypto officer (PRECO) of an unactivated cluster.
     pub fn logged_in() -> Self {
         let mut terminal = Self::cmu();
         terminal.type_line(
@@ -149,7 +147,6 @@ impl PtyTerminal {
         self.expect(&format!("\r\n{output}"));
     }
 
-    /// Presses `key` together with Ctrl and expects `output`.
     pub fn press_ctrl(&mut self, key: char, output: &str) {
         self.session.send_control(key).unwrap();
         self.expect(output);
@@ -168,7 +165,6 @@ impl PtyTerminal {
         self.expect("icanon\r\necho\r\n");
     }
 
-    /// Waits until the program has turned off the terminal's echo.
     pub fn wait_for_no_echo(&self) {
         let deadline = Instant::now() + Duration::from_millis(TIMEOUT_MILLIS);
         let terminal = self.session.process().get_file_handle().unwrap();

@@ -38,7 +38,6 @@ pub fn program(name: impl AsRef<OsStr>) -> Command {
     command
 }
 
-/// Sets the environment variables that real programs need.
 pub fn set_environment(command: &mut Command) -> &mut Command {
     // Python may need `HOME` to find its modules.
     for name in ["PATH", "HOME"] {
@@ -60,7 +59,7 @@ pub fn set_environment(command: &mut Command) -> &mut Command {
         .env("TERM", "dumb")
 }
 
-/// Runs the real OpenSSL in the given directory.
+/// Runs the real OpenSSL in `directory`. Panics with installation instructions if it's missing.
 pub fn openssl(directory: &Path, args: &[&str]) -> Output {
     program("openssl")
         .args(args)

@@ -23,7 +23,6 @@ pub fn samples_of_kind(kind: &str) -> Vec<(&'static str, &'static str)> {
     records
 }
 
-/// Returns the text of the sample with this kind and name.
 pub fn named_sample(kind: &str, name: &str) -> &'static str {
     let (_, text) = samples_of_kind(kind)
         .into_iter()

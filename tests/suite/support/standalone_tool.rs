@@ -18,7 +18,6 @@ pub struct StandaloneTool {
     session: Session,
     /// The output since the last call to [`Self::take_printed`], including prompts.
     pub printed: String,
-    /// Every event that the tool has reported.
     pub events: Vec<ToolEvent>,
     /// `None` while the tool is running.
     pub exit_status: Option<i32>,
@@ -130,12 +129,10 @@ impl StandaloneTool {
             .map_or_else(String::new, |prompt| prompt.text)
     }
 
-    /// Returns the output since the last call.
     pub fn take_printed(&mut self) -> String {
         std::mem::take(&mut self.printed)
     }
 
-    /// Returns the details of each command that the tool has rejected so far.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.events.iter().filter_map(|event| match event {
             ToolEvent::CommandRejected(rejection) => Some(rejection),

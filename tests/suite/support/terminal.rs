@@ -32,7 +32,8 @@ pub struct Terminal {
     pub screen: String,
     /// The screen in the structured form that a front end stores.
     pub stored_screen: Screen,
-    /// The text of each message from the simulator itself.
+    /// The simulator's own messages, such as those about unsupported features. They don't appear in
+    /// `screen`.
     pub notices: Vec<String>,
     /// The IDs of the coach notes that have appeared.
     pub notes: Vec<String>,
@@ -127,8 +128,8 @@ impl Terminal {
         script::run(self, lines).unwrap();
     }
 
-    /// Runs script lines, then requests a check if the current step needs the learner to confirm
-    /// that it's done.
+    /// Runs script lines. If the current step waits for the learner to say that it's done, this
+    /// also sends `Input::Check`.
     pub fn attempt(&mut self, lines: &[impl AsRef<str>]) {
         script::attempt(self, lines).unwrap();
     }
@@ -173,7 +174,8 @@ impl Terminal {
                 return;
             };
 
-            // Key generation takes many turns, so waiting for a job doesn't count as busy.
+            // Key generation runs many jobs without advancing the clock. Don't count those turns,
+            // or it would be interrupted like an endless loop.
             let session = self.lab.session(FIRST_TERMINAL);
             let waiting = session.and_then(|session| session.waiting(self.lab.world()));
             if wake_at <= self.lab.world().clock && !matches!(waiting, Some(Waiting::Job(_))) {
@@ -232,12 +234,10 @@ impl Terminal {
         progress.done().iter().cloned().collect()
     }
 
-    /// Returns the lab's selected cluster.
     pub fn cluster(&self) -> &Cluster {
         &self.lab.world().cluster
     }
 
-    /// Replaces the lab with a copy that has been saved and loaded again.
     pub fn save_and_reload(&mut self) {
         self.lab = super::load_lab(&self.lab.save()).unwrap();
     }

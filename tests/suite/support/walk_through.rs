@@ -7,7 +7,8 @@
 /// The number of commands in the Linux walk-through whose output is checked.
 pub const LINUX_CHECKED_COMMANDS: usize = 19;
 
-/// The cluster ID in the reference. It's replaced with the ID that the lab generated.
+/// The example cluster ID in `host.md`. Before a command is typed, this ID is replaced with the one
+/// that the lab generated.
 const REFERENCE_CLUSTER_ID: &str = "cluster-igklspoyj5v";
 
 /// A terminal that a walk-through can be typed into.

@@ -9,7 +9,6 @@ use hsm_dojo::{
     secret::Secret,
 };
 
-/// A user to create on an HSM.
 #[derive(Clone)]
 pub struct TestUser<'a> {
     /// The type as CMU spells it, such as `CO`.
@@ -110,7 +109,6 @@ impl WorldBuilder {
         self
     }
 
-    /// Removes a file from the client instance.
     pub fn without_file(mut self, path: &str) -> Self {
         self.world
             .put_file(MachineId::Instance, path, None)
@@ -122,7 +120,6 @@ impl WorldBuilder {
         self.world
     }
 
-    /// Returns a sandbox lab that contains the world.
     pub fn lab(self) -> Lab {
         let mut lab = Lab::new(self.start, None);
         lab.set_world(self.world);

@@ -310,7 +310,8 @@ fn invalid_arguments_are_rejected_and_change_nothing() {
                     finish_command(&mut cmu, &mut world, "I");
 
                     let context = line.chars().take(80).collect::<String>();
-                    // CMU accepts this placeholder as a password. Only the coach recognizes it.
+                    // `<NewPassword>` is a documentation placeholder that learners sometimes type
+                    // literally. It's a valid password, so CMU doesn't reject it.
                     if word != "<NewPassword>" {
                         assert!(
                             !rejection_reasons(&cmu).is_empty() || param.syntax.starts_with('['),
@@ -494,7 +495,7 @@ fn run_with_fault(
             Some(InputKind::Hidden) if command.name == "loginHSM" => "password1".to_owned(),
             Some(InputKind::Hidden) => "Kiyomizu7".to_owned(),
             Some(InputKind::Confirm) => "y".to_owned(),
-            // The command has either finished or stopped at a failure prompt.
+            // The command has finished or is at a retry or rollback prompt.
             _ => break,
         };
         cmu.enter(&mut world, &line);
@@ -514,7 +515,8 @@ fn fault_at_any_step_has_the_documented_result() {
         for mode in MODES {
             let before = users_by_hsm(&cmu_on_three_hsms().0.cluster);
             let after = run_with_fault(command, mode, None, "I");
-            // Builds the expected users, given which HSMs performed the command.
+            // Returns each HSM's expected users. `performed` says whether the HSM at a given index
+            // carried out the command.
             let performed_on = |performed: &dyn Fn(usize) -> bool| -> Vec<Vec<Rc<User>>> {
                 (0..3)
                     .map(|hsm| {

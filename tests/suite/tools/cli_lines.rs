@@ -71,8 +71,8 @@ fn subcommands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'stat
     found
 }
 
-/// Returns the code blocks that contain a usage line, from the part of the reference between the
-/// headings `section` and `next`. Prompt lines and trailing whitespace are removed.
+/// Returns the code blocks in `cloudhsm-cli.md` that contain a usage line, searching between the
+/// headings that start with `section` and `next`. Prompt lines and trailing whitespace are removed.
 fn published_usage_blocks(section: &str, next: &str) -> Vec<String> {
     let path = format!(
         "{}/docs/reference/cloudhsm-cli.md",
@@ -118,7 +118,8 @@ fn help_matches_the_reference_and_the_command_table() {
         }
         assert!(help.starts_with(&format!("{}\n", command.about)), "{path}");
 
-        // The published help for these two commands predates the key and cluster quorum services.
+        // AWS published the help for these two commands before key and cluster quorums existed, so
+        // it doesn't fully describe their `--service` and `--filter` options.
         let is_outdated =
             path.ends_with("token-sign generate") || path.ends_with("set-quorum-value");
         for option in command.options {

@@ -25,7 +25,6 @@ const CREATE: &str = "user create --username alice --role crypto-user --password
 /// The IP address of the second HSM in [`Preset::ThreeHsms`].
 const SECOND: &str = "10.0.3.11";
 
-/// A terminal that's running CloudHSM CLI in interactive mode.
 struct Cli {
     terminal: Terminal,
 }
@@ -53,7 +52,8 @@ impl Cli {
         }
     }
 
-    /// Summarizes a user's entry in `user list` as `<role> <locked> <coverage>`.
+    /// Summarizes a user's entry in `user list` as `<role> <locked> <coverage>`. Returns `None` if
+    /// the user isn't listed.
     fn user_summary(&mut self, name: &str) -> Option<String> {
         let users = self.run("user list").unwrap();
         let row = users["users"]
@@ -168,7 +168,8 @@ fn slow_hsm_delays_the_response() {
 
 #[test]
 fn failed_logins_are_spread_across_hsms() {
-    // Each attempt counts against one HSM, and an HSM locks the user after six failures.
+    // Each failed login counts against only one HSM, and the HSMs take turns. An HSM locks the user
+    // after six failures, so a cluster of three allows 18.
     for (preset, tries) in [(Preset::Single, 6), (Preset::ThreeHsms, 18)] {
         let mut cli = Cli::new(preset);
         for attempt in 1..=tries {

@@ -145,7 +145,7 @@ fn rejected_arguments_leave_the_config_unchanged() {
         );
         assert!(terminal.lab.world().is_cmu_configured(), "{line}");
 
-        // Read the exit status from the shell's error about a nonexistent program.
+        // Check the exit status by running it as a program name, which Bash repeats in its error.
         let error = output_of(&mut terminal, "./$?");
         assert_eq!(
             error,

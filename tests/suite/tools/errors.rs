@@ -1,5 +1,4 @@
-//! Tests each CMU error: the message that's printed, the reason ID that's reported to lessons, and
-//! the audit records that are written.
+//! Tests each CMU error's message, its audit records, and the reason ID that lessons receive.
 //!
 //! The cases come from `docs/reference/errors.md` §1, 2 and 4, for the commands that are simulated.
 
@@ -20,7 +19,7 @@ use crate::{
     tools::helpers::enter_lines,
 };
 
-/// Two HSMs with one officer and two crypto users. Only the first also has the officer `carol`.
+/// Two HSMs that share one officer and two crypto users. The first has a second officer, `carol`.
 fn two_hsms() -> World {
     two_hsms_builder().world()
 }
@@ -40,7 +39,6 @@ fn two_hsms_builder() -> WorldBuilder {
     )
 }
 
-/// Two HSMs with two officers each.
 fn two_officers() -> World {
     let [admin, carol] = ["admin", "carol"].map(|name| TestUser::new("CO", name, "co12345"));
     let users = vec![
@@ -789,8 +787,7 @@ fn every_documented_error_can_be_injected_as_a_fault() {
     }
 }
 
-/// In global mode, each command has its own failure message and prompt (`docs/reference/errors.md`
-/// §6, and 1.17 to 1.19).
+/// See `docs/reference/errors.md` §6, and 1.17 to 1.19, for the expected output in global mode.
 #[test]
 fn each_command_has_its_own_failure_message_and_prompt() {
     let reasons = [

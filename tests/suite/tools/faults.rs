@@ -43,7 +43,7 @@ fn log_in(user_type: UserType, name: &str) -> NodeChange {
     }
 }
 
-/// Types `line` in the given terminal, then advances the clock until it needs more input.
+/// Types `line` in `terminal`, then advances the clock until its program needs more input.
 pub fn enter_in_terminal(lab: &mut Lab, terminal: TerminalId, line: &str) {
     let mut effects = lab.apply(lab.world().clock, terminal, Input::Line(line.to_owned()));
     while let Some(Effect::WakeAt(at)) = effects.pop() {
@@ -348,8 +348,8 @@ fn login_elsewhere_resets_failures_and_logout_tolerates_a_missing_user() {
     let user = hsm.user(UserType::Cu, "example_user");
     assert_eq!(user.map(User::login_failures), Some(0));
 
-    // Simulate a hand-edited state file, where `Client::ELSEWHERE` has two sessions and the
-    // logged-in user has been deleted.
+    // Simulate a hand-edited state file in which the simulated other machine (`Client::ELSEWHERE`)
+    // has two sessions and its logged-in user has been deleted.
     let at = world.clock;
     let log_out = |hsm: &mut Hsm| {
         hsm.remove_user(UserType::Cu, "example_user");

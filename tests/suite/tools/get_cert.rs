@@ -138,7 +138,8 @@ fn certificates_survive_undo_redo_and_reset() {
     terminal.play(&["server 0"]);
     assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
 
-    // The certificates don't affect saving or comparing a lab.
+    // The built-in certificates aren't saved, so a lab that's opened without them must still have
+    // the same world and produce the same saved text.
     let reopened = SavedLab::read(&saved).unwrap().open(None);
     assert_eq!(reopened.save(), saved);
     assert_eq!(reopened.world(), &world);

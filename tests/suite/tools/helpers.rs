@@ -36,7 +36,6 @@ pub fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
         .unwrap();
 }
 
-/// Types each of `lines` into a standalone tool.
 pub fn enter_lines(tool: &mut StandaloneTool, world: &mut World, lines: &[&str]) {
     for line in lines {
         tool.enter(world, line);

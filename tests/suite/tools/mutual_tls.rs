@@ -45,7 +45,8 @@ fn rejects_invalid_duplicate_and_excess_trust_anchors() {
         );
     }
 
-    // Register the trust anchor on only one HSM. Registering it again repairs the cluster.
+    // Register the trust anchor while one HSM is unreachable. Registering it again later reports an
+    // error but still copies it to that HSM.
     shell.run("quit");
     shell.inject_faults(HSM_ADDRESSES[1], "unreachable");
     shell.start_cli("admin");

@@ -178,7 +178,8 @@ fn quorum_session_matches_the_published_output() {
                 });
             }
             if line.ends_with("listTokens") && !expected.contains("listTokens") {
-                // The published output shows 506 of the token's 600 seconds remaining.
+                // Advance the clock so that the token has 506 of its 600 seconds left, as it does
+                // in the published output.
                 session.edit_world(|world| {
                     world.clock = token_issue_time(world).plus_micros(93_900_000);
                 });
@@ -229,7 +230,7 @@ fn two_factor_session_matches_the_published_output() {
     let mut signature = String::new();
     for line in session_lines("2fa.txt") {
         match line.strip_prefix("$ ") {
-            // Make the edit that the next `cat` shows.
+            // The published session adds the signature and public key in `vi`. Use `jq` instead.
             Some("vi authdata") => {
                 let edit = format!(
                     "jq --arg s '{signature}' --arg k \"$(cat public_key.pem)\" \

@@ -150,7 +150,6 @@ fn sign_tokens(terminal: &mut Terminal, name: &str, officer: usize) {
     write_home_file(terminal, name, file.to_string().as_bytes());
 }
 
-/// Types `lines` into CloudHSM CLI and returns its JSON response.
 fn cli_response(terminal: &mut Terminal, lines: &[&str]) -> String {
     let screen = screen_after(terminal, lines);
     screen[screen.find('{').unwrap_or(0)..]
@@ -158,7 +157,7 @@ fn cli_response(terminal: &mut Terminal, lines: &[&str]) -> String {
         .to_owned()
 }
 
-/// Returns CloudHSM CLI's response to a successful command that affects the admin `name`.
+/// Returns the JSON that CloudHSM CLI prints after a successful command for the admin `name`.
 fn admin_response(name: &str) -> String {
     let template = "{\n  \"error_code\": 0,\n  \"data\": {\n    \"username\": \"NAME\",\n    \
                     \"role\": \"admin\"\n  }\n}\n";
@@ -346,7 +345,6 @@ fn del_token_deletes_by_id() {
     assert_eq!(remaining, [[2], [2]]);
 }
 
-/// Counts the approvals on every token of every HSM.
 fn approval_count(terminal: &Terminal) -> usize {
     let nodes = terminal.cluster().nodes();
     nodes
@@ -360,7 +358,8 @@ fn approval_count(terminal: &Terminal) -> usize {
 /// `approveToken`. Returns the first line of its output and the number of approvals on the HSMs.
 fn approve_after(change: impl FnOnce(&mut Terminal)) -> (String, usize) {
     let mut terminal = with_token();
-    // Both calls fail, but they create the signature files and an `approval.txt` for officer 2.
+    // Call `approve` only for the files that it writes: the signatures and an `approval.txt` for
+    // officer 2. The HSMs reject both attempts, so no approvals are recorded.
     approve(&mut terminal, &[1, 3]);
     approve(&mut terminal, &[2]);
     let text = read_home_file(&terminal, "approval.txt");

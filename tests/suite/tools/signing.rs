@@ -25,7 +25,6 @@ fn private_key(officer: usize) -> Vec<u8> {
     }
 }
 
-/// Runs a job and returns its output, which must be bytes.
 fn job_bytes(job: &Job) -> Vec<u8> {
     match run_job(job) {
         JobOutput::Data(Bytes(bytes)) => bytes,

@@ -180,8 +180,8 @@ impl Player {
         }
     }
 
-    /// If the transcript line starts with the current prompt, types the rest of it. A bare prompt
-    /// on the last line is left unanswered.
+    /// If the transcript line starts with the current prompt, types the rest of it. `last` marks
+    /// the transcript's final line, where a prompt with nothing after it is left unanswered.
     fn type_if_prompted(&mut self, line: &str, last: bool) {
         let prompt = self.terminal.prompt();
         if prompt.is_empty() {
@@ -341,7 +341,7 @@ fn is_startup_line(line: &str) -> bool {
     line.is_empty() || prefixes.iter().any(|prefix| line.starts_with(prefix))
 }
 
-/// Compares `actual` output with a session from a `page` of the AWS documentation.
+/// Compares `actual` output with `page`, a session copied from the AWS documentation.
 ///
 /// Every line of the page must appear in order, with nothing in between except lines that the
 /// documentation is known to omit. Output after the page's last line is ignored. The error

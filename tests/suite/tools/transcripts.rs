@@ -168,7 +168,7 @@ aws-cloudhsm>"
 
 #[test]
 fn login_and_password_change_failures() {
-    // Based on transcripts/failures.txt.
+    // Based on `docs/reference/transcripts/failures.txt`.
     let screen = cmu_screen(
         Preset::Single,
         &[
@@ -207,7 +207,7 @@ aws-cloudhsm>"
 
 #[test]
 fn confirmation_repeats_until_y_or_n() {
-    // Based on transcripts/confirm-answers.txt and `docs/reference/cmu.md` §6.3.
+    // Based on `docs/reference/transcripts/confirm-answers.txt` and `docs/reference/cmu.md` §6.3.
     let screen = cmu_screen(
         Preset::Activation,
         &[
@@ -497,7 +497,8 @@ fn help_lists_and_describes_the_commands() {
         assert!(screen.contains("\nDescription\n***********\n"), "{screen}");
     }
 
-    // This wording comes from the help of a related tool (`docs/reference/cmu.md` §9.1).
+    // AWS doesn't publish this help text, so it comes from Oracle's version of the same utility
+    // (`docs/reference/cmu.md` §9.1).
     let help = "help [Command]\nDescription\n***********\n\
                 Lists all commands or syntax for specific command.\n";
     assert_eq!(

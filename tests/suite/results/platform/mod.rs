@@ -45,7 +45,6 @@ fn complete_lesson(show_me_step: Option<&str>) -> Terminal {
     terminal
 }
 
-/// Returns a new record that reflects the lab's current progress.
 fn record_for(terminal: &Terminal) -> Record {
     let mut record = Record::new(7);
     record.observe(&terminal.lab);

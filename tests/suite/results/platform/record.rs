@@ -110,7 +110,8 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
         }
     }
 
-    // The labs that don't fit contain keys or certificates, which don't compress.
+    // The remaining labs are too large for SCORM 1.2 because their keys and certificates don't
+    // compress.
     assert_eq!(
         fit_in_scorm_12, 27,
         "labs that fit within SCORM 1.2's size limit"

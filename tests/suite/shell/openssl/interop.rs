@@ -36,7 +36,7 @@ impl Interop {
                 &args.split(' ').collect::<Vec<&str>>(),
             )
         };
-        // OpenSSL 1.1.1 always writes the traditional format and doesn't have this option.
+        // OpenSSL 1.1.1 writes the traditional format by default and rejects `-traditional`.
         let output =
             if args.contains(" -traditional") && run("version").stdout.starts_with(b"OpenSSL 1.") {
                 run(&args.replace(" -traditional", ""))
@@ -46,7 +46,6 @@ impl Interop {
         output.status.success()
     }
 
-    /// Runs the emulated OpenSSL. Returns `true` if it succeeds.
     fn run_emulated(&mut self, args: &str) -> bool {
         transcript(&mut self.terminal, &[&format!("openssl {args}")]);
         exit_status(&mut self.terminal) == "0"
@@ -276,7 +275,8 @@ fn check_unusable_keys(interop: &mut Interop) {
         "{output}"
     );
 
-    // The iteration count is over the simulator's limit, so decrypting the key would take too long.
+    // Decryption would take too long with this many key derivation iterations, so the simulator
+    // rejects the key.
     assert!(
         interop
             .run_real("pkcs8 -topk8 -iter 200000 -passout pass:kiyomizu -in old.key -out slow.key")

@@ -43,8 +43,8 @@ fn run_step(search: &Value) -> Step {
     }
 }
 
-/// Runs a search until it finds a key. Returns the number of jobs that resumed from the previous
-/// job's candidate, and the key's primes.
+/// Runs a search until it finds a key. Returns how many jobs stopped partway through a run of
+/// candidates and left the next job to resume it, along with the key's primes.
 fn run_to_completion(mut search: Value) -> (usize, Vec<BoxedUint>) {
     let mut resumed_jobs = 0;
     loop {
@@ -92,7 +92,8 @@ fn search_restarts_after_the_largest_candidate() {
 
 #[test]
 fn discards_a_prime_that_is_incompatible_with_the_exponent() {
-    // This prime is 1 more than a multiple of 65,537, so the exponent has no inverse.
+    // RSA needs the public exponent, 65,537, to be coprime with p - 1. For this prime, p - 1 is a
+    // multiple of 65,537.
     let incompatible = "ddc1b0d2c78bce5b65ee04653f77675b13c4be398968b582ff8aa933a74f7dff\
                         9ca354d6b0cc1cec81081239b3473ea330b3858eb981033184026d89ef8f2f77";
     let mut search = new_search(1);

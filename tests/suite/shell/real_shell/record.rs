@@ -22,14 +22,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Marks output that doesn't end with a newline.
 const NO_NEWLINE: &str = "¬⏎";
 
 /// The start of Unicode's Control Pictures block. It has a visible symbol for each character from
 /// NUL through space, in the same order.
 const CONTROL_PICTURES: u32 = 0x2400;
 
-/// The result of running a command.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Outcome {
     /// Stdout and stderr, interleaved.
@@ -55,7 +53,7 @@ impl Outcome {
 pub struct Case {
     pub command: String,
     /// Why other versions of the program produce different output. If this is set, `expected` is
-    /// the emulated version's result, and the oracle never overwrites it.
+    /// the emulated version's result, and `make oracle RENEW=1` never overwrites it.
     pub reason: Option<String>,
     /// The recorded result, or `None` for a new case that hasn't been recorded yet.
     pub expected: Option<Outcome>,
@@ -64,7 +62,7 @@ pub struct Case {
 /// A real program that a recording depends on.
 pub struct Program {
     pub name: String,
-    /// The first line of the program's version output, or an empty string if there's none yet.
+    /// The first line of the program's version output, or empty if it hasn't been recorded yet.
     pub version: String,
 }
 

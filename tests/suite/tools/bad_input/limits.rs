@@ -29,7 +29,8 @@ fn run_cli(native: &NativeEnv, arguments: &str) -> RunOutput {
     native.bash(&format!("{LOGIN}; cloudhsm-cli {arguments}"))
 }
 
-/// Generates a key pair labeled `private` and `public`, and exports the public key to `public.pem`.
+/// Generates a key pair whose keys are labeled `private` and `public`, and exports the public key
+/// to `public.pem`.
 fn generate_key_pair(native: &NativeEnv, algorithm: &str) {
     native.bash_ok(&format!(
         "{LOGIN}
@@ -102,7 +103,8 @@ fn sigterm_stops_signing_an_endless_stream() {
         .unwrap();
     let mut input = child.stdin.take().unwrap();
 
-    // The data exceeds the pipe's buffer, so the tool has started hashing when the write returns.
+    // Write more than the pipe can buffer, so that `write_all` can't return until the tool has
+    // started reading. That way, SIGTERM arrives while the tool is hashing.
     let data = vec![0; 2 * MIB];
     input.write_all(&data).unwrap();
     native.bash_ok(&format!("kill -TERM {}", child.id()));

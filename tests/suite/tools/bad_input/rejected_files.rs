@@ -184,7 +184,7 @@ fn every_tool_explains_a_rejected_trust_anchor() {
             shell.run(line);
             assert_notice(&mut shell, &format!("{TRUST_ANCHOR} {cause}"));
         }
-        // A byte-order mark isn't an error here, because registration skips it, as OpenSSL does.
+        // Like OpenSSL, `register-trust-anchor` ignores a byte-order mark, so skip that case.
         if !cause.contains("byte-order mark") {
             write_home_file(&mut admin, "anchor", &bytes);
             admin.error("cluster mtls register-trust-anchor --path anchor");

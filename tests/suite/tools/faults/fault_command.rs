@@ -17,7 +17,6 @@ fn three_hsm_state_file() -> NativeEnv {
     native
 }
 
-/// Runs `hsm-dojo fault` with `args`.
 fn run_fault(native: &NativeEnv, args: &[&str]) -> RunOutput {
     run(native.dojo(&[&["fault"], args].concat()), "")
 }
@@ -95,8 +94,8 @@ fn success_is_reported_only_after_the_file_is_written() {
     let result = run_fault(&native, &["world", SECOND, "slow"]);
     fs::set_permissions(native.path(""), fs::Permissions::from_mode(0o755)).unwrap();
 
-    // Root can write to a read-only directory, so accept either outcome as long as the exit status
-    // and message agree with it.
+    // If the test runs as root, the write succeeds despite the read-only directory. Accept either
+    // outcome, as long as the exit status and message match what was saved.
     let is_slow = native.world().cluster.faults(SECOND).unwrap().is_slow();
     assert_eq!(result.status == Some(0), is_slow, "{}", result.stderr);
     assert_eq!(

@@ -17,7 +17,7 @@ use crate::support::{
 const FIRST: &str = "10.0.2.9";
 const THIRD: &str = "10.0.1.12";
 
-/// The IP address of the first HSM that's added to a cluster of three.
+/// The IP address assigned to a fourth HSM in `Preset::ThreeHsms`.
 const FOURTH: &str = "10.0.1.11";
 
 /// Adds an HSM and returns the resulting notice.

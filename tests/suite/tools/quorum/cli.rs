@@ -127,7 +127,7 @@ fn user_create_needs_enough_valid_approvals() {
         cli_error(too_few)
     );
 
-    // Officer 2's entry is signed with officer 1's key.
+    // Forge officer 2's approval by signing it with officer 1's key.
     file["signatures"] = vec![
         approval(1, &file),
         json!({"username": "officer2", "signature": sign_base64(1, &file["token"])}),
