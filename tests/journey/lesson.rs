@@ -29,7 +29,6 @@ pub struct Lesson {
     pub connect_lines: &'static [(&'static str, &'static str)],
     /// The shell prompt on the client instance.
     pub instance_prompt: &'static str,
-    /// The command line that starts CMU.
     pub cmu_command: &'static str,
     /// What the shell prints between a program's output and the next prompt.
     pub prompt_gap: &'static str,

@@ -45,7 +45,7 @@ pub enum Need {
         /// The file's complete new contents.
         bytes: Bytes,
     },
-    /// The output of a cryptographic job.
+    /// A cryptographic job to run. The command continues with its output.
     Job(Job),
 }
 

@@ -101,7 +101,7 @@ pub enum PromptName {
     Rollback,
     /// An answer to any other question from a command. The input is echoed.
     Answer,
-    /// Whether to trust an SSH host key.
+    /// SSH's prompt to trust an unknown host key.
     HostKey,
     /// The next line of an unfinished command.
     #[strum(serialize = "rest")]

@@ -1,5 +1,5 @@
-//! Tests which HSMs have a key: session keys, the availability check, synchronization, and changes
-//! that fail on some HSMs.
+//! Tests for key availability across HSMs: session keys, the availability check, synchronization,
+//! and partial failures.
 
 use hsm_dojo::{
     clock::LabTime,

@@ -27,7 +27,7 @@ pub(super) type ServerRecords = Vec<(usize, Vec<u8>)>;
 /// The saved result of a step that must run only once per command.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) enum Memo {
-    /// The result of [`once_records`].
+    /// The records that [`once_records`] fetched, as `(server index, bytes)` pairs.
     #[serde(rename = "kept")]
     Records(Vec<(usize, Bytes)>),
     /// The result of [`once`].

@@ -317,7 +317,10 @@ pub(super) enum Parsed {
     Text(String),
     /// An unknown command or a usage error. `reason` identifies the error in the reported event,
     /// and `text` is the message to print.
-    Invalid { reason: &'static str, text: String },
+    Invalid {
+        reason: &'static str,
+        text: String,
+    },
     /// A real KMU command that HSM Dojo doesn't simulate.
     NotSimulated,
 }

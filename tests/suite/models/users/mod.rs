@@ -153,7 +153,7 @@ fn exit_tool(tool: &mut StandaloneTool, world: &mut World, quit: bool) -> &'stat
     }
 }
 
-/// The simulator and the model, side by side.
+/// Runs each command against both the simulator and the reference model, then compares the results.
 struct Harness {
     model: Model,
     world: World,

@@ -340,7 +340,7 @@ fn has_enough_approvers(hsm: &Hsm) -> bool {
         .iter()
         .filter(|user| user.quorum_key().is_some())
         .count();
-    // A minimum of 1 means that quorum is off, so it needs no approvers.
+    // An M value of 1 means that quorum is disabled, so no approvers are required.
     Service::ALL
         .into_iter()
         .all(|service| hsm.m_value(service) as usize <= approvers.max(1))

@@ -257,8 +257,8 @@ impl ChunkWriter {
         LinkedLogChunk::read(key, text).map(|linked| self.cache_log(key, linked))
     }
 
-    /// Returns the `count` chunks of the audit log that ends with `last`, oldest first. Chunks that
-    /// aren't cached are returned as placeholders with no records.
+    /// Returns `count` audit log chunks, oldest first, ending with `last`. Chunks that aren't
+    /// cached are returned as empty placeholders.
     pub fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Vec<Rc<AuditChunk>> {
         let mut log = Vec::with_capacity(count);
         let mut next = last.cloned();
