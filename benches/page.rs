@@ -45,7 +45,7 @@ const FRAME_BUDGET_MS: f64 = 16.0;
 const LARGE_OUTPUT_BUDGET_MS: f64 = 100.0;
 const MEMORY_BUDGET_MB: f64 = 100.0;
 
-/// How many times slower a command may be at the end of a long session than in a new session.
+/// The maximum ratio of a command's time at the end of a long session to its time in a new session.
 const SLOWDOWN_BUDGET: f64 = 1.5;
 
 /// The budget for a first visit's load time, as a fraction of the load time for learnGitBranching
@@ -86,7 +86,7 @@ const ROUND: [&str; 20] = [
 
 const LONG_SESSION_ROUNDS: usize = 250;
 
-/// How many rounds from the end of the long session are compared with a new session.
+/// How many of the long session's final rounds to compare with a new session.
 const COMPARED_ROUNDS: usize = 10;
 
 /// How many times to run `listUsers` on the largest cluster before measuring memory.
@@ -107,8 +107,8 @@ const EXPOSE_MEMORY: &str = "
         return started;
     };";
 
-/// A script that enters `LINE` at the first prompt. When the next prompt appears, it sets
-/// `window.answered` to the time and the total kilobytes downloaded.
+/// A script that enters `LINE` at the first prompt. When the prompt changes, it sets
+/// `window.answered` to `[milliseconds since navigation, kilobytes downloaded]`.
 const RUN_FIRST_COMMAND: &str = "
     let first;
     new MutationObserver(() => {
@@ -131,8 +131,8 @@ const RUN_FIRST_COMMAND: &str = "
         }
     }).observe(document, { childList: true, subtree: true, characterData: true });";
 
-/// A script that sets `window.promptAt` when the first prompt appears and `window.wholeAt` when the
-/// Users table appears. The table's code is downloaded last, so it marks the end of loading.
+/// A script that records when the first prompt appears (`window.promptAt`) and when the Users table
+/// appears (`window.wholeAt`). The table's code downloads last, so it marks the end of loading.
 const WATCH_PAGE_LOAD: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
@@ -205,8 +205,7 @@ fn first_command() {
     }
 }
 
-/// Measures the size of each downloaded file, and the time until the first prompt appears and until
-/// the whole app has loaded.
+/// Measures each downloaded file's size, the time to the first prompt, and the total load time.
 fn page_load() {
     let page = Page::open("#/");
     // Disable the service worker so that no load is served from its cache.
@@ -285,8 +284,8 @@ fn compare_first_visits() {
     );
 }
 
-/// Serves `directory` and opens it in a new browser profile with an empty cache. Returns the time
-/// in milliseconds that `script` stores in the global variable named `variable`.
+/// Serves `directory` and opens it in a new browser profile with an empty cache. Returns the load
+/// time in milliseconds, which `script` must store in the JavaScript global named by `variable`.
 fn time_first_visit(directory: &Path, route: &str, script: &str, variable: &str) -> f64 {
     let browser = Browser::open();
     let site = site::Site::start();
@@ -474,8 +473,8 @@ impl Timing {
 /// Enters each line with a key event as soon as the terminal is ready, and times the response.
 ///
 /// Yew splits long work across several browser tasks, so the script checks the DOM after each task
-/// and stops timing the key press once the output is there. To time rendering, it queues a task
-/// from the next animation frame, and that task runs after the frame is painted.
+/// and stops timing the key press once the output appears. To time rendering, it queues a task from
+/// the next animation frame callback. That task runs after the frame is painted.
 fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Timing> {
     let script = "
         const task = () => new Promise(resolve => {
@@ -522,7 +521,7 @@ fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Timing> {
     serde_json::from_value(timings).expect("the script should return a timing for each line")
 }
 
-/// Returns the milliseconds that xterm.js takes to paint `text` on an otherwise empty page.
+/// Returns how long xterm.js takes to paint `text` on an otherwise empty page, in milliseconds.
 fn time_xterm(page: &Page, text: &str) -> f64 {
     page.leave();
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/@xterm/xterm");

@@ -1,7 +1,8 @@
 //! Measures the time and peak memory of one `hsm-dojo` command as the number of keys and backups in
 //! its state file grows. See `docs/benchmarks.md` for the results.
 //!
-//! The target is for 50 backups to add at most 20% to a command that doesn't use them.
+//! The target is that 50 backups add no more than 20% to the cost of a command that doesn't use
+//! them.
 
 #![allow(
     clippy::disallowed_macros,
@@ -120,7 +121,7 @@ fn measure(state: &Path, line: &str) -> Cost {
     Cost { millis, megabytes }
 }
 
-/// The body of the helper process. Runs `line` and prints its time and peak memory as JSON.
+/// Runs `line` and prints its time and peak memory as JSON. Only the helper process calls this.
 fn measure_one_run(state: &Path, line: &str) {
     let start = Instant::now();
     run(state, line, "");
@@ -164,8 +165,8 @@ fn run(state: &Path, line: &str, input: &str) -> String {
     stdout
 }
 
-/// Creates a state file for two HSMs with `keys` AES keys and `backups` backups. One key changes
-/// for every two backups, so the backups aren't all identical.
+/// Creates a state file for two HSMs with `keys` AES keys and `backups` backups. One key is
+/// modified before each pair of backups, so that they aren't all identical.
 fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     let state = directory.join(format!("backups-{backups}"));
     let mut world = Preset::ActiveCluster.world(Flavour::Linux, 1);

@@ -23,7 +23,7 @@ use hsm_dojo::{
     view,
 };
 
-/// Returns a lab where CMU is running without a shell and has attempted to log in as `admin`.
+/// Creates a lab from `preset`, starts CMU without a shell, and tries to log in as `admin`.
 fn start_cmu(preset: Preset) -> Lab {
     start_cmu_in(preset.world(Flavour::Linux, 1))
 }
@@ -275,8 +275,8 @@ fn lab_with_keys(count: usize) -> Lab {
     lab
 }
 
-/// Measures operations on HSMs that are at their key limit. Listing keys and computing a view each
-/// have a budget of one frame (16 ms). Unchanged keys shouldn't add to the time it takes to save.
+/// Measures operations on HSMs that are at their key limit. The budget for listing keys or
+/// computing a view is one frame (16 ms). Unchanged keys shouldn't make saving slower.
 fn many_keys(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("keys");
     let mut lab = lab_with_keys(3_300);

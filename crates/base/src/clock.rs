@@ -20,8 +20,8 @@ const DAYS_UNTIL_2026_ERA: u64 = 1_221;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LabTime(u64);
 
-/// The period in which a lab is set, which determines its software versions (see
-/// [`Era::versions`]). Eras are ordered chronologically.
+/// The time period a lab is set in, which determines its software versions (see [`Era::versions`]).
+/// Eras are ordered chronologically.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Era {
     /// May 2023: Amazon Linux 2, `hsm1.medium`, and both Client SDK 3 and Client SDK 5.
@@ -34,7 +34,7 @@ pub enum Era {
 }
 
 impl Era {
-    /// Returns the earliest time at which a lab in this era can start.
+    /// Returns the earliest possible start time for a lab in this era.
     pub const fn start_time(self) -> LabTime {
         match self {
             Self::Y2023 => LabTime(0),
@@ -44,7 +44,8 @@ impl Era {
 }
 
 impl LabTime {
-    /// Converts a Unix time in seconds. Times before the lab epoch are clamped to the epoch.
+    /// Creates a time from a Unix timestamp in seconds. Times before the lab epoch are clamped to
+    /// the epoch.
     pub const fn from_unix_seconds(seconds: u64) -> Self {
         Self(
             seconds
@@ -101,8 +102,8 @@ pub fn strftime(date: OffsetDateTime, format: &str) -> Option<String> {
     date.format(&items).ok()
 }
 
-/// Formats a Unix time as a UTC date, such as `2026-09-14`. Unlike a [`LabTime`], the time can be
-/// before the lab epoch.
+/// Formats a Unix timestamp as a UTC date, such as `2026-09-14`. Unlike a [`LabTime`], `seconds`
+/// can be earlier than the lab epoch.
 pub fn unix_date(seconds: u64) -> String {
     unix_datetime(seconds)
         .map_or(time::Date::MAX, OffsetDateTime::date)

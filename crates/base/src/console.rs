@@ -1,7 +1,7 @@
-//! Collects a program's output, its requests to the front end, and the events that it reports.
+//! Collects a program's output, front-end requests, and reported events.
 //!
-//! A program gets a [`Console`] along with each event that it handles. It uses the same methods
-//! whether its output goes to a terminal, a pipe, or a file.
+//! A program receives a [`Console`] with each event it handles. It prints the same way whether its
+//! output goes to a terminal, a pipe, or a file.
 
 use crate::{
     clock::LabTime,
@@ -37,20 +37,21 @@ pub enum Effect {
     Clear,
     /// Shows a prompt and waits for the learner's input.
     Prompt(Prompt),
-    /// Asks the front end to send a tick at this time so that the running program can continue.
+    /// Asks the front end to send a tick at the given time, so the running program can continue.
     WakeAt(LabTime),
-    /// Reads a file for a standalone tool, given the path that the user typed. The front end sends
-    /// the contents back as an input.
+    /// Reads a file for a tool running outside the emulated shell. The path is as the user typed
+    /// it. The front end sends the contents back as an input.
     ReadFile(String),
-    /// Hashes a file for a standalone tool. The front end replies as it does to
-    /// [`Effect::ReadFile`], but with the digest instead of the contents.
+    /// Hashes a file for a tool running outside the emulated shell. Works like
+    /// [`Effect::ReadFile`], except that the front end sends back the digest.
     DigestFile {
         /// The path as the user typed it, which may be relative.
         path: String,
         /// The hash function to apply to the file's contents.
         hash: Hash,
     },
-    /// Writes a file for a standalone tool. The front end sends the result back as an input.
+    /// Writes a file for a tool running outside the emulated shell. The front end sends the result
+    /// back as an input.
     WriteFile {
         /// The path as the user typed it, which may be relative.
         path: String,
@@ -59,18 +60,18 @@ pub enum Effect {
     },
     /// Runs a cryptographic job. The front end sends the job's output back as an input.
     RunJob(Job),
-    /// Signals that the program's code hasn't been downloaded yet. Only a throwaway copy of the lab
-    /// produces this effect: the web app tries an input on the copy first, then holds the input
-    /// back until the code has loaded.
+    /// Signals that the program's code hasn't been downloaded yet. The web app first tries each
+    /// input on a throwaway copy of the lab, and only that copy produces this effect. The app then
+    /// holds the input until the code has loaded.
     AwaitCode,
     /// Opens a file in the front end's editor. The front end replies with the saved text, or with a
     /// failure if the learner quit without saving.
     Edit(EditRequest),
     /// Signals that the learner's progress through the lesson has changed.
     Progress,
-    /// Shows the current lesson's coach note with this ID.
+    /// Shows a coach note from the current lesson, given the note's ID.
     Coach(String),
-    /// Signals that the terminal's last program exited with this status.
+    /// Signals that the terminal's top-level program exited with the given status.
     Exit(i32),
 }
 
@@ -177,7 +178,7 @@ impl Console {
         self.effects.push(Effect::Notice(text.into()));
     }
 
-    /// Shows `cause` as a notice that explains a tool's error. Does nothing if `cause` is `None`.
+    /// Shows a notice explaining the `cause` of a tool's error. Does nothing if `cause` is `None`.
     pub fn explain(&mut self, cause: Option<String>) {
         self.effects.extend(cause.map(Effect::Notice));
     }
@@ -204,7 +205,7 @@ impl Console {
         matches!(self.effects.last(), Some(Effect::Clear))
     }
 
-    /// Records an event that the lesson's goals and coach notes can match.
+    /// Records an event so that the lesson's goals and coach notes can react to it.
     pub fn report(&mut self, event: ToolEvent) {
         self.events.push(event);
     }

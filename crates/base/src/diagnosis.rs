@@ -10,7 +10,7 @@ use crate::saved;
 
 const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
 
-/// The maximum length of a PEM label that a notice will quote. Real labels are much shorter.
+/// The maximum length of a PEM label quoted in a notice. Real labels are much shorter.
 const LABEL_MAX: usize = 64;
 
 /// What a tool expects to find in a file.
@@ -24,13 +24,13 @@ pub enum Expected {
     PrivateKey,
     /// A JSON document.
     Json,
-    /// UTF-8 text in any other format. Only the encoding is checked.
+    /// UTF-8 text with no particular format. Only the encoding is checked.
     Text,
     /// Raw bytes, such as a signature.
     Binary,
 }
 
-/// What's wrong with a file.
+/// The likely reason a tool rejected a file, such as the wrong encoding or PEM type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cause {
     /// The file contains nothing but whitespace.
@@ -55,13 +55,13 @@ pub enum Cause {
     JsonSyntax(String),
 }
 
-/// The reason a file isn't what a tool expected.
+/// An explanation of how a file differs from what a tool expected.
 ///
 /// The `Display` output is meant to follow the file's name. It states the problem and then suggests
 /// a fix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnosis {
-    /// What the file should have been.
+    /// The kind of content the tool expected.
     pub expected: Expected,
     /// What's wrong with the file.
     pub cause: Cause,
@@ -89,8 +89,7 @@ fn find_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
         return Some(Cause::Utf16);
     }
 
-    // The key parsers skip a byte-order mark, as OpenSSL does, so it's never why a key was
-    // rejected.
+    // Like OpenSSL, the key parsers skip a byte-order mark, so it can't cause a key to be rejected.
     let is_key = matches!(expected, Expected::PublicKey | Expected::PrivateKey);
     if !is_key && bytes.starts_with(UTF_8_BOM) {
         return Some(Cause::ByteOrderMark);
@@ -109,8 +108,8 @@ fn find_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
     }
 }
 
-/// Detects UTF-16 text that has no byte-order mark. In UTF-16, every ASCII character includes a
-/// zero byte, so this looks for one in each of the first two characters.
+/// Detects UTF-16 text that has no byte-order mark. UTF-16 encodes every ASCII character with a
+/// zero byte, so this checks for a zero byte in each of the first two characters.
 fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
     matches!(
         bytes,
@@ -118,7 +117,8 @@ fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
     )
 }
 
-/// Returns `true` if the bytes are exactly one DER `SEQUENCE`, as every key and certificate is.
+/// Returns `true` if `bytes` is exactly one DER `SEQUENCE`, the outer structure of every key and
+/// certificate.
 fn is_der(bytes: &[u8]) -> bool {
     match bytes {
         [0x30, 0x82, high, low, content @ ..] => {
@@ -260,7 +260,7 @@ fn describe(label: &str) -> &'static str {
     }
 }
 
-/// Suggests a command that extracts the `expected` data from a PEM block with this label. Returns
+/// Suggests a command that extracts the `expected` data from a PEM block of type `label`. Returns
 /// `None` if there's no such command.
 fn conversion(label: &str, expected: Expected) -> Option<&'static str> {
     Some(match (expected, label) {

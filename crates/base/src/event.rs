@@ -1,8 +1,8 @@
 //! The events that programs report as they run, so that lessons can react to them.
 //!
-//! Events aren't saved, and they never contain the password from a command that parsed
-//! successfully. Lessons refer to events and their fields by their serialized, kebab-case names,
-//! which `crates/lesson/src/events.rs` lists.
+//! Events aren't saved. If a command parses successfully, its password never appears in an event.
+//! Lessons refer to events and their fields by their serialized, kebab-case names, which are listed
+//! in `crates/lesson/src/events.rs`.
 
 use serde::Serialize;
 use strum::{EnumIter, IntoStaticStr};
@@ -12,7 +12,8 @@ use crate::{
     saved::{self, Value},
 };
 
-/// Something that happened in a program. In every variant, `address` is an HSM's IP address.
+/// An event that a program reports for lessons to react to. Every `address` field is an HSM's IP
+/// address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, EnumIter, IntoStaticStr)]
 #[serde(untagged, rename_all_fields = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
@@ -26,7 +27,7 @@ pub enum ToolEvent {
     ProgramStarted { program: &'static str },
     /// An HSM tool exited.
     ProgramEnded { program: &'static str, status: i32 },
-    /// A program exited, and its standard input was a file, pipe, or here-document.
+    /// A program exited after running with a file, pipe, or here-document as its standard input.
     ScriptEnded { program: &'static str },
     /// Programs wrote to standard output. `text` is everything they printed in response to a single
     /// input.
@@ -35,16 +36,16 @@ pub enum ToolEvent {
     StatusRead { failed: bool },
     /// The shell opened a here-document.
     HereDocument,
-    /// A line of a here-document looks like the delimiter but doesn't match it.
+    /// A here-document is unterminated, and its last line looks like a mistyped delimiter.
     DocumentEndMissed,
     /// `openssl` wrote a key.
     KeyWritten,
-    /// `openssl` printed the public key from its input file. `of` is the subcommand that was run.
+    /// `openssl` printed the public key from its input file. `of` names the `openssl` subcommand.
     PublicKeyShown { of: String },
     /// `diff` or `cmp` found that two public key files are identical.
     PublicKeysEqual,
-    /// `openssl verify` accepted a chain of `length` certificates. `root` is the common name of the
-    /// last one.
+    /// `openssl verify` accepted a chain of `length` certificates. `root` is the root certificate's
+    /// common name.
     ChainVerified { root: String, length: usize },
     /// An `aws` command succeeded. `operation` is the command's name, such as `create-hsm`.
     #[strum(serialize = "service-answered")]
@@ -89,7 +90,7 @@ pub enum ToolEvent {
     ServerInfoShown { address: String },
     /// A tool printed an HSM's hardware details.
     HsmInfoShown,
-    /// CMU saved a certificate. `kind` is the certificate type number that was passed to `getCert`.
+    /// CMU saved a certificate. `kind` is the numeric certificate type passed to `getCert`.
     CertificateSaved { kind: u32 },
     /// A tool printed a service's quorum minimum value (the M in M of N) for one HSM.
     MValueShown { service: u16, address: String },
@@ -166,11 +167,11 @@ pub enum HsmChange {
     KeySigned(EventKey),
     KeyVerified(EventKey),
     KeyWrapped(EventKey),
-    /// A tool wrote the key's PEM file.
+    /// A tool saved a key to a PEM file.
     KeySaved(EventKey),
 }
 
-/// The key that an event refers to. For a new key pair, this is the private key. For a wrap
+/// Identifies the key involved in an event. For a new key pair, this is the private key. For a wrap
 /// operation, it's the key being wrapped rather than the wrapping key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EventKey {
@@ -185,17 +186,17 @@ pub struct EventKey {
 pub struct EventOrigin {
     /// The tool that made the change.
     pub program: &'static str,
-    /// The user who was logged in, or an empty string if nobody was.
+    /// The logged-in user's name, or an empty string if no one was logged in.
     pub by: String,
     /// The HSM's IP address.
     pub address: String,
     /// Whether the command targeted only this HSM because CMU was in server mode.
     pub alone: bool,
-    /// Whether the tool ran in single command mode instead of interactively.
+    /// Whether the tool ran in single-command mode instead of interactively.
     pub single: bool,
 }
 
-/// Why a command failed.
+/// Details of a failed command, for lessons to match against.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Rejection {

@@ -21,8 +21,8 @@ pub(super) fn tool(root: &'static CommandSpec, name: BinName) -> Command {
         .propagate_version(true)
         .subcommand_required(false)
         .no_binary_name(true)
-        // The real tools leave `--version` out of some help pages. `command` defines its own help
-        // and version flags so that it can match those pages.
+        // The real tools leave `--version` out of some help pages. To match them, `command()`
+        // replaces clap's built-in help and version flags with its own.
         .disable_help_flag(true)
         .disable_version_flag(true);
     match name {

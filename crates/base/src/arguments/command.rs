@@ -1,8 +1,8 @@
-//! The types that a tool uses to declare its commands and options.
+//! Types for declaring a tool's commands and options.
 
 use std::fmt;
 
-/// The definition of a command. The root of a tool's table is a `CommandSpec` for the tool itself.
+/// A command's definition. The root `CommandSpec` in a tool's table describes the tool itself.
 #[derive(Debug)]
 pub struct CommandSpec {
     /// The name that the user types, such as `login`.
@@ -23,7 +23,7 @@ pub struct CommandSpec {
     pub version: &'static str,
 }
 
-/// How a command's help in the real tool differs from what clap generates by default.
+/// Adjustments to clap's default help layout, used to match a command's help in the real tool.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct HelpLayout {
     /// A replacement for the generated usage line, without the `Usage: ` prefix.
@@ -48,23 +48,24 @@ pub struct Opt {
     pub value: Value,
     /// The allowed values, or an empty list to allow any value.
     pub possible_values: &'static [&'static str],
-    /// Whether it's an error to leave the option out.
+    /// Whether omitting the option is an error.
     pub required: bool,
-    /// The name of a group of mutually exclusive options, exactly one of which is required.
+    /// The mutually exclusive group this option belongs to. The user must pass exactly one option
+    /// from the group.
     pub exclusive_group: Option<&'static str>,
     /// The name of another option that must be present whenever this one is.
     pub requires: Option<&'static str>,
     /// A single-character alias for a long option.
     pub short: Option<char>,
-    /// A function that validates each value. Ignored unless `possible_values` is empty.
+    /// A function that validates each value. Only used if `possible_values` is empty.
     pub validator: Option<ValueValidator>,
     /// A one-sentence description for the generated help, optionally followed by a blank line and
     /// an explanation of the allowed values. Empty if the command sets `CommandSpec::help`.
     pub help: &'static str,
 }
 
-/// How many values an option takes. The string is the placeholder that help shows in angle
-/// brackets, such as `ROLE`.
+/// How many values an option takes. A variant's string is the value's placeholder in help text,
+/// such as `ROLE` in `--role <ROLE>`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Value {
     /// The option is a flag and takes no value.

@@ -94,7 +94,8 @@ impl Matches {
 /// controls whether usage lines start with the tool's name.
 ///
 /// # Errors
-/// Returns the text to print if the arguments are invalid or request the help or version.
+/// Returns the text to print if the arguments are invalid, or if the user asked for help or version
+/// information.
 pub fn parse(
     root: &'static CommandSpec,
     args: &[String],

@@ -8,7 +8,7 @@ use super::keys::Hash;
 pub struct Hasher(Box<dyn DynDigest>);
 
 impl Hasher {
-    /// Starts a digest with the given hash function.
+    /// Creates a hasher for the `hash` algorithm.
     pub fn new(hash: Hash) -> Self {
         Self(match hash {
             Hash::Sha1 => Box::new(sha1::Sha1::default()),
@@ -35,7 +35,7 @@ impl Hasher {
 }
 
 impl Hash {
-    /// Returns the digest of data that's already in memory.
+    /// Hashes `bytes` in a single call.
     pub fn digest(self, bytes: &[u8]) -> Vec<u8> {
         let mut hasher = Hasher::new(self);
         hasher.update(bytes);
@@ -71,7 +71,7 @@ mod tests {
 
     #[test]
     fn incremental_hashing_matches_nist_examples() {
-        // The first bytes of the digests of "abc" in NIST's examples for FIPS 180.
+        // Each expected value is a prefix of the digest of "abc", from NIST's FIPS 180 examples.
         for (hash, start, length) in [
             (Hash::Sha1, "a9993e36", 20),
             (Hash::Sha224, "23097d22", 28),

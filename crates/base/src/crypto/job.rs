@@ -27,7 +27,7 @@ pub enum Job {
     Write {
         /// The contents of the key file, in PEM or DER format.
         key: Bytes,
-        /// The format to convert the key to.
+        /// The output format, including any encryption settings.
         #[serde(rename = "form")]
         format: KeyFormat,
     },
@@ -66,7 +66,7 @@ pub enum Job {
     },
     /// Parses, signs, or verifies a certificate.
     X509(#[serde(with = "embedded")] Box<x509::Task>),
-    /// Performs one of an HSM's key operations.
+    /// Performs an HSM key operation, such as signing or wrapping.
     Key(#[serde(with = "embedded")] Box<keys::Task>),
 }
 
@@ -77,7 +77,7 @@ pub enum JobOutput {
     /// A step of RSA key generation finished, and the key isn't complete yet.
     #[serde(rename = "searched")]
     SearchProgress {
-        /// The number of prime candidates that this step tested.
+        /// How many prime candidates were tested in this step.
         tested: u32,
         /// The state to pass to the next [`Job::Search`].
         next: RsaKeySearch,
@@ -85,12 +85,12 @@ pub enum JobOutput {
     /// RSA key generation is complete.
     #[serde(rename = "found")]
     KeyFound {
-        /// The number of prime candidates that the last step tested.
+        /// How many prime candidates were tested in the final step.
         tested: u32,
         /// The new private key, in PKCS #8 DER format.
         key: Bytes,
     },
-    /// The key that a [`Job::Read`] parsed.
+    /// A key parsed by [`Job::Read`].
     Read {
         /// The key's algorithm and size.
         kind: KeyKind,
@@ -102,16 +102,16 @@ pub enum JobOutput {
     /// A new EC key, a converted key file, or a signature.
     #[serde(rename = "made")]
     Data(Bytes),
-    /// The result of a [`Job::Verify`] or [`Job::VerifyBytes`].
+    /// The outcome of a signature check by [`Job::Verify`] or [`Job::VerifyBytes`].
     Verified {
         /// The algorithm and size of the public key.
         kind: KeyKind,
         /// Whether the signature matches the key and the data.
         is_valid: bool,
     },
-    /// The result of a [`Job::X509`].
+    /// The certificates, CSRs, or chain produced by a [`Job::X509`].
     X509(#[serde(with = "embedded")] x509::TaskOutput),
-    /// The result of a [`Job::Key`].
+    /// The outcome of a [`Job::Key`] operation, such as a new key or a signature.
     Key(#[serde(with = "embedded")] keys::TaskOutput),
     /// The job failed because its input was invalid.
     #[serde(rename = "refused")]
@@ -133,7 +133,7 @@ impl JobOutput {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum KeyKind {
-    /// RSA with a modulus of this many bits.
+    /// RSA, with the modulus size in bits.
     Rsa(u32),
     /// ECDSA on the P-256 curve.
     P256,
@@ -186,9 +186,9 @@ pub enum KeyFormat {
 /// The parameters for encrypting a private key with AES-256-CBC, as OpenSSL's `-aes256` does.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Encryption {
-    /// The passphrase that the encryption key is derived from.
+    /// The passphrase used to derive the encryption key.
     pub passphrase: String,
-    /// The initialization vector, which is 16 random bytes.
+    /// The initialization vector: 16 random bytes.
     #[serde(rename = "vector")]
     pub iv: Bytes,
 }

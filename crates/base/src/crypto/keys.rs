@@ -1,4 +1,4 @@
-//! The operations that an HSM performs with keys: generating, signing, verifying, and wrapping.
+//! HSM key operations: generating, signing, verifying, and wrapping.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +8,7 @@ use crate::{bytes::Bytes, saved};
 #[doc(hidden)]
 pub use crate::deprecated::crypto_keys::*;
 
-/// The algorithm that a key is used with.
+/// A key's algorithm, including its curve or parameter set where applicable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
@@ -26,7 +26,7 @@ pub enum Algorithm {
     MlDsa(u8),
 }
 
-/// An elliptic curve that the simulated HSMs support.
+/// An elliptic curve supported by the simulated HSMs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Curve {
@@ -107,14 +107,13 @@ pub enum Scheme {
     Ed25519,
     /// Prehashed Ed25519, which signs the message's SHA-512 digest.
     Ed25519ph,
-    /// ML-DSA. Prehashed data must be the value that FIPS 204 calls the message representative
-    /// (`mu`).
+    /// ML-DSA. Prehashed data must be the FIPS 204 message representative (`mu`).
     MlDsa,
 }
 
 impl Scheme {
-    /// Returns the hash function that reduces a message to a digest before it's signed, or `None`
-    /// if the scheme needs the whole message.
+    /// Returns the hash function applied to a message before signing, or `None` if the scheme needs
+    /// the whole message.
     pub fn prehash(self) -> Option<Hash> {
         match self {
             Self::Ecdsa(hash) | Self::RsaPkcs(hash) | Self::RsaPss(hash, _) => Some(hash),
@@ -136,8 +135,8 @@ pub struct Message {
 }
 
 impl Message {
-    /// Creates a message from a precomputed digest. The digest must come from the hash function
-    /// that [`Scheme::prehash`] returns for `scheme`.
+    /// Creates a message from a precomputed digest, which must use the hash function given by
+    /// [`Scheme::prehash`].
     pub fn from_digest(scheme: Scheme, digest: Vec<u8>) -> Self {
         let data = match scheme {
             Scheme::RsaPkcs(hash) => hash.digest_info(&digest),
@@ -175,8 +174,8 @@ pub enum Wrapping {
     RsaPkcs,
     /// RSA encryption with OAEP padding.
     RsaOaep(Hash),
-    /// A temporary AES key encrypted with RSA-OAEP, followed by the payload wrapped with that AES
-    /// key (RFC 5649).
+    /// RSA-AES key wrap. The output is a temporary AES key encrypted with RSA-OAEP, followed by the
+    /// payload wrapped with that AES key (RFC 5649).
     RsaAes(Hash),
 }
 
@@ -184,7 +183,7 @@ pub enum Wrapping {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ImportFormat {
-    /// The raw bytes of a secret key for this algorithm.
+    /// The raw bytes of a secret key for the given algorithm.
     Secret(Algorithm),
     /// An RSA private key in PKCS #8 DER format.
     RsaPrivate,
@@ -202,9 +201,9 @@ pub enum ImportFormat {
 pub enum KeyFile {
     /// A standard `PUBLIC KEY` file.
     Public,
-    /// A PKCS #8 `PRIVATE KEY` file that contains this key handle instead of the secret values.
+    /// A PKCS #8 `PRIVATE KEY` file that contains the key's handle in place of its secret values.
     Reference(u32),
-    /// A `CLOUDHSM KEY REFERENCE` file that contains this key handle and the public key.
+    /// A `CLOUDHSM KEY REFERENCE` file that contains the key's handle and public key.
     #[serde(rename = "own-reference")]
     CloudHsmReference(u32),
 }
@@ -239,9 +238,9 @@ pub enum TaskOutput {
     /// A signature, a wrapped key, or the contents of a key file.
     #[serde(rename = "made")]
     Data(Bytes),
-    /// Whether the signature is valid.
+    /// The outcome of a signature check: `true` if the signature is valid.
     Verified(bool),
-    /// The key or the data isn't valid for the operation.
+    /// The operation failed because the key or data was invalid for it.
     #[serde(rename = "refused")]
     Failed,
 }

@@ -5,8 +5,7 @@
 //! The `dojo-jobs` crate does the actual computation, which keeps that code out of the web app's
 //! main download.
 //!
-//! Certificate operations are in [`x509`], and the operations that an HSM performs with its keys
-//! are in [`keys`].
+//! See [`x509`] for certificate operations and [`keys`] for HSM key operations.
 
 mod digest;
 mod job;

@@ -48,7 +48,7 @@ pub enum Task {
 pub enum TaskOutput {
     /// The certificates or CSRs that were parsed or signed. The list is empty if any is malformed.
     Read(Vec<Certificate>),
-    /// The chain that [`Task::Check`] built, including any verification errors.
+    /// The chain built by [`Task::Check`], including any verification errors.
     Checked(Chain),
 }
 
@@ -60,8 +60,8 @@ impl Task {
 }
 
 impl TaskOutput {
-    /// Extracts the certificates that a job parsed or signed. Returns an empty list for any other
-    /// kind of output.
+    /// Extracts the parsed or signed certificates from a job's output. Returns an empty list for
+    /// any other kind of output.
     pub fn certificates(output: &JobOutput) -> Vec<Certificate> {
         if let JobOutput::X509(Self::Read(certificates)) = output {
             certificates.clone()
@@ -70,8 +70,8 @@ impl TaskOutput {
         }
     }
 
-    /// Extracts the chain that a job verified. For any other kind of output, returns a chain with
-    /// the error [`ChainError::NoLocalIssuer`].
+    /// Extracts the certificate chain from a verification job's output. For any other kind of
+    /// output, returns a chain with the error [`ChainError::NoLocalIssuer`].
     pub fn chain(output: &JobOutput) -> Chain {
         match output {
             JobOutput::X509(Self::Checked(chain)) => chain.clone(),
@@ -179,7 +179,7 @@ pub enum Extension {
     Other(String),
 }
 
-/// The fields that a certificate has but a CSR doesn't.
+/// A certificate's issuer, serial number, and validity period. A CSR has none of these.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Issuance {
     /// The name of the CA that signs the certificate.
@@ -257,16 +257,16 @@ impl Certificate {
 pub struct Template {
     /// The private key to sign with, in DER format.
     pub key: Bytes,
-    /// The size in bits of the SHA-2 digest to sign: 256, 384, or 512.
+    /// Which SHA-2 function to sign with, as a digest size in bits: 256, 384, or 512.
     pub digest_bits: u16,
     /// The distinguished name of the entity that owns the public key.
     pub subject: Name,
-    /// The subject's public key in DER format, or `None` to use the signing key's public key.
+    /// The subject's public key in DER format, or `None` to derive it from `key`.
     pub public_key: Option<Bytes>,
     /// The issuer, serial number, and validity period, or `None` to create a CSR.
     pub issuance: Option<Issuance>,
-    /// The certificate's extensions, as `(is_critical, extension)` pairs. Without any, the result
-    /// is a version 1 certificate.
+    /// The certificate's extensions, as `(is_critical, extension)` pairs. An empty list produces a
+    /// version 1 certificate.
     pub extensions: Vec<(bool, Extension)>,
 }
 
