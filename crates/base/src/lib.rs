@@ -28,5 +28,5 @@ pub mod saved;
 pub mod text;
 pub mod versions;
 
-/// The product name, for notices in which the simulator refers to itself.
+/// The product name, as it appears in the simulator's own notices.
 pub const SIMULATOR: &str = "HSM Dojo";

@@ -1,12 +1,12 @@
 //! The interface between a simulated program and the session that runs it.
 //!
 //! A program is a state machine that handles one [`Event`] at a time. It's a plain value, so it can
-//! be saved at any point. What it's [`Waiting`] for is derived from its state, which lets a front
-//! end show the right prompt after restoring a saved session.
+//! be saved at any point. Its [`Waiting`] value is derived from its state, which lets a front end
+//! show the right prompt after restoring a saved session.
 //!
 //! A program never opens a file itself if the file might be on the user's real computer. Instead,
-//! it makes a [`FileRequest`] and receives the result as an event. It requests a slow computation
-//! the same way, as a [`Job`].
+//! it makes a [`FileRequest`] and receives the result as an event. Slow computations are requested
+//! the same way, with a [`Job`].
 
 use serde::Serialize;
 use strum::IntoStaticStr;
@@ -44,19 +44,19 @@ pub enum Event {
 /// What a program needs before it can continue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Waiting {
-    /// A line of input at this prompt.
+    /// The program is showing this prompt and waiting for a line of input.
     Line(Prompt),
-    /// Data on standard input. No prompt is shown.
+    /// The program is waiting for data on standard input, without showing a prompt.
     Input,
-    /// Input from the keyboard, even if standard input is a pipe.
+    /// The program is waiting for keyboard input at this prompt, even if standard input is a pipe.
     Keyboard(Prompt),
     /// The program has more work to do but is yielding so that other processes can run.
     Turn,
     /// The program is sleeping until the simulated clock reaches this time.
     Time(LabTime),
-    /// The result of a file operation on the machine that the program runs on.
+    /// The program is waiting for this file operation to finish on the machine where it's running.
     File(FileRequest),
-    /// The output of a cryptographic job.
+    /// The program is waiting for this cryptographic job to finish.
     Job(Job),
     /// The program's code hasn't been downloaded yet. The front end loads it on demand.
     Code,
@@ -126,8 +126,8 @@ pub enum InputKind {
     Retry,
     /// A choice between retrying, rolling back, and ignoring after a failure.
     Rollback,
-    /// A confirmation that an SSH host key should be trusted.
+    /// SSH's prompt to trust an unknown host key.
     HostKey,
-    /// The answer to any other question.
+    /// A response to a prompt that doesn't have a more specific `InputKind`.
     Answer,
 }

@@ -27,11 +27,11 @@ pub use crate::deprecated::replay::*;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Need {
-    /// A line of input, read with this prompt.
+    /// A request to show this prompt and read a line of input.
     Line(String),
-    /// The contents of the file at this path.
+    /// A request to read the file at this path.
     Read(String),
-    /// The digest of a file, which can be any size.
+    /// A request to hash a file. The file can be any size.
     Digest {
         /// The path as the user typed it, which may be relative.
         path: String,
@@ -80,21 +80,21 @@ impl<E> From<Need> for Stop<E> {
     }
 }
 
-/// The response to a [`Need`], in the form that's saved.
+/// A saved response to a [`Need`].
 ///
 /// `T` is the type of any extra, program-specific responses. `B` holds a file's contents, so a
 /// program can choose how they're serialized.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RecordedResponse<T = NoExtra, B = Bytes> {
-    /// A line of input.
+    /// The line that was entered at a prompt.
     Line(String),
     /// The result of a file request: the contents for a read, empty for a write, or `None` if the
     /// request failed.
     File(Option<B>),
     /// The digest of a file, or `None` if the file couldn't be read.
     Digest(Option<Bytes>),
-    /// The result of a job.
+    /// The output of a completed cryptographic job.
     Job(JobOutput),
     /// A program-specific value.
     #[serde(untagged)]
@@ -126,7 +126,7 @@ pub struct Replay<'a, R> {
 }
 
 impl<'a, R> Replay<'a, R> {
-    /// Starts a run of a command that will replay `responses` from the beginning.
+    /// Creates a `Replay` that returns `responses` in order, starting with the first.
     pub fn new(responses: &'a [R]) -> Self {
         Self {
             responses: responses.iter(),

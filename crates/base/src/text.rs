@@ -45,12 +45,12 @@ fn deserialize_escaped<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Str
 pub struct Text(pub Vec<Span>);
 
 impl Text {
-    /// Creates a `Text` in which all of `text` is tagged with `meaning`.
+    /// Creates a `Text` from a string, tagging all of it with `meaning`.
     pub fn of(meaning: Meaning, text: impl Into<String>) -> Self {
         Self::default().with(meaning, text)
     }
 
-    /// Creates the echo of an input line, marking the byte ranges in `secrets` as secret.
+    /// Formats `line` as echoed input, marking the byte ranges in `secrets` as secret.
     ///
     /// # Panics
     /// Panics if the ranges overlap, are out of order, or aren't valid ranges of `line`.

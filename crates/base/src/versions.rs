@@ -6,7 +6,7 @@ use crate::clock::Era;
 /// here. Code checks for those by comparing eras directly, as in `era >= Era::Y2026`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Versions {
-    /// The distribution on Linux machines.
+    /// The Amazon Linux release that simulated Linux machines run.
     pub linux: AmazonLinux,
     /// The OpenSSL release, which is the same on Linux and Windows.
     pub openssl: OpenSsl,
@@ -78,7 +78,7 @@ pub enum AwsCli {
     V2_11,
     /// Version 2.33, which comes with Amazon Linux 2023.
     V2_33,
-    /// Version 2.36, which Windows machines have in the 2026 era.
+    /// Version 2.36, which is installed on Windows machines in the 2026 era.
     V2_36,
 }
 

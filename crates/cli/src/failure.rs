@@ -23,8 +23,8 @@ pub(crate) enum Failure {
         /// The explanation to print after the path, without a final period.
         reason: String,
     },
-    /// A command isn't simulated and `--strict` is set, or `hsm-dojo` was run through a link named
-    /// after a tool that it doesn't simulate.
+    /// A command isn't simulated and `--strict` is set, or `hsm-dojo` was invoked through a link
+    /// named after an unsupported tool.
     NotSimulated(String),
     /// Input was rejected, for example because it's over a size limit. The message names the input
     /// and the cause.

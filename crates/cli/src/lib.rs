@@ -1,8 +1,8 @@
 //! The `hsm-dojo` command, which runs the simulator in a real terminal.
 //!
-//! It can open the emulated shell, run a single simulated tool the way a script would, or run a
-//! subcommand such as `check`. [`run`] picks one based on the arguments and on the name that the
-//! program was invoked with, so a link named `cloudhsm-cli` behaves like CloudHSM CLI.
+//! It can open the emulated shell, run a single simulated tool for use in scripts, or run a
+//! subcommand such as `check`. [`run`] picks one based on the arguments and `argv[0]`, so a link
+//! named `cloudhsm-cli` behaves like CloudHSM CLI.
 //!
 //! - `args` parses the command line and the environment variables, and builds the help.
 //! - `commands` has the subcommands that run once and exit.
@@ -160,14 +160,14 @@ fn print(text: &str) -> Result<i32, Failure> {
     Screen::new().print_wrapped(text).map(|()| 0)
 }
 
-/// What to run, based on the name that the program was invoked with (`argv[0]`).
+/// What to run, based on the program name in `argv[0]`.
 #[derive(Debug, PartialEq)]
 enum Invocation {
-    /// `hsm-dojo` itself.
+    /// The program was invoked directly, as `hsm-dojo` or a renamed copy.
     Dojo,
-    /// A link named after a simulated tool.
+    /// The program was invoked through a link named after this simulated tool.
     Tool(Tool),
-    /// A link with any other name, such as `pkpspeed`.
+    /// The program was invoked through a link with an unrecognized name, such as `pkpspeed`.
     Unsupported(String),
 }
 

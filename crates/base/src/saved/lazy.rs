@@ -28,8 +28,8 @@ impl<T> Lazy<T> {
         }))
     }
 
-    /// Creates a value that calls `parse` on first use. `digest` is the content digest that the
-    /// value is stored under.
+    /// Creates a `Lazy` that calls `parse` on first use. `digest` is the content digest that
+    /// identifies the value in storage.
     ///
     /// `parse` must work from bytes that are already in memory, because the simulation does no I/O.
     pub fn unparsed(digest: &str, parse: impl Fn() -> T + 'static) -> Self {

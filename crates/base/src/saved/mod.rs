@@ -103,7 +103,7 @@ pub fn parse(text: &str) -> Result<Value, Error> {
     parse_any_size(text)
 }
 
-/// Like [`parse`], for a caller that enforces its own size limit.
+/// Like [`parse`], but without the size limit. The caller must enforce its own.
 ///
 /// # Errors
 /// Fails if the text is nested too deeply or isn't valid JSON.
@@ -114,7 +114,7 @@ pub fn parse_any_size(text: &str) -> Result<Value, Error> {
     serde_json::from_str(text).map_err(|error| Error::NotJson(error.to_string()))
 }
 
-/// Returns `true` if JSON text is nested more deeply than [`parse`] accepts.
+/// Returns `true` if the JSON in `text` is nested more deeply than [`parse`] allows.
 pub fn is_too_deep(text: &str) -> bool {
     let mut depth = 0_u32;
     let mut in_string = false;

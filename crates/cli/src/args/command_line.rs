@@ -280,7 +280,7 @@ fn find_subcommand(args: &[OsString]) -> Option<Subcommand> {
     Subcommand::from_name(matches.subcommand_name()?)
 }
 
-/// Rejects conflicting options when `hsm-dojo` runs without a subcommand. `json` is whether
+/// Rejects conflicting options when `hsm-dojo` runs without a subcommand. `json` is `true` if
 /// `--json` was passed.
 fn check_shell_options(options: &ShellOptions, json: bool) -> Result<(), Failure> {
     let ShellOptions {
@@ -353,7 +353,8 @@ fn is_set(matches: &ArgMatches, name: &str) -> bool {
     matches!(matches.try_get_one(name), Ok(Some(true)))
 }
 
-/// Parses the value of `--generate` into a shell, or `None` for the man page.
+/// Parses the value of `--generate`. Returns the shell to generate completions for, or `None` if
+/// the man page was requested.
 fn parse_generate_format(format: &str) -> Result<Option<Shell>, Failure> {
     GENERATE_FORMATS
         .into_iter()

@@ -17,12 +17,12 @@ use crate::{
     world::{lab_clock::Pace, lookup},
 };
 
-/// Returns the path of the state file from `HSM_DOJO_STATE`.
+/// Reads the state file's path from `HSM_DOJO_STATE`.
 pub(crate) fn state() -> Option<PathBuf> {
     variable("HSM_DOJO_STATE").map(PathBuf::from)
 }
 
-/// Returns the preset for a new world from `HSM_DOJO_PRESET`.
+/// Parses `HSM_DOJO_PRESET`, which selects the starting state for a new simulation.
 pub(crate) fn preset() -> Result<Option<Preset>, Failure> {
     let Some(id) = variable("HSM_DOJO_PRESET") else {
         return Ok(None);
@@ -32,7 +32,7 @@ pub(crate) fn preset() -> Result<Option<Preset>, Failure> {
         .map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {}", failure.message())))
 }
 
-/// Returns the seed for a new world from `HSM_DOJO_SEED`.
+/// Parses `HSM_DOJO_SEED`, which sets the random seed for a new simulation.
 pub(crate) fn seed() -> Result<Option<u64>, Failure> {
     let Some(text) = variable("HSM_DOJO_SEED") else {
         return Ok(None);

@@ -1,4 +1,4 @@
-//! The tables of options and subcommands, and the types that a command line is parsed into.
+//! Tables that define the options and subcommands, plus the types for a parsed command line.
 //!
 //! [`FLAGS`] drives the parser, the help, the man page, and the shell completions.
 //!
@@ -37,7 +37,7 @@ pub(crate) enum Action {
 /// The subject of a help page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Topic {
-    /// The commands and the most common options, on one screen.
+    /// A one-screen summary of the commands and the most common options.
     Overview,
     Command(Subcommand),
     Tool(Tool),
@@ -80,7 +80,7 @@ impl ToolEntry {
     }
 }
 
-/// The simulated tools, in the order that the help lists them.
+/// The simulated tools, in the order they appear in the help.
 pub(crate) const TOOLS: [ToolEntry; 6] = [
     ToolEntry::new(Tool::Cmu, "cmu", cmu::PROGRAM),
     ToolEntry::new(Tool::Configure, "configure", "configure"),
@@ -111,8 +111,7 @@ pub(crate) fn link_names(with_aws: bool) -> Vec<&'static str> {
         .collect()
 }
 
-/// Maps each value of `--generate` to the shell to print completions for, or `None` for the man
-/// page.
+/// Maps each `--generate` value to its target shell for completions, or to `None` for the man page.
 pub(crate) const GENERATE_FORMATS: [(&str, Option<Shell>); 5] = [
     ("man", None),
     ("bash", Some(Shell::Bash)),
@@ -136,21 +135,22 @@ pub(crate) enum Value {
     None,
     Number,
     File,
-    /// Free-form text. The field is its placeholder in the help, such as `ID`.
+    /// Free-form text. Holds the placeholder shown in the help, such as `ID`.
     Text(&'static str),
     /// One of a fixed set of values. Holds the placeholder shown in the help and a function that
     /// lists the allowed values.
     Choice(&'static str, fn() -> Vec<&'static str>),
-    /// Like `Choice`, but the value can be omitted to select the first entry in the list. A value
-    /// must be written as `--name=value`.
+    /// Like `Choice`, but the value is optional and defaults to the first entry in the list. If
+    /// given, it must be written as `--name=value`.
     OptionalChoice(&'static str, fn() -> Vec<&'static str>),
 }
 
 /// The subcommands that accept an option.
 enum Scope {
-    /// Every command that operates on a world, including the shell and the simulated tools.
+    /// The option applies to every command that uses a simulated environment, including the shell
+    /// and the simulated tools.
     Simulation,
-    /// Only these subcommands, where `None` means `hsm-dojo` without a subcommand.
+    /// The option applies only to these subcommands. `None` means `hsm-dojo` without a subcommand.
     Only(&'static [Option<Subcommand>]),
 }
 
@@ -185,7 +185,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
     Some(Subcommand::Verify),
 ]);
 
-/// All of the command-line options, in the order that the help lists them.
+/// All command-line options, in the order they appear in the help.
 pub(crate) const FLAGS: [Flag; 20] = [
     flag(
         "lesson",
@@ -321,7 +321,7 @@ pub(crate) enum Subcommand {
     Lesson,
 }
 
-/// The options that select a world and control the simulation.
+/// The options that select a world (a simulated environment) and control how it runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct WorldOptions {
     /// The path of the state file (`--state`).
@@ -336,7 +336,7 @@ pub(crate) struct WorldOptions {
     pub real_time: bool,
 }
 
-/// The parsed arguments of a [`Subcommand`]. Options that it doesn't accept keep their defaults.
+/// A [`Subcommand`]'s parsed arguments. Fields for options it doesn't accept keep their defaults.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct CommandArgs {
     pub world_options: WorldOptions,
@@ -400,7 +400,7 @@ impl Flag {
 }
 
 impl Subcommand {
-    /// All of the subcommands, in the order that the help lists them.
+    /// All subcommands, in the order they appear in the help.
     pub const ALL: [Self; 9] = [
         Self::Init,
         Self::Install,
@@ -460,7 +460,7 @@ impl Subcommand {
         }
     }
 
-    /// Builds an error that shows `reason`, followed by a period and this subcommand's synopsis.
+    /// Builds a usage error from `reason`, appending a period and this subcommand's synopsis.
     pub fn usage_error(self, reason: &str) -> Failure {
         Failure::Usage(format!("{reason}.\nUsage: {}", self.synopsis()))
     }

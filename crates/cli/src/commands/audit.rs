@@ -58,7 +58,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Screen::new().print(&output).map(|()| 0)
 }
 
-/// Returns the records in chronological order, from every HSM or only from the one at `address`.
+/// Returns audit records in chronological order. If `address` is given, only that HSM's records are
+/// included.
 fn select_rows<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditRow<'a>>, Failure> {
     let hsm = address
         .map(|address| lookup::hsm_index(world, address))

@@ -24,8 +24,8 @@ use crate::{
     world::{lookup, target::Target},
 };
 
-/// The syntax and help text for each condition. Lesson facts that depend on a terminal session are
-/// left out, because `check` has no session.
+/// The syntax and help text for each condition. Conditions that need a terminal session are only
+/// available in lessons, because `check` has no session.
 pub(crate) const FORMS: &[(&str, &str)] = &[
     (
         "state STATE",
@@ -183,11 +183,11 @@ fn describe_unsupported(calls: &UnsupportedCalls) -> String {
 }
 
 impl Condition {
-    /// Parses a condition, deciding whether any quotes are part of a value or surround it.
+    /// Parses a condition, working out whether any quotes are literal characters or delimiters.
     ///
-    /// Passwords and labels can contain quotes, so quotes are first read as ordinary characters.
-    /// They're read as delimiters instead if that attempt fails, or if it produces a `key`
-    /// condition that doesn't name an existing label.
+    /// Passwords and labels can contain quotes, so quotes are first treated as literal. They're
+    /// treated as delimiters if that parse fails or produces a `key` condition that doesn't name an
+    /// existing label.
     fn parse(text: &str, world: &World) -> Result<Self, String> {
         let unquoted = words::unquoted(text).and_then(|words| Self::from_words(&words, world));
         let Ok(literal) = Self::from_words(&words::literal(text), world) else {
@@ -288,8 +288,8 @@ impl Condition {
         self.facts.iter().any(is_true) != self.is_negated
     }
 
-    /// Returns the condition's username if no HSM has that user and the condition assumes one does,
-    /// as `locked bob` does. The name is probably a typo, so the check fails even when negated.
+    /// Returns the username if the condition assumes that the user exists (as `locked bob` does)
+    /// but no HSM has that user. That's probably a typo, so the check fails even when negated.
     fn unknown_user(&self, world: &World) -> Option<&str> {
         let (Fact::PasswordIs { name, .. }
         | Fact::LockedOut { name, .. }
@@ -330,7 +330,7 @@ impl Condition {
     }
 }
 
-/// Looks up a condition by name and returns its syntax (from [`FORMS`]) and its kind of fact.
+/// Looks up a condition by name and returns its syntax (from [`FORMS`]) and its `FactKind`.
 fn find_form(name: &str) -> Result<(&'static str, &'static FactKind), String> {
     // Lessons call the `state` condition `cluster-state`. Both names are accepted here.
     let (condition_name, fact_name) = match name {
@@ -420,7 +420,7 @@ fn check_user_names(names: &str, words: &[Word], form: &str) -> Result<(), Strin
     Ok(())
 }
 
-/// Builds one fact for each user type that the fields allow.
+/// Parses `fields` into facts, one for each user type that would satisfy the condition.
 fn read_facts(kind: &FactKind, fields: &Fields) -> Result<Vec<Fact>, String> {
     let read = |fields: &Fields| Fact::parse(kind.name, fields).map_err(|reason| reason + ".");
     let types = match field_value(fields, "type") {

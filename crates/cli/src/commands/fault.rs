@@ -50,7 +50,7 @@ pub(crate) const CHANGES: &[(&str, &str)] = &[
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
     let target = Target::new(Subcommand::Fault, command_args)?;
-    // Join the arguments and split them again, since a change can be quoted as a single argument.
+    // Join and re-split the arguments, since the user may have quoted a change as one argument.
     let line = target.operands.join(" ");
     let input = parse(&line.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
     let world = target.world()?;
@@ -114,7 +114,7 @@ struct Row<'a> {
     elsewhere: Option<OtherLogin<'a>>,
 }
 
-/// A user logged in from another simulated session by the `login TYPE NAME` change.
+/// A user that `hsm-dojo fault ADDRESS login TYPE NAME` logged in from another simulated session.
 #[derive(Serialize)]
 struct OtherLogin<'a> {
     #[serde(rename = "type")]

@@ -159,8 +159,8 @@ fn report_preexisting_files(directory: &ClientDirectory) {
     }
 }
 
-/// Creates or updates an installation's configuration directory. Returns `None` for a Windows
-/// world, which doesn't use one.
+/// Creates or updates an installation's configuration directory. Returns `None` when simulating
+/// Windows, where the directory isn't used.
 fn set_up_client_directory(
     installation: Installation,
     settings: &Settings,
@@ -183,7 +183,7 @@ fn set_up_client_directory(
         && let Some(State::World(shared)) = state
     {
         // If the user has deleted a file that predates the installation, replace it with the
-        // simulator's version. Take that from the world's initial state, because the current world
+        // simulator's version. Use the world's initial state for this, because the current state
         // holds a synced copy of the user's file.
         let initial_world = shared.origin.as_ref().map_or(world, Origin::world);
         existing.replace_missing(&initial_world)?

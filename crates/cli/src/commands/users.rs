@@ -29,8 +29,8 @@ struct Row<'a> {
     locked: bool,
     quorum_key: bool,
     two_factor: bool,
-    /// The number of sessions in which the user is logged in, excluding the one that `elsewhere`
-    /// reports.
+    /// The number of sessions the user is logged in to, not counting the simulated login reported
+    /// in `elsewhere`.
     sessions: usize,
     /// Whether `hsm-dojo fault` has logged the user in from another simulated session.
     elsewhere: bool,
@@ -101,7 +101,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         .map(|()| 0)
 }
 
-/// Formats one line per user on each HSM, or only on the HSM at index `only_hsm`.
+/// Formats one line per user per HSM. If `only_hsm` is set, lists only the HSM at that index.
 fn format_users(world: &World, only_hsm: Option<usize>, json: bool) -> String {
     let mut output = String::new();
     for (index, node) in world.cluster.nodes().iter().enumerate() {

@@ -1,4 +1,4 @@
-//! `hsm-dojo verify`: replays result files to confirm the outcomes that they report.
+//! `hsm-dojo verify`: replays result files to confirm their reported outcomes.
 
 use std::path::Path;
 
@@ -22,7 +22,7 @@ use crate::{
 /// Exit status if any file is unreadable, was edited, or failed verification.
 const EXIT_FAILED: i32 = 1;
 
-/// Exit status if no file failed, but this version of HSM Dojo couldn't replay one of them.
+/// Exit status if there were no failures but this version of HSM Dojo couldn't replay some files.
 const EXIT_UNVERIFIED: i32 = 3;
 
 /// Runs `hsm-dojo verify`. If a file can't be read, prints a notice and continues with the rest.

@@ -12,8 +12,8 @@ const FULL: &str = "full";
 
 /// Formats the matching records from all HSMs, oldest first.
 ///
-/// `arguments` has the form `[full] [TEXT]`, where `TEXT` is searched for in each record's opcode,
-/// response, and username.
+/// `arguments` has the form `[full] [TEXT]`. `TEXT` filters the records by opcode, response, or
+/// username.
 pub(crate) fn format_records(world: &World, arguments: &str) -> Vec<String> {
     let arguments = arguments.trim();
     let (full, query) = match arguments.split_once(' ').unwrap_or((arguments, "")) {

@@ -140,8 +140,8 @@ const COMMANDS_OVERVIEW: &str = "Simulator commands start with a colon and work 
     current step again, and :done to check your work. Use :terminal to switch between two \
     terminals and :sheet to see this introduction again. Run :help for the full list.";
 
-/// Announces a completed step. If the learner completed it before it became the current step, they
-/// never saw its instructions, so those are included too.
+/// Announces a completed step. If the learner finished it out of order, they never saw its
+/// instructions, so this includes them.
 fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Done: {}", step.title)];
     if lab
@@ -180,8 +180,8 @@ pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String>
     lines
 }
 
-/// Lists the current step's unmet requirements. `requested` means that the learner asked for the
-/// list with `:done`. Otherwise, the list stays empty until they've attempted the step.
+/// Lists the current step's unmet requirements. The list is empty until the learner attempts the
+/// step, unless `requested` is `true` (they ran `:done`).
 pub(crate) fn missing(
     lab: &Lab,
     terminal: TerminalId,

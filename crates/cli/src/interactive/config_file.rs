@@ -59,7 +59,8 @@ impl ConfigFile {
         })
     }
 
-    /// Returns the HSM IP addresses in the real file, or an empty list if there's no real file.
+    /// Returns the HSM IP addresses in the configuration file on this computer, or an empty list if
+    /// there's no such file.
     pub fn local_hosts(&self) -> Vec<String> {
         self.file
             .text()
@@ -82,7 +83,7 @@ impl ConfigFile {
         }
     }
 
-    /// Explains what's wrong with the CA certificate that the configuration refers to, if anything.
+    /// Explains what's wrong with the configured CA certificate, if anything.
     pub fn explain_trust_anchor(
         &self,
         world: &World,

@@ -1,7 +1,7 @@
 //! Reads and writes real files on behalf of a standalone tool.
 //!
-//! If a file that the tool reads doesn't exist on this computer, the simulated instance's file at
-//! the same path is used instead.
+//! If a requested file doesn't exist on this computer, the tool reads the same path from the
+//! simulated instance instead.
 
 use std::{
     borrow::Cow,
@@ -39,8 +39,8 @@ pub(crate) enum LocalFile {
 }
 
 impl LocalFile {
-    /// Reads the file at `path`. If `path` is `None` because [`locate`] found no file, the result
-    /// is `Missing`.
+    /// Reads the file at `path`. Returns `Missing` if `path` is `None`, meaning that [`locate`]
+    /// found no file.
     pub fn read(path: Option<&Path>) -> Self {
         let Some(path) = path else {
             return Self::Missing;
@@ -128,7 +128,7 @@ pub(crate) fn digest(
     }
 }
 
-/// Returns the real path for a file that a tool requests, or `None` if there's no real file.
+/// Resolves a tool's requested `path` to a real file, or returns `None` if there isn't one.
 ///
 /// A path in `/opt/cloudhsm/etc` is looked up in the configuration directory first. This never
 /// opens the file, because opening a named pipe can block.

@@ -109,8 +109,8 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
             let lesson = load_lesson(lab.start());
             lab.open(lesson)
         }
-        // A lesson, or a sandbox without a state file, gets a lab that only this process uses. A
-        // sandbox with a state file saves only its world, which other processes can share.
+        // Lessons and unsaved sandboxes get a lab that's private to this process. A sandbox with a
+        // state file saves only its world, which other processes can share.
         None if lesson.is_some() || file.is_none() => new_lab(&settings, lesson)?,
         _ => {
             drop(lock);
@@ -200,7 +200,8 @@ struct Shell<'a> {
     clock: LabClock,
     /// A signal that arrived during a simulated delay and hasn't been handled yet.
     pending_signal: Option<KeyboardInput>,
-    /// Edited text that the lab couldn't write to its file. It's kept so that the user can retry.
+    /// Text from the editor that couldn't be saved to the simulated file, kept so that the user can
+    /// retry.
     unsaved_text: Option<String>,
     storage: Storage<'a>,
 }
@@ -340,7 +341,7 @@ impl<'a> Shell<'a> {
         self.lab.borrow()
     }
 
-    /// Returns `true` if `prompt` comes from the shell itself rather than from a program in it.
+    /// Returns `true` if `prompt` comes from the shell itself, not from a program it's running.
     fn is_at_shell(&self, prompt: &Prompt) -> bool {
         let lab = self.lab();
         prompt.kind == PromptKind::Command
@@ -509,7 +510,7 @@ impl<'a> Shell<'a> {
     }
 
     /// Switches back to the first terminal if the second one has exited or was closed by an undo.
-    /// In that case, the exit in `effects` is replaced with the first terminal's prompt.
+    /// In that case, any `Effect::Exit` in `effects` is replaced with the first terminal's prompt.
     fn leave_closed_terminal(&mut self, mut effects: Vec<Effect>) -> Result<Vec<Effect>, Failure> {
         let terminal = self.terminal;
         let is_closed = effects

@@ -47,8 +47,8 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         let _ = process.apply(process.clock.now(), Input::Interrupt);
     }
     match outcome {
-        // In interactive mode, a tool exits with 0 even if a command failed. If a script is driving
-        // the tool, exit with 1 instead so that it can tell that a file was too large to read.
+        // In interactive mode, a tool exits with 0 even if a command failed. If a file was too
+        // large to read and a script is driving the tool, exit with 1 so the script can detect it.
         Ok(0) if process.has_oversized_file && !keyboard.is_terminal() => Ok(1),
         outcome => outcome,
     }
@@ -109,7 +109,7 @@ fn run_until_exit(
     }
 }
 
-/// A running standalone tool and the lab that it runs in.
+/// A running standalone tool, together with its lab and the state needed to drive it.
 struct Process {
     tool: Tool,
     lab: Lab,
@@ -257,8 +257,8 @@ impl Process {
         }
     }
 
-    /// Reads a real file. If it exceeds the size limit, this adds a notice to `effects`, except
-    /// that for the AWS CLI it returns a fatal error.
+    /// Reads a real file. Exceeding the size limit is a fatal error for the AWS CLI. For other
+    /// tools, it adds a notice to `effects`.
     fn read_local_file(
         &mut self,
         path: &str,
@@ -343,7 +343,7 @@ mod tests {
     use crate::args::options::WorldOptions;
 
     /// Runs CloudHSM CLI's `user list` in a new world, with `file` as the real configuration file.
-    /// Returns the output, including notices, and the process.
+    /// Returns the output (including notices) and the `Process`.
     fn list_users(file: LocalFile, set_up: impl FnOnce(&mut Lab)) -> (String, Process) {
         let args = ["user", "list"].map(str::to_owned);
         let options = WorldOptions {

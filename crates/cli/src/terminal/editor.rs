@@ -41,7 +41,7 @@ pub(crate) struct LineEditor {
     cut: String,
 }
 
-/// The line that's being edited, and the state of its display.
+/// The line being edited and its on-screen state.
 struct LineView<'a> {
     screen: &'a mut Screen,
     prompt: &'a str,
@@ -223,7 +223,7 @@ impl LineEditor {
         }
     }
 
-    /// Extends the word before the cursor to the longest prefix that all completions share. If that
+    /// Extends the word before the cursor to the completions' longest common prefix. If that
     /// doesn't add anything, lists the completions instead.
     fn complete(&self, view: &mut LineView) -> Result<(), Failure> {
         let before = view.line.before_cursor();
@@ -429,7 +429,7 @@ fn read_pager_key(keyboard: &mut Keyboard) -> KeyboardInput {
     }
 }
 
-/// Returns the longest prefix that all of the words share, or `None` if there are no words.
+/// Returns the longest common prefix of `words`, or `None` if `words` is empty.
 fn common_prefix(words: &[String]) -> Option<&str> {
     let (first, others) = words.split_first()?;
     let length = first

@@ -97,7 +97,7 @@ pub(crate) fn read(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     })
 }
 
-/// Reads the rest of a key after its leading `ESC` byte.
+/// Reads the rest of an escape sequence after its leading `ESC` byte.
 fn read_escape_sequence(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     Ok(match bytes.next()? {
         b'[' => return read_control_sequence(bytes),

@@ -89,7 +89,7 @@ fn overview() -> Page {
     ]
 }
 
-/// Returns the sections of the man page and of `hsm-dojo help all`, with their titles.
+/// Returns the full manual as `(title, page)` sections, for the man page and `hsm-dojo help all`.
 fn manual() -> Vec<(String, Page)> {
     let synopses = topics::SHELL_SYNOPSES
         .map(str::to_owned)

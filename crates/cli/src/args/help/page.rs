@@ -2,8 +2,8 @@
 
 use crate::terminal::prose;
 
-/// The width of a standard terminal, in columns. On a narrower terminal, the text is wrapped again
-/// when it's printed.
+/// The line width for help text, in columns. On a narrower terminal, the text is rewrapped when
+/// it's printed.
 const WIDTH: usize = 80;
 
 pub(super) type Page = Vec<Block>;
