@@ -1,5 +1,5 @@
-//! Extracts the certificates and keys that are installed on the emulated machines from
-//! `static/assets.pem`, and computes that file's digest. `src/assets.rs` includes the results.
+//! Extracts the emulated machines' certificates and keys from `static/assets.pem` and computes the
+//! file's digest. `src/assets.rs` includes the results.
 
 #![allow(
     clippy::disallowed_macros,
@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 
 const ASSETS: &str = "../../static/assets.pem";
 
-/// The entries that `src/assets.rs` compiles into every build.
+/// The `static/assets.pem` entries that `src/assets.rs` compiles into every build.
 const INSTALLED: [&str; 4] = [
     "customerCA.crt",
     "client.crt",

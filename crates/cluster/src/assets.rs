@@ -14,14 +14,14 @@ use sha2::{Digest, Sha256};
 #[cfg(not(target_arch = "wasm32"))]
 const FILE: &str = include_str!("../../../static/assets.pem");
 
-/// The bundle entry for the customer's CA certificate, which is the trust anchor that the cluster
-/// was initialized with (`docs/reference/host.md` §3.5).
+/// The bundle entry for the customer's CA certificate, which is the cluster's trust anchor
+/// (`docs/reference/host.md` §3.5).
 pub const CUSTOMER_CA: &str = "customerCA.crt";
 /// The bundle entry for the client software's default certificate (`docs/reference/host.md` §3.1).
 pub const CLIENT_CRT: &str = "client.crt";
 /// The bundle entry for the client software's default private key (`docs/reference/host.md` §3.1).
 pub const CLIENT_KEY: &str = "client.key";
-/// The bundle entry for the SSH key that the learner uses to connect to the client instance.
+/// The bundle entry for the learner's SSH key to the client instance.
 pub const LEARNER_KEY: &str = "cloudhsm-client.pem";
 
 /// The name and PEM text of each bundle entry that's installed on an emulated machine. `build.rs`
@@ -60,8 +60,8 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// Returns the PEM text of the entry `name`, or `None` if it isn't one of the entries that are
-/// installed on an emulated machine.
+/// Returns the PEM text of the bundle entry `name`, or `None` if that entry isn't installed on any
+/// emulated machine.
 pub fn installed(name: &str) -> Option<&'static str> {
     INSTALLED
         .iter()

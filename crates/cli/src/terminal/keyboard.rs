@@ -44,8 +44,8 @@ use signal_hook::{
 use super::{screen, screen::Screen};
 use crate::failure::Failure;
 
-/// The maximum number of bytes buffered for one line. Any line this long also exceeds
-/// [`LINE_MAX`], so a truncated line is always rejected.
+/// The maximum number of bytes buffered for one line. Longer lines are truncated, but they still
+/// exceed [`LINE_MAX`], so they're always rejected.
 const LINE_BYTES_MAX: usize = 4 << 20;
 
 /// The longest line that Linux's terminal driver delivers, in bytes. It silently drops the rest.
@@ -54,7 +54,7 @@ const DRIVER_BYTES_MAX: usize = 4095;
 /// How many bytes to read at a time when it's safe to read ahead.
 const READ_SIZE: usize = 1 << 16;
 
-/// By shell convention, a process killed by a signal has this exit status plus the signal number.
+/// By shell convention, a process killed by signal N exits with this value plus N.
 const SIGNAL_STATUS_BASE: i32 = 128;
 
 // Control characters that the terminal driver handles in line mode.
@@ -85,7 +85,7 @@ pub(crate) enum KeyboardInput {
 struct Shared {
     /// Whether a signal is waiting for the main thread to handle it.
     pending: AtomicBool,
-    /// `None` while the terminal has its original settings.
+    /// The temporary settings change that's in effect, or `None` if the terminal is unmodified.
     settings: Mutex<Option<TerminalSettings>>,
 }
 
@@ -121,8 +121,8 @@ impl Shared {
 
     /// Handles job control signals and forwards all others to the main thread through `sender`.
     ///
-    /// If the main thread hasn't taken the previous signal yet, it's probably blocked on output and
-    /// won't see this one either, so the process exits immediately.
+    /// If the previous signal is still pending, the process exits immediately. The main thread is
+    /// probably blocked on output and wouldn't see the new signal either.
     fn handle_signal(&self, signal: i32, sender: &mut UnixStream) {
         match signal {
             SIGTSTP => self.suspend(),
@@ -179,14 +179,14 @@ impl Drop for RestoreGuard {
 #[derive(Debug)]
 pub(crate) struct Keyboard {
     shared: Arc<Shared>,
-    /// Receives each signal's number as one byte from the signal thread.
+    /// The socket on which the signal thread sends signal numbers, one byte each.
     signal_receiver: UnixStream,
     is_terminal: bool,
     /// Complete lines that haven't been returned yet.
     lines: VecDeque<String>,
     /// The start of a line whose ending hasn't been read yet.
     partial: Vec<u8>,
-    /// Input that was typed in key mode, so the terminal driver hasn't echoed it.
+    /// Buffered input that was typed in key mode. The terminal driver hasn't echoed it.
     keys: VecDeque<u8>,
     /// `Some` while the terminal is in key mode. Dropping the guard returns it to line mode.
     key_mode: Option<RestoreGuard>,
@@ -288,8 +288,8 @@ impl Keyboard {
         RestoreGuard(Arc::clone(&self.shared))
     }
 
-    /// Updates the temporary terminal settings that are in effect. Does nothing if the terminal has
-    /// its original settings.
+    /// Applies `change` to the terminal's temporary settings. Does nothing if the terminal has its
+    /// original settings.
     fn adjust_settings(&self, change: impl FnOnce(&mut TerminalSettings)) {
         if let Some(settings) = &mut *self.shared.settings() {
             change(settings);
@@ -333,12 +333,13 @@ impl Keyboard {
         }
     }
 
-    /// Unreads a byte, so that [`Self::key_byte`] returns it next.
+    /// Pushes `byte` back onto the input, so that [`Self::key_byte`] returns it next.
     pub fn put_back(&mut self, byte: u8) {
         self.keys.push_front(byte);
     }
 
-    /// Buffers up to `bytes_max` bytes as keys. Returns `false` at the end of input or on an error.
+    /// Reads up to `bytes_max` bytes into `self.keys`. Returns `false` at the end of input or on an
+    /// error.
     fn fill_keys(&mut self, bytes_max: usize) -> bool {
         let Some(bytes) = read_available(bytes_max) else {
             return false;
@@ -451,8 +452,8 @@ impl Keyboard {
     /// Echoes the type-ahead keys and applies line editing to them, as the terminal driver would
     /// have done in line mode.
     ///
-    /// Returns `None` if they don't complete a line, in which case they become the start of the
-    /// next line that's read.
+    /// Returns `None` if the keys don't form a complete line. In that case, they become the start
+    /// of the next line.
     fn replay_type_ahead(
         &mut self,
         screen: &mut Screen,
@@ -498,7 +499,7 @@ impl Keyboard {
         }))
     }
 
-    /// Sleeps for `duration` and returns `None`. If a signal arrives first, returns it right away.
+    /// Sleeps for `duration`, waking early if a signal arrives. Returns the signal, if any.
     pub fn sleep(&mut self, duration: Duration) -> Option<KeyboardInput> {
         if duration.is_zero() {
             return None;
@@ -559,7 +560,8 @@ impl Keyboard {
         }
     }
 
-    /// Buffers the available input as lines. Returns `false` at the end of input or on an error.
+    /// Reads the available input and splits it into `self.lines`. Returns `false` at the end of
+    /// input or on an error.
     fn fill_lines(&mut self) -> bool {
         let Some(bytes) = read_available(READ_SIZE) else {
             return false;
@@ -577,7 +579,7 @@ impl Keyboard {
         true
     }
 
-    /// Adds to the incomplete line, dropping anything beyond [`LINE_BYTES_MAX`].
+    /// Appends `bytes` to the incomplete line, truncating the line at [`LINE_BYTES_MAX`].
     fn append(&mut self, bytes: &[u8]) {
         let count = LINE_BYTES_MAX
             .saturating_sub(self.partial.len())

@@ -1,4 +1,4 @@
-//! The line editor's text buffer, and how its contents are laid out on the screen.
+//! The line editor's text buffer and screen layout.
 
 use dojo_base::text::{escape_bidi, escape_control};
 use unicode_width::UnicodeWidthChar;

@@ -1,4 +1,4 @@
-//! Prints the output of simulated programs, and HSM Dojo's own notices.
+//! Prints HSM Dojo's own notices and the output of simulated programs.
 //!
 //! A program's output and errors go to standard output and standard error, as the real program's
 //! would. Notices go to standard error with a prefix. Output is never colored, and the only escape
@@ -20,7 +20,7 @@ use super::wrap;
 use crate::failure::Failure;
 
 const NOTICE_PREFIX: &str = "hsm-dojo: ";
-/// Marks a line of a notice as code. Code isn't wrapped, so it can be copied and pasted.
+/// The indent that marks a notice line as code. Code isn't wrapped, so it can be copied and pasted.
 pub(crate) const CODE_INDENT: &str = "    ";
 /// Moves the cursor home and erases the screen and the scrollback, as `clear` does.
 const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";
@@ -33,15 +33,15 @@ const DEFAULT_WIDTH: usize = 80;
 
 /// What a program is waiting for once its effects have been printed.
 pub(crate) enum Waiting {
-    /// An answer to this prompt, which hasn't been printed yet.
+    /// The program is waiting for an answer to this prompt. The prompt hasn't been printed yet.
     Prompt(Prompt),
     /// The program exited with this status, so it isn't waiting for anything.
     Exit(i32),
-    /// A timer that's due at this simulated time.
+    /// The program is sleeping until this simulated time.
     Time(LabTime),
 }
 
-/// Standard output, along with the settings that control how effects are printed.
+/// Prints a simulated program's output, prompts, and notices to the real terminal or a pipe.
 #[derive(Debug)]
 pub(crate) struct Screen {
     is_terminal: bool,
@@ -69,8 +69,8 @@ impl Screen {
         Self { strict, ..self }
     }
 
-    /// Sets whether the output is meant to be parsed, as JSON is. If it is and standard output is
-    /// redirected, password prompts go to standard error instead.
+    /// Sets whether the output is machine-readable, such as JSON. When machine-readable output is
+    /// redirected, password prompts go to standard error so that they don't corrupt it.
     pub fn machine_readable(self, machine_readable: bool) -> Self {
         Self {
             machine_readable,
@@ -136,8 +136,8 @@ impl Screen {
         self.print_prompt(&prompt.text)
     }
 
-    /// Prints effects until the program prompts, sets a timer, or exits. Effects that this type
-    /// doesn't handle, such as coach notes, are passed to `on_other`.
+    /// Prints `effects` until the program prompts, sets a timer, or exits. Unhandled effects, such
+    /// as coach notes, are passed to `on_other`.
     pub fn print_effects(
         &mut self,
         effects: &[Effect],

@@ -29,8 +29,8 @@ use crate::{commands::certificate::without_private_keys, failure::Failure};
 /// The path of the configuration directory on a client instance, whether real or simulated.
 pub(crate) const ETC: &str = "/opt/cloudhsm/etc/";
 
-/// The path of the settings file when HSM Dojo is installed in the same place as the real tools, as
-/// it is in the container image.
+/// The settings file's path when HSM Dojo is installed at the real tools' location, as in the
+/// container image.
 const STANDARD_INSTALLATION: &str = "/opt/cloudhsm/bin/hsm-dojo.json";
 
 /// The name of the CA certificate file, which a setup script normally provides.
@@ -66,8 +66,8 @@ fn is_replaceable(manifest: &EtcManifest, name: &str, directory: &Path) -> bool 
         Some(original) => {
             fs::read(directory.join(name)).is_ok_and(|bytes| digest(&bytes) == *original)
         }
-        // A CA certificate that `install` didn't create was probably left by an earlier script. If
-        // it stayed, a script that forgets to install its own certificate would still pass.
+        // A CA certificate that `install` didn't create was probably left by an earlier script.
+        // Keeping it would let a script pass even if it forgot to install its own certificate.
         None => name == TRUST_ANCHOR && manifest.preexisting.is_empty(),
     }
 }
@@ -80,7 +80,7 @@ fn linked_installation(file: &Path, state: Option<&State>) -> Option<Installatio
     Installation::read(&directory_of(file).join(shared.installation.as_ref()?)).ok()
 }
 
-/// Returns `true` if `install` created a file with this name in the real `/opt/cloudhsm/etc`.
+/// Returns `true` if `install` created the file `name` in the real `/opt/cloudhsm/etc`.
 pub(crate) fn is_installed_at_real_path(name: &str) -> bool {
     Installation::read(Path::new(STANDARD_INSTALLATION))
         .ok()
@@ -91,9 +91,8 @@ pub(crate) fn is_installed_at_real_path(name: &str) -> bool {
 impl ClientDirectory {
     /// Finds the configuration directory for the state file at `file`.
     ///
-    /// This tries the installation that the program was `started_from`, then the one that `state`
-    /// links to, and then the one in `/opt/cloudhsm/bin`. Installations that use a different state
-    /// file are skipped.
+    /// Tries the installation that launched the program (`started_from`), then the one linked from
+    /// `state`, then the one in `/opt/cloudhsm/bin`. Skips any that use a different state file.
     pub fn find(
         file: &Path,
         state: Option<&State>,
@@ -169,13 +168,13 @@ impl ClientDirectory {
         Ok(directory)
     }
 
-    /// Resets the directory for a new world that replaces the old one, as `init --force` does.
+    /// Resets the directory to match `world` after the old world is replaced, as by `init --force`.
     pub fn repopulate(self, world: &World) -> Result<Self, Failure> {
         Self::populate(self.installation, &etc_files(world))
     }
 
-    /// Fills in any preexisting files that the user has since removed, using `world`'s version of
-    /// each. From then on, the manifest lists those files as created by `install`.
+    /// Writes `world`'s version of any file that predated `install` but has since been deleted. The
+    /// manifest then lists those files as created by `install`.
     pub fn replace_missing(mut self, world: &World) -> Result<Self, Failure> {
         let on_disk = self.file_names();
         let files = etc_files(world);
@@ -205,7 +204,7 @@ impl ClientDirectory {
         &self.manifest.preexisting
     }
 
-    /// Returns `true` if `state`, which was read from `file`, links to this installation.
+    /// Returns `true` if `state` links to this installation. `file` is the state file's path.
     pub fn is_linked_from(&self, file: &Path, state: Option<&State>) -> bool {
         linked_installation(file, state)
             .is_some_and(|linked| is_same_file(&linked.file, &self.installation.file))
@@ -258,8 +257,8 @@ impl ClientDirectory {
             && !self.manifest.preexisting.contains(name)
     }
 
-    /// Copies the directory's files into `world`, without any private keys. A file that's too large
-    /// or can't be read is treated as missing.
+    /// Copies the directory's files into `world`, leaving out private keys. Oversized or unreadable
+    /// files are treated as missing.
     pub fn import(&self, world: &mut World) {
         self.import_where(world, |_, _| true);
     }
@@ -298,7 +297,7 @@ impl ClientDirectory {
         }
     }
 
-    /// Writes back the files that differ between `world` and the `before` snapshot.
+    /// Writes to disk any synced files in `world` that have changed since the `before` snapshot.
     ///
     /// Fails without writing anything if that would overwrite an oversized file or one of the
     /// user's own files.
@@ -337,7 +336,7 @@ impl ClientDirectory {
         Ok(())
     }
 
-    /// Fails if a file in the directory is too large for the lab to import.
+    /// Fails if the file `name` is too large for the lab to import.
     pub fn check_size(&self, name: &str) -> Result<(), Failure> {
         let path = self.path().join(name);
         if fs::metadata(&path).is_ok_and(|metadata| metadata.len() > FILE_MAX as u64) {

@@ -23,13 +23,13 @@ use crate::failure::Failure;
 pub(crate) struct WorldHandle {
     file: Option<StateFile>,
     settings: Settings,
-    /// The settings that the world was created with, or `None` if the file doesn't record them.
+    /// The world's creation settings, or `None` if the state file doesn't record them.
     pub origin: Option<Origin>,
     /// A lock that's held until this process exits, so other processes can tell that it's running.
     slot: Option<ProcessSlot>,
     /// The configuration directory, if the state file belongs to an installation.
     directory: Option<ClientDirectory>,
-    /// Whether there was no saved world when this handle was opened.
+    /// Whether this handle created a new world instead of loading a saved one.
     is_new: bool,
     has_updated: bool,
 }
@@ -54,8 +54,8 @@ impl WorldHandle {
         let state = lock.as_ref().map(|lock| lock.read()).transpose()?.flatten();
 
         let origin = settings.origin(default_flavour);
-        // A saved world will replace the lab's world below, so build only the default preset in
-        // that case. Building the largest preset takes longer than running a command.
+        // A saved world will replace this one below, so don't waste time on the requested preset.
+        // Building the largest preset takes longer than running a command.
         let preset = if state.is_some() {
             Preset::default()
         } else {
@@ -114,7 +114,7 @@ impl WorldHandle {
         }
     }
 
-    /// Returns the client that owns this process's HSM sessions.
+    /// Returns the client ID for this process's HSM sessions.
     pub fn client(&self) -> Client {
         self.slot
             .as_ref()
@@ -129,7 +129,7 @@ impl WorldHandle {
         }
     }
 
-    /// Makes later updates load the contents of backups, which are only needed to restore one.
+    /// Makes later updates load backup contents, which are needed only to restore a backup.
     pub fn with_backup_contents(self) -> Self {
         Self {
             file: self.file.map(StateFile::with_backup_contents),
@@ -158,7 +158,7 @@ impl WorldHandle {
                 let shared = SharedWorld::new(lab.world().clone(), self.origin.clone());
                 (State::World(Box::new(shared)), true)
             }
-            // Don't recreate a deleted file. This process may have only the recent audit records,
+            // Don't recreate a deleted file. This process might not have the older audit records,
             // and whoever deleted the file wants a fresh start.
             None => return Err(file.error(StateError::Removed).into()),
         };
@@ -174,8 +174,8 @@ impl WorldHandle {
         }
 
         // If another process changed the world, clear the undo history so that undo can't revert
-        // that change. Standalone tools have no history, so they skip the comparison. They couldn't
-        // do it anyway, because they don't load the contents of backups.
+        // that change. Standalone tools have no history, so they skip the comparison. It wouldn't
+        // work for them anyway, because they don't load backup contents.
         let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
         if has_history && world != *lab.world() {
             lab.clear_undo_history();
@@ -246,12 +246,12 @@ impl WorldHandle {
         self.settings.pace
     }
 
-    /// Returns `true` if the program should exit at the first command that isn't simulated.
+    /// Returns `true` if the program should exit as soon as it hits an unsimulated command.
     pub fn is_strict(&self) -> bool {
         self.settings.strict
     }
 
-    /// Returns `true` if the world is saved in a state file.
+    /// Returns `true` if the world is backed by a state file rather than kept only in memory.
     pub fn is_persistent(&self) -> bool {
         self.file.is_some()
     }

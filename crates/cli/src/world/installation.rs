@@ -1,4 +1,4 @@
-//! The links and the settings file that `hsm-dojo install` creates.
+//! The symbolic links and settings file created by `hsm-dojo install`.
 //!
 //! Each link is named after a real tool and points to `hsm-dojo`. When a tool is started through a
 //! link, it reads the state file's path from the settings file next to the link, so it doesn't need
@@ -36,7 +36,8 @@ const MAX_LINK_DEPTH: usize = 40;
 /// the installed links.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Installation {
-    /// The path of the state file. When saved, it can be relative to the settings file's directory.
+    /// The state file's path. In the saved JSON, it can be relative to the settings file's
+    /// directory.
     pub state: Option<PathBuf>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preset: Option<Preset>,
@@ -45,7 +46,7 @@ pub(crate) struct Installation {
     /// The operating system for a new world.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<Flavour>,
-    /// Whether to exit at the first command that isn't simulated.
+    /// Whether to exit as soon as a command turns out not to be simulated.
     #[serde(default)]
     pub strict: bool,
     /// The clock speed, in the same format as `HSM_DOJO_SPEED`. If absent, delays are skipped.
@@ -59,7 +60,7 @@ pub(crate) struct Installation {
     pub file: PathBuf,
 }
 
-/// The location of an installation's configuration directory, and who created each file in it.
+/// Records where an installation's configuration directory is and which files `install` created.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct EtcManifest {
     /// The directory's path, which can be relative to the settings file's directory.
@@ -88,8 +89,8 @@ impl Installation {
         self.speed.as_deref().and_then(Pace::parse)
     }
 
-    /// Finds the installation that the program was started from. `name` is `argv[0]`, which is
-    /// looked up in `PATH` and then followed through any symbolic links.
+    /// Finds the installation that launched the program. Looks up `name` (`argv[0]`) in `PATH`,
+    /// then follows symbolic links until it finds one with a settings file next to it.
     pub fn find(name: &Path) -> Result<Option<Self>, Failure> {
         let mut next = environment::find_program(name);
         for _ in 0..MAX_LINK_DEPTH {
@@ -126,7 +127,7 @@ impl Installation {
         })
     }
 
-    /// Creates the settings file and a link to this executable for each of `names` in `directory`.
+    /// Populates `directory` with the settings file and one link to this executable per name.
     ///
     /// Fails without changing anything if one of those paths is taken by a file that `install`
     /// didn't create.

@@ -16,7 +16,7 @@ use dojo_lab::lab::{Effect, Input, Lab, TerminalId};
 pub(crate) enum Pace {
     /// Delays are skipped, so a script never has to wait for the simulated network.
     Skip,
-    /// Simulated time runs this many times as fast as real time.
+    /// Simulated time runs at this multiple of real time.
     Speed(f64),
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn unix_now() -> u64 {
     UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }
 
-/// Returns the real time since `file` was last modified, or 0 if that can't be determined.
+/// Returns the real time since `file` was last modified, in microseconds, or 0 if it's unknown.
 pub(crate) fn micros_since_change(file: &Path) -> u64 {
     let elapsed = file
         .metadata()
@@ -98,11 +98,11 @@ impl LabClock {
     }
 }
 
-/// Skips a program's delays if `pace` is [`Pace::Skip`]. While `effects` ends with a timer, this
-/// advances the clock to that timer and replaces it with the program's next effects.
+/// Skips a program's delays if `pace` is [`Pace::Skip`]. As long as `effects` ends with a timer,
+/// advances the clock to the due time and replaces the timer with the program's next effects.
 ///
-/// A timer that's already due isn't a delay: the program is yielding. It's left at the end of the
-/// result so that the caller can check for Ctrl-C before resuming the program.
+/// A timer that's already due means the program is only yielding. That timer is left at the end of
+/// the result so that the caller can check for Ctrl-C before resuming the program.
 pub(crate) fn run_until_idle(
     lab: &mut Lab,
     terminal: TerminalId,
@@ -119,7 +119,7 @@ pub(crate) fn run_until_idle(
     effects
 }
 
-/// Returns how far the lab's clock has advanced past `since`, or 0 if it hasn't.
+/// Returns the simulated microseconds elapsed since `since`, or 0 if `since` is in the future.
 pub(crate) fn micros_elapsed(lab: &Lab, since: LabTime) -> u64 {
     lab.world().clock.micros().saturating_sub(since.micros())
 }

@@ -9,7 +9,7 @@ use dojo_lab::{
 
 use crate::failure::Failure;
 
-/// The Jaro-Winkler similarity that a valid value must exceed to be suggested for a typo.
+/// A valid value is suggested for a typo only if their Jaro-Winkler similarity exceeds this.
 const SUGGESTION_THRESHOLD: f64 = 0.85;
 
 pub(crate) fn preset(id: &str) -> Result<Preset, Failure> {
@@ -25,7 +25,7 @@ pub(crate) fn level(name: &str) -> Result<Level, Failure> {
     Level::from_name(name).ok_or_else(|| unknown_error("drill level", name, level_names()))
 }
 
-/// Finds the operating system for a `--host` value.
+/// Parses a `--host` value into an operating system.
 pub(crate) fn flavour(id: &str) -> Result<Flavour, Failure> {
     Flavour::find(id).ok_or_else(|| unknown_error("host", id, flavour_ids()))
 }
@@ -77,7 +77,7 @@ pub(crate) fn unknown_error(kind: &str, value: &str, valid: Vec<&str>) -> Failur
     Failure::Usage(unknown_message(kind, value, &valid))
 }
 
-/// Explains that `value` isn't one of the `valid` values. `kind` is a noun such as "preset".
+/// Formats the error for a `value` that isn't in `valid`. `kind` is a noun such as "preset".
 pub(crate) fn unknown_message(kind: &str, value: &str, valid: &[&str]) -> String {
     format!(
         "unknown {kind} {value:?}.{} Valid values: {}.",

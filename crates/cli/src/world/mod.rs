@@ -1,4 +1,4 @@
-//! Finds the world that a command works on and keeps it in sync with files on disk.
+//! Loads a command's world (the simulated cluster and machines) and keeps it in sync with the disk.
 //!
 //! [`Settings`](settings::Settings) decides which state file to use and how to create a new world.
 //! Commands read the world through a [`Target`](target::Target) and change it through a

@@ -32,15 +32,15 @@ pub(crate) struct Settings {
     /// The random seed, if the user chose one. With a seed, the simulated clock also stands still
     /// between commands, so output is reproducible.
     pub seed: Option<u64>,
-    /// Whether to exit at the first command that isn't simulated.
+    /// Whether to exit as soon as a command turns out not to be simulated.
     pub strict: bool,
     pub pace: Pace,
     flavour: Option<Flavour>,
     requested: Requested,
-    /// Whether `--preset` or `--seed` was specified, which lets a subcommand use a new world
-    /// instead of failing if nothing is saved yet.
+    /// Whether a subcommand can use a new world instead of failing when nothing is saved yet. Set
+    /// by `--preset` or `--seed`.
     pub creates_world: bool,
-    /// The installation whose link started the program, if any.
+    /// The installation that launched the program through one of its links, if any.
     pub installation: Option<Installation>,
 }
 
@@ -134,8 +134,8 @@ impl Settings {
         Origin::from_start(&origin.start().with_real_date(unix_now()))
     }
 
-    /// Fails if the requested preset, seed, or operating system differs from the one that `state`
-    /// was created with. The preset and seed are checked only if the file records them.
+    /// Fails if `state` was created with a different preset, seed, or operating system than the
+    /// user requested. The preset and seed are checked only if the file records them.
     pub fn check(&self, file: &StateFile, state: &State) -> Result<(), Failure> {
         let Requested {
             preset,

@@ -73,7 +73,7 @@ impl Target {
     /// Reads the world. If nothing is saved yet and `--preset` or `--seed` was specified, returns a
     /// new world without saving it.
     ///
-    /// A caller that looks at keys must call [`Target::ensure_intact`] before it prints anything.
+    /// Callers that inspect keys must call [`Target::ensure_intact`] before printing anything.
     pub fn world(&self) -> Result<World, Failure> {
         let Some(state) = self.file.read()? else {
             if self.settings.creates_world {

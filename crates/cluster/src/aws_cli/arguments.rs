@@ -33,7 +33,7 @@ pub(super) enum Command {
 enum Support {
     /// The option is either implemented or irrelevant to a simulated request, like a timeout.
     Accepted,
-    /// Like `Accepted`, but only with one of these values.
+    /// The option is accepted only with one of these values.
     OneOf(&'static [&'static str]),
     NotSimulated,
 }
@@ -85,8 +85,8 @@ impl CommandLine {
         self.global(name).is_some()
     }
 
-    /// Returns the output format, given the `output` setting from the command line or the user's
-    /// configuration.
+    /// Resolves the output format. `setting` is the `output` value from the command line or the
+    /// user's configuration.
     pub fn format(&self, setting: Option<&str>, version: Version) -> Result<Format, Failure> {
         let format = Format::from_name(setting, version)?;
         if format == Format::Table && self.global("color") == Some("on") {

@@ -23,11 +23,11 @@ pub(super) struct Client {
     operation: &'static Operation,
     region: String,
     has_access_key: bool,
-    /// The state before the first request. It's `None` until a request reaches the service.
+    /// A snapshot taken before the first request, or `None` until a request reaches the service.
     before: Option<Before>,
 }
 
-/// A snapshot that [`Client::finish`] compares with the current state to detect side effects.
+/// A snapshot of the clock and remote access, which [`Client::finish`] uses to detect side effects.
 struct Before {
     clock: LabTime,
     allowed_remote_access: bool,

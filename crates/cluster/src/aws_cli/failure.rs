@@ -13,7 +13,7 @@ const STATUS_SERVICE_ERROR: i32 = 254;
 const STATUS_GENERAL_ERROR: i32 = 255;
 const STATUS_NOT_SIMULATED: i32 = 127;
 
-/// How similar a valid choice must be to a mistyped value, in percent, to be suggested.
+/// The minimum similarity, in percent, for suggesting a valid choice in place of a typo.
 const SUGGESTION_THRESHOLD: u32 = 78;
 
 /// Returns what `aws --version` prints.
@@ -61,8 +61,8 @@ pub(super) enum Failure {
     Service(String, ApiError),
     /// A general error, such as an unknown profile or an unreachable endpoint.
     Other(String),
-    /// The command needs something that isn't simulated. The text is a noun phrase that names the
-    /// missing feature in the notice.
+    /// The command needs a feature that isn't simulated. The string names the feature as a noun
+    /// phrase, for use in the notice.
     NotSimulated(String),
     /// The `--query` expression needs something that isn't simulated. Unlike with `NotSimulated`,
     /// the operation has already run.
@@ -199,7 +199,7 @@ impl Failure {
     }
 }
 
-/// Returns the choices that `value` could be a typo of, most similar first.
+/// Returns the `choices` that closely resemble `value`, most similar first.
 pub(super) fn close_matches<'a>(value: &str, choices: &[&'a str]) -> Vec<&'a str> {
     let similarity =
         |choice: &str| (strsim::normalized_damerau_levenshtein(value, choice) * 100.0) as u32;

@@ -2,8 +2,8 @@
 
 use crate::service::network::REGION;
 
-/// The environment variables that the AWS CLI reads, each with the setting that it overrides. If
-/// two variables override the same setting, the one listed first takes precedence.
+/// The AWS CLI's environment variables, as `(variable, setting it overrides)` pairs. If two
+/// variables override the same setting, the one listed first takes precedence.
 pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_PROFILE", "profile"),
     ("AWS_REGION", "region"),
@@ -15,7 +15,7 @@ pub const VARIABLES: [(&str, &str); 7] = [
 ];
 
 /// The prefix that marks an argument as an encoded environment variable. Real arguments can't
-/// contain NUL, so they're never mistaken for one.
+/// contain NUL, so there's no ambiguity.
 const VARIABLE_MARK: char = '\0';
 
 pub(super) const KEY_ID: &str = "aws_access_key_id";
@@ -35,8 +35,8 @@ pub struct Home {
     pub variables: Vec<(&'static str, String)>,
     /// Whether the machine has an IAM role, so that requests don't need an access key.
     pub has_role: bool,
-    /// `true` in a lab's shell. `false` when the `hsm-dojo` command runs `aws` directly, in which
-    /// case the caller's credentials may be real.
+    /// Whether `aws` is running in a lab's emulated shell. If not, `hsm-dojo` is running it
+    /// directly, and the caller's credentials may be real.
     pub in_lab_shell: bool,
 }
 

@@ -12,7 +12,7 @@ use crate::service::{Request, table::Operation};
 
 pub(super) const PERMISSIONS: &str = "IpPermissions";
 
-/// An option that sets one part of a permission, as an alternative to `--ip-permissions`.
+/// An option that sets one part of a security group rule, as an alternative to `--ip-permissions`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shortcut {
     Protocol,
@@ -39,7 +39,7 @@ pub(super) fn applies_to(operation: &Operation) -> bool {
         .any(|member| member.name == PERMISSIONS)
 }
 
-/// Builds a permission from shortcut options such as `--port` and adds it to `request`.
+/// Builds an `IpPermissions` entry from shortcut options such as `--port` and adds it to `request`.
 pub(super) fn apply(options: &Options, request: &mut Request) -> Result<(), Failure> {
     let has_permissions = request
         .get(PERMISSIONS)

@@ -1,9 +1,9 @@
 //! The AWS CLI: parses a command line, calls the [service](crate::service), and prints the response
 //! (`docs/reference/host.md` §6, `docs/reference/cluster-setup.md`).
 //!
-//! [`AwsCli`] is one run of the `aws` command. The caller passes it each event along with a
-//! [`Context`], which provides the AWS account and the user's settings ([`Home`]), until it returns
-//! an [`Exit`]. Each operation's options are derived from the service's
+//! [`AwsCli`] is one run of the `aws` command. The caller passes it events until it returns an
+//! [`Exit`]. Each event comes with a [`Context`], which provides the AWS account and the user's
+//! settings ([`Home`]). Each operation's options are derived from the service's
 //! [operation table](crate::service::table), and the wording of errors depends on the [`Version`].
 //!
 //! A command never blocks. When it needs a file, a line of input, or a cryptographic job, it stops
@@ -63,13 +63,13 @@ const INTERRUPTED: i32 = 130;
 
 /// Everything that the AWS CLI can read or change while it handles an event.
 pub struct Context<'a> {
-    /// The AWS account that requests are sent to.
+    /// The simulated AWS account that handles the command's requests.
     pub account: &'a mut Account,
     /// The lab's clock. A request that polls a pending AWS operation moves the clock forward.
     pub clock: &'a mut LabTime,
     /// The real Unix time in seconds, or `None` if the command is running on an emulated machine.
     pub real_time: Option<u64>,
-    /// The lab's salt, from which resource IDs and other random values are derived.
+    /// The lab's salt, used to derive resource IDs and other random values.
     pub salt: &'a Salt,
     /// The installed AWS CLI version, which determines the available options and the wording of
     /// errors.
@@ -93,7 +93,7 @@ pub struct Exit {
     pub is_paged: bool,
 }
 
-/// A running `aws` command. It can be saved while it's waiting.
+/// A running `aws` command. It can be serialized while it waits for a line, a file, or a job.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct AwsCli {
     arguments: Vec<String>,
@@ -181,8 +181,8 @@ pub fn may_read_backups(arguments: &[String]) -> bool {
         .any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
 }
 
-/// Runs a parsed command line. If an input file has the wrong encoding or format, an explanation is
-/// added to `file_notices`, which the caller shows only if the command fails.
+/// Runs a parsed command line. If an input file has the wrong encoding or format, adds an
+/// explanation to `file_notices`. The caller shows those notices only if the command fails.
 fn run(
     line: &CommandLine,
     replay: &mut Replay,

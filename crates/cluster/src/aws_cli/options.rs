@@ -18,11 +18,11 @@ pub(super) type Options = Vec<Parsed<Meaning>>;
 pub(super) enum Meaning {
     /// Sets a request member to the option's value, or to `true` if the option is a Boolean flag.
     Member(&'static Member),
-    /// The `--no-` form of a Boolean member.
+    /// Sets a Boolean request member to `false`, as in `--no-<name>`.
     Negated(&'static Member),
     Page(PageOption),
     Ingress(Shortcut),
-    /// `--cli-input-json`, which provides the members that no other option sets.
+    /// `--cli-input-json`, which supplies any request members not set by other options.
     InputJson,
     NotSimulated,
 }
@@ -197,8 +197,8 @@ pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
         .map(Parsed::value)
 }
 
-/// Builds the notice text for a request that sets `member` and therefore needs `feature`, which
-/// isn't simulated. The text names the command-line option that set the member.
+/// Builds the notice text for an unsimulated `feature` that's needed because the request sets
+/// `member`. The text names the command-line option responsible.
 pub(super) fn describe_missing_feature(
     options: &Options,
     member: &Member,

@@ -106,12 +106,12 @@ pub(super) fn scalar_text(value: &Value) -> String {
     }
 }
 
-/// Returns the sorted names of the members that are scalars in any of `objects`.
+/// Returns the sorted names of members that have a scalar value in at least one of `objects`.
 pub(super) fn scalar_names(objects: &[Value]) -> Vec<&str> {
     member_names(objects, is_scalar)
 }
 
-/// Returns the sorted names of the members that are lists or objects in any of `objects`.
+/// Returns the sorted names of members that hold a list or object in at least one of `objects`.
 pub(super) fn nested_names(objects: &[Value]) -> Vec<&str> {
     member_names(objects, |value| !is_scalar(value))
 }
@@ -127,7 +127,7 @@ fn member_names(objects: &[Value], include: fn(&Value) -> bool) -> Vec<&str> {
     names.into_iter().collect()
 }
 
-/// Returns one cell for each of `columns`. The cell is empty if `object` lacks that member.
+/// Formats `object` as a row with one cell per column. Missing members produce empty cells.
 pub(super) fn row(object: &Value, columns: &[&str]) -> Vec<String> {
     columns
         .iter()

@@ -16,8 +16,8 @@ use crate::service::{
     table::{Operation, Paging},
 };
 
-/// The resume token field that says how many items to skip, because `--max-items` stopped partway
-/// through a page and those items were already printed.
+/// The resume token's field for the number of items to skip. It's used when `--max-items` stops
+/// partway through a page, so that items aren't printed twice.
 const SKIP_FIELD: &str = "boto_truncate_amount";
 
 /// An option that the CLI adds to every paginated operation.
@@ -49,7 +49,7 @@ pub(super) struct Pages {
     /// The response member that holds the items.
     key: &'static str,
     pages: Vec<Vec<Value>>,
-    /// The `--starting-token` that continues where `--max-items` stopped.
+    /// The `--starting-token` value for resuming where `--max-items` cut off the results.
     resume_token: Option<String>,
 }
 
@@ -118,8 +118,8 @@ impl<'a> Paginator<'a> {
 
         let mut pages = Vec::new();
         let resume_token = loop {
-            // Treat the token `None` as a request for the first page. Text output prints that word
-            // when there's no token, and shell loops pass it back in.
+            // Treat the literal string `None` as a request for the first page. Text output prints
+            // `None` when there's no token, and shell loops pass it back in.
             if !token.is_null() && token != "None" {
                 request.insert(input_token.to_owned(), token.clone());
             }
@@ -174,7 +174,7 @@ fn decode(text: &str, input_token: &str) -> (Value, usize) {
 }
 
 impl Pages {
-    /// Returns all items as one response, which is what JSON and table output show.
+    /// Merges all pages into one response, for JSON and table output.
     pub fn merged(self) -> Value {
         let mut response = json!({ self.key: self.pages.into_iter().flatten().collect::<Value>() });
         if let Some(token) = self.resume_token {

@@ -34,8 +34,8 @@ pub(super) struct Query {
 enum Error {
     /// The Python library raises an exception with this message.
     Raised(String),
-    /// The Python library supports the expression, but the simulator doesn't. The text is a noun
-    /// phrase that names the missing feature in the notice.
+    /// The Python library supports the expression, but the simulator doesn't. The string names the
+    /// missing feature as a noun phrase, for use in the notice.
     Unsupported(String),
 }
 

@@ -25,7 +25,7 @@ pub(super) enum Arity {
 
 /// An option as it appears on a command line.
 pub(super) struct Parsed<T> {
-    /// The full name, even if it was abbreviated.
+    /// The option's full name, even if the user abbreviated it.
     pub name: String,
     pub meaning: T,
     pub values: Vec<String>,
@@ -38,8 +38,8 @@ impl<T> Parsed<T> {
     }
 }
 
-/// Splits `words` into the options that `specs` describe and everything else, preserving the order
-/// of both.
+/// Splits `words` into recognized options (those in `specs`) and leftover words, keeping each list
+/// in its original order.
 pub(super) fn scan<T: Copy>(
     words: &[String],
     specs: &[Spec<T>],

@@ -18,19 +18,19 @@ const RESPONSE_COPIES: usize = 64;
 /// The number of bytes of text that cost one unit of work.
 const BYTES_PER_UNIT: usize = 32;
 
-/// Each time a value's nesting depth grows by this many levels, it costs one more unit of work,
-/// because deeper values are printed with more indentation.
+/// The number of nesting levels that add one unit to a value's cost. Deeper values cost more
+/// because they're printed with more indentation.
 const LEVELS_PER_UNIT: usize = 8;
 
 /// The maximum recursion depth. It's twice [`DEPTH_MAX`] because one level of an expression, such
 /// as a projection, can parse to two nested nodes.
 const RECURSION_MAX: usize = 2 * DEPTH_MAX;
 
-/// Tracks the work and recursion depth of one search.
+/// Evaluates one query, enforcing the work budget and the recursion limit.
 pub(super) struct Evaluator {
-    /// The units of work that remain.
+    /// The remaining work budget. Evaluating a node costs one unit.
     budget: usize,
-    /// The number of nodes that are currently being evaluated.
+    /// The current recursion depth, in nested nodes.
     depth: usize,
 }
 
@@ -266,7 +266,7 @@ fn compare(left: &Value, comparison: Comparison, right: &Value) -> Result<Value,
     }))
 }
 
-/// Returns the item at an index, or null if there's none. A negative index counts from the end.
+/// Returns the item at `index`, or null if it's out of range. A negative index counts from the end.
 fn item_at(items: &[Value], index: i64) -> &Value {
     let index = if index < 0 {
         index + items.len() as i64

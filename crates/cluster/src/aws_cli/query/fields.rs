@@ -1,5 +1,5 @@
-//! Static analysis that determines whether a JMESPath expression could read certain response
-//! fields, before the request is sent.
+//! Checks, before a request is sent, whether a JMESPath expression could read certain response
+//! fields.
 //!
 //! The analysis tracks which parts of the response each subexpression could return. It treats a
 //! list the same as its items and assumes that every branch is taken, so the result doesn't depend
@@ -18,7 +18,7 @@ const BUDGET: usize = 200_000;
 struct Origin<'a> {
     /// The location of this part, as a path of member names from the root of the response.
     path: &'a [&'a str],
-    /// The keys under which multi-select hashes have nested this part, innermost first. For
+    /// The keys that enclosing multi-select hashes have wrapped this part in, innermost first. For
     /// example, `{a: {b: @}}` gives `["b", "a"]`.
     keys: Vec<&'a str>,
 }
@@ -31,8 +31,8 @@ struct Analysis<'a> {
     budget: usize,
 }
 
-/// Returns the name of the first field in `fields` that the expression is found to read, or `None`
-/// if it reads none of them. Each field is a path of member names, starting at the response's root.
+/// Finds the first read of any of `fields` in the expression and returns that field's name. Each
+/// field is a path of member names, starting at the response's root.
 pub(super) fn first_read<'a>(
     root: &'a Node,
     fields: &'a [Vec<&'a str>],
@@ -54,8 +54,8 @@ pub(super) fn first_read<'a>(
 }
 
 impl<'a> Analysis<'a> {
-    /// Returns the parts of the response that `node` could produce, given the parts that could be
-    /// in its `input`. If it reads one of `self.fields`, that's recorded in `self.found`.
+    /// Returns the parts of the response that `node` could produce from `input`. Sets `self.found`
+    /// if `node` reads one of `self.fields`.
     fn visit(&mut self, node: &'a Node, input: &Origins<'a>) -> Result<Origins<'a>, Error> {
         let cost = input.iter().map(|origin| 1 + origin.keys.len()).sum();
         self.budget = self
@@ -135,8 +135,8 @@ impl<'a> Analysis<'a> {
         })
     }
 
-    /// Returns the origins that result from selecting the member `name`, or every member if it's
-    /// `None`. Origins that can't lead to one of `self.fields` are dropped.
+    /// Selects the member `name` from each origin in `input`, or all members if `name` is `None`.
+    /// Origins that can't lead to one of `self.fields` are dropped.
     fn members(&mut self, input: &Origins<'a>, name: Option<&str>) -> Origins<'a> {
         let is_selected = |member: &str| name.is_none_or(|name| name == member);
         let mut result = Origins::new();

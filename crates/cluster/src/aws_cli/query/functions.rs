@@ -63,8 +63,7 @@ impl Type {
     }
 }
 
-/// The types that one parameter accepts, in the order that error messages list them. An empty list
-/// accepts any value.
+/// A parameter's accepted types, in the order used in error messages. An empty list means any type.
 type Parameter = &'static [Type];
 
 const ANY: Parameter = &[];
@@ -169,7 +168,7 @@ static FUNCTIONS: &[Function] = &[
 struct Call<'a> {
     evaluator: &'a mut Evaluator,
     name: &'a str,
-    /// The arguments, with null in place of an expression reference.
+    /// The evaluated arguments. An `&expression` argument is stored as null.
     values: &'a [Value],
     /// The expression that the function applies to each item, if it takes one.
     reference: Option<&'a Node>,
@@ -188,7 +187,7 @@ impl<'a> Call<'a> {
         self.values[0].as_object().into_iter().flatten()
     }
 
-    /// Applies the expression reference to an item. Without a reference, returns the item itself.
+    /// Evaluates the call's `&expression` argument on `item`, or returns `item` if there isn't one.
     fn apply(&mut self, item: &Value) -> Result<Value, Error> {
         self.evaluator
             .evaluate_owned(self.reference.unwrap_or(&Node::Current), item)
@@ -350,8 +349,8 @@ fn length(call: &mut Call) -> Result<Value, Error> {
     })
 }
 
-/// Implements `min` and `min_by` if `comparison` is `Less`, or else `max` and `max_by`. The first
-/// item wins a tie, and an empty list gives null.
+/// Implements `min`, `min_by`, `max`, and `max_by`. Finds the minimum if `comparison` is `Less`,
+/// and the maximum otherwise. The first item wins a tie, and an empty list gives null.
 fn extreme(call: &mut Call, comparison: Comparison) -> Result<Value, Error> {
     let better = if comparison == Comparison::Less {
         Ordering::Less

@@ -43,8 +43,8 @@ pub(super) enum Comparison {
     GreaterOrEqual,
 }
 
-/// Each symbol with its token type and the name that error messages use. Longer symbols come first
-/// so that they're matched first.
+/// Operators and punctuation, as `(text, token type, name in error messages)`. Longer symbols come
+/// first so that they're matched first.
 const SYMBOLS: [(&str, Kind, &str); 24] = [
     ("[]", Kind::Flatten, "flatten"),
     ("[?", Kind::Filter, "filter"),
@@ -87,7 +87,7 @@ impl Kind {
         }
     }
 
-    /// Returns the characters of an operator or bracket, or an empty string for any other token.
+    /// Returns an operator's or bracket's source text, or an empty string for any other token.
     pub fn symbol(self) -> &'static str {
         SYMBOLS
             .iter()
@@ -101,7 +101,7 @@ pub(super) struct Token {
     pub kind: Kind,
     /// The value of a literal or a number. For any other token, its text without quotes.
     pub value: Value,
-    /// Byte offset in the expression.
+    /// The token's byte offset in the expression.
     pub start: usize,
 }
 
@@ -203,8 +203,8 @@ fn literal(body: &str) -> Result<Value, Error> {
         .ok_or_else(|| Error::Raised(format!("Bad token {body}")))
 }
 
-/// Parses a JSON literal. Returns `Ok(None)` if Python would reject it too, or an error if Python
-/// accepts it but `serde_json` can't represent it, as with `NaN`.
+/// Parses a JSON literal. Returns `Ok(None)` if Python would reject the text. Fails if Python would
+/// accept it but `serde_json` can't represent it, as with `NaN`.
 fn json(text: &str) -> Result<Option<Value>, Error> {
     /// An integer with at least this many digits might not fit in 64 bits.
     const LONG_INTEGER: usize = 19;

@@ -22,14 +22,14 @@ pub(super) enum Node {
     Slice([Option<i64>; 3]),
     /// `[]`, which flattens one level of nested lists.
     Flatten,
-    /// The values of an object, as a list.
+    /// The `*` wildcard, which returns an object's values as a list.
     Values,
-    /// Applies `each` to the items of a list that meet the condition, and drops null results.
+    /// A projection: applies `each` to every list item that meets `condition`, dropping nulls.
     Project {
         condition: Option<Box<Node>>,
         each: Box<Node>,
     },
-    /// Passes the result of each step to the next.
+    /// A path or pipe, such as `a.b` or `a | b`. Each step's result is the next step's input.
     Chain(Vec<Node>),
     List(Vec<Node>),
     Object(Vec<(String, Node)>),
@@ -361,7 +361,7 @@ impl<'a> Parser<'a> {
         token
     }
 
-    /// Consumes the next token and returns `true` if it's a `kind` token. Otherwise, leaves it.
+    /// Consumes the next token if it matches `kind`. Returns `true` if it did.
     fn accept(&mut self, kind: Kind) -> bool {
         let is_next = self.peek().kind == kind;
         if is_next {

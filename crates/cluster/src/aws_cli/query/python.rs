@@ -115,8 +115,8 @@ pub(super) fn parse_number(text: &str) -> Result<Value, Error> {
     }
 }
 
-/// Python's `==`: `1`, `1.0`, and `true` are all equal, and the order of an object's members
-/// doesn't matter.
+/// Compares values like Python's `==`, where `1`, `1.0`, and `true` are all equal and object member
+/// order doesn't matter.
 pub(super) fn equal(left: &Value, right: &Value) -> bool {
     match (left, right) {
         (Value::Number(_) | Value::Bool(_), Value::Number(_) | Value::Bool(_)) => {
