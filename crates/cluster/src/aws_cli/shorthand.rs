@@ -1,13 +1,13 @@
 //! The shorthand syntax for structures, such as `Name=vpc-id,Values=a,b` or
 //! `IpRanges=[{CidrIp=10.0.0.0/16}]` (`docs/reference/cluster-setup.md` §11.3).
 //!
-//! The parser knows nothing about the API, so every scalar that it returns is a string.
+//! The parser has no type information from the API, so it returns every scalar as a string.
 
 use serde_json::{Map, Value};
 
 use super::Version;
 
-/// How deeply brackets can be nested. No simulated operation needs more than three levels.
+/// The maximum bracket nesting depth. No simulated operation needs more than three levels.
 const DEPTH_MAX: usize = 32;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -56,7 +56,7 @@ pub(super) fn parse<E>(
     })
 }
 
-/// Returns `text` with a caret on a line below the byte at `position`.
+/// Returns `text` with an extra line whose caret (`^`) points to the byte offset `position`.
 fn with_caret(text: &str, position: usize) -> String {
     let (before, after) = text.split_at(position);
     let column = before
@@ -87,7 +87,7 @@ enum Problem<E> {
     Load(E),
 }
 
-/// The context of an unquoted value, which determines the characters that end it.
+/// Where an unquoted value appears, which determines the characters that can end it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     /// The value follows `=` or is inside brackets. It may be empty and may contain `=`.
@@ -181,8 +181,8 @@ impl<'a, E> Parser<'a, E> {
         })
     }
 
-    /// Reads the second or a later item of a list without brackets, along with its trailing comma.
-    /// Returns the item and whether the parser has reached the end of the input.
+    /// Reads an item after the first in an unbracketed list, along with any trailing comma. Returns
+    /// the item and whether the parser has reached the end of the input.
     fn later_item(&mut self) -> Result<(Value, bool), Problem<E>> {
         let value = self.scalar(Place::Later)?;
         self.skip_whitespace();

@@ -1,4 +1,4 @@
-//! `--output table` (`docs/reference/cluster-setup.md` §6.2).
+//! Formats results for `--output table` (`docs/reference/cluster-setup.md` §6.2).
 //!
 //! Each object or list becomes a section with a title. The sections for its nested members follow
 //! it, indented by one more `|` on each side.
@@ -11,7 +11,7 @@ use super::output::{is_scalar, nested_names, row, scalar_names, scalar_text};
 /// vertically.
 const SCREEN_WIDTH: usize = 80;
 
-/// The number of characters that a cell needs for padding and borders.
+/// The width of a cell's padding and borders, in characters.
 const PADDING: usize = 4;
 
 /// The number of spaces before the text of a left-aligned cell.
@@ -76,8 +76,8 @@ fn add_sections(sections: &mut Vec<Section>, title: &str, value: &Value, depth: 
 
     let headers = scalar_names(objects);
     let nested = nested_names(objects);
-    // Flat objects are rows of a single section. If the objects have nested members, each one gets
-    // its own section so that its nested sections can follow it.
+    // Flat objects share one section, with a row each. If the objects have nested members, each
+    // object gets its own section so that its subsections can appear directly below it.
     let objects_per_section = if nested.is_empty() { objects.len() } else { 1 };
     for group in objects.chunks(objects_per_section) {
         sections.push(match headers[..] {
@@ -168,8 +168,8 @@ fn rule_line(widths: &[usize]) -> String {
 }
 
 impl Section {
-    /// Turns a section with headers and a single row into one row per column, with the header on
-    /// the left. Other sections are left unchanged.
+    /// Transposes a section that has headers and a single row, so that each column becomes a row
+    /// with its header on the left. Other sections are left unchanged.
     fn make_vertical(&mut self) {
         if self.rows.len() != 1 || self.headers.is_empty() {
             return;

@@ -1,6 +1,6 @@
-//! The checks that the AWS CLI makes before it sends a request: required and unknown members,
-//! types, and minimums (`docs/reference/cluster-setup.md` §11.1). Maximums, patterns, and enums are
-//! left to the service.
+//! The AWS CLI's client-side request validation. It catches missing or unknown members, wrong
+//! types, and values below a minimum (`docs/reference/cluster-setup.md` §11.1). Maximums, patterns,
+//! and enums are left to the service.
 
 use serde_json::Value;
 
@@ -27,7 +27,7 @@ pub(super) fn check(
     }
 }
 
-/// Returns the failure for a `fileb://` value, which no simulated member accepts.
+/// Returns the validation error for a `fileb://` value. No simulated parameter accepts binary data.
 pub(super) fn unexpected_bytes(name: &str, shape: Shape, bytes: &[u8]) -> Failure {
     let literal = format!("b'{}'", bytes.escape_ascii());
     failure(&wrong_type(name, &literal, "<class 'bytes'>", shape))
@@ -76,7 +76,7 @@ fn describe(violation: &Violation) -> Option<String> {
     })
 }
 
-/// Formats a path as botocore does, such as `TagList[0].Key`. The empty path is `input`.
+/// Formats a path as botocore does, such as `TagList[0].Key`. An empty path is shown as `input`.
 fn path_name(path: &[Step]) -> String {
     let steps = path.iter().map(|step| match step {
         Step::Member(name) => format!(".{name}"),

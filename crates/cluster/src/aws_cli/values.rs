@@ -86,7 +86,7 @@ fn unparsable(option: &str, reason: &str) -> Failure {
     Failure::Value(format!("Error parsing parameter '{option}': {reason}"))
 }
 
-/// The result of treating a command-line value as a possible `file://` or `fileb://` path.
+/// The result of loading a command-line value that may be a `file://` or `fileb://` path.
 enum Loaded<'a> {
     /// The value isn't a path, so it's used as is.
     Literal,
@@ -132,9 +132,9 @@ fn load<'a>(
     })
 }
 
-/// Returns a notice if a certificate file also has a human-readable dump, like the one that
-/// `openssl ca` or `openssl x509 -text` writes. Other tools skip that text, but the CloudHSM API
-/// rejects it. A colon signals a dump, because a PEM certificate never contains one.
+/// Returns a notice if a certificate file also contains a human-readable dump, as written by
+/// `openssl ca` or `openssl x509 -text`. Other tools skip that text, but the CloudHSM API rejects
+/// it. Any colon is taken to mean there's a dump, because a PEM certificate never contains one.
 fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<String> {
     (expected == Expected::Certificate && bytes.contains(&b':')).then(|| {
         format!(

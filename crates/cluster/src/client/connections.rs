@@ -31,7 +31,7 @@ pub enum Encryption {
     MissingFile,
 }
 
-/// A tool's servers in configuration order, each with the tool's session on it.
+/// A tool's configured servers, in order, along with its session on each one.
 ///
 /// Methods identify a server by its index, and panic if the index is out of range. A lost
 /// connection is closed and never reopened automatically (`docs/reference/errors.md` §4).
@@ -62,8 +62,8 @@ impl Connections {
         self.servers.is_empty()
     }
 
-    /// Returns the simulated time at which a connection attempt that starts now will succeed or
-    /// fail.
+    /// Returns the simulated time when a connection attempt would finish if it started now, whether
+    /// or not it succeeds.
     pub fn connect_finishes_at(&self, index: usize, network: &Network) -> LabTime {
         let server = &self.servers[index];
         let delay = network.cluster.connect_delay(&server.hostname, server.port);
@@ -180,7 +180,8 @@ impl Connections {
         self.read_now(index, command, network)
     }
 
-    /// Contacts all connected servers in parallel for a read-only `command` and returns any errors.
+    /// Checks in parallel that each connected server can serve the read-only `command`. Returns the
+    /// errors from those that can't.
     pub fn read_all(&mut self, command: &str, network: &mut Network) -> Vec<HsmError> {
         network.advance_clock(MICROS_PER_SERVER);
         self.connected()
@@ -236,8 +237,7 @@ impl Connections {
         self.close_if_lost(index, network, outcome)
     }
 
-    /// Returns how much longer than usual a server takes to respond, in microseconds. This is zero
-    /// if the server isn't connected.
+    /// Returns a server's extra response delay in microseconds, or zero if it isn't connected.
     pub fn latency(&self, index: usize, network: &Network) -> u64 {
         let server = &self.servers[index];
         if server.is_connected(network.cluster) {
@@ -275,7 +275,8 @@ impl Connections {
         }
     }
 
-    /// Closes the server's connection if `outcome` is a lost session. Returns `outcome` unchanged.
+    /// Closes the server's connection if `outcome` is a `SessionLost` error. Returns `outcome`
+    /// unchanged.
     fn close_if_lost<T>(
         &mut self,
         index: usize,

@@ -24,14 +24,14 @@ use crate::{
 pub enum DaemonState {
     /// The daemon isn't running.
     Stopped,
-    /// The daemon is running, but its configured HSM doesn't respond or has a different trust
-    /// anchor.
+    /// The daemon is running, but its configured HSM isn't responding or doesn't match the daemon's
+    /// trust anchor.
     Disconnected,
     /// The daemon is running and can reach its configured HSM.
     Connected,
 }
 
-/// Each HSM's node ID and result, in order of node ID.
+/// An operation's per-HSM results, as `(node ID, result)` pairs sorted by node ID.
 pub type NodeResults = Vec<(u32, Result<(), HsmError>)>;
 
 /// An error from a [`DaemonClient`].
@@ -45,7 +45,7 @@ pub enum DaemonError {
     Failed(HsmError, NodeResults),
 }
 
-/// The outcome of [`DaemonClient::create_keys`].
+/// Which HSMs received a new key or key pair, and whether its creation was rolled back.
 pub struct CreatedKeys {
     /// Each HSM's node ID and whether the keys were stored on it.
     pub nodes: NodeResults,
@@ -149,9 +149,9 @@ impl<'a> DaemonClient<'a> {
 
     /// Logs in to every HSM as a crypto user.
     ///
-    /// The password is checked on a single HSM first, chosen in round-robin order by `attempts`, a
-    /// counter that the application keeps between logins. HSMs that don't have the user or have
-    /// locked the user out are skipped, unless that would leave none.
+    /// The password is checked on a single HSM first. That HSM is chosen round-robin using
+    /// `attempts`, a counter that the application keeps between logins. HSMs where the user is
+    /// missing or locked out are skipped, unless that would leave none.
     ///
     /// # Errors
     /// Fails if the first HSM rejects the login or the user isn't a crypto user.
@@ -237,8 +237,8 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Contacts every HSM for a read-only `command` that needs no login. Returns the responding HSM
-    /// with the lowest node ID, and its IP address.
+    /// Checks that every responding HSM can serve `command`, a read-only command that needs no
+    /// login. Returns the one with the lowest node ID, along with its IP address.
     ///
     /// # Errors
     /// Fails if an HSM rejects the command or none responds.
@@ -257,8 +257,8 @@ impl<'a> DaemonClient<'a> {
             .ok_or(DaemonError::NotConnected)
     }
 
-    /// Runs any pending key synchronization, then contacts every HSM for a `command` that reads
-    /// keys.
+    /// Runs any pending key synchronization, then checks which HSMs can serve `command`, a command
+    /// that reads keys.
     ///
     /// # Errors
     /// Fails if no user is logged in, an HSM rejects the command, or none responds.
@@ -285,7 +285,7 @@ impl<'a> DaemonClient<'a> {
     /// This inspects the simulator's state directly instead of sending a request.
     ///
     /// # Errors
-    /// Fails if no HSM has a copy that the user can use.
+    /// Fails if the key isn't accessible to the user on any HSM.
     pub fn key(&self, handle: u32) -> Result<(&Hsm, &Key), DaemonError> {
         let index = first_success(&self.locate(handle)).map_err(DaemonError::Rejected)?;
         self.copy_on(index, handle).map_err(DaemonError::Rejected)
@@ -294,7 +294,7 @@ impl<'a> DaemonClient<'a> {
     /// Checks that a token key is on every responding HSM. A session key only has to be on one.
     ///
     /// # Errors
-    /// Fails if one of those HSMs doesn't have a copy that the user can use.
+    /// Fails if the key is missing or inaccessible to the user on an HSM that should have it.
     pub fn check_key_everywhere(&self, handle: u32) -> Result<NodeResults, DaemonError> {
         let results = self.locate(handle);
         let nodes = self.node_results(&results);
@@ -307,7 +307,8 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Returns the index of the server that creates new keys.
+    /// Returns the index of the server to create new keys on, which is the responding HSM with the
+    /// highest node ID.
     ///
     /// # Errors
     /// Fails if no HSM responds.
@@ -449,8 +450,8 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Returns, for each server, whether it has a copy of key `handle` that the user can use. A
-    /// session key exists on only one HSM, so in that case only that server is listed.
+    /// Checks each server for a copy of key `handle` that's accessible to the user. For a session
+    /// key, which exists on only one HSM, the results list only that server.
     fn locate(&self, handle: u32) -> ServerResults {
         let check = |index| {
             self.copy_on(index, handle)
@@ -514,8 +515,8 @@ impl<'a> DaemonClient<'a> {
         nodes
     }
 
-    /// Maps an HSM's error to the one that the daemon reports. If the user logged in but this HSM
-    /// rejected the login, its `NotLoggedIn` errors are reported as `LoginFailure`.
+    /// Converts an HSM's error to the daemon's version of it. `NotLoggedIn` becomes `LoginFailure`
+    /// if the user is logged in through the daemon, because this HSM must have rejected the login.
     fn reported_error(&self, error: HsmError) -> HsmError {
         if error == HsmError::NotLoggedIn && self.credentials.is_some() {
             HsmError::LoginFailure
@@ -553,7 +554,7 @@ fn login_operation<'a>(user_type: UserType, name: &'a str, password: &'a Secret)
 }
 
 /// Returns the index of the first server that succeeded. If none did, returns the most informative
-/// error: any other error is preferred over a missing key, and a missing key over a lost session.
+/// error. A lost session ranks lowest, then a missing key, then any other error.
 fn first_success(results: &ServerResults) -> Result<usize, HsmError> {
     if let Some((index, _)) = results.iter().find(|(_, result)| result.is_ok()) {
         return Ok(*index);

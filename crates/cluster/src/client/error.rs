@@ -19,9 +19,9 @@ pub enum ClientError {
     MechanismNotAllowed(HsmError),
     /// A quorum token has valid approvals, but not enough of them.
     TooFewApprovals {
-        /// The number of approvals that were submitted.
+        /// The number of approvals submitted.
         submitted: usize,
-        /// The number of approvals that the quorum requires.
+        /// The quorum's M value, which is the minimum number of approvals.
         required: u32,
     },
     /// The signer isn't authorized, signed the wrong data, or used a spent token.

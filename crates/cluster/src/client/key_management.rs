@@ -1,4 +1,4 @@
-//! Finding, creating, changing, and deleting keys, with the key availability check
+//! Finds, creates, changes, and deletes keys, enforcing the key availability check
 //! (`docs/reference/cloudhsm-cli-keys.md` §3 and 4).
 
 use dojo_base::{
@@ -12,7 +12,7 @@ use super::{
 };
 use crate::hsm::{Change, HsmError, Key, KeyOperation, Operation, Service, Source};
 
-/// The number of HSMs that must have a token key, unless the availability check is off.
+/// The minimum number of HSMs that must hold a token key for it to pass the availability check.
 const MIN_TOKEN_KEY_COPIES: usize = 2;
 
 impl ClusterClient<'_> {
@@ -36,7 +36,7 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Returns every key for which at least one HSM's copy matches `filter`. The caller must be a
+    /// Returns every key that matches `filter` on at least one HSM. The logged-in user must be a
     /// crypto user or, if `allow_admin` is set, an admin.
     ///
     /// # Errors
@@ -80,8 +80,8 @@ impl ClusterClient<'_> {
     /// is `true` for a token (persistent) key and `false` for a session key.
     ///
     /// # Errors
-    /// Fails if no crypto user is logged in, or too few HSMs are connected for a token key to be
-    /// available.
+    /// Fails if no crypto user is logged in, or if too few HSMs are connected to pass the key
+    /// availability check for a token key.
     pub fn check_new_key(&self, is_token: bool) -> Result<(), ClientError> {
         let hsm_count = self
             .connections
@@ -277,8 +277,8 @@ impl ClusterClient<'_> {
     /// copied to the other HSMs.
     ///
     /// # Errors
-    /// Fails if [`ClusterClient::check_change`] does, the key's quorum isn't met, or an HSM rejects
-    /// the change.
+    /// Fails if [`ClusterClient::check_change`] fails, the key's quorum isn't met, or an HSM
+    /// rejects the change.
     pub fn change_key(
         &mut self,
         found: &FoundKey,

@@ -2,8 +2,8 @@
 //! (`docs/reference/cloudhsm-cli-keys.md` §4.12, 4.13 and 5).
 //!
 //! Each computation runs as a job, and the calling command reruns from the start when the job
-//! finishes. To keep the HSM from seeing an operation twice, the result is computed first and only
-//! then sent to the HSM, in a separate call to [`ClusterClient::authorize`].
+//! finishes. To keep the HSM from seeing an operation twice, the result is computed first. The
+//! operation is then sent to the HSM in a separate call to [`ClusterClient::authorize`].
 
 use dojo_base::{
     bytes::Bytes,
@@ -20,7 +20,7 @@ use super::{
 };
 use crate::hsm::{Class, Flag, HsmError, HsmType, Key, KeyOperation, Operation, Service};
 
-/// A signature or wrapped key that has been computed, but that no HSM has authorized yet.
+/// A computed signature or wrapped key that still needs an HSM's authorization.
 #[must_use]
 pub struct Prepared<'k> {
     /// The signature or wrapped key. Don't print or save it until [`ClusterClient::authorize`]
@@ -73,9 +73,9 @@ impl ClusterClient<'_> {
     /// Verifies a signature with a public key.
     ///
     /// # Errors
-    /// Returns [`HsmError::BadSignature`] if the signature is invalid, and fails if the key is
-    /// unavailable or can't verify it. If the verification job hasn't run yet, returns a [`Stop`]
-    /// that requests it.
+    /// Returns [`HsmError::BadSignature`] if the signature is invalid. Also fails if the key is
+    /// unavailable or can't be used for this verification. If the verification job hasn't run yet,
+    /// returns a [`Stop`] that requests it.
     pub fn verify<T>(
         &mut self,
         found: &FoundKey,

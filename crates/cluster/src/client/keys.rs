@@ -1,5 +1,5 @@
-//! Key handling that all tools share: finding a key's copies, generating key material, and copying
-//! a new key from the HSM that created it to the others (`docs/reference/kmu.md` §6.8).
+//! Key handling shared by all the tools: finding a key's copies, generating key material, and
+//! replicating a new key to the other HSMs (`docs/reference/kmu.md` §6.8).
 
 use std::{cmp::Reverse, ops::RangeInclusive, rc::Rc};
 
@@ -22,7 +22,7 @@ use crate::{
 /// The public exponents allowed for a new RSA key (`docs/reference/kmu.md` §6.10).
 const RSA_EXPONENTS: RangeInclusive<u32> = 65_537..=0x7fff_ffff;
 
-/// The result of an operation on each of several servers, paired with the server's index.
+/// An operation's per-server results, as `(server index, result)` pairs.
 pub type ServerResults = Vec<(usize, Result<(), HsmError>)>;
 
 /// Every copy of one key in the cluster, each with the index of its server. Never empty.
@@ -30,7 +30,7 @@ pub type ServerResults = Vec<(usize, Result<(), HsmError>)>;
 pub struct FoundKey(Vec<(usize, Rc<Key>)>);
 
 impl FoundKey {
-    /// Returns the copy on the first server that has the key.
+    /// Returns the key as stored on the first server that has a copy.
     pub fn key(&self) -> &Key {
         &self.0[0].1
     }
@@ -135,8 +135,7 @@ impl Connections {
             .find(|found| found.key().handle == handle)
     }
 
-    /// Returns `servers` in the order in which they're tried when creating a key: highest node ID
-    /// first.
+    /// Returns `servers` in the order to try them for key creation, highest node ID first.
     pub fn key_creation_order(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
         let mut servers = servers.to_vec();
         servers.sort_by_key(|index| {
@@ -217,7 +216,7 @@ pub fn assign_key_handles(keys: &mut [Key], cluster: &Cluster) {
     }
 }
 
-/// The constructor of an [`HsmChange`] variant that describes a key.
+/// An [`HsmChange`] variant that takes a key, such as `HsmChange::KeyDeleted`, used as a function.
 type KeyChangeKind = fn(EventKey) -> HsmChange;
 
 /// Returns the event to report if a key operation succeeds on `hsm`, or `None` if it has no event.

@@ -42,18 +42,17 @@ use crate::{
 #[doc(hidden)]
 pub use crate::deprecated::client::*;
 
-/// The simulated time that one round trip to a server takes, in microseconds
+/// The simulated round-trip time to a server, in microseconds
 /// (`docs/reference/README.md`, "Data").
 pub const MICROS_PER_SERVER: u64 = 50_000;
 
-/// The parts of the world that a tool needs in order to contact HSMs.
+/// The simulator state that a tool needs to contact HSMs.
 pub struct Network<'a> {
-    /// The lab's clusters. Call [`Network::select`] to select the one that the tool is configured
-    /// for.
+    /// The lab's clusters. Call [`Network::select`] to choose the tool's configured cluster.
     pub cluster: &'a mut Clusters,
     /// The simulated clock, which advances as operations run.
     pub clock: &'a mut LabTime,
-    /// The tool's process, which owns the sessions that it opens.
+    /// Identifies the tool's process as the owner of any sessions it opens.
     pub client: Client,
 }
 

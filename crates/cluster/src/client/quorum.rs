@@ -66,8 +66,7 @@ impl Approvals {
     }
 }
 
-/// A key whose use or management may require a quorum, along with any approvals that the caller
-/// has for it.
+/// A key whose use or management may require a quorum, along with any approvals supplied for it.
 #[derive(Clone, Copy)]
 pub(super) struct GuardedKey<'a> {
     pub key: &'a Key,
@@ -76,8 +75,8 @@ pub(super) struct GuardedKey<'a> {
 }
 
 impl ClusterClient<'_> {
-    /// Submits approvals to every HSM. Call this only after the command's last job has finished.
-    /// The command reruns from the start after each job, which would submit them again.
+    /// Submits approvals to every HSM. Call this only after the command's last job has finished,
+    /// because the command reruns from the start after each job and would submit them again.
     ///
     /// # Errors
     /// Fails if there are too few approvals, one is invalid, or no HSM has the token.
@@ -155,9 +154,9 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Performs an operation on the first of `servers` that responds and returns its index. A
-    /// quorum token authorizes only one operation, so this also spends the tokens for the keys in
-    /// `guards` on all the other HSMs.
+    /// Performs an operation on the first responding server in `servers` and returns that server's
+    /// index. A quorum token authorizes only one operation, so this also spends the tokens for the
+    /// keys in `guards` on all the other HSMs.
     pub(super) fn perform_once(
         &mut self,
         servers: &[usize],

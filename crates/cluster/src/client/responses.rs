@@ -1,8 +1,8 @@
-//! Combines the responses of several HSMs to one operation into a single result.
+//! Combines an operation's per-HSM responses into a single result.
 
 use crate::hsm::{HsmError, Reply};
 
-/// One response from each HSM that an operation was sent to, in the order they were contacted.
+/// An operation's responses, one per HSM, in the order the HSMs were contacted.
 pub type Responses = Vec<Result<Reply, HsmError>>;
 
 /// Checks that an operation succeeded on every HSM.

@@ -1,4 +1,4 @@
-//! A server from a tool's configuration file, and hostname validation.
+//! Server entries from a tool's configuration file, plus hostname validation.
 
 use std::net::IpAddr;
 
@@ -9,11 +9,10 @@ use crate::{
     hsm::{Hsm, HsmError, SessionHandle, User},
 };
 
-/// The port on which an HSM accepts connections from CMU (`docs/reference/cmu.md` §2.1).
+/// The HSM's listening port for CMU connections (`docs/reference/cmu.md` §2.1).
 pub const CMU_PORT: u16 = 2225;
 
-/// The port on which an HSM accepts connections from Client SDK 5
-/// (`docs/reference/cloudhsm-cli.md` §2.4).
+/// The HSM's listening port for Client SDK 5 connections (`docs/reference/cloudhsm-cli.md` §2.4).
 pub const SDK_PORT: u16 = 2223;
 
 /// The maximum length of a hostname, in bytes.
@@ -28,7 +27,7 @@ const MAX_LABEL_LENGTH: usize = 63;
 /// the HSM, so they take no simulated time and don't trigger faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Server {
-    /// The name that the tool shows for this server in its output, such as `server1`.
+    /// The server's display name in the tool's output, such as `server1`.
     pub name: String,
     /// The HSM's IP address or hostname.
     pub hostname: String,

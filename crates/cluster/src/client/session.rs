@@ -34,7 +34,7 @@ pub struct ClusterClient<'a> {
     pub connections: &'a mut Connections,
     /// Access to the cluster and the simulated clock.
     pub network: Network<'a>,
-    /// The checks that the client's configuration file turns off.
+    /// Which safety checks are disabled in the client's configuration file.
     pub options: ClientOptions,
     /// The program name to report in events.
     pub program: &'static str,
@@ -86,7 +86,7 @@ pub enum LoginError {
     SecondFactorMissing,
     /// The HSM that checked the password has locked the user out.
     LockedOut {
-        /// The error that the HSM returned.
+        /// The HSM's error for this login attempt.
         error: HsmError,
         /// `true` if no HSM had locked the user out before this attempt.
         is_new: bool,
@@ -131,7 +131,7 @@ impl Connections {
         }
     }
 
-    /// Returns `true` if a user exists on all of the connected HSMs or on none of them.
+    /// Returns `true` if the user `name` exists on either all or none of the connected HSMs.
     pub fn is_user_consistent(&self, user_type: UserType, name: &str, cluster: &Cluster) -> bool {
         let servers = self.connected();
         let has_user = |index: &&usize| {
@@ -142,8 +142,8 @@ impl Connections {
         count == 0 || count == servers.len()
     }
 
-    /// Creates an unopened connection to every HSM in `cluster`. Client SDK 5 uses all of a
-    /// cluster's HSMs, even those that its configuration file doesn't list.
+    /// Creates a connection list for every HSM in `cluster`, without opening any sessions. Client
+    /// SDK 5 uses all of a cluster's HSMs, even those that its configuration file doesn't list.
     pub fn for_cluster(cluster: &Cluster) -> Self {
         let server = |ip: &String| Server::new(ip.clone(), ip.clone(), SDK_PORT, String::new());
         Self::new(
@@ -164,8 +164,8 @@ impl ClusterClient<'_> {
     /// mutual TLS trust anchors that issued the client's certificate, in PEM format.
     ///
     /// # Errors
-    /// Fails if no HSM responds, or if an encrypted session can't be established with one that
-    /// does. No session stays open after an error.
+    /// Fails if no HSM responds, or if an encrypted session can't be established with a responding
+    /// HSM. No session stays open after an error.
     pub fn connect(&mut self, trust_anchor: &[u8], issuers: &[String]) -> Result<(), ConnectError> {
         let Self {
             connections,
@@ -320,8 +320,7 @@ impl ClusterClient<'_> {
         all_succeeded(&self.perform_on(&self.connections.connected(), &Operation::Logout))
     }
 
-    /// Contacts every HSM for a read-only command and returns the indexes of the servers that
-    /// responded.
+    /// Checks which HSMs can serve a read-only command and returns their server indexes.
     ///
     /// `command` is the name that scheduled faults are matched against, such as `listUsers`. Pass
     /// an empty string if no command-specific fault should apply.

@@ -1,8 +1,8 @@
 //! A single simulated HSM fault and its text syntax.
 //!
 //! A *persistent* fault makes an HSM slow or unreachable until it's cleared. A *scheduled* fault
-//! affects upcoming operations, optionally only for one command and user, and is used up as it
-//! fires. See `docs/reference/errors.md` §4 (connection-lost) and 2 (codes).
+//! affects upcoming operations and is used up as it fires. It can be limited to one command and
+//! user. See `docs/reference/errors.md` §4 (connection-lost) and 2 (codes).
 
 use std::fmt;
 
@@ -17,7 +17,7 @@ use crate::hsm::{HsmError, KeyOperation, Operation};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Fault {
-    /// The absence of a fault. Setting this clears all of an HSM's faults.
+    /// No fault. Setting this clears all of an HSM's faults.
     Healthy,
     /// Every response is delayed by a few seconds.
     Slow,
@@ -25,7 +25,7 @@ pub enum Fault {
     Unreachable,
     /// The connection drops during the next matching operation.
     Drops {
-        /// Whether the HSM performs the operation first. The client can't tell either way.
+        /// Whether the HSM performs the operation before the drop. The client can't tell.
         done: bool,
         /// Selects the operation that causes the drop.
         trigger: Trigger,
@@ -34,7 +34,7 @@ pub enum Fault {
     Fails {
         /// How many more operations to reject.
         times: u32,
-        /// The error that each rejected operation returns.
+        /// The error to return for each rejected operation.
         error: HsmError,
         /// Selects the operations to reject.
         trigger: Trigger,
@@ -88,7 +88,7 @@ pub const COMMANDS: &[&str] = &[
     "sign",
 ];
 
-/// The commands whose triggers can also name a user.
+/// The commands that accept a `USER` argument in a trigger.
 const USER_COMMANDS: &[&str] = &[
     "loginHSM",
     "logoutHSM",
@@ -191,11 +191,11 @@ impl Trigger {
     }
 }
 
-/// The details of a client request that a [`Trigger`] is matched against.
+/// The parts of a client request that determine whether it matches a [`Trigger`].
 pub(super) struct Request<'a> {
     /// The command name from [`COMMANDS`] that covers this request, or empty if none does.
     pub command: &'a str,
-    /// The name of the user that the request targets, if any.
+    /// The target user's name, if the request has one.
     pub user: Option<String>,
     /// Whether the HSM would accept the request if there were no fault.
     pub permitted: bool,
@@ -332,8 +332,8 @@ impl TryFrom<String> for Fault {
     }
 }
 
-/// Describes the fault as a state ("slow") or as what the HSM will do ("will reject its next
-/// operation").
+/// Describes the fault as either a state, such as being slow, or an upcoming action, such as
+/// rejecting the next operation.
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

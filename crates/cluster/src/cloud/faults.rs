@@ -14,11 +14,11 @@ use super::{
 };
 use crate::hsm::{CloseReason, Hsm, HsmError, Operation, Reply, SessionHandle};
 
-/// The extra simulated time that a slow HSM takes to respond.
+/// A slow HSM's extra response time, in simulated microseconds.
 const SLOW_MICROS: u64 = 4_000_000;
 
-/// How long a client waits for an unresponsive address, in simulated time. This is much shorter
-/// than a real client's timeout, which is several minutes.
+/// How long a client waits for an unresponsive address, in simulated microseconds. This is much
+/// shorter than a real client's timeout, which is several minutes.
 pub(super) const TIMEOUT_MICROS: u64 = 3_000_000;
 
 /// An HSM's active faults: at most one persistent fault, followed by any number of scheduled ones.
@@ -49,8 +49,7 @@ impl Faults {
         }
     }
 
-    /// Returns the persistent fault, if any, followed by the scheduled faults in the order that
-    /// they're checked against a request.
+    /// Returns the persistent fault, if any, followed by the scheduled faults in matching order.
     pub fn list(&self) -> &[Fault] {
         &self.0
     }
@@ -64,8 +63,8 @@ impl Faults {
         }
     }
 
-    /// Returns `true` if any fault listed in `specs` is still active, regardless of its remaining
-    /// count.
+    /// Returns `true` if any fault listed in `specs` is still active. Remaining counts are ignored
+    /// when comparing faults.
     pub fn contains_any(&self, specs: &str) -> bool {
         let targets = Fault::parse_list(specs).unwrap_or_default();
         targets

@@ -30,7 +30,7 @@ impl Cluster {
     }
 
     /// Returns `true` if both clusters have the same cluster certificate and trust anchor, as they
-    /// do when one was created from the other's backup. Only such clones can exchange masked
+    /// do when one was created from the other's backup. Clusters must be clones to exchange masked
     /// objects (encrypted keys and users).
     pub fn is_clone_of(&self, other: &Self) -> bool {
         self.certificate == other.certificate && self.trust_anchor == other.trust_anchor
@@ -81,8 +81,8 @@ impl Cluster {
     }
 }
 
-/// Groups copies of the same key together, in ascending handle order. Each group keeps its input
-/// order.
+/// Groups copies of the same key together. Groups are sorted by handle, and the copies in each
+/// group stay in input order.
 pub fn group_by_handle<'a>(keys: impl Iterator<Item = &'a Rc<Key>>) -> Vec<Vec<&'a Rc<Key>>> {
     let mut keys: Vec<_> = keys.collect();
     keys.sort_by_key(|key| key.handle);

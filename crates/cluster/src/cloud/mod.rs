@@ -43,14 +43,15 @@ pub enum ClusterState {
     InitializeInProgress,
     /// AWS has accepted `delete-cluster` but hasn't finished removing the cluster.
     DeleteInProgress,
-    /// The owner's certificates are installed, but the PRECO still has its default password.
+    /// The owner's certificates are installed, but the precrypto officer (PRECO) still has the
+    /// default password.
     Initialized,
-    /// The PRECO has become a crypto officer, and the cluster is ready for use.
+    /// The precrypto officer (PRECO) has become a crypto officer, and the cluster is ready for use.
     Active,
 }
 
 impl ClusterState {
-    /// Returns the state's name in the AWS API, except that [`Self::Deleted`] is `NO CLUSTER`.
+    /// Returns the state's AWS API name, or `NO CLUSTER` for [`Self::Deleted`].
     pub const fn word(self) -> &'static str {
         match self {
             Self::Deleted => "NO CLUSTER",
@@ -84,7 +85,7 @@ impl fmt::Display for ClusterState {
 pub struct Node {
     /// The IP address of the HSM's elastic network interface (ENI), which clients connect to.
     pub eni_ip: String,
-    /// The Availability Zone that the HSM is in, such as `us-west-2a`.
+    /// The HSM's Availability Zone, such as `us-west-2a`.
     pub availability_zone: String,
     #[serde(default, rename = "fault", skip_serializing_if = "Faults::is_healthy")]
     faults: Faults,
@@ -114,7 +115,8 @@ impl Node {
         &self.faults
     }
 
-    /// Returns `true` if both nodes point to the same HSM in memory, as unchanged snapshots do.
+    /// Returns `true` if both nodes point to the same HSM in memory. Undo snapshots share an HSM
+    /// until it changes.
     pub fn shares_hsm(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.hsm, &other.hsm)
     }
@@ -133,8 +135,8 @@ pub struct Cluster {
     id: String,
     state: ClusterState,
     nodes: Vec<Node>,
-    /// A backup of the last HSM to be removed. It's kept while the cluster is empty, and the next
-    /// HSM is created from it (`docs/reference/lifecycle.md` §5.6).
+    /// A backup taken when the cluster's only HSM was removed. It's kept while the cluster is
+    /// empty, and the next HSM is created from it (`docs/reference/lifecycle.md` §5.6).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     backup: Vec<Node>,
     /// The lowest session handle that a newly added HSM may assign, or 0 if no HSM has been
@@ -152,7 +154,7 @@ pub struct Cluster {
     /// The signed cluster certificate in PEM format, if the owner supplied one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     certificate: Option<String>,
-    /// The ports that the cluster's security group blocks for the client instance.
+    /// The ports that the cluster's security group blocks the client instance from reaching.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     closed_ports: Vec<u16>,
     /// The handles of keys that were deleted from only some HSMs. Synchronization skips them.
@@ -189,8 +191,8 @@ impl Cluster {
         }
     }
 
-    /// Returns a copy of the cluster in which the HSMs are replaced by a backup of the first one,
-    /// or `None` if the cluster has no HSMs.
+    /// Returns a backup of the cluster: a copy with no running HSMs that holds the first HSM's
+    /// contents. Returns `None` if the cluster has no HSMs.
     pub(crate) fn to_backup(&self, at: LabTime) -> Option<Self> {
         let hsm = self
             .nodes
@@ -231,8 +233,8 @@ impl Cluster {
         self.is_reachable(eni_ip) && self.allows_port(port)
     }
 
-    /// Returns the extra simulated time, in microseconds, that it takes to connect to `eni_ip` on
-    /// `port`. If the connection can't be made, this is the client's timeout.
+    /// Returns the extra delay for connecting to `eni_ip` on `port`, in simulated microseconds. If
+    /// the connection can't be made, this is the client's timeout.
     pub fn connect_delay(&self, eni_ip: &str, port: u16) -> u64 {
         if self.allows_port(port) {
             self.delay(eni_ip)
@@ -337,8 +339,8 @@ impl Cluster {
         }
     }
 
-    /// Returns the extra simulated time, in microseconds, that a response from `eni_ip` takes. If
-    /// nothing responds there, this is the client's timeout.
+    /// Returns the extra delay for a response from `eni_ip`, in simulated microseconds. If nothing
+    /// responds there, this is the client's timeout.
     pub fn delay(&self, eni_ip: &str) -> u64 {
         self.faults(eni_ip)
             .map_or(faults::TIMEOUT_MICROS, Faults::delay)
@@ -412,7 +414,7 @@ impl Cluster {
         outcome
     }
 
-    /// Returns the HSM that a new one is cloned from: the first HSM, or the backup if the cluster
+    /// Returns the HSM to clone when adding a new one: the first HSM, or the backup if the cluster
     /// is empty.
     pub fn clone_source(&self) -> Option<&Hsm> {
         self.nodes.first().or(self.backup.first()).map(Node::hsm)
@@ -445,8 +447,8 @@ impl Cluster {
         Some(change(self.node_mut(eni_ip)?.hsm_mut()))
     }
 
-    /// Iterates mutably over every HSM, including the backup. The code that saves and loads a lab
-    /// uses this to reach the audit logs, users, and keys, which it stores separately.
+    /// Iterates mutably over every HSM, including the backup. Saving and loading use this to access
+    /// audit logs, users, and keys, which are stored separately from the rest of the lab.
     pub fn hsms_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.nodes
             .iter_mut()

@@ -24,8 +24,7 @@ use crate::{
 pub const MULTIPLE_CLUSTERS_ERROR: &str =
     "multiple clusters provided in configuration file. Please specify `cluster-id`";
 
-/// The configuration file's field names for the mutual TLS client certificate path and private key
-/// path, in that order.
+/// The configuration keys for the mutual TLS file paths: client certificate, then private key.
 pub const CLIENT_FILE_KEYS: [&str; 2] = ["client_cert_hsm_tls_path", "client_key_hsm_tls_path"];
 
 /// A cluster's settings from the configuration file, other than its list of servers.
@@ -79,7 +78,7 @@ impl CloudhsmCli {
         }
     }
 
-    /// Makes the next cluster current, wrapping around after the last one.
+    /// Switches to the next configured cluster, wrapping around after the last one.
     fn rotate_clusters(&mut self, context: &mut Context) {
         if let Some((config, connections)) = self.other_clusters.first_mut() {
             swap(&mut self.cluster_config, config);
@@ -92,8 +91,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Makes each cluster current in turn and collects the results of `f`. The original cluster is
-    /// visited first and is current again afterward.
+    /// Calls `f` with each configured cluster selected in turn and collects the results. Starts
+    /// with the current cluster and switches back to it afterward.
     pub(super) fn map_clusters<T>(
         &mut self,
         context: &mut Context,
@@ -107,8 +106,8 @@ impl CloudhsmCli {
         results
     }
 
-    /// Makes the cluster with `id` current. If `id` is `None`, uses the `--cluster-id` that the
-    /// tool was started with.
+    /// Switches to the cluster identified by `id`. If `id` is `None`, falls back to the
+    /// `--cluster-id` given at startup.
     ///
     /// # Errors
     ///
@@ -143,8 +142,8 @@ impl CloudhsmCli {
         ))
     }
 
-    /// Makes the destination cluster of a `replicate` command current. In single command mode, this
-    /// also logs in there.
+    /// Switches to a `replicate` command's destination cluster. In single command mode, this also
+    /// logs in to that cluster.
     ///
     /// Returns `true` if the destination is a clone of the source. Only a clone can decrypt the
     /// masked keys and users that the source exports.

@@ -26,8 +26,8 @@ use crate::{
     secret::Secret,
 };
 
-/// The only user who can log in before activation. The tool has this user's credentials built in
-/// (`docs/reference/cloudhsm-cli.md` §5).
+/// The precrypto officer's username. Only this user can log in before activation, and the tool has
+/// the credentials built in (`docs/reference/cloudhsm-cli.md` §5).
 const PRECO_USERNAME: &str = "admin";
 const PRECO_PASSWORD: &str = "password";
 
@@ -39,8 +39,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        // Single command mode logs in automatically. A command restarts after each input that it
-        // waits for, so log in only on the first run, when there's nothing to replay.
+        // Single command mode logs in automatically. A command restarts whenever an awaited input
+        // arrives, so log in only on the first run, when there's nothing to replay.
         if self.single_command && request.action.needs_login() && replay.is_caught_up() {
             let environment = context.environment;
             if let Some(credentials) = environment.credentials()? {
@@ -134,7 +134,7 @@ impl CloudhsmCli {
         }))
     }
 
-    /// Like [`Self::perform_on`], but for every connected HSM.
+    /// Performs an operation on every connected HSM and reports an event for each success.
     pub(super) fn perform(&mut self, operation: &Operation, context: &mut Context) -> Responses {
         let servers = self.connections.connected();
         self.perform_on(&servers, operation, context)
@@ -147,8 +147,8 @@ impl CloudhsmCli {
         operation: &Operation,
         context: &mut Context,
     ) -> Responses {
-        // Build the events first, because they describe the state before the change: who was logged
-        // in, and whether the password is different.
+        // Build the events first, because they depend on the old state: who was logged in, and
+        // whether the new password differs from the old one.
         let events: Vec<_> = servers
             .iter()
             .map(|index| self.change_event(*index, operation, context))
@@ -464,7 +464,7 @@ impl CloudhsmCli {
         Ok(success(&Users { users }))
     }
 
-    /// Merges the users on `servers` into one row each, sorted by role and then by name.
+    /// Builds the `user list` rows from `servers`, one per user, sorted by role and then by name.
     fn user_rows(&self, servers: &[usize], context: &Context) -> Vec<UserRow> {
         let mut copies = Vec::new();
         let mut uses_quorum = false;
@@ -500,7 +500,7 @@ impl CloudhsmCli {
     }
 }
 
-/// A user as one HSM reports it.
+/// One HSM's view of a user, before it's merged into a `user list` row.
 struct UserCopy {
     rank: u8,
     username: String,

@@ -14,7 +14,7 @@ use crate::{
 /// first one. With any other type, the tool finds no HSMs.
 const HSM_TYPES: [&str; 2] = ["hsm1", "hsm2m"];
 
-/// The placeholder that a newly installed configuration file has instead of an HSM's IP address.
+/// The placeholder for an HSM's IP address in a newly installed configuration file.
 pub const ADDRESS_PLACEHOLDER: &str = "%%HSM_IP_ADDRESS%%";
 
 /// The contents of CloudHSM CLI's JSON configuration file.
@@ -158,8 +158,8 @@ fn hosts(addresses: &[&str]) -> Vec<Host> {
     addresses.iter().map(host).collect()
 }
 
-/// Returns the addresses of the first cluster's enabled servers in a configuration file. The list
-/// is empty if the file is invalid.
+/// Parses `text` as a configuration file and returns the addresses of its first cluster's enabled
+/// servers. The list is empty if the file is invalid.
 pub fn configured_hosts(text: &str) -> Vec<String> {
     let Ok(config) = Config::parse(text) else {
         return Vec::new();

@@ -32,9 +32,9 @@ struct Pin {
     password: Secret,
 }
 
-/// The variable that holds the role to log in with: `admin` or `crypto-user`.
+/// The environment variable for the login role, which is `admin` or `crypto-user`.
 pub const ROLE: &str = "CLOUDHSM_ROLE";
-/// The variable that holds the credentials to log in with, as `<username>:<password>`.
+/// The environment variable for the login credentials, in the form `<username>:<password>`.
 pub const PIN: &str = "CLOUDHSM_PIN";
 
 /// The prefix that makes [`ROLE`] or [`PIN`] apply to the destination cluster of a replication

@@ -324,8 +324,8 @@ Options:
       --approval <APPROVAL>                            Filepath of signed quorum token file to approve operation
   -h, --help                                           Print help";
 
-/// The last service listed in [`QUORUM_GENERATE`], which newer releases replace with
-/// [`NEWER_SERVICES`].
+/// The last entry in [`QUORUM_GENERATE`]'s service list. For newer SDK releases, this text is
+/// replaced with [`NEWER_SERVICES`].
 pub(super) const REGISTRATION_SERVICE: &str = "\
 - registration:
             Registration service is used for registering a public key for quorum authentication";

@@ -12,7 +12,7 @@ use crate::{
     inferred::{self, fill},
 };
 
-/// Each attribute's name in CloudHSM CLI, in the order that the tool prints them.
+/// Each attribute's name in CloudHSM CLI, in output order.
 pub const ATTRIBUTES: [(&str, Attribute); 30] = [
     ("key-type", Attribute::KeyType),
     ("label", Attribute::Label),
@@ -49,8 +49,8 @@ pub const ATTRIBUTES: [(&str, Attribute); 30] = [
 /// The template attributes, which the real tool accepts but HSM Dojo doesn't simulate.
 pub(in crate::cloudhsm_cli) const TEMPLATES: [&str; 2] = ["wrap-template", "unwrap-template"];
 
-/// The curve names, in the order that the help lists them. P-256 has two names, and the tool prints
-/// the second one (`secp256r1`).
+/// The curve names, in the same order as in the help. P-256 has two names, and the tool prints the
+/// second one (`secp256r1`).
 pub(super) const CURVES: [(&str, Curve); 7] = [
     ("prime256v1", Curve::P256),
     ("secp256r1", Curve::P256),
@@ -76,7 +76,8 @@ pub(super) fn lookup<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
         .map(|(_, value)| *value)
 }
 
-/// Returns the last name that `table` has for `value`, or an empty string if it has none.
+/// Returns the name for `value` in `table`, or an empty string if there's none. If there are
+/// several, the last one wins.
 fn name_of<T: PartialEq>(table: &[(&'static str, T)], value: &T) -> &'static str {
     table
         .iter()
@@ -145,8 +146,8 @@ pub(super) fn parse_attribute(name: &str) -> Result<Attribute, String> {
         .ok_or_else(|| fill(inferred::CLI_UNKNOWN_ATTRIBUTE, &[("name", name)]))
 }
 
-/// An attribute and a value for it, such as `extractable=false`. The value is normalized to the
-/// JSON that the tool would print.
+/// An attribute-value pair, such as `extractable=false`. The value is normalized to the JSON that
+/// the tool would print.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Setting(pub Attribute, pub Value);
 
@@ -184,7 +185,7 @@ impl Setting {
             .ok_or_else(|| fill(inferred::CLI_ATTRIBUTE_VALUE, &[("name", name)]))
     }
 
-    /// Returns `true` if `key` has this value for the attribute.
+    /// Returns `true` if the attribute on `key` equals this setting's value.
     pub fn matches(&self, key: &Key, hsm_type: HsmType) -> bool {
         let Self(attribute, value) = self;
         attribute_json(key, *attribute, hsm_type).as_ref() == Some(value)

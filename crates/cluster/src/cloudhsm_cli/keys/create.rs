@@ -32,7 +32,8 @@ use crate::{
 /// The size limit for a generic secret key (`docs/reference/cloudhsm-cli-keys.md` §4.3).
 const MAX_GENERIC_SECRET_BYTES: usize = 800;
 
-/// How one of a generate command's keys appears in the command's options and JSON response.
+/// The option prefix and JSON response field for a generated key: either a secret key or one half
+/// of a key pair.
 struct GeneratedKey {
     class: Class,
     /// The prefix of the options that apply to this key, such as `public-` in `--public-label`.
@@ -161,8 +162,8 @@ fn key_quorum(
     })
 }
 
-/// Returns the change that applies `setting` to a new key, or an error if a key of this class can't
-/// be created with it.
+/// Converts `setting` to a change for a new key. Fails if the setting isn't allowed when creating a
+/// key of this `class`.
 fn initial_change(setting: &Setting, class: Class) -> Result<Change, CommandError> {
     let Setting(attribute, value) = setting;
     let enabled = *value == true;

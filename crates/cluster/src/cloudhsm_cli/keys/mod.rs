@@ -2,8 +2,8 @@
 //! options and files, call the [`ClusterClient`](crate::client::ClusterClient), and format its
 //! results.
 //!
-//! A command reruns from the beginning after each file or job that it waits for. To make that safe,
-//! it records which key it selected and doesn't change the HSMs until its final step.
+//! A command reruns from the beginning whenever an awaited file or job result arrives. To make that
+//! safe, it records which key it selected and doesn't change the HSMs until its final step.
 
 pub mod attributes;
 mod create;
@@ -55,8 +55,8 @@ impl CloudhsmCli {
         Ok(self.client(context).find_keys(allow_admins, is_match)?)
     }
 
-    /// Returns the one key that matches a filter option such as `--key-filter`. `option` is that
-    /// option's name. The choice is recorded, so replaying the command selects the same key.
+    /// Returns the only key that matches the filter option named `option`, such as `key-filter`.
+    /// The choice is recorded, so replaying the command selects the same key.
     ///
     /// # Errors
     ///
@@ -140,8 +140,7 @@ fn run_task(task: &Task, replay: &mut Replay) -> Result<TaskOutput, Stop> {
     Ok(replay.job(task.into())?.into())
 }
 
-/// Returns the contents of the file in `--<name>-path`, or else the Base64-decoded value of
-/// `--<name>`.
+/// Reads the file named by `--<name>-path`. If that option is absent, decodes `--<name>` as Base64.
 fn input_bytes(request: &Request, name: &str, replay: &mut Replay) -> Result<Bytes, Stop> {
     if let Some(path) = request.option(&format!("{name}-path")) {
         return Ok(Bytes(replay::read_file(replay, path)?.to_vec()));
