@@ -44,8 +44,8 @@ pub fn words(line: &str) -> Result<Vec<String>, String> {
 /// Returns `line` without its trailing backslash if the command continues on the next line
 /// (`docs/reference/cloudhsm-cli-keys.md` §2).
 ///
-/// Only `key` and `crypto` commands can be continued, because they never take a password. The
-/// partial command is saved as plain text, which would expose one.
+/// Only `key` and `crypto` commands can be continued, because they never take a password. A partial
+/// command is saved as plain text, so any password in it would be exposed.
 pub(super) fn strip_continuation(line: &str) -> Option<&str> {
     let start = line.trim_end_matches('\r').strip_suffix('\\')?;
     if words(line).is_ok() {
@@ -165,8 +165,8 @@ impl Position {
             .any(|option| PASSWORD_OPTIONS.contains(&option.name))
     }
 
-    /// Returns the completion candidates at this position: the subcommands that HSM Dojo simulates
-    /// and the options that aren't already in `words`, the line so far.
+    /// Returns the completion candidates at this position: simulated subcommands and unused
+    /// options. `words` is the line so far.
     fn next_words(&self, words: &[String]) -> Vec<String> {
         let command = self.command();
         let mut candidates = Vec::new();
@@ -232,11 +232,10 @@ pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
         .collect()
 }
 
-/// Replaces each password in `line` with a stand-in, a word that encodes the password's digest, so
-/// that the line can be recorded and replayed without revealing the password.
+/// Replaces each password in `line` with a stand-in (a word that encodes the password's digest).
+/// The result can be recorded and replayed without revealing the password.
 ///
-/// The replacement doesn't change where the line splits into words, and a line with a quoting error
-/// still has one afterward.
+/// Word boundaries and quoting errors are preserved.
 pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
     let parses_like_original = |candidate: &String| words(candidate).is_ok() == words(line).is_ok();
 
@@ -270,8 +269,7 @@ pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
     masked
 }
 
-/// Returns the passwords in `line` without their quotes, which is how they'd appear in an error
-/// message.
+/// Returns the passwords in `line` with their quotes removed, as they'd appear in an error message.
 pub(super) fn password_texts(line: &str) -> Vec<String> {
     password_words(line)
         .into_iter()
@@ -286,8 +284,8 @@ pub(super) fn password_texts(line: &str) -> Vec<String> {
 /// password that contains a space.
 fn password_words(line: &str) -> Vec<Word> {
     let (mut words, remainder) = split(line);
-    // A comment or an unterminated word can contain a password too, so split it without regard to
-    // quotes.
+    // A comment or an unterminated word can also contain a password, so split that text too,
+    // ignoring quotes.
     if let Some(remainder) = remainder {
         for (offset, text) in text::words(&remainder.text) {
             let start = remainder.range.start + offset;

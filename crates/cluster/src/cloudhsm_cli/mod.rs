@@ -83,7 +83,7 @@ pub struct Context<'a> {
     pub salt: &'a Salt,
     /// The path of the configuration file to use when there's no `--config` option.
     pub config: &'a str,
-    /// The variables that supply credentials in single command mode.
+    /// The environment variables that supply credentials in single command mode.
     pub environment: &'a Environment,
     /// Receives the tool's output and events.
     pub console: &'a mut Console,
@@ -111,13 +111,13 @@ pub struct CloudhsmCli {
         skip_serializing_if = "ClusterConfig::is_default"
     )]
     cluster_config: ClusterConfig,
-    /// The remaining clusters in the configuration file. Their sessions stay open.
+    /// Every configured cluster except the current one. Their sessions stay open.
     #[serde(rename = "others", default, skip_serializing_if = "Vec::is_empty")]
     other_clusters: Vec<(ClusterConfig, Connections)>,
     /// The `--cluster-id` given at startup, which applies to commands that don't specify a cluster.
     #[serde(rename = "named", default, skip_serializing_if = "Option::is_none")]
     default_cluster_id: Option<String>,
-    /// A `user@cluster` prompt that replaces [`PROMPT`] after a login if multiple clusters are
+    /// The `user@cluster` prompt, which replaces [`PROMPT`] after login when multiple clusters are
     /// configured.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     prompt: Option<String>,
@@ -153,8 +153,8 @@ enum State {
         #[serde(rename = "then")]
         pending: Option<Request>,
     },
-    /// Waiting for another file named in the configuration, such as a client certificate, or for a
-    /// job that validates such a file.
+    /// Waiting during startup for a file that the configuration refers to, such as a client
+    /// certificate, or for a job that validates one.
     Starting {
         #[serde(rename = "then")]
         pending: Option<Request>,
@@ -187,9 +187,9 @@ enum State {
 }
 
 impl CloudhsmCli {
-    /// Handles one event, ignoring any that the tool isn't waiting for.
+    /// Handles `event`, or ignores it if the tool isn't waiting for it.
     ///
-    /// The caller must not send [`Event::Time`] before the time that [`Self::waiting`] returned.
+    /// The caller must not send [`Event::Time`] before the time returned by [`Self::waiting`].
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
         context.network.select(&self.connections);
         match event {
@@ -223,7 +223,7 @@ impl CloudhsmCli {
         }
     }
 
-    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    /// Returns the kind of input the current prompt expects, or `None` if there's no prompt.
     pub fn input_kind(&self) -> Option<InputKind> {
         match self.state {
             State::Ready => Some(InputKind::Command),
@@ -541,8 +541,8 @@ impl CloudhsmCli {
     }
 }
 
-/// Returns the password prompt if `entries`, the number of passwords entered so far, is 0, and the
-/// confirmation prompt otherwise (`docs/reference/cloudhsm-cli.md` §5).
+/// Returns the initial password prompt or the confirmation prompt
+/// (`docs/reference/cloudhsm-cli.md` §5). `entries` is the number of passwords entered so far.
 fn password_prompt(entries: usize) -> &'static str {
     if entries == 0 {
         "Enter password:"

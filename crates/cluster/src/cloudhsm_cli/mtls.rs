@@ -274,8 +274,8 @@ fn to_pem(certificate: &Certificate) -> String {
     format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
 }
 
-/// Checks a client certificate against each of the cluster's trust anchors and returns the ones
-/// that validate it, in PEM format. Returns an empty list if `key` isn't the matching private key.
+/// Returns the cluster's trust anchors that validate the client `certificate`, in PEM format. The
+/// list is empty if `key` isn't the certificate's private key.
 pub(super) fn issuers(
     certificate: &[u8],
     key: &[u8],

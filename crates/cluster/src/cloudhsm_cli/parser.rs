@@ -69,7 +69,7 @@ fn print_early_exit(
     context.console.emit(Effect::PrintError(output));
 
     // CloudHSM CLI commands are all lowercase, so a capital letter suggests that the user typed a
-    // CMU command such as `listUsers`. That mistake gets its own reason in the event.
+    // CMU command such as `listUsers`. Report that mistake with a separate rejection reason.
     let has_capitals = words
         .first()
         .is_some_and(|word| word.contains(char::is_uppercase));

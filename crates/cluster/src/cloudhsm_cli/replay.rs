@@ -1,7 +1,7 @@
 //! Helpers for commands that need a file or must avoid repeating a side effect.
 //!
-//! When a command receives the line, file, or job result that it was waiting for, it's rerun from
-//! the beginning. See [`dojo_base::replay`] for how that works.
+//! A command reruns from the beginning each time it receives a line, file, or job result that it
+//! was waiting for. See [`dojo_base::replay`] for how that works.
 
 use dojo_base::{
     bytes::Bytes,
@@ -30,12 +30,12 @@ pub(super) enum Memo {
     /// The records that [`once_records`] fetched, as `(server index, bytes)` pairs.
     #[serde(rename = "kept")]
     Records(Vec<(usize, Bytes)>),
-    /// The result of [`once`].
+    /// The string returned by a step that ran through [`once`].
     #[serde(rename = "noted")]
     Text(String),
 }
 
-/// The reason that a command returned early: it either failed or is waiting for something.
+/// Why a command returned early: it either failed or is waiting for input.
 pub(super) type Stop = replay::Stop<CommandError>;
 
 impl From<CommandError> for Stop {

@@ -9,7 +9,7 @@ use crate::{
     hsm_text, inferred,
 };
 
-/// The reason that a command failed.
+/// Why a command failed, as reported to both the user and lessons.
 #[derive(Debug)]
 pub(super) struct CommandError {
     /// A stable identifier for the error, such as `no-key`. Lessons see it in the rejection event.
@@ -48,8 +48,8 @@ impl From<HsmError> for CommandError {
     }
 }
 
-/// Returns CloudHSM CLI's message for an HSM error. If the tool has no wording of its own, this
-/// falls back to the message that the other HSM tools share, minus its prefix.
+/// Returns CloudHSM CLI's message for an HSM error. Errors with no CLI-specific wording use the
+/// other HSM tools' shared message, without its prefix.
 fn error_text(error: HsmError) -> &'static str {
     match error {
         HsmError::NoSuchUser => "Specified user does not exist",
@@ -101,8 +101,8 @@ pub(super) struct UserRow {
     pub role: &'static str,
     pub locked: &'static str,
     pub mfa: Vec<Strategy>,
-    /// Omitted unless at least one user has registered a quorum key or at least one quorum value is
-    /// above 1 (`docs/reference/cloudhsm-cli.md` §12).
+    /// The status of the user's quorum key. Omitted unless some user has registered a quorum key or
+    /// some quorum value is above 1 (`docs/reference/cloudhsm-cli.md` §12).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quorum: Option<Vec<Strategy>>,
     pub cluster_coverage: &'static str,
@@ -116,8 +116,8 @@ pub(super) struct Strategy {
 }
 
 impl Strategy {
-    /// Builds the `mfa` or `quorum` list for a user who exists on `total` HSMs and has a registered
-    /// key on `with_key` of them. The list is empty if `with_key` is 0.
+    /// Builds a user's `mfa` or `quorum` list. `total` is the number of HSMs that have the user,
+    /// and `with_key` is how many of those have the user's key. The list is empty if none do.
     pub fn list(with_key: usize, total: usize) -> Vec<Self> {
         if with_key == 0 {
             return Vec::new();
@@ -264,7 +264,7 @@ pub(super) fn failure(error: &CommandError) -> String {
     })
 }
 
-/// What the tool prints instead of a value that differs between HSMs.
+/// The placeholder printed when a value differs between HSMs.
 pub(super) const INCONSISTENT: &str = "inconsistent";
 
 /// Returns the role that CloudHSM CLI displays for a user type, such as `admin` for a CO

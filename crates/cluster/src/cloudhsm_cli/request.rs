@@ -18,7 +18,7 @@ use crate::{
 /// The options that work on the tool's command line but not at the interactive prompt.
 pub const STARTUP_ONLY_OPTIONS: [&str; 1] = ["config"];
 
-/// The options that are stored in their own [`Request`] fields instead of in `options`.
+/// The options that have dedicated [`Request`] fields, so they aren't stored in `options`.
 const FIELD_OPTIONS: [&str; 4] = ["username", "role", "password", "change-password"];
 
 /// The allowed length of a new password, in characters (`docs/reference/cloudhsm-cli.md` §14).
@@ -112,7 +112,7 @@ impl Action {
     /// Every action, paired with its command name. A command that isn't listed here isn't
     /// simulated, even if the parser recognizes it.
     ///
-    /// Some commands take an algorithm or mechanism as a final word, which isn't included here.
+    /// The names omit any trailing algorithm or mechanism, such as `aes-gcm` in `key wrap aes-gcm`.
     pub const ALL: [(Self, &'static str); 38] = [
         (Self::Activate, "cluster activate"),
         (Self::HsmInfo, "cluster hsm-info"),
@@ -160,8 +160,8 @@ impl Action {
         (Self::Quit, "quit"),
     ];
 
-    /// Splits a command such as `key wrap aes-gcm` into its action and its algorithm or mechanism
-    /// (`aes-gcm`, or empty if it has neither). Returns `None` if the command isn't simulated.
+    /// Splits a command such as `key wrap aes-gcm` into its action and its algorithm or mechanism,
+    /// which is empty if there isn't one. Returns `None` if the command isn't simulated.
     pub fn find(command: &str) -> Option<(Self, &str)> {
         if let Some(action) = Self::find_exact(command) {
             return Some((action, ""));
@@ -177,8 +177,8 @@ impl Action {
             .map(|(action, _)| *action)
     }
 
-    /// Returns `true` if an admin can look up a key for this command. Other key commands require a
-    /// crypto user.
+    /// Returns `true` if this command lets admins select a key. Other key commands require a crypto
+    /// user.
     pub(super) fn allows_admins(self) -> bool {
         matches!(self, Self::SetAttribute | Self::ReplicateKey)
     }
@@ -280,7 +280,7 @@ impl Request {
     ///
     /// # Errors
     ///
-    /// Returns the name of the command or key attribute if HSM Dojo doesn't simulate it.
+    /// If the command or a key attribute isn't simulated, returns its name.
     pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
         let Some((action, mechanism)) = Action::find(&command) else {
@@ -333,7 +333,7 @@ impl Request {
         self.option(name)?.parse().ok()
     }
 
-    /// Returns the ID of the cluster to run the command on, if the command specifies one. For
+    /// Returns the ID of the cluster that the command targets, if it specifies one. For
     /// `user replicate` and `key replicate`, this is the source cluster.
     pub fn cluster_id(&self) -> Option<&str> {
         self.option(SOURCE_CLUSTER_ID).or(self.option("cluster-id"))
@@ -356,7 +356,7 @@ impl Request {
         })
     }
 
-    /// Returns `true` if the password matches the named user's password on at least one HSM.
+    /// Returns `true` if the request's password is correct for `username` on at least one HSM.
     fn has_correct_password(&self, cluster: &Cluster) -> bool {
         let (Some(role), Some(password)) = (self.role, &self.password) else {
             return false;

@@ -37,7 +37,7 @@ const UNREACHABLE: &str = "Failed to initialize hsm1 context";
 // A test looks for this message in `docs/reference/`, so don't split the literal across lines.
 const MISSING_FILE: &str = "Could not read configuration-referenced file {key} at location {path}: No such file or directory";
 
-/// The error when an HSM enforces mutual TLS and doesn't accept the client
+/// The error when an HSM that enforces mutual TLS rejects the client
 /// (`docs/reference/cloudhsm-cli-keys.md` §6.6).
 const NOT_ADMITTED: &str = "Error: \"HSM is disconnected\"";
 
@@ -46,8 +46,8 @@ struct TlsCredentials<'a> {
     trust_anchor: &'a [u8],
     /// The mutual TLS trust anchors that validate the client certificate, in PEM format.
     issuers: Vec<String>,
-    /// A notice that explains a format problem in the client's certificate or key file. It's always
-    /// `None` if a trust anchor validated the certificate.
+    /// A notice explaining a format problem in the client's certificate or key file. Always `None`
+    /// if a trust anchor validated the certificate.
     client_notice: Option<String>,
 }
 
@@ -118,8 +118,7 @@ impl CloudhsmCli {
         })
     }
 
-    /// Fills in a missing `cluster_id` setting with the ID of the cluster that the configured HSMs
-    /// belong to.
+    /// Infers the cluster ID from the configured HSMs if the `cluster_id` setting is missing.
     fn discover_cluster_id(&mut self, context: &Context) {
         let cluster = &context.network.cluster;
         let lists_an_hsm = self
@@ -131,8 +130,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Returns the time when every connection attempt for the current cluster will have finished,
-    /// counting both configured and discovered HSMs. Returns `None` if there are no HSMs to try.
+    /// Returns when the current cluster's last connection attempt will finish, including attempts
+    /// to reach discovered HSMs. Returns `None` if there are no HSMs to try.
     fn connection_deadline(&self, context: &Context) -> Option<LabTime> {
         let network = &context.network;
         let discovered = Connections::for_cluster(network.cluster);

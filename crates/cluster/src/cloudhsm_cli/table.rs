@@ -34,8 +34,8 @@ pub static PROGRAM: CommandSpec = CommandSpec {
     ..TOOL
 };
 
-/// Returns `true` if `path` is a complete command that HSM Dojo simulates. For example, the path
-/// for `user create` is the `user` command followed by its `create` subcommand.
+/// Returns `true` if `path` is a complete command that HSM Dojo simulates. `path` has one element
+/// per word, such as `user` followed by `create`.
 pub fn is_simulated(path: &[&CommandSpec]) -> bool {
     let Some(last) = path.last().filter(|last| !last.is_group()) else {
         return false;
@@ -288,7 +288,7 @@ const QUORUM: CommandSpec = CommandSpec {
 
 const QUIT: CommandSpec = plain("quit", inferred::ABOUT_QUIT);
 
-// The names of the options that choose the clusters for `user replicate` and `key replicate`.
+// The options that select the source and destination for `user replicate` and `key replicate`.
 pub(super) const SOURCE_CLUSTER_ID: &str = "source-cluster-id";
 pub(super) const DESTINATION_CLUSTER_ID: &str = "destination-cluster-id";
 
@@ -447,9 +447,9 @@ mod tests {
 
     #[test]
     fn tables_define_every_simulated_command() {
-        // Seven actions, such as `key wrap`, have a subcommand per algorithm or mechanism (34 in
-        // all). Both tables have the same total, because `PROGRAM` has `interactive` instead of
-        // `quit`.
+        // Seven actions, such as `key wrap`, expand to 34 subcommands, one per algorithm or
+        // mechanism. Both tables have the same total because `PROGRAM` replaces `quit` with
+        // `interactive`.
         let expected = Action::ALL.len() - 7 + 34;
         assert_eq!(check_and_count(&[&ROOT], &[]), expected);
         assert_eq!(check_and_count(&[&PROGRAM], &[]), expected);

@@ -43,7 +43,7 @@ struct TokenFile {
 
 #[derive(Serialize, Deserialize)]
 struct UnsignedToken {
-    /// The Base64-encoded challenge records, whose digest is in `unsigned`. Empty for MFA.
+    /// The Base64-encoded challenge records that were hashed to produce `unsigned`. Empty for MFA.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     approval_data: String,
     /// The Base64-encoded digest for the user to sign.
@@ -73,8 +73,8 @@ struct Signature {
     signature: String,
 }
 
-/// The user, service, and key that identify a row of key quorum tokens in `quorum token-sign list`.
-/// The field order sets the rows' sort order.
+/// Identifies a row of key quorum tokens in `quorum token-sign list`. Rows are sorted by these
+/// fields, in order.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct KeyTokenGroup {
     username: String,
@@ -157,7 +157,7 @@ impl CloudhsmCli {
         Ok(records)
     }
 
-    /// Has the user sign each HSM's MFA challenge and returns the resulting proofs, by server
+    /// Asks the user to sign each HSM's MFA challenge and returns the resulting proofs by server
     /// index. The result is empty if the command has no `--token` option.
     ///
     /// This writes a challenge from each HSM to the token file, prompts for the signed file, and
@@ -257,7 +257,7 @@ impl CloudhsmCli {
     }
 
     /// Reads a signed quorum token file and verifies each signature with the signer's public key.
-    /// `approvers` is the user type that the signers must have.
+    /// `approvers` is the signers' required user type.
     pub(super) fn read_approvals(
         &self,
         path: &str,
@@ -536,8 +536,8 @@ impl CloudhsmCli {
             .collect()
     }
 
-    /// Returns one row of key quorum tokens for each combination of user, service, and key. If the
-    /// HSMs have different token counts, the row shows the lowest
+    /// Returns the `quorum token-sign list` rows for key quorum tokens, one per user, service, and
+    /// key. If the token count differs between HSMs, the row shows the lowest count
     /// (`docs/reference/cloudhsm-cli-keys.md` §7.3).
     fn key_token_rows(&self, servers: &[usize], context: &Context) -> Vec<saved::Value> {
         let tokens_by_hsm: Vec<_> = servers
@@ -567,8 +567,7 @@ impl CloudhsmCli {
     }
 }
 
-/// Returns one [`KeyTokenGroup`] for each key quorum token on `hsm`, so a group with several tokens
-/// is repeated.
+/// Returns the [`KeyTokenGroup`] of each key quorum token on `hsm`, including duplicates.
 fn key_token_groups(hsm: &Hsm) -> Vec<KeyTokenGroup> {
     hsm.tokens()
         .iter()

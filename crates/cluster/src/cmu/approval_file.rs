@@ -9,7 +9,7 @@ const MAX_APPROVALS: usize = 64;
 /// A parsed approval file. Its paths are exactly as written, so they may be relative.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct ApprovalFile {
-    /// The path of the token file that `getToken` wrote.
+    /// The path to the token file written by `getToken`.
     pub token: String,
     pub approvers: Vec<Approver>,
 }
@@ -18,7 +18,7 @@ pub(super) struct ApprovalFile {
 pub(super) struct Approver {
     pub user_type: UserType,
     pub name: String,
-    /// The path of the file that contains this approver's signature.
+    /// The path to this approver's signature file.
     pub signature: String,
 }
 

@@ -17,12 +17,12 @@ use crate::{
 /// A parsed command line that's ready to run. A password is stored only as a [`Secret`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
-    /// The command to run, which is saved by name.
+    /// The command to run. Only its name is serialized.
     #[serde(serialize_with = "write_command", deserialize_with = "read_command")]
     pub command: &'static CmuCommand,
     /// The arguments in parameter order, excluding the password and optional flags such as `-k`.
     pub words: Vec<String>,
-    /// The password, or `None` if the command takes none or the `-hpswd` prompt is still to come.
+    /// The password, or `None` if the command takes none or `-hpswd` hasn't prompted for it yet.
     pub secret: Option<Secret>,
     /// Whether the line had `-hpswd`, which makes CMU prompt for the password with input hidden.
     pub hpswd: bool,
@@ -140,8 +140,7 @@ pub enum Parsed {
     Usage { command: &'static CmuCommand },
 }
 
-/// Parses a line at the main prompt. `server_mode` matters because some commands exist only in that
-/// mode.
+/// Parses a line at the main prompt. Some commands are recognized only if `server_mode` is `true`.
 pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
     // CMU has no quoting, and doesn't treat a tab as a separator.
     let words: Vec<&str> = line
@@ -231,7 +230,7 @@ fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
     }
 }
 
-/// Parses a decimal number with no sign (`docs/reference/cmu.md` §5).
+/// Parses an unsigned decimal number (`docs/reference/cmu.md` §5).
 pub fn number(word: &str) -> Option<u32> {
     if !word.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;

@@ -85,7 +85,7 @@ enum State {
     Configuring { path: String },
     /// Connecting to server `next`. The attempt succeeds or fails at `due`.
     Connecting { next: usize, due: LabTime },
-    /// Waiting for server `next`'s trust anchor file, which startup needs to encrypt that session.
+    /// Waiting during startup for the trust anchor file needed to encrypt server `next`'s session.
     Encrypting { next: usize },
     /// At the main prompt.
     Ready,
@@ -94,10 +94,10 @@ enum State {
 }
 
 impl Cmu {
-    /// Handles one event, ignoring any that CMU isn't waiting for.
+    /// Handles `event`, or ignores it if CMU isn't waiting for it.
     ///
-    /// The caller must send [`Event::Time`] only when the time is due, and [`Event::EndOfInput`]
-    /// only at a prompt. [`Event::Bytes`] is always ignored: CMU reads lines at prompts, so a shell
+    /// The caller must not send [`Event::Time`] early, and must send [`Event::EndOfInput`] only at
+    /// a prompt. [`Event::Bytes`] is always ignored: CMU reads lines at prompts, so a shell
     /// delivers piped input one line at a time.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
         context.network.select(&self.connections);
@@ -152,7 +152,7 @@ impl Cmu {
         }
     }
 
-    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    /// Returns the kind of input the current prompt expects, or `None` if there's no prompt.
     pub fn input_kind(&self) -> Option<InputKind> {
         match &self.state {
             State::Ready => Some(InputKind::Command),

@@ -43,7 +43,7 @@ impl Cmu {
         self.proceed(Task::new(request), context)
     }
 
-    /// Runs the checks that CMU makes once, before it contacts any server
+    /// Runs CMU's up-front checks on `request`, before any server is contacted
     /// (`docs/reference/README.md`, "Words and checks").
     fn check(&self, request: &Request, context: &Context) -> Result<(), CommandError> {
         let command = request.command;
@@ -284,8 +284,8 @@ impl Cmu {
         }
     }
 
-    /// Acts on the answer to a failure prompt. `None` is an invalid answer, which repeats the
-    /// prompt.
+    /// Acts on the answer to a failure prompt. If `answer` is `None`, the input was invalid and the
+    /// prompt is repeated.
     fn handle_failure_answer(
         &mut self,
         mut task: Task,
@@ -412,8 +412,8 @@ impl Cmu {
     }
 }
 
-/// Prompts for the password if the command line has `-hpswd`. Commands that confirm the password
-/// prompt twice (`docs/reference/cmu.md` §6.6).
+/// Prompts for the password if the command line has `-hpswd`, then prompts again if the command
+/// requires confirmation (`docs/reference/cmu.md` §6.6).
 fn enter_password(task: &mut Task, context: &mut Context) -> Next {
     let request = &task.request;
     if !request.needs_password_prompt() {

@@ -89,8 +89,7 @@ enum SavedState {
     },
 }
 
-/// In a legacy state, a user that `deleteUser` has removed from `server` and `rollBack` can
-/// restore.
+/// A legacy record of a user that `deleteUser` removed from `server`, kept for `rollBack`.
 #[derive(Deserialize)]
 struct Removed {
     server: usize,

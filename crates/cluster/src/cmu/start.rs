@@ -106,8 +106,8 @@ impl Cmu {
         Outcome::Running
     }
 
-    /// Encrypts the session on server `next`, then moves on to the following server even if that
-    /// fails. `file` is the server's trust anchor certificate, or `None` if it couldn't be read.
+    /// Tries to encrypt server `next`'s session, then moves on to the following server regardless.
+    /// `file` is the server's trust anchor certificate, or `None` if it couldn't be read.
     pub(super) fn encrypt_and_continue(
         &mut self,
         next: usize,

@@ -22,7 +22,7 @@ pub struct CmuCommand {
     /// The password prompts to show when the user passes `-hpswd` instead of a password. If there
     /// are two, the user must enter the same password at both.
     pub hidden_prompts: &'static [&'static str],
-    /// The function that checks arguments or reads input files before the CAUTION box is shown.
+    /// Checks arguments or reads input files before the CAUTION box is shown.
     pub(super) prepare: StageFn,
     /// The text to print before the CAUTION box, either a blank line or nothing
     /// (`docs/reference/cmu.md` §6.2). `None` if the command doesn't show the box.
@@ -43,10 +43,10 @@ impl PartialEq for CmuCommand {
 
 impl Eq for CmuCommand {}
 
-/// The modes in which a command works.
+/// The CMU modes that a command is available in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Availability {
-    /// Both global mode (commands go to every server) and server mode (they go to only one).
+    /// Available in both global mode (all servers) and server mode (one selected server).
     Everywhere,
     /// Server mode only. In global mode, the command prints an error saying so.
     RejectedInGlobalMode,
@@ -57,11 +57,11 @@ pub(super) enum Availability {
 /// One parameter of a [`CmuCommand`].
 #[derive(Debug)]
 pub struct Param {
-    /// How the syntax line shows this parameter, such as `<user-name>`.
+    /// The parameter as it appears in the command's syntax line, such as `<user-name>`.
     pub syntax: &'static str,
     /// The line that `help` prints for this parameter, if any.
     pub help: Option<&'static str>,
-    /// The values that the parser accepts.
+    /// The kind of value that the parser accepts for this parameter.
     pub kind: ParamKind,
 }
 
@@ -80,7 +80,7 @@ pub enum ParamKind {
     Literal(&'static str),
     /// A decimal number.
     Number,
-    /// 0 or 1.
+    /// An on/off value, typed as `1` or `0`.
     Switch,
     /// The number of a configured server, starting at 0.
     Server,
@@ -138,8 +138,8 @@ pub(super) struct ServerStages {
     pub header: fn(&Request, usize, bool) -> String,
     /// Runs after the header and before the first server.
     pub before: StageFn,
-    /// Runs once per server, after any simulated network delay. Like a [`StageFn`], it's called
-    /// again from the start whenever it has had to wait for input.
+    /// Runs once per server, after any simulated network delay. Like a [`StageFn`], it reruns from
+    /// the start each time requested input arrives.
     pub each: fn(&mut Target, &mut Task, &mut Context) -> Result<Next, Stop>,
     /// Runs after the last server.
     pub after: StageFn,
@@ -155,9 +155,9 @@ pub(super) struct ServerStages {
 pub(super) enum FailurePrompt {
     /// No prompt. The command continues with the next server.
     None,
-    /// `Retry/Ignore/Abort?(R/I/A):`
+    /// Offers to retry, ignore the failure, or abort the command.
     RetryIgnoreAbort,
-    /// `Retry/rollBack/Ignore?(R/B/I):`
+    /// Offers to retry, roll back the changes on earlier servers, or ignore the failure.
     RetryRollBackIgnore,
 }
 
@@ -236,9 +236,9 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &quorum::SET_M_VALUE,
 ];
 
-/// The names of the [`COMMANDS`]. Prefer this when you need only the names. The web app is
-/// downloaded in chunks, and referring to `COMMANDS` would link every command's implementation into
-/// the caller's chunk.
+/// The name of each command in [`COMMANDS`]. Prefer this when you need only the names. The web app
+/// is downloaded in chunks, and referring to `COMMANDS` would link every command's implementation
+/// into the caller's chunk.
 pub static NAMES: [&str; COMMANDS.len()] = {
     let mut names = [""; COMMANDS.len()];
     let mut index = 0;
@@ -297,8 +297,8 @@ pub fn likely_commands(word: &str) -> Vec<&'static str> {
 /// Returns `true` if `word` looks like a misspelling of `name`, such as `loginHMS` or
 /// `changePassword`.
 ///
-/// To count as a typo, `word` must be all letters and `name` must have at least 8 characters. The
-/// prefix and suffix that they share must cover all but 2 characters of `name`.
+/// To count as a typo, `word` must be all letters and `name` must have at least 8 characters. Their
+/// common prefix and suffix together must cover all but at most 2 characters of `name`.
 fn is_typo_of(word: &str, name: &str) -> bool {
     const MIN_NAME_LENGTH: usize = 8;
     const MAX_UNMATCHED: usize = 2;

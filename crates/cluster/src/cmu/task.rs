@@ -61,7 +61,7 @@ pub(super) struct Task {
     pub waited: bool,
 }
 
-/// The stages of a command, in the order that they run.
+/// The stages of a command, in execution order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Stage {
@@ -92,11 +92,11 @@ pub(super) enum WaitsFor {
     /// A line of input at a command-specific prompt. If `hidden` is set, the line isn't echoed and
     /// is stored as a [`Secret`].
     Line { prompt: String, hidden: bool },
-    /// The contents of a file.
+    /// The contents of the file at `path`, which the command has asked to read.
     Read { path: String },
     /// The result of writing `bytes` to a file.
     Write { path: String, bytes: Bytes },
-    /// The output of a cryptographic job.
+    /// A cryptographic job to run. The command continues with its output.
     Job(Box<Job>),
 }
 
@@ -132,7 +132,7 @@ pub(super) enum Recorded {
     Cached(Bytes),
 }
 
-/// The reason that a stage function returned early: it either needs input or has failed.
+/// Why a stage function returned early: it either needs input or has failed.
 pub(super) type Stop = replay::Stop<CommandError>;
 
 impl From<CommandError> for Stop {
@@ -147,7 +147,7 @@ impl From<HsmError> for Stop {
     }
 }
 
-/// Bytes that are saved as a string if they're valid UTF-8, and as a list of numbers otherwise.
+/// Bytes that serialize as a string if they're valid UTF-8, and as a list of numbers otherwise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Bytes(pub Vec<u8>);
 
@@ -233,7 +233,7 @@ pub(super) enum Next {
     Exit(i32),
 }
 
-/// The reason that CMU or an HSM rejected a command.
+/// Why CMU or an HSM rejected a command.
 #[derive(Debug)]
 pub(super) struct CommandError {
     /// The stable ID that lessons use to match this error, such as `user-missing`
@@ -297,8 +297,8 @@ impl Task {
         Replay::new(self.stage_inputs())
     }
 
-    /// Returns one entry for each file that the command has read or written so far, in order. The
-    /// entry is the file's contents for a read, or an empty slice for a write.
+    /// Returns one entry per file operation so far, in order: the file's contents for a read, or an
+    /// empty slice for a write.
     pub fn files(&self) -> Vec<&[u8]> {
         self.inputs
             .iter()
@@ -334,8 +334,8 @@ impl Target<'_> {
         &self.connections.servers()[self.index]
     }
 
-    /// Returns `true` if this is the first server that the command runs on. Use this to print a
-    /// notice only once per command.
+    /// Returns `true` if this is the command's first target server. Use this to print a notice only
+    /// once per command.
     pub fn is_first(&self) -> bool {
         self.server_mode || self.index == 0
     }

@@ -15,8 +15,8 @@ use crate::{
     inferred,
 };
 
-/// Defines a required key filter option. `$target` completes the help text with a phrase for the
-/// key to select, such as "a key to unwrap with".
+/// Defines a required key filter option. `$target` describes the key in the help text, such as
+/// "a key to unwrap with".
 macro_rules! filter {
     ($name:literal, $value:literal, $target:literal) => {
         Opt {
@@ -634,8 +634,7 @@ const VERIFY_OPTIONS: &[Opt] = &[
     DATA_TYPE,
 ];
 
-/// The `--filter` option of `quorum token-sign generate`, which selects the key that a token is
-/// for.
+/// The `--filter` option for `quorum token-sign generate`, which selects the token's key.
 pub const TOKEN_FILTER: Opt = Opt {
     required: false,
     ..filter!("filter", "FILTER", "a matching key")

@@ -83,8 +83,8 @@ impl CloudhsmCli {
             self.key_approvals(request, "payload-approval", replay, context)?,
             self.key_approvals(request, "wrapping-approval", replay, context)?,
         ];
-        // The command is replayed after the file is written, but the HSM must authorize the wrap
-        // only once.
+        // The command reruns from the start after the file is written, so make sure the HSM
+        // authorizes the wrap only once.
         replay::once(replay, || {
             self.client(context).authorize(&prepared, &approvals)?;
             Ok(String::new())

@@ -452,8 +452,8 @@ fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Nex
     Ok(Next::Done)
 }
 
-/// Copies a key from one server to another as a masked (encrypted) object. An error is paired with
-/// the index of the server that failed.
+/// Copies a key from one server to another as a masked (encrypted) object. Errors include the
+/// failing server's index.
 fn copy_key(
     cmu: &mut Cmu,
     handle: u32,

@@ -185,7 +185,7 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
     };
     let was_locked = is_locked(context);
 
-    // A second factor is ignored for a user who doesn't have two-factor authentication.
+    // Ignore the second factor if the user hasn't enabled two-factor authentication.
     let key = target
         .peek_user(user_type, name, context)
         .and_then(User::two_factor)

@@ -52,8 +52,8 @@ pub(super) fn no_header(_: &Request, _: usize, _: bool) -> String {
     String::new()
 }
 
-/// Returns the blank line that `loginHSM` and `logoutHSM` print first. With `-2fa`, this returns
-/// nothing, because the blank line is printed after the filename prompt instead.
+/// Returns the leading blank line for `loginHSM` and `logoutHSM`. With `-2fa`, it returns an empty
+/// string, because the blank line is printed after the filename prompt instead.
 fn blank_line_header(request: &Request, _: usize, _: bool) -> String {
     if request.authdata_path().is_some() {
         String::new()
@@ -62,7 +62,7 @@ fn blank_line_header(request: &Request, _: usize, _: bool) -> String {
     }
 }
 
-/// The default for a stage that a command doesn't need.
+/// A no-op stage, used as the default for stages that a command doesn't need.
 pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     Ok(Next::Done)
 }
@@ -108,7 +108,7 @@ pub(super) fn print_usage(command: &CmuCommand, context: &mut Context) {
     report_rejection(command.name, "usage", None, context);
 }
 
-/// Prints and reports an error that stops the whole command, rather than failing it on one server.
+/// Prints and reports an error that aborts the whole command, as opposed to a per-server failure.
 pub(super) fn reject(request: &Request, error: &CommandError, context: &mut Context) -> Next {
     context.console.print_line(&error.reason);
     report_rejected_request(request, error.id, context);

@@ -181,8 +181,8 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         .job(Proof::job(&key, digest.clone(), signature.to_vec()))?;
     let proof = &Proof::new(&key, digest, output);
 
-    // The HSM itself lets a crypto user register a key, but AWS documents this CMU command as being
-    // for crypto officers only.
+    // The HSM itself lets a crypto user register a key, but AWS's documentation limits this CMU
+    // command to crypto officers.
     if let Some(user) = target.server().logged_in(context.network.cluster)
         && !user.user_type().is_officer()
     {
@@ -416,7 +416,7 @@ fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> R
     Ok(Next::Done)
 }
 
-/// Returns the line that `setMValue` prints first, or nothing in server mode
+/// Returns the first line of `setMValue`'s output, or an empty string in server mode
 /// (`docs/reference/README.md`, "Words and checks").
 fn set_m_value_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {

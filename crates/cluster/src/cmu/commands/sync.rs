@@ -87,8 +87,8 @@ pub(super) fn source_and_destination(
     }
 }
 
-/// Copies a user from one server to another as a masked (encrypted) object, printing each step, and
-/// returns the username. An error is paired with the index of the server that failed.
+/// Copies a user from one server to another as a masked (encrypted) object, printing each step.
+/// Returns the username. Errors include the failing server's index.
 fn copy_user(
     cmu: &mut Cmu,
     id: u32,
@@ -126,8 +126,8 @@ fn copy_user(
     Ok(name)
 }
 
-/// Advances the clock by a server's latency, then performs an operation on that server. An error is
-/// paired with `index`.
+/// Advances the clock by server `index`'s latency, then performs `operation` on that server. Errors
+/// include `index`.
 pub(super) fn perform(
     cmu: &mut Cmu,
     index: usize,

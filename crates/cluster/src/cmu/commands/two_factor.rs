@@ -2,8 +2,8 @@
 //! (`docs/reference/cmu.md` §9.7.1, 9.10.1 and 9.11; `docs/reference/hsm-model.md` §8).
 //!
 //! CMU requests a challenge from each server and writes the challenges' digests to a file. The user
-//! signs the digests and adds the signatures to the file. Each server then checks its own
-//! signature.
+//! signs the digests and adds the signatures to the file. Each server then verifies the signature
+//! for its own challenge.
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
@@ -61,8 +61,8 @@ pub fn collect_signatures(
         return Ok(Next::Done);
     };
 
-    // This function restarts after each file or line that it waits for, so request the challenges
-    // only the first time. On later runs, the file is already written and `text` is ignored.
+    // This function reruns each time a file or line arrives, so request the challenges only the
+    // first time. On later runs, the file is already written and `text` is ignored.
     let mut text = String::new();
     if task.replay().is_caught_up() {
         text = request_challenges(cmu, task, context);

@@ -96,7 +96,7 @@ pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-/// Returns the line that `createUser` prints first, or nothing in server mode
+/// Returns the first line of `createUser`'s output, or an empty string in server mode
 /// (`docs/reference/README.md`, "Words and checks").
 fn create_user_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
