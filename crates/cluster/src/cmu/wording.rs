@@ -21,10 +21,12 @@ pub fn prompt(server_mode: Option<usize>) -> String {
 pub const START: &str = "Connecting to the server(s), it may take time\n\
                          depending on the server(s) load, please wait...\n";
 
-/// The cause of a connection failure when the HSM is unreachable (`docs/reference/host.md` §11.1).
+/// The reason shown in the connection error when an HSM is unreachable
+/// (`docs/reference/host.md` §11.1).
 pub const TIMED_OUT: &str = "Connection timed out";
 
-/// The warning before a command that should run on every HSM (`docs/reference/cmu.md` §6.1).
+/// The warning shown before a command that must be applied to every HSM to keep them in sync
+/// (`docs/reference/cmu.md` §6.1).
 pub const CAUTION: &str = "\
 *************************CAUTION********************************
 This is a CRITICAL operation, should be done on all nodes in the
@@ -35,13 +37,13 @@ ensure this operation is executed on all nodes in the cluster.
 
 ";
 
-/// The prompt after the CAUTION box. It has no trailing space.
+/// The confirmation prompt that follows the `CAUTION` warning. It has no trailing space.
 pub const CONFIRM: &str = "Do you want to continue(y/n)?";
 
 /// Printed when the answer to [`CONFIRM`] isn't `y` or `n` (`docs/reference/cmu.md` §6.3).
 pub const INVALID_ANSWER: &str = "Invalid option, please type 'y' or 'n'\n\n";
 
-/// Returns the text of the prompt that follows a failure on a server
+/// Returns the prompt that asks what to do after a command fails on a server
 /// (`docs/reference/cmu.md` §6.4).
 pub const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
     match prompt {
@@ -50,7 +52,8 @@ pub const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
     }
 }
 
-/// The `-hpswd` prompt for `loginHSM` and `createUser` (`docs/reference/cmu.md` §6.6).
+/// The password prompt for `loginHSM` and `createUser` with `-hpswd`
+/// (`docs/reference/cmu.md` §6.6).
 pub const ENTER_PASSWORD: &str = "Enter password: ";
 /// The first `-hpswd` prompt for `changePswd`.
 pub const ENTER_NEW_PASSWORD: &str = "Enter new password: ";
@@ -80,8 +83,8 @@ pub const NOT_INSERTED: &str = "user already created, unable to insert object";
 pub const CREATING_FAILED: &str = "creating user on server {i}({name}) failed";
 /// The second line of a `changePswd` failure (`docs/reference/errors.md` §1.17).
 pub const CHANGING_FAILED: &str = "Changing password on node {i}({name}) failed";
-/// The second line of a `deleteUser` failure (`docs/reference/errors.md` §1.4). Most other commands
-/// are assumed to print it too (`docs/reference/errors.md` §6).
+/// The second line of a `deleteUser` failure (`docs/reference/errors.md` §1.4). The simulator
+/// assumes that most other commands also print it when they fail (`docs/reference/errors.md` §6).
 pub const FAILED_ON_SERVER: &str = "{cmd} failed on server {i}({name})";
 /// Printed on entering server mode with an encrypted session (`docs/reference/cmu.md` §9.3).
 pub const SERVER_MODE: &str = "Server is in 'E2' mode...";
@@ -151,8 +154,7 @@ pub fn unencrypted(
     )
 }
 
-/// Formats the error that CMU prints before it exits because a connection failed
-/// (`docs/reference/host.md` §11.1).
+/// Formats the fatal error for a failed connection to `server` (`docs/reference/host.md` §11.1).
 pub fn connection_failed(server: &Server, cause: &str) -> String {
     let Server { hostname, port, .. } = server;
     format!(
@@ -260,7 +262,7 @@ fn push_left_aligned(row: &mut String, text: &str, width: usize) {
     push_padding(row, text, width);
 }
 
-/// Appends the spaces needed to pad `text` to `width` characters, up to a maximum of 32.
+/// Appends the spaces needed to pad `text` to `width` characters. Adds at most 32 spaces.
 fn push_padding(row: &mut String, text: &str, width: usize) {
     const SPACES: &str = "                                ";
     let padding = width.saturating_sub(text.chars().count());
@@ -341,8 +343,8 @@ pub fn set_m_value_header(m: &str, service: &str, nodes: usize) -> String {
     format!("Setting M Value({m}) for {service} on {nodes} nodes\n")
 }
 
-/// Formats one server's line for `getMValue`, where `value` is the number of approvals that
-/// `service` requires (`docs/reference/cmu.md` §9.25).
+/// Formats one server's line for `getMValue` (`docs/reference/cmu.md` §9.25). `value` is the number
+/// of approvals that `service` requires.
 pub fn m_value(service: Service, index: usize, value: u32) -> String {
     let name = match service {
         Service::Users => "USER_MGMT",

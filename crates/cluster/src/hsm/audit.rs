@@ -17,7 +17,7 @@ pub enum Opcode {
     InitToken,
     /// The HSM generated its password encryption key during initialization.
     GenPswdEncKey,
-    /// The HSM created `app_user` during initialization.
+    /// The HSM created the appliance user (`app_user`) during initialization.
     CreateApplianceUser,
     /// The HSM finished initializing.
     InitDone,
@@ -35,7 +35,7 @@ pub enum Opcode {
     CreateUser,
     /// A request to create a crypto officer (CO).
     CreateOfficer,
-    /// A request to delete either a crypto user or an officer.
+    /// A request to delete a crypto user (CU) or crypto officer (CO).
     DeleteUser,
     /// A password change. The event names the user whose password is being changed.
     ChangePassword,
@@ -57,7 +57,7 @@ pub enum Opcode {
     AppFinalize,
     /// A request to generate a symmetric key.
     GenerateKey,
-    /// A request to generate a key pair. The event has the handles of both keys.
+    /// A request to generate a key pair. The event records both key handles.
     GenerateKeyPair,
     /// A request to import a public key.
     CreateObject,
@@ -197,8 +197,8 @@ impl fmt::Display for Opcode {
 pub struct AuditResponse {
     /// The response code, which the log prints in decimal. Zero means success.
     pub code: u16,
-    /// The message text, which is present only in events saved by older releases. It's shown
-    /// instead of the standard message for `code`.
+    /// A message to show instead of the standard one for `code`. Only events saved by older
+    /// releases have one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
 }
@@ -231,7 +231,7 @@ pub struct AuditEvent {
     pub reboot_counter: u32,
     /// The operation that was attempted, whether or not it succeeded.
     pub opcode: Opcode,
-    /// The session that the operation was sent on.
+    /// The session that requested the operation.
     pub session: SessionHandle,
     /// Whether the operation succeeded, and the error code if it didn't.
     pub response: AuditResponse,

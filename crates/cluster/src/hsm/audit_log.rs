@@ -19,7 +19,7 @@ pub const CHUNK_EVENTS: usize = 64;
 pub struct AuditChunk(Vec<AuditEvent>);
 
 impl AuditChunk {
-    /// Creates a chunk, or returns `None` unless there are exactly [`CHUNK_EVENTS`] events.
+    /// Creates a chunk from exactly [`CHUNK_EVENTS`] events. Returns `None` for any other count.
     pub fn new(events: Vec<AuditEvent>) -> Option<Rc<Self>> {
         (events.len() == CHUNK_EVENTS).then(|| Rc::new(Self(events)))
     }
@@ -41,7 +41,7 @@ impl AuditChunk {
 #[serde(from = "Vec<AuditEvent>")]
 pub struct AuditLog {
     sealed: Vec<Rc<AuditChunk>>,
-    /// The newest events. When there are [`CHUNK_EVENTS`] of them, they move to a new sealed chunk.
+    /// The newest events. They're sealed into a chunk once their count reaches [`CHUNK_EVENTS`].
     tail: Vec<AuditEvent>,
 }
 
@@ -105,7 +105,7 @@ impl AuditLog {
         &self.sealed
     }
 
-    /// Returns the newest events, which don't fill a chunk yet.
+    /// Returns the events logged since the last chunk was sealed, oldest first.
     pub fn tail(&self) -> &[AuditEvent] {
         &self.tail
     }

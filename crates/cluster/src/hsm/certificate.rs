@@ -23,7 +23,7 @@ const PEM_END: &str = "-----END CERTIFICATE-----";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Card(u8);
 
-/// The cards' serial numbers, enough for the largest cluster
+/// One serial number per card, with enough cards for the largest possible cluster
 /// (`docs/reference/lifecycle.md` §9.2 and 11).
 const SERIAL_NUMBERS: [&str; 28] = [
     "5.3G1953-ICM001225",
@@ -71,8 +71,8 @@ impl Card {
         Self((1 + (offset + index - 1) % other_cards) as u8)
     }
 
-    /// Picks the card for an HSM that's joining a cluster. `taken` lists the cards in use, and the
-    /// search for a free card starts after its last entry.
+    /// Picks a free card for an HSM that's joining a cluster. `taken` lists the cards in use. The
+    /// search starts after the last card in that list and wraps around.
     pub fn next_free(taken: &[Self]) -> Self {
         let count = SERIAL_NUMBERS.len() as u8;
         let last = taken.last().map_or(0, |card| card.0);
@@ -100,13 +100,12 @@ pub enum CertificateKind {
     CustomerRoot,
     /// The cluster certificate that the owner signed (type 8).
     Cluster,
-    /// The certificate that the card issued for the HSM, which chains to the manufacturer's root
-    /// (type 16).
+    /// The HSM's certificate, issued by its card and chaining to the manufacturer's root (type 16).
     ClusterByManufacturer,
 }
 
 impl CertificateKind {
-    /// Converts a `getCert` certificate type, which must be 1, 2, 4, 8, or 16.
+    /// Parses a `getCert` certificate type. Returns `None` unless `number` is 1, 2, 4, 8, or 16.
     pub const fn from_number(number: u32) -> Option<Self> {
         Some(match number {
             1 => Self::ManufacturerRoot,

@@ -4,14 +4,14 @@
 
 use crate::inferred;
 
-/// The reason that an HSM rejected an operation.
+/// Why an HSM rejected an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HsmError {
     /// The password is wrong or the user is locked out (`docs/reference/errors.md` §2 and 4).
     LoginFailure,
     /// No user has the given name and type.
     NoSuchUser,
-    /// The operation requires a login, and the session doesn't have one.
+    /// The operation requires a login, but no user is logged in to the session.
     NotLoggedIn,
     /// The logged-in user isn't allowed to perform the operation.
     NotPermitted,
@@ -31,7 +31,8 @@ pub enum HsmError {
     NotEncrypted,
     /// The session isn't open, or the connection to the HSM was lost.
     SessionLost,
-    /// Older firmware's error for a missing or uninitialized user (`docs/reference/errors.md` §2).
+    /// The user is missing or uninitialized, as reported by older firmware
+    /// (`docs/reference/errors.md` §2).
     UserNotInitialized,
     /// No key has the given handle (`docs/reference/errors.md` §2).
     BadObjectHandle,
@@ -40,10 +41,10 @@ pub enum HsmError {
     PolicyViolation,
     /// The key belongs to another user (`docs/reference/errors.md` §2).
     KeyAccessDenied,
-    /// This type of user can't log in with this tool (`docs/reference/errors.md` §2).
+    /// The user's type isn't allowed to log in with the current tool
+    /// (`docs/reference/errors.md` §2).
     UserTypeDenied,
-    /// The operation doesn't have the quorum approval that it requires
-    /// (`docs/reference/errors.md` §1.3 and 1.4).
+    /// The operation lacks the required quorum approval (`docs/reference/errors.md` §1.3 and 1.4).
     QuorumMissing,
     /// The user type isn't recognized (`docs/reference/errors.md` §1.8).
     BadUserType,
@@ -55,9 +56,9 @@ pub enum HsmError {
     BadAttribute,
     /// The key attribute can't be changed, or can't be changed to this value.
     AttributeReadOnly,
-    /// The HSM already has a key with this handle, or already has this trust anchor.
+    /// The key handle or trust anchor being added already exists on the HSM.
     ObjectExists,
-    /// A user or key is being copied from an unrelated cluster, so this HSM can't decrypt it.
+    /// The HSM can't decrypt a copied user or key because it came from an unrelated cluster.
     ForeignMaskedObject,
     /// The HSM doesn't have the requested certificate or trust anchor.
     NoCertificate,

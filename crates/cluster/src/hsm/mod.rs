@@ -114,7 +114,7 @@ pub struct Policy {
     /// How many consecutive failed logins are allowed. One more locks the user out
     /// (`docs/reference/cmu.md` §7.5). The limit is 5, or 20 in clusters from before February 2018.
     pub login_failures_max: u32,
-    /// Determines the HSM's key capacity and the algorithms and features that it supports.
+    /// The hardware type and FIPS mode, which determine key capacity, algorithms, and features.
     #[serde(rename = "kind", default, skip_serializing_if = "saved::is_default")]
     pub hsm_type: HsmType,
 }
@@ -157,7 +157,8 @@ impl Default for Policy {
 pub struct Hsm {
     id: String,
     policy: Policy,
-    /// Sorted by ID. Undo snapshots share the list and its users, which are copied on write.
+    /// The users, sorted by ID. The list and each user are shared copy-on-write with undo
+    /// snapshots.
     users: Rc<Vec<Rc<User>>>,
     sessions: Vec<Session>,
     next_session: u32,
@@ -169,8 +170,8 @@ pub struct Hsm {
     last_user: u32,
     #[serde(default)]
     card: Card,
-    /// Whether the HSM has no owner yet. If so, it has only the manufacturer's certificates and
-    /// doesn't trust any owner certificate.
+    /// Whether the HSM is still unowned. An unowned HSM has only the manufacturer's certificates
+    /// and doesn't trust any owner certificate.
     #[serde(default)]
     unclaimed: bool,
     /// The SHA-256 digest of the owner's DER certificate, or `None` for the built-in one.
@@ -182,10 +183,10 @@ pub struct Hsm {
     m_values: MValues,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     tokens: Vec<Token>,
-    /// The ID of the most recently issued token.
+    /// The ID of the most recently issued quorum token.
     #[serde(default)]
     last_token: u32,
-    /// Sorted by handle. Undo snapshots and other HSMs share the keys, which are copied on write.
+    /// The keys, sorted by handle. They're shared copy-on-write with undo snapshots and other HSMs.
     #[serde(default, skip_serializing_if = "KeyList::is_empty")]
     keys: KeyList,
     /// The highest key handle ever used, including by keys that have been deleted.
@@ -213,7 +214,7 @@ const NAME_MAX: usize = 31;
 /// (`docs/reference/hsm-model.md` §5).
 const FIRST_SESSION: u32 = 0x0201_0003;
 
-/// The session handle in the audit events for initializing or restoring an HSM
+/// The session handle recorded in an HSM's initialization and restore audit events
 /// (`docs/reference/hsm-model.md` §10.5).
 const SETUP_SESSION: SessionHandle = SessionHandle(0x0100_4001);
 
@@ -291,7 +292,7 @@ impl Hsm {
         self
     }
 
-    /// Adds `count` crypto users with the same password. Each is named for its ID, as in `user_3`.
+    /// Adds `count` crypto users with the same password. Each is named after its ID, like `user_3`.
     #[must_use]
     pub fn with_crypto_users(mut self, count: u32, password: &Secret) -> Self {
         let first_id = self.users.last().map_or(1, |user| user.id() + 1);
@@ -308,8 +309,8 @@ impl Hsm {
         &self.id
     }
 
-    /// Estimates how many bytes of this HSM's memory aren't shared with `other`, an earlier or
-    /// later snapshot of the same HSM.
+    /// Estimates this HSM's memory use in bytes, excluding anything shared with `other` (an earlier
+    /// or later snapshot of the same HSM).
     pub fn unshared_bytes(&self, other: &Self) -> usize {
         let users = if Rc::ptr_eq(&self.users, &other.users) {
             0
@@ -356,8 +357,8 @@ impl Hsm {
         self.user_by_id(self.session(handle)?.user?)
     }
 
-    /// Returns the logged-in user of each session, oldest session first. Sessions with no login are
-    /// skipped.
+    /// Returns each session's logged-in user, oldest session first. Skips sessions where no one is
+    /// logged in.
     pub fn logged_in_users(&self) -> impl Iterator<Item = &User> {
         self.sessions().filter_map(|(_, user)| user)
     }
@@ -392,7 +393,7 @@ impl Hsm {
         &self.log
     }
 
-    /// Returns the client of each open session. A client with several sessions is repeated.
+    /// Returns the client that owns each open session. A client appears once per session.
     pub fn clients(&self) -> impl Iterator<Item = Client> {
         self.sessions.iter().map(|session| session.client)
     }

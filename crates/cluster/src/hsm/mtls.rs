@@ -1,7 +1,8 @@
 //! Mutual TLS, which lets an HSM require client certificates from CAs that it trusts
 //! (`docs/reference/cloudhsm-cli-keys.md` §6).
 //!
-//! No audit events have been published for these operations, so they aren't logged.
+//! The simulator doesn't log these operations, because there are no published examples of their
+//! audit events.
 
 use std::rc::Rc;
 
@@ -9,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Hsm, HsmError, HsmType, Service, SessionHandle};
 
-/// The numbers that can identify a trust anchor. An HSM can have at most two trust anchors.
+/// The valid trust anchor reference numbers. An HSM can have at most two trust anchors.
 const REFERENCES: [u32; 2] = [1, 2];
 
 /// A CA certificate that an HSM trusts to issue client certificates.

@@ -11,7 +11,7 @@ use crate::{hsm::Proof, secret::Secret};
 pub enum Operation<'a> {
     /// Logs a user in, replacing any current login on the session (`docs/reference/cmu.md` §8).
     Login {
-        /// The type to log in as. CO and PCO are interchangeable.
+        /// The user type to log in as. CO and PCO are interchangeable.
         user_type: UserType,
         /// The user name, which is case-insensitive.
         name: &'a str,
@@ -37,15 +37,15 @@ pub enum Operation<'a> {
     },
     /// Creates a user (`docs/reference/cmu.md` §9.10).
     CreateUser {
-        /// Must be CO, PCO, or CU. A PCO is created as a CO.
+        /// The new user's type, which must be CO, PCO, or CU. PCO is treated as CO.
         user_type: UserType,
         /// The new user's name, which must satisfy
         /// [`is_valid_user_name`](super::is_valid_user_name).
         name: &'a str,
         /// The initial password, which must be 7 to 32 printable characters.
         password: &'a Secret,
-        /// A signature over the session's challenge. If present, its key is registered for the new
-        /// user's two-factor authentication.
+        /// A signature over the session's challenge. If present, the signer's public key is
+        /// registered as the new user's two-factor key.
         second_factor: Option<&'a Proof>,
     },
     /// Deletes a user who isn't logged in and doesn't own any keys.
@@ -70,14 +70,15 @@ pub enum Operation<'a> {
     Challenge,
     /// Registers a user's public key for quorum approvals (`docs/reference/cmu.md` §9.23).
     RegisterQuorumKey {
-        /// Must match the logged-in user's type.
+        /// The registering user's type, which must match the logged-in user's.
         user_type: UserType,
-        /// Must match the logged-in user's name, since users can only register their own keys.
+        /// The registering user's name. It must be the logged-in user, because users can only
+        /// register their own keys.
         name: &'a str,
         /// The key to register, with its signature over the registration token.
         proof: &'a Proof,
     },
-    /// Sets the number of approvals that a service requires.
+    /// Sets the number of approvals (the M value) that a quorum service requires.
     SetMValue {
         /// The service to protect, which must be one that the HSM supports.
         service: Service,
@@ -91,8 +92,8 @@ pub enum Operation<'a> {
     },
     /// Submits approvals for one of this session's tokens.
     ApproveToken {
-        /// The token's binary record from each HSM, concatenated. Each approver signs the digest of
-        /// these bytes.
+        /// The token's binary records (one per HSM), concatenated. Each approver signs the digest
+        /// of these bytes.
         records: &'a [u8],
         /// One signature from each approver.
         approvals: &'a [Approval],
@@ -111,7 +112,7 @@ pub enum Operation<'a> {
 
 impl Operation<'_> {
     /// Returns `true` if the operation only sets up or closes the session. These operations don't
-    /// require encryption, and injected faults that reject upcoming operations skip them.
+    /// require encryption. They're also exempt from injected faults that reject operations.
     pub fn is_session_control(&self) -> bool {
         matches!(
             self,
@@ -123,7 +124,7 @@ impl Operation<'_> {
     }
 }
 
-/// The reason that a session was closed (`docs/reference/README.md`, "Words and checks").
+/// Why a session was closed (`docs/reference/README.md`, "Words and checks").
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CloseReason {
     /// The tool closed the session normally.
@@ -138,7 +139,7 @@ pub enum CloseReason {
 /// [`AuditResponse`](super::AuditResponse) instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// The operation has no data to return.
+    /// The operation succeeded and has no data to return.
     Done,
     /// An extracted user, which only HSMs in the same cluster can unwrap.
     MaskedUser(MaskedUser),
@@ -146,7 +147,7 @@ pub enum Reply {
     MaskedKey(MaskedKey),
     /// A newly issued quorum token, which has no approvals yet.
     Token(Token),
-    /// A two-factor challenge record. The client signs its SHA-256 digest.
+    /// A two-factor authentication challenge. The client signs the SHA-256 digest of these bytes.
     Challenge(Vec<u8>),
 }
 

@@ -1,5 +1,5 @@
-//! Key attributes, in a form that all the tools share. For the names and numbers that Client SDK 3
-//! gives them, see [`crate::key_text`].
+//! A tool-independent representation of key attributes. For their Client SDK 3 names and numbers,
+//! see [`crate::key_text`].
 
 use dojo_base::{bytes::Bytes, crypto::keys::Algorithm};
 use serde::{Deserialize, Serialize};
@@ -41,8 +41,8 @@ pub enum Flag {
     Modifiable,
     /// The key's owner can delete it.
     Destroyable,
-    /// An officer has approved the key for wrapping [`WrapWithTrusted`](Self::WrapWithTrusted)
-    /// keys.
+    /// An officer has marked the key as trusted, so it can wrap keys that have
+    /// [`WrapWithTrusted`](Self::WrapWithTrusted) set.
     Trusted,
     /// This key can only be wrapped by a [`Trusted`](Self::Trusted) key.
     WrapWithTrusted,
@@ -90,7 +90,7 @@ impl Flags {
 pub enum Attribute {
     /// One of the Boolean attributes in [`Key::flags`].
     Flag(Flag),
-    /// Whether the key is a token key rather than a session key.
+    /// Whether the key is a persistent token key rather than a temporary session key.
     Token,
     /// Whether the key is secret, public, or private.
     Class,
@@ -102,11 +102,11 @@ pub enum Attribute {
     Id,
     /// The key check value (KCV), a three-byte fingerprint of the key.
     CheckValue,
-    /// The key's length in bytes, as returned by `Key::reported_length`.
+    /// The key's length in bytes. For a public or private key, this isn't the nominal key size.
     Length,
     /// An RSA key's modulus, as big-endian bytes.
     Modulus,
-    /// The size of an RSA key's modulus, such as 2048.
+    /// An RSA key's modulus size in bits, such as 2048.
     ModulusBits,
     /// An RSA key's public exponent.
     Exponent,
@@ -125,11 +125,11 @@ pub enum AttributeValue<'a> {
     Bool(bool),
     /// A size, such as the key length or modulus size.
     Number(usize),
-    /// The value of [`Attribute::Label`].
+    /// A string value, used only for [`Attribute::Label`].
     Text(&'a str),
     /// Binary data, such as an ID, check value, or modulus.
     Bytes(&'a [u8]),
-    /// The value of [`Attribute::Class`].
+    /// The key's class (secret, public, or private), returned for [`Attribute::Class`].
     Class(Class),
     /// The key's algorithm, which provides its key type, curve, or parameter set.
     Algorithm(Algorithm),
@@ -142,7 +142,7 @@ pub enum Change {
     Flag(Flag, bool),
     /// Replaces the label, which is limited to [`LABEL_MAX`](super::LABEL_MAX) bytes.
     Label(String),
-    /// Replaces the ID. Only `hsm2m.medium` allows this.
+    /// Replaces the key's ID attribute. Only the `hsm2m.medium` HSM type allows this.
     Id(Bytes),
     /// Converts a session key to a token key.
     Persist,

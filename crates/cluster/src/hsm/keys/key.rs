@@ -26,8 +26,8 @@ pub enum Class {
 }
 
 impl Class {
-    /// Returns `false` for the two unsupported combinations: unwrapping with a public key and
-    /// wrapping with a private key.
+    /// Returns `true` if this class supports `flag`. The only unsupported combinations are `Unwrap`
+    /// on a public key and `Wrap` on a private key.
     pub fn supports(self, flag: Flag) -> bool {
         !matches!(
             (self, flag),
@@ -51,9 +51,9 @@ pub enum Lifetime {
 /// (`docs/reference/cloudhsm-cli-keys.md` §3.4). A value below 2 means that none are required.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyQuorum {
-    /// The approvals required to wrap, unwrap, share, or modify the key.
+    /// The number of approvals required to wrap, unwrap, share, or modify the key.
     pub management: u32,
-    /// The approvals required to sign with the key.
+    /// The number of approvals required to sign with the key.
     pub usage: u32,
 }
 
@@ -63,7 +63,7 @@ pub struct KeyQuorum {
 /// keeps the key identical on every HSM in a cluster, so they can all share one copy in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Key {
-    /// The number that identifies the key, which is the same on every HSM in the cluster.
+    /// The key's numeric identifier. It's the same on every HSM in the cluster.
     pub handle: u32,
     /// Whether this is a secret, public, or private key.
     pub class: Class,
@@ -79,10 +79,10 @@ pub struct Key {
     /// The names of the crypto users that the key is shared with, in the order they were added.
     #[serde(rename = "shared", default, skip_serializing_if = "Vec::is_empty")]
     pub shared_with: Vec<String>,
-    /// How many of the key's users must approve using or managing it.
+    /// The number of approvals required to use or manage the key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub quorum: KeyQuorum,
-    /// Whether this is a token key or a session key.
+    /// Whether this is a persistent token key or a temporary session key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub lifetime: Lifetime,
     /// The simulated creation time, which determines when the key is automatically copied to HSMs
@@ -179,7 +179,7 @@ impl Key {
                 || self.is_shared_with(user.name()))
     }
 
-    /// Returns the length in bytes that the tools report.
+    /// Returns the key's length in bytes, as the HSM tools report it.
     ///
     /// For a public or private key, this differs from the nominal key size. For example, an RSA
     /// public key reports twice its modulus length (`docs/reference/cloudhsm-cli-keys.md` §9).

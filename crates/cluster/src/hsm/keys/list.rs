@@ -29,7 +29,7 @@ pub struct KeyCounts {
 }
 
 impl KeyCounts {
-    /// Computes the total and session key counts for a parsed list.
+    /// Counts the keys in `keys`, and how many of them are session keys.
     pub fn of(keys: &[Rc<Key>]) -> Self {
         Self {
             total: keys.len(),
@@ -47,7 +47,7 @@ impl KeyList {
         }
     }
 
-    /// Returns the underlying lazy value without parsing it.
+    /// Returns the keys in their `Lazy` wrapper, without parsing them.
     pub fn contents(&self) -> &Lazy<Vec<Rc<Key>>> {
         &self.keys
     }

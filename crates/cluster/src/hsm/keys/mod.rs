@@ -50,7 +50,7 @@ impl Hsm {
         self.keys.as_slice()
     }
 
-    /// Returns the keys as a list that can be counted and compared without parsing it.
+    /// Returns the key list, which can be counted and compared without being parsed.
     pub fn key_list(&self) -> &KeyList {
         &self.keys
     }
@@ -68,7 +68,7 @@ impl Hsm {
     /// Returns the keys that the logged-in user can list. A session key is visible only in the
     /// session that created it.
     ///
-    /// An officer sees everyone's keys, and a crypto user sees only the ones that it can use.
+    /// An officer sees everyone's keys. A crypto user sees only the keys they can use.
     ///
     /// # Errors
     /// Returns an error if no one is logged in.
@@ -126,7 +126,7 @@ impl Hsm {
         }
     }
 
-    /// Returns the user ID of the key's owner on this HSM, or 0 if that user doesn't exist here.
+    /// Returns the user ID of `key`'s owner, or 0 if the owner doesn't exist on this HSM.
     pub fn owner_id(&self, key: &Key) -> u32 {
         self.user(UserType::Cu, &key.owner).map_or(0, User::id)
     }
@@ -236,7 +236,7 @@ impl Hsm {
         }
     }
 
-    /// Returns the index of the key with `handle`, or `Err` with the index to insert it at.
+    /// Returns the index of the key with `handle`, or `Err` with the insertion point.
     fn key_index(&self, handle: u32) -> Result<usize, usize> {
         self.keys().binary_search_by_key(&handle, |key| key.handle)
     }

@@ -8,9 +8,9 @@ use crate::hsm::Service;
 /// An operation on keys. Each `u32` is a key handle.
 #[derive(Clone, Copy, Debug)]
 pub enum KeyOperation<'a> {
-    /// Stores either one new key or a new key pair, with the public key first.
+    /// Stores a new key or key pair. For a pair, the public key comes first.
     Create(&'a [Key], Source),
-    /// Exports a token key as a masked object (an encrypted copy that a related HSM can import).
+    /// Exports a token key as a masked object (a copy encrypted for transfer to another HSM).
     Extract(u32),
     /// Imports a key that was extracted from another HSM.
     Insert(&'a MaskedKey),
@@ -34,17 +34,17 @@ pub enum KeyOperation<'a> {
     /// Authorizes using a key to sign ([`Flag::Sign`]) or verify ([`Flag::Verify`]). This isn't
     /// recorded in the audit log.
     Use(u32, Flag),
-    /// Authorizes exporting one key encrypted under another.
+    /// Authorizes wrapping a key, which encrypts it with another key for export.
     Wrap {
-        /// The key to export, which must be extractable.
+        /// The handle of the key to export. The key must be extractable.
         payload: u32,
-        /// The key that encrypts the payload.
+        /// The handle of the key used to encrypt `payload`.
         wrapping_key: u32,
     },
     /// Requests a quorum token for using or managing a key.
     GetToken(u32, Service),
-    /// Discards this HSM's approved quorum token for a key after another HSM has performed the
-    /// operation, so that the approval can't be used twice. This isn't recorded in the audit log.
+    /// Discards this HSM's approved quorum token for a key. It's sent after another HSM performs
+    /// the operation, so that the approval can't be reused. It isn't recorded in the audit log.
     SpendToken(u32, Service),
 }
 
@@ -53,7 +53,7 @@ pub enum KeyOperation<'a> {
 pub enum Source {
     /// The key was generated on the HSM.
     Generated,
-    /// The key is a public key that was imported from a file.
+    /// A public key imported from a file.
     Imported,
     /// The key was unwrapped using the key with this handle.
     Unwrapped(u32),

@@ -117,8 +117,7 @@ impl Hsm {
         Ok(Reply::Done)
     }
 
-    /// Returns a copy of a new key with the fields that the HSM sets filled in, such as the owner
-    /// and creation time.
+    /// Copies a new key and fills in the HSM-assigned fields, such as the owner and creation time.
     fn finalize_key(
         &self,
         key: &Key,

@@ -263,8 +263,8 @@ impl Hsm {
         };
         require(key.shared_with.len() <= max_shares, HsmError::InvalidInput)?;
 
-        // A larger quorum could never be met, because only the owner and the users that the key is
-        // shared with can approve.
+        // The quorum can't exceed the number of possible approvers: the owner plus everyone the key
+        // is shared with.
         let approvals = key.quorum.management.max(key.quorum.usage) as usize;
         require(
             approvals <= key.shared_with.len() + 1,
