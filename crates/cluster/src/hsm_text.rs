@@ -225,8 +225,8 @@ mod tests {
 
     #[test]
     fn raw_record_matches_published_sample() {
-        // The sample is from `docs/reference/hsm-model.md` §10.2. The session handle and date have
-        // been changed to the simulator's, whose clock starts after the sample's date.
+        // The sample is from `docs/reference/hsm-model.md` §10.2. Its session handle and date were
+        // changed to match the simulator, whose clock starts after the original date.
         let expected = "Time: 05/12/23 14:02:11.326973, usecs:1683900131326973\n\
                         Sequence No\t\t: 0xd\n\
                         Reboot counter\t\t: 0xd\n\

@@ -24,7 +24,7 @@ messages! {
     /// CMU's error when a line's first word doesn't match any command
     /// (`docs/reference/errors.md` §4, unknown-command).
     UNKNOWN_COMMAND = "Invalid command: {word}\nType 'help' for the list of commands";
-    /// CMU's error when an abbreviation matches several commands, which are then listed one per
+    /// CMU's error when an abbreviation matches several commands. The matches follow it, one per
     /// line (`docs/reference/errors.md` §4, ambiguous-command).
     AMBIGUOUS_COMMAND = "Ambiguous command: {word}";
     /// CMU's error when a command has the wrong number or kind of arguments
@@ -36,7 +36,7 @@ messages! {
     /// CMU's error for `getCert`, `syncKey`, or `syncUser` in global mode
     /// (`docs/reference/errors.md` §4, server-mode-only).
     SERVER_MODE_ONLY = "{cmd} is available in server mode only";
-    /// Printed when CMU's `server` command selects a server without end-to-end encryption
+    /// Printed when CMU's `server` command switches to a server that has end-to-end encryption off
     /// (`docs/reference/errors.md` §4, server-mode-plain).
     SERVER_MODE_PLAIN = "Server is in 'Unencrypted' mode...";
     /// The error when `getCert` requests a certificate that the HSM doesn't have
@@ -48,7 +48,7 @@ messages! {
     /// The last line that `syncUser` prints if the destination already has the user
     /// (`docs/reference/errors.md` §4, user-exists-on-destination).
     NOT_SYNCED = "syncUser failed";
-    /// The login state that CMU's `info` command shows before a login
+    /// The login state that CMU's `info` command shows when no one is logged in
     /// (`docs/reference/cmu.md` §9.2).
     NOT_LOGGED_IN_STATE = "Not logged in";
     /// The state that CMU's `info` command shows after a server's connection is lost
@@ -186,9 +186,9 @@ messages! {
     HELP_ARG_SERVER = "server ID: number of the server in the configuration, from 0";
     /// CMU's help for the literal `server` argument of `info` (`docs/reference/cmu.md` §9.1).
     HELP_ARG_INFO = "server: the word server";
-    /// CMU's help for the type of a new user (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for the argument that sets a new user's type (`docs/reference/cmu.md` §9.1).
     HELP_ARG_NEW_TYPE = "user-type: CO/CU";
-    /// CMU's help for the name of a new user (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for the argument that names a new user (`docs/reference/cmu.md` §9.1).
     HELP_ARG_NEW_NAME = "user-name: letters, digits and underscores, at most 31";
     /// CMU's help for a user ID argument (`docs/reference/cmu.md` §9.1).
     HELP_ARG_USER_ID = "user ID: id of the user on this server, see listUsers";
@@ -212,7 +212,7 @@ messages! {
     /// CMU's help for the two-factor authentication file (`docs/reference/cmu.md` §9.1).
     HELP_ARG_2FA = "-2fa: path of the authentication data file, for a CO with two-factor \
         authentication";
-    /// The description of `help` in CMU's help. The wording comes from a similar HSM tool
+    /// The description of CMU's `help` command. The wording comes from a similar HSM tool
     /// (`docs/reference/cmu.md` §9.1).
     HELP_HELP = "Lists all commands or syntax for specific command.";
     /// The description of `info` in CMU's help (`docs/reference/cmu.md` §9.1).
@@ -268,7 +268,7 @@ messages! {
         signatures";
     /// CMU's help for a quorum token ID (`docs/reference/cmu.md` §9.1).
     HELP_ARG_TOKEN_ID = "token id: id of the token, see listTokens";
-    /// CMU's help for the quorum minimum in `setMValue` (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for the approval count (M) in `setMValue` (`docs/reference/cmu.md` §9.1).
     HELP_ARG_M = "m: number of approvals, 2 to 8";
     /// The description of `registerQuorumPubKey` in CMU's help (`docs/reference/cmu.md` §9.1).
     HELP_REGISTER = "Registers your public key for quorum approval.";
@@ -290,7 +290,7 @@ messages! {
     HELP_ARG_ATTRIBUTE = "attribute id: number of the attribute, see listAttributes";
     /// CMU's help for an optional output file (`docs/reference/cmu.md` §9.1).
     HELP_ARG_OUTPUT = "file: file to write in place of the screen";
-    /// CMU's help for the `findAllKeys` argument that turns on the key hash
+    /// CMU's help for the `findAllKeys` argument that requests a hash of each HSM's keys
     /// (`docs/reference/cmu.md` §9.1).
     HELP_ARG_HASH = "key hash: 1 also shows the hash over all keys of each HSM";
     /// CMU's help for the new value in `setAttribute` (`docs/reference/cmu.md` §9.1).
@@ -371,8 +371,8 @@ messages! {
     /// CloudHSM CLI's error for trying to share a key with an admin instead of a crypto user
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_SHARE_WITH_ADMIN = "Keys can only be shared with crypto users";
-    /// CloudHSM CLI's error when `key generate-file` can't write this kind of key in the chosen
-    /// encoding (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
+    /// CloudHSM CLI's error when the encoding passed to `key generate-file` doesn't support the
+    /// selected key (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_WRONG_ENCODING = "The encoding does not support the selected key";
     /// CloudHSM CLI's error for ECDSA with a hash function that's too weak
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
@@ -471,15 +471,15 @@ messages! {
     /// The CloudHSM API's error for a trust anchor that's weak, expired, or not a CA certificate
     /// (`docs/reference/lifecycle.md` §10.3).
     API_TRUST_ANCHOR = "The trust anchor provided is not valid.";
-    /// The CloudHSM API's error when the signed certificate is for a different key than the CSR
+    /// The CloudHSM API's error when the signed certificate's public key doesn't match the CSR
     /// (`docs/reference/lifecycle.md` §10.3).
     API_KEY_MISMATCH = "The signed certificate does not match the cluster's certificate signing \
         request.";
     /// The CloudHSM API's error when the certificate was signed by a CA other than the trust anchor
     /// (`docs/reference/lifecycle.md` §10.3).
     API_ISSUER_MISMATCH = "The signed certificate was not issued by the trust anchor provided.";
-    /// The CloudHSM API's error for `create-hsm` in an Availability Zone that the cluster doesn't
-    /// use (`docs/reference/lifecycle.md` §10.3).
+    /// The CloudHSM API's error for `create-hsm` in an Availability Zone where the cluster has no
+    /// subnet (`docs/reference/lifecycle.md` §10.3).
     API_NO_SUBNET = "Cluster {id} has no subnet in the Availability Zone {zone}.";
     /// The CloudHSM API's error for two subnets in the same Availability Zone
     /// (`docs/reference/lifecycle.md` §10.3).
@@ -510,13 +510,13 @@ messages! {
     API_NO_CHANGE = "The request does not contain a modification.";
     /// The CloudHSM API's error for an unknown filter name (`docs/reference/lifecycle.md` §10.3).
     API_FILTER = "There is no filter with the name {name}.";
-    /// The CloudHSM API's error for copying a backup to its own Region or to an unknown one
+    /// The CloudHSM API's error when a backup copy targets the source Region or an unknown Region
     /// (`docs/reference/lifecycle.md` §10.3).
     API_REGION = "A backup cannot be copied to the Region {region}.";
     /// The CloudHSM API's error for a resource policy with no statements
     /// (`docs/reference/lifecycle.md` §10.3).
     API_POLICY = "The resource policy provided is not valid.";
-    /// The validation error for a value that isn't in the API model's enumeration
+    /// The validation error when a parameter isn't one of its allowed enum values
     /// (`docs/reference/lifecycle.md` §10.3).
     API_ENUM = "Member must satisfy enum value set: [{set}]";
     /// The validation error for a string that's too long (`docs/reference/lifecycle.md` §10.3).
@@ -554,7 +554,7 @@ messages! {
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_NOT_RELATED = "The cluster certificate of {id} differs from the certificate of the \
         original cluster.";
-    /// The KMS error for a type of key that custom key stores don't support
+    /// The KMS error for a key type that custom key stores don't support
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_KEY_TYPE = "A custom key store supports only single-Region symmetric encryption keys.";
     /// The KMS error when a request repeats a tag key
@@ -574,7 +574,7 @@ messages! {
     /// The KMS error for a deletion waiting period that's out of range
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_WAITING_PERIOD = "PendingWindowInDays must be between 7 and 30.";
-    /// EC2's error for an unknown resource ID. A public source confirms it only for subnets
+    /// EC2's error for an unknown resource ID. The wording is confirmed only for subnets
     /// (`docs/reference/lifecycle.md` §10.3).
     EC2_MISSING = "The {what} '{id}' does not exist";
     /// EC2's error for an invalid parameter value (`docs/reference/lifecycle.md` §10.3).
@@ -609,63 +609,63 @@ pub const INVALID_INPUT_CODE: u16 = 0xd3;
 /// message but not its code (`docs/reference/errors.md` §2).
 pub const USER_EXISTS_CODE: u16 = 0xd4;
 
-/// The response code that the audit log records for [`TOO_MANY_USERS`].
+/// The audit response code for the [`TOO_MANY_USERS`] error.
 pub const TOO_MANY_USERS_CODE: u16 = 0xd5;
 
 /// The audit response code for a missing quorum approval. A public source confirms the message but
 /// not its code (`docs/reference/errors.md` §2).
 pub const QUORUM_MISSING_CODE: u16 = 0xd6;
 
-/// The response code that the audit log records for [`USER_OWNS_KEYS`].
+/// The audit response code for the [`USER_OWNS_KEYS`] error.
 pub const USER_OWNS_KEYS_CODE: u16 = 0xd7;
 
-/// The response code that the audit log records for [`BAD_AUTHENTICATION_DATA`].
+/// The audit response code for the [`BAD_AUTHENTICATION_DATA`] error.
 pub const BAD_AUTHENTICATION_DATA_CODE: u16 = 0xd8;
 
-/// The response code that the audit log records for [`BAD_ATTRIBUTE`].
+/// The audit response code for the [`BAD_ATTRIBUTE`] error.
 pub const BAD_ATTRIBUTE_CODE: u16 = 0xd9;
 
-/// The response code that the audit log records for [`ATTRIBUTE_READ_ONLY`].
+/// The audit response code for the [`ATTRIBUTE_READ_ONLY`] error.
 pub const ATTRIBUTE_READ_ONLY_CODE: u16 = 0xda;
 
-/// The response code that the audit log records for [`OBJECT_EXISTS`].
+/// The audit response code for the [`OBJECT_EXISTS`] error.
 pub const OBJECT_EXISTS_CODE: u16 = 0xdc;
 
-/// The response code that the audit log records for [`FOREIGN_MASKED_OBJECT`].
+/// The audit response code for the [`FOREIGN_MASKED_OBJECT`] error.
 pub const FOREIGN_MASKED_OBJECT_CODE: u16 = 0xdd;
 
-/// The response code that the audit log records for [`NO_CERTIFICATE`].
+/// The audit response code for the [`NO_CERTIFICATE`] error.
 pub const NO_CERTIFICATE_CODE: u16 = 0xde;
 
-/// The response code that the audit log records for [`BAD_SIGNATURE`].
+/// The audit response code for the [`BAD_SIGNATURE`] error.
 pub const BAD_SIGNATURE_CODE: u16 = 0xdf;
 
-/// The response code that the audit log records for [`BAD_PUBLIC_KEY`].
+/// The audit response code for the [`BAD_PUBLIC_KEY`] error.
 pub const BAD_PUBLIC_KEY_CODE: u16 = 0xe0;
 
-/// The response code that the audit log records for [`TWO_FACTOR_ENABLED`].
+/// The audit response code for the [`TWO_FACTOR_ENABLED`] error.
 pub const TWO_FACTOR_ENABLED_CODE: u16 = 0xe1;
 
-/// The response code that the audit log records for [`BAD_SERVICE`].
+/// The audit response code for the [`BAD_SERVICE`] error.
 pub const BAD_SERVICE_CODE: u16 = 0xe2;
 
-/// The response code that the audit log records for [`QUORUM_NOT_ENABLED`].
+/// The audit response code for the [`QUORUM_NOT_ENABLED`] error.
 pub const QUORUM_NOT_ENABLED_CODE: u16 = 0xe3;
 
-/// The response code that the audit log records for [`TOO_MANY_TOKENS`].
+/// The audit response code for the [`TOO_MANY_TOKENS`] error.
 pub const TOO_MANY_TOKENS_CODE: u16 = 0xe4;
 
-/// The response code that the audit log records for [`NO_SUCH_TOKEN`].
+/// The audit response code for the [`NO_SUCH_TOKEN`] error.
 pub const NO_SUCH_TOKEN_CODE: u16 = 0xe5;
 
-/// The response code that the audit log records for [`TOO_MANY_KEYS`].
+/// The audit response code for the [`TOO_MANY_KEYS`] error.
 pub const TOO_MANY_KEYS_CODE: u16 = 0xe6;
 
-/// The response code that the audit log records for [`KEY_USE_DENIED`].
+/// The audit response code for the [`KEY_USE_DENIED`] error.
 pub const KEY_USE_DENIED_CODE: u16 = 0xe7;
 
-/// The first of several consecutive made-up codes, which KMU prints for errors whose real code
-/// hasn't been published (`docs/reference/kmu.md` §8).
+/// The first in a range of made-up error codes. KMU prints these for errors whose real code hasn't
+/// been published (`docs/reference/kmu.md` §8).
 pub const KMU_FIRST_CODE: u32 = 0xf0;
 
 /// The code that KMU prints after the client daemon has stopped (`docs/reference/kmu.md` §3).

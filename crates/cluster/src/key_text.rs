@@ -11,8 +11,8 @@ use crate::hsm::{Attribute, AttributeValue, Class, Flag, Hsm, Key};
 /// The attribute number that requests every attribute at once (`OBJ_ATTR_ALL`).
 pub const ALL_ATTRIBUTES: u32 = 512;
 
-/// The attributes in `listAttributes` order. Each row has the name without its `OBJ_ATTR_` prefix,
-/// the number, and the matching [`Attribute`] if it's simulated.
+/// The attributes in `listAttributes` order, as `(name, number, attribute)`. Names omit the
+/// `OBJ_ATTR_` prefix, and the [`Attribute`] is `None` if it isn't simulated.
 const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
     ("CLASS", 0, Some(Attribute::Class)),
     ("TOKEN", 1, Some(Attribute::Token)),
@@ -107,8 +107,8 @@ pub const fn type_number(algorithm: Algorithm) -> u32 {
 /// Returns the name and formatted value of each attribute in `numbers`, skipping any that `key`
 /// doesn't have.
 ///
-/// Booleans, classes, and key types are printed with eight hex digits when one attribute is
-/// requested, and with two when several are.
+/// Booleans, classes, and key types use eight hex digits if `numbers` has a single entry, and two
+/// otherwise.
 pub fn attribute_values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
     // The width includes the `0x` prefix.
     let width = if numbers.len() > 1 { 4 } else { 10 };

@@ -1,6 +1,6 @@
 //! Applies operations to an HSM and writes their audit events.
 //!
-//! [`Hsm::perform`] is the entry point, and the authorization checks that it runs are in `rules`.
+//! [`Hsm::perform`] is the entry point. Its authorization checks are in the `rules` module.
 //! As on a real HSM, a rejected operation affects only the failure counters and the audit log.
 
 use dojo_base::clock::LabTime;
@@ -153,7 +153,7 @@ impl Hsm {
             .map(|(name, _)| name)
     }
 
-    /// Describes an operation for the audit log, or returns `None` if `perform` shouldn't log it.
+    /// Returns the subject of the operation's audit event, or `None` if `perform` shouldn't log it.
     fn audit_subject(&self, handle: SessionHandle, operation: &Operation) -> Option<AuditSubject> {
         let as_entered = |user_type: UserType, name: &str| Some((name.to_owned(), user_type));
         let as_stored = |user_type: UserType, name: &str| match self.user(user_type, name) {
@@ -375,8 +375,7 @@ fn created_type(user_type: UserType) -> UserType {
     }
 }
 
-/// Returns the opcode that's logged when this type of user is created
-/// (`docs/reference/cmu.md` §9.10).
+/// Returns the audit opcode for creating a user of this type (`docs/reference/cmu.md` §9.10).
 const fn create_opcode(user_type: UserType) -> Opcode {
     match user_type {
         UserType::Cu => Opcode::CreateUser,

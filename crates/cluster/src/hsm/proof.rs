@@ -19,11 +19,10 @@ const KEY_BITS: u32 = 2_048;
 
 /// The result of verifying a signature against a particular key and digest.
 ///
-/// The HSM accepts a proof only if the verdict is valid and the key and digest are the ones that it
-/// expects.
+/// The HSM accepts a proof only if it has a `Valid` verdict for the expected key and digest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proof {
-    /// The public key that the signature was checked against, exactly as it appears in its file.
+    /// The public key used to verify the signature, exactly as it appears in the key file.
     pub key: String,
     /// The SHA-256 digest that the signature is supposed to cover.
     pub digest: Bytes,

@@ -21,7 +21,7 @@ pub const TOKEN_LIFETIME_SECONDS: u64 = 600;
 /// (`docs/reference/cloudhsm-cli.md` §8.2).
 pub const RECORD_LENGTH: usize = 80;
 
-/// The smallest M value that turns quorum authentication on.
+/// The smallest M value (number of required approvals) that enables quorum authentication.
 const QUORUM_MIN: u32 = 2;
 
 /// The valid range for a service's M value (the number of approvals it requires).
@@ -31,15 +31,15 @@ const M_VALUES: std::ops::RangeInclusive<u32> = QUORUM_MIN..=8;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Service {
-    /// Creating users, deleting them, and changing another user's password.
+    /// Covers creating users, deleting users, and changing another user's password.
     Users,
-    /// Changing the number of approvals that a service requires.
+    /// Covers changing the number of approvals that a service requires.
     Quorum,
-    /// Changing the mutual TLS settings. Only `hsm2m.medium` has this service.
+    /// Covers changing the mutual TLS settings. Only `hsm2m.medium` has this service.
     Cluster,
-    /// Signing with a particular key.
+    /// Covers signing with a particular key.
     KeyUsage,
-    /// Wrapping, unwrapping, sharing, or changing the attributes of a particular key.
+    /// Covers wrapping, unwrapping, sharing, or changing the attributes of a particular key.
     KeyManagement,
 }
 
@@ -71,7 +71,7 @@ impl Service {
 pub(super) struct MValues {
     users: u32,
     quorum: u32,
-    /// The M value for `Service::Cluster`, or 0 if it has never been set, which `get` reports as 1.
+    /// The M value for `Service::Cluster`. It's 0 until first set, and `get` treats 0 as 1.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     cluster: u32,
 }
@@ -87,7 +87,7 @@ impl Default for MValues {
 }
 
 impl MValues {
-    /// Returns `true` if no quorum has been set, in which case the values aren't saved.
+    /// Returns `true` if no quorum has been configured. Default values are omitted from saved data.
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -154,7 +154,7 @@ impl Token {
         self.session
     }
 
-    /// Returns the names of the users who approved the token. It's empty until approval succeeds.
+    /// Returns the names of the token's approvers, or an empty slice if it isn't approved yet.
     pub fn approvers(&self) -> &[String] {
         &self.approvers
     }
@@ -220,8 +220,8 @@ impl Hsm {
         }
     }
 
-    /// Returns the number of approvals that `token` requires. A token for a key uses that key's
-    /// quorum setting, and any other token uses its service's M value.
+    /// Returns the number of approvals that `token` requires. This is the key's quorum setting if
+    /// the token applies to a key, and the service's M value otherwise.
     pub fn required_approvals(&self, token: &Token) -> u32 {
         match token.key.and_then(|handle| self.key(handle)) {
             Some(key) => key.required_approvals(token.service),
@@ -516,8 +516,8 @@ impl Hsm {
         }
     }
 
-    /// Returns the index of the session's token whose record is in `records`, a concatenation of
-    /// one record from each HSM.
+    /// Returns the index of the token that belongs to this session and appears in `records`.
+    /// `records` holds one record from each HSM, concatenated.
     fn find_token_by_record(&self, handle: SessionHandle, records: &[u8]) -> Option<usize> {
         self.tokens.iter().position(|token| {
             token.session == handle
@@ -527,8 +527,8 @@ impl Hsm {
         })
     }
 
-    /// Returns `true` if the token that `scope` names exists. `Own` and `All` always return `true`,
-    /// because it isn't an error for them to match no tokens.
+    /// Returns `false` only if `scope` is a token ID that doesn't exist. It isn't an error for
+    /// `Own` or `All` to match no tokens.
     pub(super) fn has_token(&self, scope: TokenScope) -> bool {
         match scope {
             TokenScope::One(id) => self.tokens.iter().any(|token| token.id == id),

@@ -18,7 +18,7 @@ impl Hsm {
     /// Checks whether the HSM would accept an operation, without changing or logging anything.
     ///
     /// # Errors
-    /// Returns the error that [`Hsm::perform`] would reject the operation with.
+    /// Returns the same error that [`Hsm::perform`] would.
     pub fn authorize(
         &self,
         at: LabTime,

@@ -60,7 +60,7 @@ impl Hsm {
         true
     }
 
-    /// Creates the HSM that restoring a backup of this one would produce
+    /// Creates a new HSM as if restored from a backup of this one
     /// (`docs/reference/hsm-model.md` §2.4).
     ///
     /// The new HSM has the same users (with their IDs and failure counters), token keys, policy,
@@ -113,7 +113,7 @@ impl Hsm {
     /// (`docs/reference/cmu.md` §8).
     ///
     /// # Errors
-    /// Fails without changing anything, and returns:
+    /// Returns one of these errors and leaves the HSM unchanged:
     ///
     /// - [`HsmError::NoSuchUser`] if the user doesn't exist.
     /// - [`HsmError::LoginFailure`] if the user is locked out.

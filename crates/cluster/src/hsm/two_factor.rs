@@ -36,8 +36,8 @@ impl Hsm {
         }
     }
 
-    /// Checks that a user who's logging in signed the challenge with the registered key. `proof` is
-    /// ignored if the user doesn't have two-factor authentication.
+    /// Checks that the login challenge was signed with `user`'s registered two-factor key. `proof`
+    /// is ignored if the user doesn't have two-factor authentication.
     pub(super) fn check_second_factor(
         &self,
         handle: SessionHandle,

@@ -57,7 +57,7 @@ pub struct User {
     login_failures: u32,
     #[serde(with = "saved_key")]
     quorum_key: Option<PublicKey>,
-    /// Two-factor authentication is enabled whenever this key is present.
+    /// The user's two-factor public key, or `None` if two-factor authentication is off.
     #[serde(with = "saved_key")]
     two_factor: Option<PublicKey>,
 }
@@ -65,7 +65,7 @@ pub struct User {
 /// A public key that a user registered for quorum approvals or two-factor authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicKey {
-    /// The key file's exact contents, or `None` if the saved data recorded only that a key exists.
+    /// The key file's exact contents, or `None` if the key was saved without its contents.
     pem: Option<String>,
 }
 
@@ -77,7 +77,7 @@ impl PublicKey {
         }
     }
 
-    /// Returns the PEM text, or `None` if the saved data recorded only that a key exists.
+    /// Returns the PEM text, or `None` if the key was saved without its contents.
     pub fn pem(&self) -> Option<&str> {
         self.pem.as_deref()
     }
@@ -88,8 +88,8 @@ impl PublicKey {
 pub enum KeyChange<'a> {
     /// Leaves the quorum key and the two-factor key unchanged.
     Keep,
-    /// If two-factor authentication is on, turns it off and removes the quorum key too. This is
-    /// CMU's behavior (`docs/reference/hsm-model.md` §3.3).
+    /// Turns off two-factor authentication and removes the quorum key, as CMU does
+    /// (`docs/reference/hsm-model.md` §3.3). Has no effect if two-factor is already off.
     EndTwoFactor,
     /// Unregisters the two-factor key, the quorum key, or both.
     Remove {

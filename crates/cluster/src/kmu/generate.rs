@@ -133,8 +133,8 @@ impl Kmu {
         self.generate(GENERATE_KEY_PAIR, spec, request, replay, context)
     }
 
-    /// Validates the flags common to all key generation commands and checks that a user is logged
-    /// in, without contacting an HSM. `function` is the library function to name in a login error.
+    /// Validates the common key generation flags and checks that a user is logged in, without
+    /// contacting an HSM. If no one is, the error names the library call `function`.
     fn check_flags(
         &mut self,
         function: &str,
@@ -234,7 +234,7 @@ impl Kmu {
     }
 }
 
-/// Resolves the `-u` flag to the names of the users to share the new key with.
+/// Resolves the `-u` flag to the names of the users who will share the new key.
 ///
 /// Fails if any of them isn't a crypto user, if `-m_value` sets a quorum without `-u`, or if the
 /// key ID given with `-id` is already in use.
@@ -257,8 +257,8 @@ fn shared_users(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
         .collect()
 }
 
-/// Builds a key from the request's flags, with KMU's defaults for the operations that it allows
-/// (`docs/reference/hsm-model.md` §6.5). `shared` lists the users to share it with.
+/// Builds a key from the request's flags, using KMU's default usage attributes
+/// (`docs/reference/hsm-model.md` §6.5). `shared` lists the users who will share the key.
 fn new_key(class: Class, material: &KeyMaterial, shared: &[String], request: &Request) -> Key {
     let mut key = Key::new(class, material.clone(), request.text("-l"));
     let uses: &[_] = match (material.algorithm, class) {

@@ -4,9 +4,10 @@
 //! in a cluster. The caller passes each event to [`Kmu::handle`], then calls [`Kmu::waiting`] to
 //! find out what KMU needs next.
 //!
-//! [`table`] defines the commands and parses their lines. Each command is a function that calls a
-//! [`DaemonClient`](crate::client::DaemonClient) and returns the text to print. A command that
-//! needs a line, file, or job returns early and is [replayed](dojo_base::replay) once that arrives.
+//! [`table`] defines the commands and parses command lines. Each command is a function that calls a
+//! [`DaemonClient`](crate::client::DaemonClient) and returns the text to print. If a command needs
+//! user input, a file, or a job's result, it returns early and is [replayed](dojo_base::replay)
+//! once that arrives.
 
 mod generate;
 mod keys;
@@ -48,7 +49,7 @@ const INTERRUPTED: i32 = 130;
 
 /// The external state that KMU needs in order to handle an event.
 pub struct Context<'a> {
-    /// Access to the cluster and the simulated clock.
+    /// Provides access to the cluster and the simulated clock.
     pub network: Network<'a>,
     /// The current state of the client daemon on KMU's machine.
     pub daemon: DaemonState,
@@ -64,8 +65,8 @@ pub struct Kmu {
     #[serde(rename = "servers")]
     connections: Connections,
     state: State,
-    /// In `singlecmd` mode, the words of the command to run after logging in. The list is emptied
-    /// when the command starts. `None` in interactive mode.
+    /// The `singlecmd` command to run after logging in, split into words, or `None` in interactive
+    /// mode. The list is emptied when the command starts.
     #[serde(rename = "single")]
     single_command: Option<Vec<String>>,
     /// The number of login attempts so far. It determines which HSM checks the next password.
@@ -103,7 +104,7 @@ enum State {
 
 type Replay<'a> = replay::Replay<'a, RecordedResponse>;
 
-/// A command's output, or why it stopped early: it either failed or is waiting for input.
+/// A command's output, or why it stopped early (a failure or a request for input).
 type CommandResult = Result<String, replay::Stop<Failure>>;
 
 impl Kmu {
@@ -202,7 +203,7 @@ impl Kmu {
         }
     }
 
-    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    /// Returns the kind of input that the current prompt expects, or `None` if there's no prompt.
     pub fn input_kind(&self) -> Option<InputKind> {
         match self.state {
             State::Ready => Some(InputKind::Command),
@@ -337,8 +338,8 @@ impl Kmu {
         }
     }
 
-    /// Returns to the prompt. In `singlecmd` mode, this runs the pending command instead, or exits
-    /// if there isn't one or the previous command failed.
+    /// Ends a command and goes back to the prompt. In `singlecmd` mode, runs the pending command
+    /// instead. KMU exits in that mode if the command failed or nothing is pending.
     fn finish_command(&mut self, succeeded: bool, context: &mut Context) -> Outcome {
         context.console.print("\n");
         let Some(words) = self.single_command.as_mut().map(std::mem::take) else {

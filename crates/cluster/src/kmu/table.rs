@@ -66,7 +66,7 @@ const NEW_KEY: &[Flag] = &[
     optional("-attest", ""),
 ];
 
-/// The KMU commands that HSM Dojo simulates, which are a subset of those that `help` lists.
+/// The simulated KMU commands. KMU's `help` also lists commands that aren't simulated.
 pub static COMMANDS: &[KmuCommand] = &[
     KmuCommand {
         name: "exit",
@@ -275,7 +275,7 @@ impl KmuCommand {
     }
 }
 
-/// A parsed command line that's ready to run. A password is stored only as a [`Secret`].
+/// A parsed command line that's ready to run. Any password is hashed and stored as a [`Secret`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Request {
     pub command: String,
@@ -388,8 +388,8 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
     })
 }
 
-/// Splits the arguments of `singlecmd` into the first command to run and, if that's `loginHSM`, the
-/// command that follows it.
+/// Splits the `singlecmd` arguments into two commands: `loginHSM` and the command that follows it.
+/// If they don't start with `loginHSM`, they all go in the first command and the second is empty.
 ///
 /// The second command is saved as plain text until it runs, so everything after a `-p` is dropped
 /// to avoid saving a password. Such a command later fails because its `-p` has no value.

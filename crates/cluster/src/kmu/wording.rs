@@ -34,7 +34,7 @@ pub type NodeStatus = (u32, Status);
 
 #[derive(Debug)]
 pub struct Failure {
-    /// The ID that events use for this kind of error, such as `no-daemon`.
+    /// The error ID to report in events, such as `no-daemon`.
     pub reason: &'static str,
     /// The complete output to print.
     pub text: String,
@@ -237,8 +237,8 @@ pub fn users(hsm: &Hsm) -> String {
     text + &result("ListUsers", Ok(()))
 }
 
-/// Formats the output of `getHSMInfo`. `lines` is the text shared with CMU, whose blank lines fall
-/// in different places.
+/// Formats the output of `getHSMInfo`. `lines` is CMU's version of the text, which differs only in
+/// its blank lines.
 pub fn hardware(lines: &str) -> String {
     format!("\n{}", lines.replacen("\n\n", "\n", 1))
 }
