@@ -1,9 +1,9 @@
 //! Password handling for the HSM tools.
 //!
 //! A tool converts a password to a [`Secret`] as soon as it's entered. A secret stores only a
-//! salted digest, the length, and a few properties, so equal passwords compare equal within one
-//! lab. The digest is fast and the salt is saved with the lab, so this doesn't protect a guessable
-//! password from someone who has the saved state.
+//! salted digest, the length, and a few properties. Within one lab, the same password always yields
+//! the same secret. The hash is fast and the salt is saved with the lab, so anyone with the saved
+//! state can still crack a guessable password.
 //!
 //! When input is recorded, each password is replaced with a [`stand_in`] that can be replayed.
 
@@ -199,7 +199,7 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// A SHA-256 digest, serialized as 64 hexadecimal digits.
+/// A 32-byte digest or salt, serialized as 64 hexadecimal digits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 struct Hex([u8; 32]);

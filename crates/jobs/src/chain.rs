@@ -67,7 +67,7 @@ fn build<'a>(
 }
 
 /// Returns `true` if `certificate` claims to be issued by `issuer`. The names must match, and so
-/// must the key identifiers if both have one. This doesn't check the signature.
+/// must the key identifiers if both are present. This doesn't check the signature.
 fn names_as_issuer(certificate: &Certificate, issuer: &Certificate) -> bool {
     let names_match = certificate
         .issuance

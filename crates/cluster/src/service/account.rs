@@ -30,7 +30,7 @@ pub(super) type Tags = Vec<(String, String)>;
 /// An AWS account, which owns its clusters and keeps a [`ClusterRecord`] for each.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
-    /// The simulated year, which determines the HSM type and the API features that are available.
+    /// The simulated year, which determines the HSM type and the available API features.
     pub era: Era,
     /// Whether the client instance has an IAM role, which lets it call AWS without an access key.
     pub has_role: bool,
@@ -40,10 +40,10 @@ pub struct Account {
     pub instance_groups: Vec<String>,
     /// Every security group in the VPC: the default group and one per cluster.
     pub groups: Vec<SecurityGroup>,
-    /// The clusters, oldest first.
+    /// The account's clusters and their AWS settings, oldest first.
     pub clusters: Vec<ClusterRecord>,
-    /// The index in `clusters` of the current cluster. It starts as the first cluster, then follows
-    /// whichever one was most recently changed or connected to.
+    /// The current cluster's index in `clusters`. This is the first cluster initially, and after
+    /// that the one most recently changed or connected to.
     #[serde(rename = "at_hand")]
     pub selected: usize,
     /// The backups in all Regions, oldest first.
@@ -67,7 +67,7 @@ pub struct Account {
 /// A cluster together with the settings and lifecycle state that AWS keeps for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterRecord {
-    /// The cluster itself, with the HSMs that tools can connect to.
+    /// The cluster's state, certificates, and usable HSMs.
     pub cluster: Cluster,
     /// HSMs that appear in API responses but don't accept connections, such as those being created.
     #[serde(rename = "slots")]
@@ -79,8 +79,8 @@ pub struct ClusterRecord {
     /// The ID of the cluster's security group.
     #[serde(rename = "group")]
     pub security_group: String,
-    /// When the cluster finishes being created, initialized, or deleted. `None` if none of those
-    /// is in progress.
+    /// When the cluster's pending creation, initialization, or deletion will finish, or `None` if
+    /// nothing is pending.
     pub due: Option<LabTime>,
     pub(super) created: LabTime,
     pub(super) mode: String,
@@ -105,8 +105,8 @@ pub struct PendingHsm {
     pub address: String,
     /// Why tools can't connect to the HSM.
     pub phase: HsmPhase,
-    /// The snapshot of an existing HSM that this one will be restored from. `None` if the cluster
-    /// is uninitialized or the HSM is being deleted.
+    /// A snapshot of an existing HSM, used to restore this one. `None` if the cluster is
+    /// uninitialized or the HSM is being deleted.
     pub(super) source: Option<Hsm>,
 }
 
@@ -142,7 +142,7 @@ impl HsmPhase {
 pub struct Backup {
     pub(super) id: String,
     pub(super) region: String,
-    /// The contents that a cluster restored from this backup starts with.
+    /// The backed-up data, used to restore a cluster.
     pub(super) cluster: ClusterImage,
     pub(super) hsm_type: String,
     pub(super) mode: String,
@@ -152,7 +152,7 @@ pub struct Backup {
     pub(super) copied: Option<(LabTime, String, String)>,
     /// When the backup will be ready. `None` once it is.
     pub(super) due: Option<LabTime>,
-    /// The time at which the backup will be permanently removed, if it's pending deletion.
+    /// When the backup will be permanently removed, if it's pending deletion.
     #[serde(rename = "ends")]
     pub(super) deletion_time: Option<LabTime>,
     pub(super) never_expires: bool,
@@ -318,7 +318,7 @@ impl ClusterRecord {
         Some(())
     }
 
-    /// Returns the cluster's subnet in an Availability Zone, if it has one there.
+    /// Returns the cluster's subnet in the Availability Zone `zone`, if it has one.
     pub fn subnet_in(&self, zone: &str) -> Option<&'static Subnet> {
         self.subnets
             .iter()

@@ -1,4 +1,4 @@
-//! An account's backups, stored so that they're parsed only when needed.
+//! Lazily parsed storage for an account's backups.
 
 use std::ops::{Deref, DerefMut};
 
@@ -24,12 +24,12 @@ pub struct BackupList {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupSummary {
     count: usize,
-    /// The earliest time at which a backup becomes ready or is permanently deleted.
+    /// The next time a backup becomes ready or is permanently deleted.
     next_change: Option<LabTime>,
 }
 
 impl BackupSummary {
-    /// Counts `backups` and finds the earliest time at which one of them changes state.
+    /// Counts `backups` and finds the next time one of them changes state.
     pub fn of(backups: &[Backup]) -> Self {
         let next_change = backups
             .iter()

@@ -1,4 +1,4 @@
-//! The operations on backups and their resource policies (`docs/reference/lifecycle.md` §12).
+//! API operations for backups and their resource policies (`docs/reference/lifecycle.md` §12).
 
 use dojo_base::clock::LabTime;
 use serde_json::{Value, json};
@@ -51,15 +51,15 @@ impl Call<'_> {
         })
     }
 
-    /// Looks up the backup ID or ARN in the request parameter `member` and returns the backup's
-    /// index.
+    /// Returns the index of the backup whose ID or ARN is in the request parameter `member`.
     fn backup(&self, member: &str) -> Result<usize, Stop> {
         let name = self.get_str(member).unwrap_or_default();
         self.find_backup(name)
             .ok_or_else(|| resource_not_found(name))
     }
 
-    /// Like [`Call::backup`], but fails unless the backup is in `state`.
+    /// Returns the index of the backup named in the request parameter `member`. Fails unless the
+    /// backup is in `state`.
     fn backup_in_state(&self, member: &str, state: &str) -> Result<usize, Stop> {
         let index = self.backup(member)?;
         let backup = &self.account.backups[index];

@@ -1,4 +1,4 @@
-//! The context that an operation's handler receives, and the errors that it can return
+//! The request context and error types for API operation handlers
 //! (`docs/reference/cluster-setup.md` §8).
 
 use dojo_base::{
@@ -21,7 +21,7 @@ pub struct ApiError {
     pub code: &'static str,
     /// The error message, in the service's wording.
     pub message: String,
-    /// A keyword for the cause, such as `wrong-state`, which lessons can match in events.
+    /// A keyword for the cause, such as `wrong-state`. Lessons use it to match events.
     pub reason: &'static str,
     /// The simulator's own explanation, for when the service's message doesn't give the cause.
     pub notice: Option<String>,
@@ -48,10 +48,10 @@ pub(super) type ApiResult = Result<Value, Stop>;
 
 /// One API request, along with everything that its handler can read or change.
 ///
-/// An operation that needs a job is [rerun](replay) from the start, so a handler must not change
-/// anything until its last job has finished.
+/// An operation that needs a cryptographic job is [rerun](replay) from the start, so a handler must
+/// not change anything until its last job has finished.
 pub struct Call<'a> {
-    /// The account that the request is for.
+    /// The caller's AWS account.
     pub account: &'a mut Account,
     /// The lab's clock. Describing a resource that's still being created or deleted advances the
     /// clock, so that polling loops finish sooner.
@@ -61,7 +61,7 @@ pub struct Call<'a> {
     pub real_time: Option<u64>,
     /// The lab's salt, from which resource IDs and other random values are derived.
     pub salt: &'a Salt,
-    /// The Region that the request was sent to.
+    /// The request's target Region, such as `us-west-2`.
     pub region: &'a str,
     /// Whether the caller is using the instance's IAM role instead of an IAM user's access key.
     pub has_role: bool,
@@ -81,7 +81,7 @@ pub(super) fn invalid_request(reason: &'static str, message: impl Into<String>) 
     })
 }
 
-/// Like [`invalid_request`], but adds a simulator notice that explains the cause.
+/// Returns an [`invalid_request`] error with a simulator notice that explains the cause.
 pub(super) fn invalid_request_with_notice(
     reason: &'static str,
     message: &str,

@@ -8,16 +8,16 @@ use std::{
 use super::Account;
 use crate::cloud::Cluster;
 
-/// All of a lab's clusters. It dereferences to the selected one, which lessons and the diagram
-/// refer to.
+/// All of a lab's clusters. Dereferences to the selected cluster, which is the one used by lessons
+/// and the diagram.
 ///
 /// The clusters belong to an [`Account`]. A lab that starts with a ready-made cluster has no
 /// account until the learner first uses `aws`. Until then, the cluster is stored on its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clusters {
     account: Option<Rc<Account>>,
-    /// The ready-made cluster while there's no account, and [`Cluster::none`] afterward. `Deref`
-    /// falls back to this if there's no account or the account has no clusters.
+    /// Holds the ready-made cluster until an account exists, then [`Cluster::none`]. `Deref` falls
+    /// back to this if there's no account or the account has no clusters.
     standalone: Cluster,
 }
 
@@ -82,7 +82,7 @@ impl Clusters {
         [&**self].into_iter().chain(others)
     }
 
-    /// Like [`Clusters::all`], but yields mutable references.
+    /// Iterates mutably over every cluster, starting with the selected one.
     pub fn all_mut(&mut self) -> impl Iterator<Item = &mut Cluster> {
         let mut others = Vec::new();
         let mut selected = &mut self.standalone;
@@ -130,8 +130,8 @@ impl Clusters {
         }
     }
 
-    /// Splits this into the selected cluster and the account, for saving. In the returned account,
-    /// the selected cluster is replaced with a placeholder.
+    /// Returns separate copies of the selected cluster and the account, for saving. In the returned
+    /// account, the selected cluster is replaced with a placeholder.
     pub fn to_saved(&self) -> (Cluster, Option<Account>) {
         let mut account = self.account().cloned();
         let selected = match account.as_mut().and_then(Account::selected_record_mut) {
@@ -141,7 +141,7 @@ impl Clusters {
         (selected, account)
     }
 
-    /// Reverses [`Clusters::to_saved`].
+    /// Reassembles the clusters from the two parts returned by [`Clusters::to_saved`].
     pub fn from_saved(selected: Cluster, account: Option<Account>) -> Self {
         let mut clusters = Self {
             account: account.map(Rc::new),

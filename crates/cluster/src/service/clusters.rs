@@ -169,7 +169,7 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
     Ok(json!({ "Clusters": clusters }))
 }
 
-/// Returns `true` if the cluster matches the request's `Filters`, treating `state` as its state.
+/// Returns `true` if the cluster would match the request's `Filters` if it were in `state`.
 fn cluster_matches(call: &Call, record: &ClusterRecord, state: &str) -> bool {
     call.matches_filters(&[
         ("clusterIds", record.cluster.id()),

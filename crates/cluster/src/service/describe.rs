@@ -1,5 +1,5 @@
-//! Converts clusters, HSMs, and backups to the JSON that API responses contain. Members appear in
-//! the same order as in the service model (`docs/reference/cluster-setup.md` §3.3).
+//! Converts clusters, HSMs, and backups to JSON for API responses. Members appear in the same order
+//! as in the service model (`docs/reference/cluster-setup.md` §3.3).
 
 use dojo_base::clock::{Era, LabTime};
 use serde_json::{Map, Value, json};
@@ -62,8 +62,8 @@ impl Backup {
 }
 
 impl Call<'_> {
-    /// Wraps the value of a response member that was added to the API after 2023. Returns `None` in
-    /// a 2023 lab, so that the member is omitted.
+    /// Returns `Some(value)`, or `None` in a 2023 lab. Use this to omit response members that AWS
+    /// added after 2023.
     pub(super) fn after_2023<T>(&self, value: T) -> Option<T> {
         (self.account.era >= Era::Y2026).then_some(value)
     }
@@ -131,8 +131,8 @@ impl Call<'_> {
         }))
     }
 
-    /// Builds the API's `Hsm` object, which has no network interface or IP address until the HSM
-    /// has been created.
+    /// Builds the API's `Hsm` object. The network interface and IP address are omitted while the
+    /// HSM is being created.
     pub(super) fn describe_hsm(
         &self,
         record: &ClusterRecord,

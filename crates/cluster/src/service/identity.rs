@@ -9,7 +9,7 @@ use crate::assets::section;
 /// new cluster can always get an unused identity.
 pub(super) const COUNT: usize = 5;
 
-/// Returns the PEM section of `identities.pem` with this name, such as `customer key`, or an empty
+/// Returns the section of `identities.pem` called `name`, such as `customer key`, or an empty
 /// string if there isn't one.
 pub fn pem(name: &str) -> &'static str {
     section(include_str!("identities.pem"), name).unwrap_or_default()
@@ -19,13 +19,13 @@ pub fn pem(name: &str) -> &'static str {
 /// HSM.
 #[derive(Clone, Copy, Debug)]
 pub struct Identity {
-    /// The certificate signing request that the cluster's owner has to sign (`ClusterCsr`).
+    /// The certificate signing request for the cluster's owner to sign (`ClusterCsr`).
     pub csr: &'static str,
-    /// The certificate that the HSM hardware issued for the key in the CSR (`HsmCertificate`).
+    /// The certificate for the CSR's key, issued by the HSM hardware (`HsmCertificate`).
     pub hsm: &'static str,
-    /// The certificate that AWS issued for the HSM hardware (`AwsHardwareCertificate`).
+    /// The AWS-issued certificate for the HSM hardware (`AwsHardwareCertificate`).
     pub aws_hardware: &'static str,
-    /// The certificate that the manufacturer issued for the HSM hardware
+    /// The manufacturer-issued certificate for the HSM hardware
     /// (`ManufacturerHardwareCertificate`).
     pub manufacturer_hardware: &'static str,
 }

@@ -1,4 +1,4 @@
-//! The contents of a backup, and accessors for saving them separately from the account.
+//! Backup contents, which can be saved separately from the account.
 
 use dojo_base::saved::Lazy;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -40,7 +40,7 @@ impl ClusterImage {
         std::mem::replace(&mut self.contents, Lazy::new(placeholder))
     }
 
-    /// Puts back the contents that [`ClusterImage::detach`] took out.
+    /// Reattaches the contents removed by [`ClusterImage::detach`].
     pub fn attach(&mut self, contents: Lazy<Cluster>) {
         self.contents = contents;
     }
@@ -75,7 +75,7 @@ impl Backup {
 }
 
 impl Account {
-    /// Iterates over the snapshots that new HSMs will be restored from once they're created.
+    /// Iterates over the snapshots used to restore HSMs that are still being created.
     pub fn pending_snapshots_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters
             .iter_mut()
@@ -83,7 +83,7 @@ impl Account {
             .filter_map(|hsm| hsm.source.as_mut())
     }
 
-    /// Returns `true` if the backups and pending HSMs are too large to rewrite with every save.
+    /// Returns `true` if the backups or pending HSMs hold too much data to rewrite on every save.
     pub fn has_bulky_backups(&self) -> bool {
         let is_bulky = |image: &ClusterImage| match image.contents.parsed() {
             Some(cluster) => cluster.clone_source().is_some_and(Hsm::exceeds_one_page),

@@ -1,5 +1,5 @@
-//! `InitializeCluster`, in which the owner claims a cluster by providing a signed certificate for
-//! its CSR (`docs/reference/lifecycle.md` §10).
+//! The `InitializeCluster` operation. The owner claims a cluster by signing its CSR and submitting
+//! the certificate (`docs/reference/lifecycle.md` §10).
 
 use dojo_base::{
     bytes::Bytes,
@@ -49,8 +49,8 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         }
     };
 
-    // The certificate must be for the CSR's public key. This check also catches swapping the
-    // certificate and trust anchor files, or passing the trust anchor as both.
+    // The certificate must be for the CSR's public key. This check also fails if the user swapped
+    // the certificate and trust anchor files, or passed the trust anchor as both.
     let csrs = parse_pem(call, identity.csr, Kind::Request)?;
     if csrs
         .iter()

@@ -1,5 +1,5 @@
-//! The building blocks of the operation table: members, shapes, and constraints, as the public
-//! service models define them (`docs/reference/cluster-setup.md` §11.1).
+//! Types for describing API requests: members, shapes, and constraints. They follow AWS's public
+//! service models (`docs/reference/cluster-setup.md` §11.1).
 
 use dojo_base::clock::Era;
 use regex_lite::Regex;
@@ -11,12 +11,12 @@ pub struct Member {
     pub name: &'static str,
     /// The type and constraints of the member's value.
     pub shape: Shape,
-    /// Whether a request without this member is invalid.
+    /// Whether the request must include this member.
     pub is_required: bool,
-    /// The first era whose service model has this member.
+    /// The earliest era in which the API has this member.
     pub since: Era,
-    /// If the member isn't simulated, the name of the feature it requires. A request that sets the
-    /// member fails with a simulator notice.
+    /// The unsimulated feature this member needs, if any. A request that sets such a member fails
+    /// with a simulator notice.
     pub missing_feature: Option<&'static str>,
 }
 
@@ -36,7 +36,7 @@ pub enum Shape {
     Enum(&'static [&'static str]),
     /// An integer within these bounds.
     Integer(Bounds),
-    /// `true` or `false`.
+    /// A JSON Boolean. It has no constraints.
     Boolean,
     /// Binary data, encoded as a Base64 string.
     Blob,
@@ -47,7 +47,7 @@ pub enum Shape {
         /// The allowed number of items.
         length: Bounds,
     },
-    /// An object whose keys the caller chooses.
+    /// A JSON object with caller-defined keys.
     Map {
         /// The shape of each key.
         key: &'static Shape,
@@ -56,7 +56,7 @@ pub enum Shape {
         /// The allowed number of entries.
         length: Bounds,
     },
-    /// An object with these members.
+    /// A JSON object with a fixed set of named members.
     Structure(&'static [Member]),
 }
 
@@ -152,7 +152,7 @@ impl Pattern {
         }
     }
 
-    /// Returns `true` if all of `text` matches.
+    /// Returns `true` if the pattern matches all of `text`.
     pub fn matches(self, text: &str) -> bool {
         match self {
             Self::Regex(source) => {

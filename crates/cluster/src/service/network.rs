@@ -10,15 +10,15 @@ pub use crate::deprecated::service_network::*;
 
 /// The AWS account ID, as it appears in ARNs.
 pub const ACCOUNT: &str = "111122223333";
-/// The only Region in which the account has a network.
+/// The lab's Region. The account has no network in any other Region.
 pub const REGION: &str = "us-west-2";
 /// The ID of the account's only VPC.
 pub const VPC: &str = "vpc-50ae0636";
-/// The CIDR block that contains all of the VPC's subnets.
+/// The VPC's CIDR block, which contains all of its subnets.
 pub const VPC_CIDR: &str = "10.0.0.0/16";
 /// The EC2 instance ID of the client instance.
 pub const INSTANCE: &str = "i-0c5d9e2a7b1f4836d";
-/// The ID of the VPC's default security group, which the client instance starts out with.
+/// The ID of the VPC's default security group, initially attached to the client instance.
 pub const DEFAULT_GROUP: &str = "sg-1a7d3e58";
 /// The Availability Zones in the lab's Region. The last one has no subnet.
 pub const ZONES: [&str; 4] = ["us-west-2a", "us-west-2b", "us-west-2c", "us-west-2d"];
@@ -49,7 +49,7 @@ pub struct Subnet {
     pub first_host: u8,
 }
 
-/// Three private subnets, followed by the public subnet that contains the client instance.
+/// The VPC's subnets: three private ones, then the public one that contains the client instance.
 pub static SUBNETS: [Subnet; 4] = [
     Subnet {
         id: "subnet-fd54af9b",
@@ -115,11 +115,11 @@ pub struct SecurityGroup {
 /// A security group rule that allows traffic from one source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rule {
-    /// `tcp`, `udp`, `icmp`, another IP protocol number, or `-1` for all protocols.
+    /// The protocol: `tcp`, `udp`, `icmp`, another IP protocol's number, or `-1` for all protocols.
     pub protocol: String,
-    /// The first and last port. For ICMP these are the type and code, where -1 means any.
+    /// The inclusive port range. For ICMP, this is `(type, code)` instead, and -1 means any.
     pub ports: (i32, i32),
-    /// A security group ID or a CIDR block.
+    /// Where the traffic may come from: a security group ID or a CIDR block.
     pub source: String,
     /// The user's note about the rule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -147,8 +147,8 @@ impl Rule {
             && source(self) == source(other)
     }
 
-    /// Returns `true` if the rule allows a TCP connection to `port` from a machine that has this IP
-    /// address and these security groups.
+    /// Returns `true` if the rule allows a TCP connection to `port`. `address` and `groups` are the
+    /// connecting machine's IP address and security group IDs.
     pub fn allows(&self, port: u16, address: &str, groups: &[String]) -> bool {
         let (from_port, to_port) = self.ports;
         let matches_port = self.protocol == "-1"

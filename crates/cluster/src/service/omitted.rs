@@ -1,8 +1,8 @@
 //! Response fields that AWS returns but the simulator omits
 //! (`docs/reference/cluster-setup.md` §11.6).
 //!
-//! A field isn't listed if it doesn't apply to the lab's resources, such as `OutpostArn`, because
-//! AWS wouldn't return it either.
+//! Fields that don't apply to the lab's resources, such as `OutpostArn`, aren't listed, because AWS
+//! wouldn't return them either.
 
 use dojo_base::clock::Era::{self, Y2023, Y2026};
 
@@ -14,7 +14,7 @@ const INTERFACE: &str = "Reservations.Instances.NetworkInterfaces";
 /// Fields that are missing from one structure in an operation's response.
 struct Omission {
     operation: &'static str,
-    /// The first era whose service model has the fields.
+    /// The earliest era in which AWS returns these fields.
     since: Era,
     /// The dot-separated path to the structure. It's empty for the top level of the response.
     parent: &'static str,

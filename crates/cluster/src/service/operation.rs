@@ -1,4 +1,4 @@
-//! API operations, and the steps that every call goes through regardless of which client sent it.
+//! API operations and the request handling shared by all clients.
 
 use dojo_base::clock::Era;
 
@@ -15,13 +15,13 @@ use super::{
 /// An AWS service that has simulated operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Service {
-    /// AWS CloudHSM.
+    /// The AWS CloudHSM API, which manages clusters, HSMs, and backups.
     CloudHsm,
-    /// Amazon EC2.
+    /// Amazon EC2, for the network, security groups, and client instance.
     Ec2,
-    /// AWS Key Management Service.
+    /// AWS Key Management Service, for CloudHSM key stores and their keys.
     Kms,
-    /// AWS Security Token Service.
+    /// AWS Security Token Service, which reports the caller's identity.
     Sts,
 }
 
@@ -43,19 +43,19 @@ pub struct Operation {
     pub service: Service,
     /// The name in the API, such as `CreateCluster`.
     pub name: &'static str,
-    /// The members of the request, in the same order as in the service model.
+    /// The request's members (parameters), in service model order.
     pub members: &'static [Member],
     /// How the response is divided into pages, or `None` if it isn't paginated.
     pub paging: Option<Paging>,
-    /// The first era whose service model has the operation.
+    /// The earliest era in which the API has this operation.
     pub since: Era,
     /// Handles a request that has passed validation. A paginated operation's handler returns every
     /// item, and `paging` then selects the requested page.
     pub(super) run: fn(&mut Call) -> ApiResult,
 }
 
-/// Calls an operation by its name in the API, such as `CreateCluster`. This is how every client
-/// reaches the service.
+/// Calls an operation by its API name, such as `CreateCluster`. This is the entry point for all
+/// clients.
 ///
 /// Any pending changes that are due, such as HSM creation, are completed first. An operation that
 /// needs a cryptographic job stops without changing anything, and the client calls it again once
@@ -75,7 +75,7 @@ pub fn invoke(service: Service, name: &str, call: &mut Call) -> ApiResult {
 }
 
 impl Operation {
-    /// Returns the name that commands and events use, such as `create-cluster`.
+    /// Returns the kebab-case name used in commands and events, such as `create-cluster`.
     pub fn command(&self) -> String {
         kebab_case(self.name)
     }

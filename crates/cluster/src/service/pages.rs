@@ -41,7 +41,7 @@ struct Position {
 }
 
 impl Paging {
-    /// Runs `operation` and returns the page that the request asks for.
+    /// Runs `operation` and returns the requested page of its response.
     pub(super) fn run(&self, operation: &Operation, call: &mut Call) -> ApiResult {
         let position = match call.get_str(self.input_token) {
             None | Some("") => None,
@@ -73,7 +73,7 @@ impl Paging {
         Ok(response)
     }
 
-    /// Returns the index in `items` of the item that a continuation token points to.
+    /// Returns the index in `items` where paging resumes for a continuation token's `position`.
     fn start_index(&self, items: &[Value], position: &Position) -> usize {
         let is_first = |item: &Value| self.id_digest(item) == position.id_digest;
         // Try the token's index first. If a corrupt save has duplicate IDs, searching from the

@@ -22,13 +22,13 @@ pub(super) const DELETE_HSM: u64 = 120 * SECOND;
 pub(super) const DELETE_CLUSTER: u64 = 180 * SECOND;
 pub(super) const BACK_UP: u64 = 120 * SECOND;
 
-/// How long a deleted cluster is still listed as `DELETED`.
+/// How long the API keeps listing a deleted cluster as `DELETED`, in microseconds.
 const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
-/// How long a backup remains restorable after it's deleted.
+/// How long a backup remains restorable after it's deleted, in microseconds.
 pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 
-/// The maximum amount, in microseconds, by which one describe call advances the lab's clock. Every
-/// change takes longer than this, so the first poll always sees the change in progress.
+/// The most a single describe call can advance the lab's clock, in microseconds. Every change takes
+/// longer than this, so the first poll always sees the change in progress.
 pub const POLL_STEP_MICROS: u64 = 110 * SECOND;
 
 /// An in-progress change to a cluster or an HSM. Changes sort by due time.
@@ -41,7 +41,7 @@ pub struct PendingChange {
 }
 
 impl ClusterRecord {
-    /// Returns the next change to finish, whether to the cluster itself or to one of its HSMs.
+    /// Returns the pending change that will finish first, for either the cluster or its HSMs.
     pub fn next_change(&self) -> Option<PendingChange> {
         let description = match self.cluster.state() {
             ClusterState::CreateInProgress => "The cluster will be created",
@@ -160,8 +160,8 @@ impl Account {
             .min()
     }
 
-    /// Returns `true` if [`Account::settle`] needs to run, because a cluster or HSM change is due
-    /// or the current cluster needs its first backup or an upgrade from an older save.
+    /// Returns `true` if [`Account::settle`] needs to run. That happens when a cluster or HSM
+    /// change is due, or when the current cluster needs its first backup or a save migration.
     pub fn is_due(&self, now: LabTime) -> bool {
         self.next_change().is_some_and(|change| change.due <= now)
             || self

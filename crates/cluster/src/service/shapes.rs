@@ -1,4 +1,4 @@
-//! The named shapes that the [operation table](super::table) is built from.
+//! Named value types and constraints (shapes) used in the [operation table](super::table).
 
 use super::model::{Bounds, Member, Pattern, Shape};
 

@@ -72,7 +72,7 @@ const fn kms(name: &'static str, members: &'static [Member], run: Handler) -> Op
 }
 
 impl Operation {
-    /// Returns the name in the API, such as `CreateCluster`.
+    /// Returns the operation's API name, such as `CreateCluster`.
     #[deprecated = "use the `name` field"]
     pub fn title(&self) -> String {
         self.name.to_owned()
@@ -133,8 +133,8 @@ const EC2_FILTERS: Member = optional("Filters", shapes::ec2::FILTERS);
 const EC2_NEXT_TOKEN: Member = optional("NextToken", STRING);
 const EC2_MAX_RESULTS: Member = optional("MaxResults", integer(5, 1_000));
 
-/// Returns the members of a request that adds or removes inbound rules. The two requests differ
-/// only in `extra`.
+/// Returns the request members for adding or removing inbound rules. `extra` is the one member that
+/// differs between the two operations.
 const fn ingress_members(extra: Member) -> [Member; 11] {
     [
         optional("CidrIp", STRING),

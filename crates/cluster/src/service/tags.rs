@@ -1,4 +1,4 @@
-//! The operations on cluster and backup tags (`docs/reference/cluster-setup.md` §3.4).
+//! API operations for tagging clusters and backups (`docs/reference/cluster-setup.md` §3.4).
 
 use serde_json::json;
 
@@ -13,7 +13,7 @@ use crate::{inferred, inferred::fill};
 /// The maximum number of tags per resource.
 const TAGS_MAX: usize = 50;
 
-/// Returns `true` for a tag key that only AWS may set or remove.
+/// Returns `true` if `key` has the `aws:` prefix. Only AWS may set or remove such tags.
 pub(super) fn is_reserved(key: &str) -> bool {
     key.split_once(':')
         .is_some_and(|(prefix, _)| prefix.eq_ignore_ascii_case("aws"))

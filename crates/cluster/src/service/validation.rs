@@ -28,7 +28,7 @@ pub struct Violation {
     pub is_sensitive: bool,
 }
 
-/// One step on the path from a request to a value inside it.
+/// One segment of the path to a value nested in a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// A member of a structure.
@@ -55,13 +55,13 @@ pub enum Constraint {
     },
     /// The value's JSON type must match this shape.
     Type(Shape),
-    /// The minimum length of a string or list.
+    /// The string or list must be at least this long.
     MinLength(i64),
-    /// The maximum length of a string, list, or map.
+    /// The string, list, or map must be no longer than this.
     MaxLength(i64),
-    /// The smallest value that an integer can have.
+    /// The integer must be at least this value.
     MinValue(i64),
-    /// The largest value that an integer can have.
+    /// The integer must be at most this value.
     MaxValue(i64),
     /// The string must match this pattern.
     Pattern(Pattern),

@@ -22,7 +22,7 @@ const SESSIONS: usize = 3;
 /// The simulated time that each operation takes.
 const MICROS_PER_OPERATION: u64 = 50_000;
 
-/// Each service's index in [`Service::ALL`] and [`Model::m_values`].
+/// The user service's index in [`Service::ALL`] and [`Model::m_values`].
 const USER_SERVICE: usize = 0;
 const QUORUM_SERVICE: usize = 1;
 
@@ -111,7 +111,7 @@ struct ModelToken {
     approvals: usize,
 }
 
-/// The state that the HSM is expected to have.
+/// The HSM's expected state, used to predict each step's result.
 #[derive(Default)]
 struct Model {
     /// The number of approvals that each service requires, or `None` if its quorum isn't enabled.
@@ -160,7 +160,7 @@ impl Model {
         self.sessions[session] = officer;
     }
 
-    /// Applies a step to the model and returns the result that the HSM should give.
+    /// Applies `step` to the model and returns the result expected from the HSM.
     fn apply(&mut self, session: usize, step: &Step) -> Outcome {
         match step {
             Step::Login(officer, key) => {
@@ -573,7 +573,7 @@ fn full_token_table_evicts_only_expired_tokens() {
         Err(HsmError::TooManyTokens)
     );
 
-    // Skip ahead to ten minutes after the first token was issued, when it expires.
+    // Skip ahead to when the first token expires, ten minutes after it was issued.
     harness.now = harness
         .now
         .plus_micros(600 * 1_000_000 - 1_024 * MICROS_PER_OPERATION);

@@ -1,4 +1,4 @@
-//! The files that `key generate-file` writes, none of which contain secret key material
+//! Output files for `key generate-file`. They never contain secret key material
 //! (`docs/reference/cloudhsm-cli-keys.md` §4.10).
 
 use der::{

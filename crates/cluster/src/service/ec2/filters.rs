@@ -11,9 +11,9 @@ use crate::{
     service::call::{Stop, not_simulated, strings},
 };
 
-/// The filters that one describe operation accepts.
+/// The filters supported by an EC2 `Describe*` operation.
 pub(super) struct Filters {
-    /// Pairs of a filter name and the response path it matches, such as `("zone-id", "ZoneId")`. If
+    /// The simulated filters as `(name, response path)` pairs, such as `("zone-id", "ZoneId")`. If
     /// the path includes a list, every item in the list is checked.
     simulated: &'static [(&'static str, &'static str)],
     /// Whitespace-separated names of valid AWS filters that aren't simulated.

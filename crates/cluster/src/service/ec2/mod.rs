@@ -1,5 +1,5 @@
-//! The EC2 and STS operations that cluster setup needs: describing the network and opening a
-//! cluster's ports (`docs/reference/lifecycle.md` §8).
+//! The EC2 and STS operations needed for cluster setup, such as describing the network and opening
+//! a cluster's ports (`docs/reference/lifecycle.md` §8).
 
 mod filters;
 mod instance;
@@ -32,7 +32,7 @@ fn error(code: &'static str, message: String) -> Stop {
     })
 }
 
-/// Returns the error that EC2 uses to report that a dry run would have succeeded.
+/// Returns EC2's `DryRunOperation` error, which means the request would have succeeded.
 pub(super) fn dry_run() -> Stop {
     error(
         "DryRunOperation",
@@ -82,16 +82,17 @@ fn incomplete_request(what: &str, advice: &str) -> Stop {
 
 /// The parts of an EC2 `Describe*` operation that vary by resource type.
 struct Listing {
-    /// Request members that select resources by ID or name, each paired with the response member to
-    /// compare, as in `("VpcIds", "VpcId")`. The first pair's values must be unique across Regions.
+    /// The ways to select resources by ID or name, as `(request member, response member)` pairs
+    /// such as `("VpcIds", "VpcId")`. The first pair's values must be unique across Regions.
     selectors: &'static [(&'static str, &'static str)],
     /// The error code for an unknown ID or name.
     not_found_code: &'static str,
     /// The term for the ID or name in the "not found" message, such as "subnet ID".
     noun: &'static str,
     filters: Filters,
-    /// Whether a real account typically has such resources in every Region, as with Availability
-    /// Zones. If so, a request to another Region gets a simulator notice instead of an empty list.
+    /// Whether this resource type typically exists in every Region of a real account, as
+    /// Availability Zones do. If so, a request to another Region gets a simulator notice instead of
+    /// an empty list.
     is_in_every_region: bool,
 }
 

@@ -22,7 +22,7 @@ use crate::{
 /// The maximum number of inbound rules per security group.
 const RULES_MAX: usize = 60;
 
-/// The members that describe a single rule, as an alternative to `IpPermissions`.
+/// The request members that specify a single rule, as an alternative to `IpPermissions`.
 const SINGLE_RULE_MEMBERS: [&str; 4] = ["IpProtocol", "FromPort", "ToPort", "CidrIp"];
 
 /// Converts a rule to an item in a response's `IpPermissions` list.
@@ -166,7 +166,7 @@ fn port_range(permission: &Value) -> Result<(i32, i32), Stop> {
     Ok((from, to))
 }
 
-/// Reads a permission's protocol and ports, normalized to the form that a [`Rule`] stores.
+/// Reads a permission's protocol and ports, normalized for storage in a [`Rule`].
 fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> {
     let Some(protocol) = permission["IpProtocol"].as_str() else {
         return Err(incomplete_request(

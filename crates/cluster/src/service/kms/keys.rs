@@ -95,8 +95,8 @@ impl KmsKey {
 }
 
 impl KeyStore {
-    /// Derives deterministic random bytes for the store's `number`th key. Each `purpose`, such as
-    /// `"id"`, yields different bytes.
+    /// Derives deterministic pseudo-random bytes from a key's sequence `number` in this store. Each
+    /// `purpose`, such as `"id"`, yields different bytes.
     fn random_bytes(&self, purpose: &str, number: u32, salt: &Salt) -> Vec<u8> {
         salt.random_bytes(&format!("{purpose} {number} of {}", self.id))
             .to_vec()
@@ -196,8 +196,7 @@ impl KeyStore {
     }
 }
 
-/// Rejects a request for anything but a single-Region symmetric encryption key in a CloudHSM key
-/// store.
+/// Checks that the request is for a single-Region symmetric encryption key in a CloudHSM key store.
 fn check_key_type(call: &Call) -> Result<(), Stop> {
     match (call.get_str("Origin"), call.get_str("CustomKeyStoreId")) {
         (Some("AWS_CLOUDHSM"), Some(_)) => {}
@@ -321,8 +320,8 @@ fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Optio
     Some(())
 }
 
-/// Finds the key whose ID or ARN is the request's `KeyId`. Returns the index of its key store and
-/// its index in that store.
+/// Looks up the request's `KeyId`, which can be an ID or an ARN. Returns
+/// `(key store index, key index)`.
 fn find_key(call: &Call) -> Result<(usize, usize), Stop> {
     let name = call.get_str("KeyId").unwrap_or_default();
     if name.starts_with("alias/") || name.contains(":alias/") {

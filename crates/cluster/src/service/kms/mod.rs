@@ -17,7 +17,7 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-/// The crypto user that KMS logs in as.
+/// The name of the crypto user (CU) reserved for KMS.
 pub const KMS_USER: &str = "kmsuser";
 
 pub(super) const EXTERNAL_KEY_STORES: &str = "external key stores";
@@ -25,7 +25,7 @@ pub(super) const EXTERNAL_KEY_STORES: &str = "external key stores";
 /// A KMS custom key store, which keeps the key material for its KMS keys in a CloudHSM cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyStore {
-    /// The ID, such as `cks-09e99146541774f22`.
+    /// The key store's ID, such as `cks-09e99146541774f22`.
     pub id: String,
     state: ConnectionState,
     name: String,
@@ -37,12 +37,12 @@ pub struct KeyStore {
     /// How many keys have ever been created in the key store. Key IDs are derived from this.
     #[serde(rename = "keys")]
     keys_created: u32,
-    /// The KMS keys. `None` after loading an older save, until [`Account::settle_key_stores`]
-    /// rebuilds the list from `keys_created`.
+    /// The store's keys. After an older save is loaded, this is `None` until
+    /// [`Account::settle_key_stores`] rebuilds the list from `keys_created`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     kms_keys: Option<Vec<KmsKey>>,
-    /// The cluster's [`lineage`]. It's stored here so that the key store can still be moved to a
-    /// related cluster after the original is deleted.
+    /// The digest of the cluster's certificate (see [`lineage`]). It's kept so that the key store
+    /// can still be moved to a related cluster after the original is deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     lineage: Option<String>,
 }

@@ -165,7 +165,7 @@ fn try_connection(cluster: &Cluster, password: &Secret) -> ConnectionState {
         .unwrap_or(ConnectionState::Connected)
 }
 
-/// Returns the reason that KMS can't log in to one HSM, or `None` if it can.
+/// Returns why KMS can't log in to the HSM at `node`, or `None` if the login would succeed.
 fn login_failure(node: &Node, password: &Secret) -> Option<ConnectionState> {
     let hsm = node.hsm();
     if !node.faults().is_reachable() || hsm.mutual_tls().is_enforced {
