@@ -80,8 +80,8 @@ const LESSONS: &[&str] = &[
 /// The file that defines the coach notes and situations shared by all lessons.
 const SHARED_FILE: &str = "static/courses/shared.toml";
 
-/// The files and directories that can affect how an attempt replays, which excludes the front ends.
-/// A test checks that the list also covers every file that these sources embed.
+/// The files and directories that can affect how an attempt replays. The front ends can't, so they
+/// aren't listed. A test checks that the list covers every file embedded by these sources.
 const SOURCES: [&str; 12] = [
     "Cargo.lock",
     "Cargo.toml",

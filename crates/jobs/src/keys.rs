@@ -25,8 +25,8 @@ use rsa::{
     traits::PublicKeyParts,
 };
 
-/// The size limit for an encoded key. An 8,192-bit RSA key fits, and a larger one could take
-/// minutes to process.
+/// The size limit for an encoded key. It allows RSA keys of up to 8,192 bits. Larger keys could
+/// take minutes to process.
 pub(super) const MAX_KEY_BYTES: usize = 5_000;
 
 /// The maximum PBKDF2 iteration count allowed when decrypting a key.
@@ -35,7 +35,7 @@ const MAX_PBKDF2_ROUNDS: u32 = 100_000;
 /// The PBKDF2 iteration count that OpenSSL uses to encrypt a key.
 const PBKDF2_ROUNDS: u32 = 2_048;
 
-/// The number of bytes at the start of the IV that also serve as the key derivation salt.
+/// The length of the key derivation salt, which is taken from the start of the IV.
 const SALT_BYTES: usize = 8;
 
 pub(super) enum PrivateKey {
@@ -209,8 +209,8 @@ impl PublicKey {
             .map_err(|_| JobError::NotAKey)
     }
 
-    /// Returns `true` if `signature` is valid for `bytes`, which aren't hashed first. EC keys
-    /// ignore `padding`. RSA keys require it and reject every signature if it's `None`.
+    /// Verifies `signature` over `bytes` without hashing them first. EC keys ignore `padding`. RSA
+    /// keys reject every signature if `padding` is `None`.
     pub fn verifies(&self, padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> bool {
         match self {
             Self::Rsa(key) => {

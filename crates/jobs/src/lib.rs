@@ -91,8 +91,8 @@ fn run_x509(task: &Task) -> TaskOutput {
     }
 }
 
-/// Returns the PKCS #1 v1.5 padding for a SHA-2 digest, inferring the hash from its length. Returns
-/// `None` for any other length.
+/// Returns the PKCS #1 v1.5 padding for `digest`, inferring the hash from its length. Returns
+/// `None` if the length doesn't match a SHA-2 hash.
 fn padding_for(digest: &[u8]) -> Option<Pkcs1v15Sign> {
     match digest.len() {
         28 => Some(Pkcs1v15Sign::new::<Sha224>()),

@@ -1,7 +1,7 @@
 //! The web worker that runs cryptographic jobs for the web app.
 //!
-//! The worker's wasm file is the only one that contains the cryptographic code, and it's fetched
-//! before the first job runs.
+//! The cryptographic code is only in the worker's wasm file, which is fetched before the first job
+//! runs.
 //!
 //! Messages are JSON. The worker sends `null` at startup, then replies to each message with the
 //! job's output, or with `null` if the message isn't a valid job. Every message from the worker
@@ -37,6 +37,6 @@ fn main() {
     send(None);
 }
 
-/// Native builds don't need a worker, but Cargo builds this binary for every target.
+/// An empty stub. Native builds don't need a worker, but Cargo builds this binary for every target.
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {}

@@ -14,7 +14,7 @@ use dojo_base::{
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::{BoxedUint, pkcs8::EncodePrivateKey};
 
-/// The number of candidates that one job tests. Each 1,024-bit candidate takes about a millisecond.
+/// How many candidate primes each job tests. A 1,024-bit candidate takes about a millisecond.
 const CANDIDATES_PER_JOB: u32 = 8;
 
 /// OpenSSL's default public exponent.
@@ -73,8 +73,8 @@ fn random_start(search: &RsaKeySearch, bits: NonZeroU32) -> BoxedUint {
         .map_or_else(|_| BoxedUint::from(3u8), |odd| odd.get())
 }
 
-/// Restarts the search for the current prime with a different seed. `tested` is the number of
-/// candidates that this job has tried, for progress reporting.
+/// Restarts the search for the current prime with a different seed. `tested` is how many candidates
+/// this job has tried, and is used to report progress.
 fn reseed(search: &RsaKeySearch, tested: u32) -> JobOutput {
     let seed = search.seed.0.iter().map(|byte| byte.wrapping_add(1));
     JobOutput::SearchProgress {

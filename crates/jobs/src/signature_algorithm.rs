@@ -89,8 +89,8 @@ pub(super) struct SignatureAlgorithm {
     pub digest_bits: u16,
 }
 
-/// The `RSASSA-PSS-params` structure from RFC 4055. The `pkcs1` crate's version can't hold a salt
-/// length over 255 bytes, which OpenSSL uses by default with large keys.
+/// The `RSASSA-PSS-params` structure from RFC 4055. The `pkcs1` crate's version limits the salt to
+/// 255 bytes, but OpenSSL's default salt is longer than that for large keys.
 #[derive(Sequence)]
 struct PssParameters {
     #[asn1(context_specific = "0", optional = "true")]
@@ -101,8 +101,8 @@ struct PssParameters {
     salt_bytes: Option<u16>,
 }
 
-/// Returns the name that OpenSSL prints for an algorithm, or its object identifier if it isn't in
-/// [`ALGORITHMS`].
+/// Returns OpenSSL's name for the algorithm `oid`. Falls back to the dotted form of `oid` if it
+/// isn't in [`ALGORITHMS`].
 pub(super) fn name(oid: ObjectIdentifier) -> String {
     let oid = oid.to_string();
     ALGORITHMS
@@ -111,8 +111,8 @@ pub(super) fn name(oid: ObjectIdentifier) -> String {
         .map_or(oid, |(name, ..)| (*name).to_owned())
 }
 
-/// Turns the [`name`] of an unsupported algorithm into a phrase for a notice. For RSA-PSS, the
-/// phrase says that only the choice of hash functions is unsupported.
+/// Describes an unsupported algorithm for a notice to the learner, given its [`name`]. For RSA-PSS,
+/// the description makes clear that only the chosen hash functions are unsupported.
 pub(super) fn describe_unsupported(name: &str) -> String {
     if name == PSS_NAME {
         format!("{name} with these hash functions")

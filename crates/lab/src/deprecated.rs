@@ -1,6 +1,6 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each submodule's contents are re-exported from the module where those names used to be defined.
+//! Each submodule's items are re-exported from the module that originally defined them.
 
 use std::rc::Rc;
 

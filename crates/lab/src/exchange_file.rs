@@ -10,9 +10,9 @@ pub const BYTES_MAX: usize = 12_000_000;
 
 const FILE_STEM_MAX: usize = 40;
 
-/// Decodes a text file and converts Windows line endings to `\n`. Editors and shells differ in the
-/// encoding they save, so this accepts UTF-8 (with or without a byte order mark) and UTF-16 (with a
-/// byte order mark).
+/// Decodes a text file and converts Windows line endings to `\n`. Editors and shells save files in
+/// different encodings, so this accepts UTF-8 (with or without a byte order mark) and UTF-16 (with
+/// a byte order mark).
 ///
 /// # Errors
 /// Returns a message for the user if the file is too large, empty, or not valid text.

@@ -1,4 +1,4 @@
-//! Generating key material, and parsing it from imported or unwrapped bytes.
+//! Generates key material and parses imported or unwrapped keys.
 
 use aes::cipher::{BlockCipherEncrypt, KeyInit};
 use dojo_base::{
@@ -51,7 +51,7 @@ pub(super) fn generate(
         }
         Algorithm::Rsa => None,
         Algorithm::Ec(Curve::Ed25519) => {
-            // Omitting the public key gives the format that every OpenSSL version can read.
+            // Omit the public key so that every OpenSSL version can read the result.
             let key = ed25519_dalek::pkcs8::KeypairBytes {
                 secret_key: random_seed(rng),
                 public_key: None,
@@ -82,7 +82,7 @@ fn random_seed(rng: &mut ChaCha20Rng) -> [u8; 32] {
 /// Parses a key of the expected type. Public keys are PEM, private keys are PKCS #8 DER, and
 /// symmetric keys are raw bytes.
 pub(super) fn read(reading: ImportFormat, bytes: &[u8]) -> Option<KeyMaterial> {
-    // For a PEM file, `public_key_der` applies the size limit to the decoded key instead.
+    // PEM files skip this size check, because `public_key_der` checks the decoded key.
     let is_pem = matches!(reading, ImportFormat::RsaPublic | ImportFormat::EcPublic);
     if !is_pem && bytes.len() > MAX_KEY_BYTES {
         return None;

@@ -27,8 +27,8 @@ macro_rules! with_hash {
     };
 }
 
-/// Evaluates `$body` with `$name` as an alias for the crate that implements an ECDSA curve. The
-/// result is `None` for Ed25519.
+/// Evaluates `$body` with `$name` as an alias for the ECDSA crate that implements `$curve`.
+/// Evaluates to `None` for Ed25519.
 macro_rules! with_curve {
     ($curve:expr, $name:ident => $body:expr) => {
         with_curve!($curve, $name => $body; P224 p224, P256 p256, P384 p384, P521 p521, K256 k256)
@@ -44,8 +44,8 @@ macro_rules! with_curve {
     };
 }
 
-/// Evaluates `$body` with `$name` as an alias for ML-DSA parameter set 44, 65, or 87. The result is
-/// `None` for any other number.
+/// Evaluates `$body` with `$name` as an alias for the ML-DSA parameter set that `$number` selects.
+/// Evaluates to `None` unless `$number` is 44, 65, or 87.
 macro_rules! with_ml_dsa {
     ($number:expr, $name:ident => $body:expr) => {
         with_ml_dsa!($number, $name => $body; 44 MlDsa44, 65 MlDsa65, 87 MlDsa87)

@@ -123,8 +123,8 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
     }
 }
 
-/// Returns the message's digest. A prehashed message is returned as is, or `None` if its length is
-/// wrong for `hash`.
+/// Hashes `message`, or returns its data unchanged if it's already a digest. Returns `None` if that
+/// digest is the wrong length for `hash`.
 fn digest(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     let data = &message.data.0;
     with_hash!(hash, H => {

@@ -11,7 +11,7 @@ use rsa::{
     traits::PublicKeyParts,
 };
 
-/// The block size of AES key wrap, in bytes.
+/// The AES key wrap block size, in bytes.
 const BLOCK: usize = 8;
 
 /// The minimum number of random padding bytes in PKCS #1 v1.5 encryption.

@@ -29,7 +29,7 @@ pub struct TaskCriterion {
 /// A form field's label and its allowed values. An empty list allows any text.
 type Field = (&'static str, &'static [&'static str]);
 
-/// A kind of goal condition, including the form fields that the task editor shows for it.
+/// A kind of goal condition, along with its form fields in the task editor.
 pub struct CriterionKind {
     /// The stable ID that identifies this kind in saved drafts, such as `no-user`.
     pub id: &'static str,
@@ -59,7 +59,7 @@ const fn kind(
     }
 }
 
-/// Every kind of goal condition, in the order that the task editor lists them.
+/// All goal condition kinds, in the order they appear in the task editor.
 pub static CRITERION_KINDS: &[CriterionKind] = &[
     kind(
         "user",
@@ -116,7 +116,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
             })
         },
     ),
-    // This also requires the user to exist, so that deleting it doesn't count as unlocking it.
+    // The user must also exist, so that deleting a user doesn't count as unlocking them.
     kind(
         "unlocked",
         "`{0}` exists on every HSM and isn't locked out on any of them.",
@@ -284,8 +284,8 @@ fn has_key(attributes: &str, on: Quantifier) -> Result<Goal, String> {
     })
 }
 
-/// Builds a goal that's met if a user of any type (CU, CO, PCO, or PRECO) has this name. `on` says
-/// whether one HSM is enough or every HSM must have the user.
+/// Builds a goal that requires a user called `name`, of any type (CU, CO, PCO, or PRECO). `on` says
+/// whether the user must exist on every HSM or on at least one.
 fn user_exists(name: &str, on: &Quantifier) -> Result<Goal, String> {
     let name = username(name)?;
     let of_type = |user_type| {

@@ -25,7 +25,7 @@ const FORMAT: u32 = 1;
 /// A task or custom lesson, packaged for sharing with learners.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Handout {
-    /// The exercise that learners will work on.
+    /// The task or custom lesson being shared.
     pub custom_lesson: Rc<CustomLesson>,
     /// The time limit in minutes if this is an exam, or `None` if it's a practice exercise.
     pub exam_minutes: Option<u32>,

@@ -25,7 +25,7 @@ const SHARED: (&str, &str) = (
     include_str!("../../../../static/courses/shared.toml"),
 );
 
-/// The size limit for a lesson file, which is several times the size of any built-in lesson.
+/// The size limit for a lesson file. It's several times the size of the largest built-in lesson.
 const MAX_FILE_BYTES: usize = 500_000;
 
 /// A custom lesson that has been parsed and validated.
@@ -37,8 +37,8 @@ pub struct LessonFile {
     pub authored: LoadedLesson,
 }
 
-/// Loads a lesson file and returns the version for its default host, which the file's `host` field
-/// sets to `linux` or `windows`. Use [`load_all`] to get every version.
+/// Loads a lesson file and returns the version for its default host (`linux` or `windows`, as set
+/// by the `host` field). Use [`load_all`] to get every version.
 ///
 /// # Errors
 /// Fails if any version of the lesson is invalid, even one for another host.
@@ -46,8 +46,8 @@ pub fn load(file: &str, text: &str) -> Result<LessonFile, LessonError> {
     load_all(file, text).map(|mut versions| versions.remove(0))
 }
 
-/// Loads a lesson file and returns one version of the lesson for each host (`linux` or `windows`)
-/// that it supports, after checking that each one can start. `file` is used only in error messages.
+/// Loads a lesson file and returns a version of the lesson for each supported host (`linux` or
+/// `windows`). Checks that every version can start. `file` is used only in error messages.
 ///
 /// # Errors
 /// Returns the first error found, with its line number and field.
@@ -111,7 +111,7 @@ fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, Le
     let software = Software::find(&lesson.client).unwrap_or_default();
     let mut world = start.preset.world_with(software, start.flavour, 0);
     for (change, line) in lesson.changes.iter().zip(&lines.changes) {
-        // A change with an `after` step may depend on what the learner has done by then, so it
+        // A change that's scheduled `after` a step may depend on the learner's earlier work, so it
         // can't be applied to the starting world. The lesson tests check it instead.
         if change.after.is_none() {
             validate::apply_change(change, &mut world)

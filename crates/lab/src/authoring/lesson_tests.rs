@@ -1,5 +1,5 @@
-//! Runs the tests that are embedded in a lesson file: solutions, alternatives, near misses,
-//! examples, and routes.
+//! Runs the tests embedded in a lesson file: step solutions, alternative solutions, near misses
+//! (incorrect attempts), examples, and routes (scripted paths through the lesson).
 
 use std::{cell::Cell, fmt, net::Ipv4Addr, rc::Rc};
 
@@ -26,8 +26,8 @@ use crate::{
 /// A function that runs a cryptographic job to completion.
 pub type RunJob = fn(&Job) -> JobOutput;
 
-/// How many times a program can yield without waiting for a delay or a job before the test assumes
-/// that it's looping and sends Ctrl-C.
+/// The limit on how often a program can yield without waiting for a delay or a job. At the limit,
+/// the test assumes that the program is looping and sends Ctrl-C.
 const BUSY_TURNS_BEFORE_INTERRUPT: usize = 20;
 
 /// The maximum number of times that a test runs or resumes a program for one input.
@@ -63,13 +63,13 @@ impl fmt::Display for TestFailure {
 
 /// Runs the tests for one lesson and collects the failures.
 ///
-/// [`LessonTests::new`] runs the solutions, because the other tests start from the states that they
-/// produce. Call [`LessonTests::run_all`] to run the rest.
+/// [`LessonTests::new`] runs the solutions first, because the other tests start from the resulting
+/// lab states. Call [`LessonTests::run_all`] to run the rest.
 pub struct LessonTests<'a> {
     loaded: &'a LessonFile,
     /// The lab at the start of each step, up to the first step whose solution fails.
     checkpoints: Vec<TestLab>,
-    /// The failures so far, in the order that the tests ran.
+    /// The failures so far, in the order they occurred.
     pub failures: Vec<TestFailure>,
     /// The number of tests run so far, including failures.
     pub test_count: usize,
@@ -144,7 +144,7 @@ impl<'a> LessonTests<'a> {
         self.checkpoints[0].skipped_job.get()
     }
 
-    /// Tests that each of a step's alternatives completes the step.
+    /// Tests that every alternative solution completes its step.
     pub fn run_alternatives(&mut self) {
         self.step_scripts(true);
     }
@@ -202,8 +202,8 @@ impl<'a> LessonTests<'a> {
         }
     }
 
-    /// Tests that each situation's `example` script puts the lab in that situation, and that its
-    /// recovery script (the `way` field) gets the lab out again.
+    /// Tests each situation (a lab state that the learner needs help to recover from). Its
+    /// `example` script must trigger it, and its recovery script (the `way` field) must resolve it.
     pub fn run_situations(&mut self) {
         let authored = &self.loaded.authored;
         for (index, situation) in authored.lesson.situations.iter().enumerate() {
@@ -292,8 +292,8 @@ impl<'a> LessonTests<'a> {
         }
     }
 
-    /// Runs one test and returns the resulting lab if it passes. Otherwise, it records a failure
-    /// for the given line and field of the lesson file.
+    /// Runs `check` on `lab` and returns the resulting lab if it passes. Otherwise, records a
+    /// failure against `line` and `field` in the lesson file.
     fn test(
         &mut self,
         mut lab: TestLab,
@@ -330,8 +330,8 @@ impl<'a> LessonTests<'a> {
         (self.checkpoints[0].clone(), lines)
     }
 
-    /// Returns the line number to report if a coach note or situation fails its test, or `None` if
-    /// it shouldn't be tested. Pass `None` as `line` for one that's defined in `shared.toml`.
+    /// Returns the line number to report if a coach note or situation fails its test, or `None` to
+    /// skip the test. `line` is `None` for items defined in `shared.toml`.
     fn line_to_report(&self, line: Option<usize>) -> Option<usize> {
         line.or(self.include_shared.then_some(0))
     }
@@ -419,7 +419,7 @@ impl TestLab {
             .collect()
     }
 
-    /// Runs a script, leaving only the coach notes that it triggers in `self.notes`.
+    /// Clears `self.notes` and runs a script, so that only the script's coach notes are recorded.
     fn capture_notes(&mut self, lines: &[String]) -> TestResult {
         self.notes.clear();
         script::run(self, lines)
@@ -437,8 +437,8 @@ impl TestLab {
             .map(|situation| situation.id.as_str())
     }
 
-    /// Returns `true` if every claim made by the step, note, or situation `id` is true. A claim
-    /// comes from the item's `states` field and is a fact that its text assumes about the lab.
+    /// Returns `true` if all claims hold for the step, note, or situation `id`. Claims come from
+    /// the item's `states` field, which lists what its text assumes about the lab.
     fn claims_are_true(&self, claims: &[(String, Goal)], id: &str) -> bool {
         claims
             .iter()
@@ -503,8 +503,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Checks that the step's `states` conditions are met, and that its instructions and hints
-    /// contain no unexpandable placeholders of the form `{server 10.0.3.11}`.
+    /// Checks that the step's `states` conditions are met and that every placeholder of the form
+    /// `{server 10.0.3.11}` in its instructions and hints can be expanded.
     fn check_text(&self, step: &Step, claims: &[(String, Goal)]) -> TestResult {
         if !self.claims_are_true(claims, &step.id) {
             return Err("the `states` condition is false when the step begins.".to_owned());
@@ -527,8 +527,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Runs the solution for the step at `index`. Fails unless it completes that step without
-    /// completing a later one or triggering a coach note about a mistake.
+    /// Runs the solution for the step at `index`. Fails if it doesn't complete that step, if it
+    /// completes a later step, or if it triggers a coach note about a mistake.
     fn check_solution(&mut self, lesson: &Lesson, index: usize) -> TestResult {
         let step = &lesson.steps[index];
         let is_test_only = |line: &&String| line.starts_with('^') && *line != "^D";

@@ -13,7 +13,7 @@ use crate::{
 #[doc(hidden)]
 pub use crate::deprecated::authoring_script::*;
 
-/// The made-up password that scripts enter when a lesson asks the learner to choose a password.
+/// The dummy password that scripts enter when a lesson asks the learner to choose one.
 pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";
 
 /// The commands that start CMU on Linux and Windows, in that order (`docs/reference/cmu.md` §3.1).
@@ -32,8 +32,8 @@ const START_CLI: [&str; 2] = [
 /// The maximum number of lines that a script can run, including lines from expanded shortcuts.
 const MAX_LINES: usize = 5_000;
 
-/// The maximum nesting depth for shortcuts. A step's solution can use shortcuts of its own, so it
-/// could otherwise recurse forever.
+/// The maximum nesting depth for shortcuts. It prevents infinite recursion, since a shortcut can
+/// run a step's solution, which can contain more shortcuts.
 const MAX_DEPTH: usize = 10;
 
 const SHORTCUTS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, \
@@ -71,7 +71,7 @@ pub fn attempt(driver: &mut impl ScriptDriver, lines: &[impl AsRef<str>]) -> Res
     Interpreter::new(driver).attempt(lines)
 }
 
-/// Expands a line's placeholders, using [`LEARNER_PASSWORD`] for a password that the learner picks.
+/// Expands the placeholders in `line`. The learner's chosen password becomes [`LEARNER_PASSWORD`].
 pub fn expand_line(lab: &Lab, line: &str) -> String {
     course::expand_placeholders(line, &scene(lab))
         .replace(course::PASSWORD_PLACEHOLDER, LEARNER_PASSWORD)
@@ -273,8 +273,8 @@ impl<'a> Interpreter<'a> {
         Ok(())
     }
 
-    /// Enters `line` in the lesson's tool in a second terminal, opening the terminal and starting
-    /// the tool if necessary.
+    /// Sends `line` to the lesson's tool in a second terminal. Opens the terminal and starts the
+    /// tool first if necessary.
     fn enter_in_second_terminal(&mut self, line: &str) {
         let tool = if self.has_cmu() { START_CMU } else { START_CLI };
         let start_command = self.host_command(tool);

@@ -11,12 +11,12 @@ use crate::{
     host::World,
 };
 
-/// The maximum number of users or keys to suggest conditions for, which keeps the list readable.
+/// The maximum number of users or keys covered by suggestions. The cap keeps the list readable.
 const MAX_LISTED: usize = 40;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
-/// If it finds any, it also suggests conditions that require exactly the users in `solved`, so that
+/// If there are any, it also suggests requiring exactly the same users as `solved`, so that
 /// learners can't add or delete other users along the way.
 pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
@@ -60,8 +60,8 @@ fn is_locked_out(world: &World, name: &str) -> bool {
 
 /// Returns the users on each HSM, except for the appliance user.
 ///
-/// Reads at most [`MAX_LISTED`] + 2 users from each HSM. That leaves one more than the limit after
-/// the appliance user is filtered out, so the caller can tell when there are too many.
+/// Reads at most [`MAX_LISTED`] + 2 users from each HSM: one extra for the appliance user, and one
+/// so that the caller can tell when the limit is exceeded.
 fn users(world: &World) -> impl Iterator<Item = &User> {
     world
         .cluster

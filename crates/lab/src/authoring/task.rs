@@ -19,8 +19,8 @@ pub const HIDEABLE: [(&str, &str); 5] = [
     ("picture", "Cluster diagram"),
 ];
 
-/// The number of leading [`HIDEABLE`] entries that a new draft hides. A task controls these through
-/// its [`TaskOptions`], and the remaining entries through its step's `hidden_views`.
+/// How many entries at the start of [`HIDEABLE`] are hidden in a new draft. A task hides these
+/// through its [`TaskOptions`], and hides the rest through its step's `hidden_views`.
 const HIDDEN_BY_DEFAULT: usize = 2;
 
 const MAX_TITLE_CHARS: usize = 100;
@@ -39,7 +39,7 @@ pub struct Draft {
     /// The conditions that must all be met to complete the task.
     #[serde(rename = "aims")]
     pub criteria: Vec<TaskCriterion>,
-    /// The exam time limit exactly as it was typed, which may not be a number.
+    /// The exam time limit as typed by the instructor. It may not be a valid number.
     #[serde(default)]
     pub minutes: String,
 }
@@ -61,7 +61,7 @@ impl Default for Draft {
 }
 
 impl Draft {
-    /// Returns `true` if the task hides the part of the interface that has this [`HIDEABLE`] ID.
+    /// Returns `true` if the task hides the UI element `id`, which is an ID from [`HIDEABLE`].
     pub fn hides(&self, id: &str) -> bool {
         self.hidden.iter().any(|hidden| hidden == id)
     }

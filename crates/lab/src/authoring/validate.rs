@@ -80,8 +80,8 @@ fn check_event(pattern: &EventPattern, world: &World) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks that there's an HSM at `address`. Any address is accepted if the world has an AWS
-/// account, because the learner can create more HSMs.
+/// Checks that there's an HSM at `address`. Accepts any address if the world has an AWS account,
+/// because the learner can then create more HSMs.
 fn check_address(address: &str, world: &World) -> Result<(), String> {
     let nodes = world.cluster.nodes();
     let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();

@@ -19,17 +19,17 @@ pub const SHELL_BASICS: &str = "shell-basics";
 // `crates/lab/build.rs` generates code that refers to these fields by name.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The stable ID that URLs and saved work refer to, such as `activate-linux`.
+    /// The lesson's stable ID, such as `activate-linux`. It's used in URLs and saved work.
     pub id: &'static str,
     /// The title shown in lesson lists and above the lesson.
     pub title: &'static str,
-    /// A description in one or two sentences, for lesson lists.
+    /// A one- or two-sentence description, shown in lesson lists.
     pub summary: &'static str,
     /// The estimated time to complete the lesson.
     pub minutes: u32,
-    /// The machines' operating system: `linux` or `windows`.
+    /// The operating system on the lesson's machines: `linux` or `windows`.
     pub host: &'static str,
-    /// The ID of the preset that the lesson starts from.
+    /// The ID of the lesson's starting preset, such as `active-cluster`.
     pub world: &'static str,
     /// The CloudHSM software on the client instance: `sdk-3`, `sdk-5`, `both`, or `none`.
     pub client: &'static str,
@@ -45,8 +45,8 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Returns `true` if the lesson is about key management. Only those lessons start from the
-    /// `active-cluster` preset.
+    /// Returns `true` if the lesson is about key management. These lessons are identified by their
+    /// `active-cluster` preset, which no other lesson uses.
     pub fn is_about_keys(&self) -> bool {
         self.world == "active-cluster"
     }
@@ -119,7 +119,7 @@ impl Exercise {
         }
     }
 
-    /// Returns the title to display, which includes the number if this is a drill.
+    /// Returns the display title. A drill's title includes its drill number.
     pub fn title(self) -> Cow<'static, str> {
         match self.drill {
             Some(drill) => drill.title(self.entry.title).into(),
@@ -136,7 +136,7 @@ impl Exercise {
     /// and generates the drill from that.
     ///
     /// # Errors
-    /// Fails if `text` isn't the file that the catalog entry describes.
+    /// Fails if `text` doesn't match the catalog entry.
     pub fn read(self, text: &str) -> Result<Lesson, LessonMismatch> {
         let lesson = self.entry.read(text)?;
         Ok(match self.drill {

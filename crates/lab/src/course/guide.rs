@@ -12,7 +12,7 @@ const MAX_RECOVERIES: usize = 8;
 #[derive(Clone, Debug)]
 pub struct Guide {
     step_id: String,
-    /// The script being typed: either the recovery from a situation or the step's solution.
+    /// The script being typed: either a recovery script or the step's solution.
     lines: Vec<String>,
     /// The index in `lines` of the next line to type.
     position: usize,

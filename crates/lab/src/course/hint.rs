@@ -30,7 +30,7 @@ impl<'a> Hints<'a> {
         }
     }
 
-    /// Returns the number of applicable hints, not counting the explanation of a situation.
+    /// Returns how many of the step's hints currently apply. Recovery advice isn't counted.
     pub fn total(&self) -> usize {
         self.step.len()
     }
@@ -54,9 +54,9 @@ pub enum Hint<'a> {
     Situation(&'a Situation),
     /// One of the step's own hints.
     Step {
-        /// The hint's position in [`Step::hints`], counting hints that don't currently apply.
+        /// The hint's index in the full [`Step::hints`] list, including hints that don't apply.
         index: usize,
-        /// The hint's text, with its placeholders not yet expanded.
+        /// The hint's text, before placeholder expansion.
         text: &'a Document,
     },
 }

@@ -15,8 +15,8 @@
 //! | `{spare:label=a,sign=true}` | The check value of an unwanted duplicate key labeled `a` |
 //!
 //! For `spare`, the first condition selects the duplicates, and the rest describe the key to keep.
-//! The example expands to the check value of a key labeled `a` that can't sign, or of the newest
-//! such key if they all can.
+//! The example picks a key labeled `a` that can't sign. If every key with that label can sign, it
+//! picks the newest one.
 
 use std::borrow::Cow;
 
@@ -95,9 +95,8 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
     event.user.as_ref()
 }
 
-/// Finds the user with the most recent failed login and returns how many more failures would lock
-/// them out of an HSM. HSMs that have already locked the user out are ignored, and the result is 0
-/// if all of them have.
+/// Returns how many more failed logins would lock the most recently rejected user out of an HSM.
+/// Ignores HSMs where the user is already locked out, and returns 0 if that's all of them.
 fn tries_left(scene: &Scene) -> Option<u32> {
     let (name, user_type) = last_failed_login(scene)?;
     let per_hsm = scene.world.cluster.nodes().iter().filter_map(|node| {

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
 
-/// A learner's progress through one lesson. A completed step stays completed, even if its goal
-/// later stops being met.
+/// A learner's progress through one lesson. A completed step stays completed, even if its goal is
+/// no longer met.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
     done: BTreeSet<String>,
@@ -16,8 +16,8 @@ pub struct Progress {
     /// The IDs of steps that were completed while an earlier step was current.
     #[serde(rename = "ahead", default, skip_serializing_if = "BTreeSet::is_empty")]
     done_early: BTreeSet<String>,
-    /// For each incomplete step's ID, the event patterns that have matched so far. A pattern is
-    /// identified by its index in `Goal::event_patterns`.
+    /// The event patterns matched so far for each incomplete step, keyed by step ID. The values are
+    /// indexes into `Goal::event_patterns`.
     #[serde(rename = "happened")]
     matched_events: BTreeMap<String, Vec<usize>>,
     /// The value of [`Lesson::goals_digest`] when `matched_events` was recorded. A different digest
@@ -30,8 +30,8 @@ pub struct Progress {
     /// The ID of the step that was current when the last line was entered.
     #[serde(rename = "typed", default, skip_serializing_if = "Option::is_none")]
     last_input_step: Option<String>,
-    /// The ID of the last step in which an entered line produced a tool or audit event. The learner
-    /// gets unprompted feedback on a step only after attempting it in this way.
+    /// The ID of the most recently attempted step. An attempt is an input line that produces a tool
+    /// or audit event. The learner gets automatic feedback on a step only after attempting it.
     #[serde(rename = "tried", default, skip_serializing_if = "Option::is_none")]
     attempted_step: Option<String>,
 }
@@ -94,9 +94,9 @@ impl Progress {
 
     /// Returns a sentence for each unmet part of the current step's goal.
     ///
-    /// `requested` is `true` if the learner asked for this feedback. Otherwise, the list is empty
-    /// unless the learner has attempted the step and it's neither optional nor one that ends with
-    /// **I'm done**.
+    /// `requested` is `true` if the learner asked for this feedback. If not, the list is empty
+    /// until the learner attempts the step. It's also empty for optional steps and for steps that
+    /// end with **I'm done**.
     pub fn missing<'a>(
         &self,
         lesson: &'a Lesson,
@@ -142,8 +142,8 @@ impl Progress {
         let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
         events.extend(self.new_audit_events(scene));
 
-        // Match events against every step before completing any. A pattern with `after` becomes
-        // active once that step is complete, and it must not match the event that completed it.
+        // Match events against every step before completing any. Otherwise, a pattern that's only
+        // active `after` a step could match the same event that completed that step.
         let step_matches: Vec<(&Step, Vec<usize>)> = lesson
             .steps
             .iter()
@@ -185,7 +185,7 @@ impl Progress {
         self.new_audit_events(scene);
     }
 
-    /// Skips the step with the given ID. Does nothing if it's required or already complete.
+    /// Marks the step with ID `step` as skipped. Does nothing if it's required or already complete.
     pub fn skip(&mut self, lesson: &Lesson, step: &str) {
         if lesson.step(step).is_some_and(|step| step.optional) && !self.done.contains(step) {
             self.skipped.insert(step.to_owned());
@@ -227,8 +227,8 @@ impl Progress {
             .map(|(step, _)| step)
     }
 
-    /// Returns the steps that the lesson jumped over to reach the current step because they were
-    /// already complete. The learner hasn't seen their instructions.
+    /// Returns the steps just before the current one that were completed early. The lesson jumped
+    /// over them, so the learner hasn't seen their instructions.
     pub fn completed_early<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
         let mut done: Vec<&Step> = self
             .states(lesson)
@@ -321,9 +321,9 @@ impl Progress {
     }
 }
 
-/// Returns the IDs of the notes to show. If a note has `overrides` set because it explains the root
-/// cause, the other notes about mistakes (those with a `takeaway`) are dropped. Notes that warn of
-/// a dead end are always kept.
+/// Returns the IDs of the coach notes to show. A note with `overrides` set explains the root cause,
+/// so it suppresses other notes about mistakes (those with a `takeaway`). Notes that warn of a dead
+/// end are always kept.
 fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
     if notes.iter().any(|note| note.overrides) {
         notes.retain(|note| note.overrides || note.dead_end || note.takeaway.is_none());

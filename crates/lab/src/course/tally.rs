@@ -17,17 +17,17 @@ pub enum Counter<'a> {
     Millis,
     /// Commands that the learner entered, not counting those typed by **Show me**.
     Commands,
-    /// Times that the learner asked for a hint.
+    /// How many times the learner asked for a hint.
     Hints,
-    /// Times that the learner chose **I'm done** before the step's goal was met.
+    /// How many times the learner chose **I'm done** before the step's goal was met.
     FailedChecks,
     /// Commands that the learner rolled back with undo.
     Undone,
-    /// Passphrases that the learner chose instead of using one from the lesson's solutions.
+    /// How many times the learner entered a passphrase that isn't in the lesson's solutions.
     CustomPassphrases,
     /// Lines that **Show me** typed for the step with this ID.
     ShowMeLines(&'a str),
-    /// Times that the coach note with this ID was triggered.
+    /// How many times the coach note with this ID was triggered.
     Note(&'a str),
     /// Nonzero once the lesson is complete, which freezes all of the totals.
     Completed,

@@ -36,7 +36,7 @@ const ALL_KINDS: &[ProblemKind] = &[
     ProblemKind::Certificate,
 ];
 
-/// The problem kinds for easy drills, all of which are visible in the output of `listUsers`.
+/// The problem kinds for easy drills. Each of these shows up in `listUsers` output.
 const EASY_KINDS: &[ProblemKind] = &[
     ProblemKind::Missing,
     ProblemKind::LockedOut,
@@ -106,7 +106,7 @@ impl Problem {
         }
     }
 
-    /// Returns the shell command that fixes the problem, or `None` if it's fixed in CMU.
+    /// Returns the shell command that fixes the problem, or `None` if the fix requires CMU.
     fn shell_command(self) -> Option<&'static str> {
         match self {
             Self::Certificate(_) => {
@@ -124,7 +124,7 @@ pub(super) struct CmuDrill {
     officer: User,
     /// The crypto users on the handoff sheet.
     users: Vec<User>,
-    /// The drill's problems, in the order that they were picked. No two are of the same kind.
+    /// The drill's problems, in the order they were picked. Each is of a different kind.
     problems: Vec<Problem>,
 }
 
@@ -311,7 +311,7 @@ impl CmuDrill {
         }
     }
 
-    /// Returns the last hints for `problem`, which give the commands that fix it.
+    /// Returns the final hints for `problem`, which show the commands to fix it.
     fn fix_hints(&self, problem: Problem) -> Vec<ConditionalText> {
         let unresolved = self.unresolved(problem);
         if let Some(command) = problem.shell_command() {
@@ -402,8 +402,8 @@ impl CmuDrill {
         format!("loginHSM CO {} {}", officer.name, officer.password)
     }
 
-    /// Returns the CMU input that fixes `problem`, assuming that an officer is logged in to every
-    /// HSM. The list is empty for a problem that's fixed in the shell.
+    /// Returns the CMU input that fixes `problem`, or an empty list if the fix is a shell command.
+    /// Assumes that an officer is logged in to every HSM.
     fn cmu_commands(&self, problem: Problem) -> Vec<String> {
         let reset_password = |user: &User| {
             vec![
@@ -546,8 +546,8 @@ impl Drill for CmuDrill {
     }
 }
 
-/// Builds a goal that checks the user's password only on the HSMs where the user exists, so that a
-/// missing user isn't also reported as having the wrong password.
+/// Builds a goal that checks the password of `user`, skipping HSMs where the user doesn't exist.
+/// This keeps a missing user from also being reported as having the wrong password.
 fn password_matches_where_present(user: &User) -> Goal {
     let per_server = SERVERS.map(|address| {
         let on = Quantifier::At(address.to_owned());

@@ -236,8 +236,8 @@ fn user_command(subcommand: &str, user: &User) -> String {
     format!("user {subcommand} --username {name} --role crypto-user --password {password}")
 }
 
-/// Builds the hint for a learner who created `user` with the wrong password, a mistake that
-/// `user list` doesn't reveal.
+/// Builds the hint shown when the learner has created `user` with the wrong password. `user list`
+/// doesn't reveal this mistake.
 fn wrong_password_hint(user: &User) -> ConditionalText {
     let when = Goal::AllOf(vec![
         Goal::Fact(user.exists(Quantifier::Everywhere)),

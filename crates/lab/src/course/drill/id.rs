@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::{COVERAGE, QUORUM, TEMPLATE, prng::Prng};
 
-/// [`DrillId::random`] picks a number below this limit. Larger numbers are still valid in an ID.
+/// The exclusive upper bound for [`DrillId::random`]. IDs with larger numbers are still valid.
 const RANDOM_DRILLS: u64 = 100_000;
 
 /// A drill's difficulty or topic, which determines the kind and number of its problems.
@@ -20,7 +20,7 @@ pub enum Level {
     Hard,
     /// Users differ between HSMs, and the learner repairs them with CloudHSM CLI.
     Coverage,
-    /// The HSMs reject a quorum approval that someone else prepared.
+    /// The learner finds out why the HSMs reject a colleague's quorum approval.
     Quorum,
 }
 
@@ -55,10 +55,10 @@ impl Level {
 /// drill's lesson ID, such as `drill-easy-4711`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DrillId {
-    /// `None` for an ID without a level, such as `drill-4711`. Those drills have one to three
-    /// problems, and exist so that older links and results keep working.
+    /// The drill's level, or `None` for a legacy ID such as `drill-4711`. Legacy drills have one to
+    /// three problems and exist so that older links and results keep working.
     pub level: Option<Level>,
-    /// Selects one drill within the level. Learners can share it to get the same drill.
+    /// The drill's number within its level. Learners can share it to get the same drill.
     pub number: u32,
 }
 
@@ -76,7 +76,7 @@ impl DrillId {
         (number.to_string() == digits).then_some(Self { level, number })
     }
 
-    /// Picks a drill at `level`, reducing `random` to a number that's short enough to share.
+    /// Picks a drill at `level`, deriving a short, shareable drill number from `random`.
     pub fn random(level: Level, random: u64) -> Self {
         let number = u32::try_from(random % RANDOM_DRILLS).unwrap_or_default();
         Self {
@@ -85,7 +85,7 @@ impl DrillId {
         }
     }
 
-    /// Returns the ID of the lesson that this drill is generated from.
+    /// Returns the ID of this drill's template lesson.
     pub(in crate::course) fn template(self) -> &'static str {
         match self.level {
             Some(Level::Coverage) => COVERAGE,

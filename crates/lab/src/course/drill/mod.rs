@@ -21,15 +21,14 @@ use dojo_lesson::{Inline, Lesson};
 
 pub use id::{DrillId, Level};
 
-/// The ID of the template for easy, medium, and hard drills, and the prefix of every drill's ID.
+/// The template ID for easy, medium, and hard drills. It's also the prefix of every drill ID.
 pub const TEMPLATE: &str = "drill";
 /// The ID of the template for [`Level::Coverage`] drills.
 pub const COVERAGE: &str = "drill-coverage";
 /// The ID of the template for [`Level::Quorum`] drills.
 pub const QUORUM: &str = "drill-quorum";
 
-/// The HSMs' IP addresses, in the same order as in CMU's configuration file at the start of a
-/// drill.
+/// The HSMs' IP addresses, in their initial order in CMU's configuration file.
 const SERVERS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
 /// Returns `true` if `id` names a drill template, a built-in lesson used to generate drills.

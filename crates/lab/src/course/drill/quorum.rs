@@ -17,11 +17,11 @@ const APPROVAL_FILE: &str = "approval.txt";
 const SIGNING_SCRIPT: &str = "sign.sh";
 const GET_TOKEN: &str = "getToken 3 officer1 officer1.token";
 
-/// The ID of the template step in which the learner gets a token.
+/// The ID of the template step where the learner gets a quorum token.
 const TOKEN_STEP: &str = "look";
 
-/// Generates a quorum drill. It needs the template's world changes, which create the officers and
-/// enable quorum, so those are restored after `template::fill` replaces them.
+/// Generates a quorum drill. `template::fill` replaces the template's world changes, so this
+/// function adds them back. They're needed to create the officers and enable quorum.
 pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
     let template_changes = template.changes.clone();
     let mut lesson = template::fill(template, id, &QuorumDrill::generate(id));

@@ -1,4 +1,4 @@
-//! Fills in a template lesson to create a drill. Also has helpers shared by the drill generators.
+//! Fills in a template lesson to create a drill, and provides helpers for the drill generators.
 
 use dojo_lesson::{
     Block, Change, ConditionalText, Document, Fact, Goal, Lesson, PromptName, UserState,
@@ -23,7 +23,7 @@ pub(super) trait Drill {
     fn sheet(&self) -> Block;
 
     /// Returns increasingly specific hints for each problem: where to look, what's wrong, and how
-    /// to fix it. A hint applies only until its problem is fixed.
+    /// to fix it. A problem's hints no longer apply once it's fixed.
     fn hints(&self) -> Vec<ConditionalText>;
 
     /// Returns the input lines that fix every problem.
@@ -118,7 +118,7 @@ pub(super) fn not(fact: Fact) -> Goal {
     Goal::NoneOf(vec![Goal::Fact(fact)])
 }
 
-/// Attaches the message that the learner sees while `goal` isn't met.
+/// Attaches `message` to `goal`. The learner sees it while the goal is unmet.
 pub(super) fn with_message(message: &str, goal: Goal) -> Goal {
     Goal::WithMessage(Box::new(goal), parse_inline(message))
 }

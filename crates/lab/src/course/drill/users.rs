@@ -8,10 +8,10 @@ pub(super) const CRYPTO_USER_NAMES: [&str; 6] = [
     "payroll", "billing", "archive", "tls_edge", "signing", "kiosk",
 ];
 
-/// Names for a leftover user, which exists on an HSM but isn't on the handoff sheet.
+/// Names for leftover users, who exist on an HSM but aren't on the drill's list of expected users.
 pub(super) const LEFTOVER_NAMES: [&str; 4] = ["intern", "test", "old_app", "tmp_user"];
 
-/// Enough failed logins to lock a user out.
+/// The state of a user who has been locked out by too many failed logins.
 pub(super) const LOCKED_OUT: UserState = UserState::FailedLogins(6);
 
 /// An HSM user that a drill creates or lists on its handoff sheet.

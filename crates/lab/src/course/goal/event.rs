@@ -47,8 +47,7 @@ impl MatchableEvent {
         }
     }
 
-    /// Returns `true` if the event has the pattern's stream and name, and matches every field that
-    /// the pattern specifies.
+    /// Returns `true` if the event matches the stream, the name, and every field in `pattern`.
     pub fn matches(&self, pattern: &EventPattern, scene: &Scene) -> bool {
         let has_field = |(field, expected): &(String, String)| {
             self.fields.iter().any(|(name, actual)| {

@@ -19,7 +19,7 @@ use crate::host::{ClientFiles, KEY_FILE, Session, World, account, keys};
 
 pub use event::MatchableEvent;
 
-/// The permission bits that give a file's group and other users access to it.
+/// The mask for a file's group and other permission bits.
 const GROUP_AND_OTHER_BITS: u16 = 0o077;
 
 /// A read-only view of the world and one terminal, used to evaluate a lesson's facts and
@@ -27,8 +27,8 @@ const GROUP_AND_OTHER_BITS: u16 = 0o077;
 pub struct Scene<'a> {
     /// The simulated cluster, AWS account, and machines.
     pub world: &'a World,
-    /// The terminal session for facts about prompts and logins. If this is `None`, such as right
-    /// after the terminal closes, those facts are false.
+    /// The terminal session used to evaluate facts about prompts and logins. Those facts are false
+    /// if there's no session, such as right after the terminal closes.
     pub session: Option<&'a Session>,
 }
 
@@ -76,8 +76,8 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 users_agree(pair[0].hsm(), pair[1].hsm(), *comparison, name.as_deref())
             }),
             Fact::Milestone(milestone) => account::has_reached(world, *milestone),
-            // These two facts check every HSM, so they could be vacuously true for a cluster that
-            // hasn't been initialized yet.
+            // These two facts check every HSM, so without this guard they could be vacuously true
+            // for an uninitialized cluster.
             Fact::Configured | Fact::AllHealthy if !cluster.state().is_claimed() => false,
             Fact::Configured => world.is_cmu_configured(),
             Fact::CliConfigured => world.is_cli_configured(),
@@ -210,8 +210,8 @@ impl Scene<'_> {
 
     /// Returns CMU's server number for the HSM at `address`.
     ///
-    /// The number comes from the tool that's running in the terminal if possible, then from CMU's
-    /// configuration file, and finally from the HSM's position in the cluster.
+    /// Uses the numbering from the terminal's running tool if possible. Falls back to CMU's
+    /// configuration file, then to the HSM's position in the cluster.
     pub fn server_number(&self, address: &str) -> Option<usize> {
         let logins = self
             .session
@@ -230,8 +230,7 @@ impl Scene<'_> {
         self.session.is_some_and(predicate)
     }
 
-    /// Tests `predicate` on each HSM and combines the results according to `on`, such as "on every
-    /// HSM" or "on at least one."
+    /// Tests `predicate` on each HSM. `on` says which HSMs must pass, such as all or at least one.
     fn check_hsms(&self, on: &Quantifier, predicate: &dyn Fn(&Hsm) -> bool) -> bool {
         let nodes = self.world.cluster.nodes();
         let results: Vec<_> = nodes
@@ -241,8 +240,8 @@ impl Scene<'_> {
         on.is_met(&results)
     }
 
-    /// Checks each HSM for a user named `name`, of any type, that satisfies `predicate`. The
-    /// results are combined according to the quantifier `on`.
+    /// Checks that a user called `name` (of any type) exists and satisfies `predicate`. `on` says
+    /// which HSMs must pass.
     fn check_user(
         &self,
         on: &Quantifier,
@@ -257,8 +256,8 @@ impl Scene<'_> {
         })
     }
 
-    /// Checks whether the terminal's tool is logged in to each of its servers as a user that
-    /// satisfies `predicate`. The results are combined according to the quantifier `on`.
+    /// Checks that the terminal's tool is logged in as a user who satisfies `predicate`. `on` says
+    /// which of the tool's servers must pass.
     fn check_logins(&self, on: &Quantifier, predicate: &dyn Fn(&User) -> bool) -> bool {
         self.check_session(|session| {
             let results: Vec<_> = session
@@ -270,8 +269,7 @@ impl Scene<'_> {
         })
     }
 
-    /// Checks whether the tool in `session` is connected to each HSM in the cluster. The results
-    /// are combined according to the quantifier `on`.
+    /// Returns `true` if the tool in `session` is connected to the HSMs that `on` requires.
     fn is_connected(&self, session: &Session, on: &Quantifier) -> bool {
         let servers = session.logins(self.world);
         let mut results = Vec::new();
@@ -309,7 +307,7 @@ impl Scene<'_> {
     }
 }
 
-/// Usernames on an HSM are case-insensitive.
+/// Returns `true` if `user` is called `name`. Ignores case, as an HSM does.
 fn has_name(user: &User, name: &str) -> bool {
     user.name().eq_ignore_ascii_case(name)
 }

@@ -156,7 +156,7 @@ fn is_customer_ca(der: &[u8]) -> bool {
 /// Returns `true` if `file` is a certificate for the HSM's public key, as produced by signing the
 /// cluster's CSR. The HSM certificate that AWS provides has the same key, so it's excluded.
 fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
-    // The DER header and leading zero byte of a 2,048-bit RSA modulus.
+    // The DER header and leading zero byte that precede a 2,048-bit RSA modulus.
     const MODULUS_PREFIX: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];
     const MODULUS_BYTES: usize = 256;
 
