@@ -33,7 +33,7 @@ pub enum NodeChange {
     Remove,
 }
 
-/// The reason that a requested change to the HSMs had no effect.
+/// Why a requested HSM change had no effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unchanged {
     /// `true` if the HSM was already in the requested state, `false` if the change is impossible.
@@ -52,8 +52,8 @@ impl Unchanged {
 }
 
 impl World {
-    /// Changes the HSM at an IP address. Returns a description of its new state, without a final
-    /// period.
+    /// Applies `change` to the HSM at `address`. Returns a description of the HSM's new state,
+    /// without a final period.
     ///
     /// # Errors
     /// Fails if there's no such HSM, the user can't log in, or the HSM is already in that state.
@@ -148,8 +148,8 @@ impl World {
         ))
     }
 
-    /// Adds a copy of the first HSM, or of the last one removed if the cluster is empty, and
-    /// returns its IP address. Returns `None` if the cluster is full or there's nothing to copy.
+    /// Adds a copy of the first HSM and returns its IP address. An empty cluster gets a copy of the
+    /// last HSM removed. Returns `None` if the cluster is full or there's nothing to copy.
     fn restore_hsm(&mut self) -> Option<String> {
         let source = self.cluster.clone_source()?;
         let nodes = self.cluster.nodes();

@@ -75,9 +75,9 @@ impl dojo_machine::World for World {
         daemon::log_line(self, machine)
     }
 
-    /// Records CloudHSM CLI's environment variables in `derived` as they're set, with the password
-    /// reduced to a digest. The tool reads this copy instead of the shell's variables, because in
-    /// some saved labs the digest is all that remains of the password.
+    /// Mirrors CloudHSM CLI's environment variables into `derived`, storing the password as a
+    /// digest. The tool reads this copy instead of the shell's variables, because some saved labs
+    /// contain only the digest.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
         if Environment::is_known_variable(name) {
             let mut environment = tools::decode_environment(derived);

@@ -2,9 +2,9 @@
 //! those crates depends on the other.
 //!
 //! A [`World`] is the environment that all of a lab's terminals share, and a [`Preset`] builds one.
-//! The world's client instance has the CloudHSM [`Software`] installed, and each [`Tool`] runs
-//! there as an ordinary program, through an adapter that gives it access to the clusters. A
-//! [`Session`] holds the processes of one terminal.
+//! The world's client instance has the CloudHSM [`Software`] installed. Each [`Tool`] runs there as
+//! an ordinary program, with an adapter that gives it access to the clusters. A [`Session`] holds
+//! one terminal's processes.
 //!
 //! The [`account`] and [`keys`] modules evaluate and set up the conditions that lessons refer to.
 

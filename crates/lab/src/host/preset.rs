@@ -16,7 +16,7 @@ use super::{
     ClientPaths, UnsupportedCalls, client::install, keys, software::Software, world::World,
 };
 
-/// A predefined scenario that a [`World`] is built from.
+/// A predefined starting scenario for a [`World`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Preset {
@@ -65,7 +65,7 @@ struct ClusterSpec {
     placements: Vec<(String, String)>,
     /// The first server's name in CMU's configuration, or `None` to use its IP address.
     server_name: Option<&'static str>,
-    /// The user type and password of `admin`.
+    /// The `admin` user's type and password.
     admin: (UserType, &'static str),
     /// Given an HSM's index, returns the users to create on it in addition to `admin`.
     users: fn(usize) -> &'static [UserSpec],
@@ -195,7 +195,7 @@ impl Preset {
         Self::ALL.into_iter().find(|preset| preset.id() == id)
     }
 
-    /// Returns the era of a preset that starts with an empty account, or `None` if the preset has a
+    /// Returns the era (2023 or 2026) for an empty-account preset, or `None` if the preset has a
     /// cluster.
     pub const fn empty_account_era(self) -> Option<Era> {
         match self {
@@ -205,7 +205,7 @@ impl Preset {
         }
     }
 
-    /// Returns `true` for the presets that are meant for working with keys.
+    /// Returns `true` for the key management presets, `keys` and `active-cluster`.
     pub const fn is_for_key_management(self) -> bool {
         matches!(self, Self::Keys | Self::ActiveCluster)
     }
@@ -351,8 +351,8 @@ fn build_hsm(spec: &ClusterSpec, index: usize, seed: u64, salt: &Salt) -> Hsm {
         login_failures_max: spec.login_failures_max,
         ..Policy::default()
     };
-    // Node IDs count down, to match the published example output in which the first HSM has the
-    // highest one (`docs/reference/cmu.md` §9.26).
+    // Node IDs count down to match the published example output, where the first HSM has the
+    // highest ID (`docs/reference/cmu.md` §9.26).
     let node_id = (spec.placements.len() - 1 - index) as u32;
 
     let mut hsm = Hsm::initialized(hsm_id(seed, index), policy, admin)

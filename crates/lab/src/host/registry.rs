@@ -1,9 +1,9 @@
 //! Looks up a program's code by its ID.
 //!
-//! The release build of the web app downloads programs in groups, while every other build includes
-//! them all. Running an input before its program has loaded would give a different result than in
-//! other builds. To prevent that, the web app tries each input on a copy of the lab, inside
-//! [`if_loaded`], and keeps the copy only if every program it needed was available.
+//! The web app's release build downloads programs in groups, while every other build includes them
+//! all. Running an input before its program has loaded would give a different result than in other
+//! builds. To prevent that, the web app tries each input on a copy of the lab inside [`if_loaded`].
+//! It keeps the copy only if every program the input needed was available.
 
 use dojo_machine::ProgramCode;
 

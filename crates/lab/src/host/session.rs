@@ -72,8 +72,8 @@ impl Session {
         ))
     }
 
-    /// Returns a new shell session on the machine that this terminal first opened on, or `None` if
-    /// the terminal has no shell.
+    /// Returns a new shell session on this terminal's original machine, or `None` if the terminal
+    /// has no shell.
     pub fn reopened(&self, world: &World) -> Option<Self> {
         self.0.reopened(world).map(Self)
     }
@@ -90,8 +90,8 @@ impl Session {
             .map_or("", |CloudhsmMgmtUtil { cmu }| cmu.mode(&world.cluster))
     }
 
-    /// Returns the IP address and logged-in user, if any, for each of the foreground tool's
-    /// servers. The list is empty if no HSM tool is in the foreground.
+    /// Returns an `(IP address, logged-in user)` pair for each of the foreground tool's servers.
+    /// The list is empty if no HSM tool is in the foreground.
     pub fn logins<'a>(&'a self, world: &'a World) -> Vec<(&'a str, Option<&'a User>)> {
         if let Some(CloudhsmMgmtUtil { cmu }) = self.foreground() {
             cmu.logins(&world.cluster)

@@ -38,7 +38,7 @@ impl Software {
         Self::ALL.into_iter().find(|software| software.id() == id)
     }
 
-    /// Returns the items in `sdk_3`, `sdk_5`, both, or neither, depending on what's installed.
+    /// Returns the items for whichever SDKs are installed: `sdk_3`, `sdk_5`, both, or neither.
     pub(super) fn select<T: Clone>(self, sdk_3: &[T], sdk_5: &[T]) -> Vec<T> {
         match self {
             Self::Sdk3 => sdk_3.to_vec(),

@@ -8,13 +8,13 @@ use serde::{Deserialize, Serialize};
 
 use super::World;
 
-/// The maximum number of distinct summaries to keep. Further calls are only counted.
+/// The maximum number of distinct summaries to keep. Calls that don't fit are only counted.
 const SUMMARIES_MAX: usize = 20;
 
 /// The maximum length of a summary in bytes, not counting a trailing `...`.
 const SUMMARY_BYTES_MAX: usize = 160;
 
-/// The length of the shortest password that an HSM accepts.
+/// The minimum password length that an HSM accepts.
 const PASSWORD_LENGTH_MIN: usize = 7;
 
 /// If an option's name contains one of these strings, the next word is treated as a secret.
@@ -33,7 +33,7 @@ pub struct UnsupportedCalls {
     unlisted: u32,
 }
 
-/// An entry in the log of unsupported calls. Calls whose notices have the same summary share one.
+/// An entry in the log of unsupported calls. Calls with the same summary share an entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnsupportedCall {
     /// The first sentence of the notice, truncated before any word that could be a password.
@@ -58,7 +58,7 @@ impl UnsupportedCalls {
         self.unlisted
     }
 
-    /// Returns the number of calls, listed or not.
+    /// Returns the total number of unsupported calls, including those that didn't fit in the list.
     pub fn total(&self) -> u64 {
         self.listed
             .iter()
@@ -79,7 +79,7 @@ impl UnsupportedCalls {
 }
 
 impl World {
-    /// Records a call that got this "not simulated" notice.
+    /// Records an unsupported call, given its "not simulated" `notice`.
     pub fn record_unsupported(&mut self, notice: &str) {
         let summary = summarize(notice, |word| self.is_user_password(word));
         self.unsupported.add(summary);

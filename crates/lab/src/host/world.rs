@@ -32,12 +32,12 @@ pub struct World {
     /// Whether the machines' files are intact. Earlier releases masked password-like text in files
     /// when saving, so this is `false` for a world loaded from one of those saves.
     pub whole: bool,
-    /// The calls that got a "not simulated" notice.
+    /// A log of the commands that triggered a "not simulated" notice.
     pub unsupported: UnsupportedCalls,
     /// The HSMs' certificates. The lab sets them only while programs run, and they aren't saved.
     pub certificates: Option<Rc<Certificates>>,
-    /// The real Unix time from [`Lab::set_real_time`](crate::lab::Lab::set_real_time). The lab sets
-    /// this field only while programs run, and it isn't saved.
+    /// The real Unix time in seconds, from [`Lab::set_real_time`](crate::lab::Lab::set_real_time).
+    /// The lab sets this field only while programs run, and it isn't saved.
     pub real_time: Option<u64>,
 }
 
@@ -106,7 +106,7 @@ impl From<SavedWorld> for World {
 }
 
 impl World {
-    /// Returns the laptop or the client instance.
+    /// Returns the machine that `id` identifies: the laptop or the client instance.
     pub fn machine(&self, id: MachineId) -> &Machine {
         match id {
             MachineId::Laptop => &self.laptop,
@@ -166,8 +166,8 @@ impl World {
         self.cluster.nodes().iter().any(is_listed) && self.has_trust_anchor(&trust_anchor)
     }
 
-    /// Returns `true` if the installed `customerCA.crt` on the client instance is the trust anchor
-    /// of every HSM.
+    /// Returns `true` if the `customerCA.crt` installed on the client instance is every HSM's trust
+    /// anchor.
     pub fn has_correct_certificate(&self) -> bool {
         self.has_trust_anchor(self.instance.flavour.customer_ca())
     }

@@ -32,8 +32,7 @@ use crate::{course::Tally, exchange_file::PROGRAM, host::World};
 /// The saved form of a head, the part of a lab that isn't stored in chunks.
 ///
 /// `T` is either a single state or an undo history. `sealed`, `keys`, and `accounts` have one entry
-/// per state. `O` is the type of the custom lesson or task, which is generic so that a reader can
-/// skip parsing it.
+/// per state. `O` is the custom lesson or task. It's generic so that a reader can skip parsing it.
 #[derive(Serialize, Deserialize)]
 struct Head<S, T, O = Rc<CustomLesson>> {
     program: String,
@@ -75,8 +74,7 @@ impl<S, T, O> Head<S, T, O> {
 }
 
 impl<S, T> Head<S, T> {
-    /// Serializes the head and lists its chunks. If there are no chunks, `save_inline` provides the
-    /// text instead.
+    /// Serializes the head and lists its chunks. Falls back to `save_inline` if there are none.
     fn finish(self, writer: &ChunkWriter, save_inline: impl FnOnce() -> String) -> ChunkedSave
     where
         Self: Serialize,
@@ -99,7 +97,7 @@ impl<S, T> Head<S, T> {
     }
 }
 
-/// References to the data that was detached from a head's states, with one entry per state.
+/// References to the audit logs, keys, and backups moved into chunks, with one entry per state.
 #[derive(Default)]
 struct Detached {
     sealed: Vec<Vec<Option<ChunkKey>>>,
@@ -174,7 +172,8 @@ impl Detached {
         }
     }
 
-    /// Reverses [`Detached::add`] for each state, in the same order.
+    /// Restores each state's audit logs, keys, and backups. `states` must be in the order they were
+    /// passed to [`Detached::add`].
     fn attach(
         &self,
         states: Vec<&mut State>,
@@ -218,8 +217,8 @@ fn ensure_same_length(expected: usize, actual: usize) -> Result<(), LoadError> {
     }
 }
 
-/// The result of a chunked save. Store the head along with the text of each chunk, which
-/// [`ChunkWriter::text`] provides.
+/// A lab or undo history saved as a head and chunks. Store the head along with each chunk's text,
+/// which you can get from [`ChunkWriter::text`].
 pub struct ChunkedSave {
     /// The JSON for everything that isn't in a chunk.
     pub head: String,
@@ -338,8 +337,8 @@ impl Lab {
         head.finish(chunk_writer, || self.save_undo_history(steps_max))
     }
 
-    /// Replaces the undo history with one that [`Lab::save_undo_chunked`] saved. Pass the reader
-    /// that loaded the lab, so that the lab and its snapshots share chunks in memory.
+    /// Replaces the undo history with one saved by [`Lab::save_undo_chunked`]. Pass the reader that
+    /// loaded the lab, so that the lab and its snapshots share chunks in memory.
     ///
     /// # Errors
     /// Fails without changing anything if the history is invalid, belongs to another lab, or refers

@@ -22,8 +22,8 @@ use crate::{
 /// The prefix of every custom lesson's ID. It's followed by 12 hex digits.
 pub const CUSTOM_ID_PREFIX: &str = "own-";
 
-/// The size limit for a custom lesson's JSON, in bytes. Browser storage holds two copies: one on
-/// its own and one inside the lab.
+/// The size limit for a custom lesson's JSON, in bytes. Browser storage holds two copies of the
+/// lesson: one standalone and one inside the lab.
 const BYTES_MAX: usize = 1_000_000;
 
 /// The nesting limit for a custom lesson's JSON. It's lower than the parser's limit to leave room
@@ -39,8 +39,8 @@ const ITEMS_MAX: usize = 200;
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "Value")]
 pub struct CustomLesson {
-    /// The original JSON. The ID is its digest, so it's saved as is. Reserializing the parsed
-    /// lesson in a later release could produce different JSON and change the ID.
+    /// The original JSON, saved as is because the ID is its digest. Reserializing the parsed lesson
+    /// in a later release could produce different JSON and change the ID.
     json: Value,
     lesson: Rc<Lesson>,
     preset: Preset,
@@ -62,7 +62,7 @@ struct Saved {
     screens: Option<Value>,
 }
 
-/// Options for how much of a task's setup the learner gets to see.
+/// Controls how much of a task's setup the learner can see.
 #[derive(Clone, Debug, Default)]
 pub struct TaskOptions {
     /// The saved screens of the author's terminals. If `None`, the task starts in a fresh terminal.
@@ -135,8 +135,9 @@ fn depth(json: &Value) -> usize {
     }
 }
 
-/// Checks that a lesson has a valid preset and operating system, unique step IDs, a required step,
-/// and no more than [`ITEMS_MAX`] steps or changes. Returns the preset and operating system.
+/// Checks that a lesson has a valid preset and operating system, unique step IDs, at least one
+/// required step, and at most [`ITEMS_MAX`] steps or changes. Returns the preset and operating
+/// system.
 fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
     let presets = Preset::ALL
         .into_iter()

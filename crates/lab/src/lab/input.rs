@@ -16,11 +16,11 @@ use crate::{
 /// The maximum number of characters in a line, as in a Linux terminal. Longer lines are rejected.
 pub const LINE_MAX: usize = 4095;
 
-/// The reason that an input line was rejected. Lines are never truncated, because a partial line
-/// could run a different command than the learner intended.
+/// Why an input line was rejected. Lines are never truncated, because a partial line could run a
+/// different command than the learner intended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineError {
-    /// The line has this many characters, which is more than [`LINE_MAX`].
+    /// The line exceeds [`LINE_MAX`]. The value is its length in characters.
     TooLong(usize),
     /// The line contains a NUL character, which isn't valid in arguments, paths, or passwords.
     Nul,
@@ -63,7 +63,7 @@ pub enum Input {
     Show(String),
     /// The learner asked for a hint. The lab only counts the request.
     Hint,
-    /// The learner declared the current step finished and wants it checked.
+    /// The learner marked the current step as finished and asked for it to be checked.
     Check,
     /// The learner pressed Ctrl-C.
     Interrupt,
@@ -80,7 +80,7 @@ pub enum Input {
     Skip(String),
     /// Writes or deletes a file on an emulated machine without going through a terminal.
     PutFile {
-        /// The machine whose file system is changed.
+        /// The machine to write the file to or delete it from.
         machine: MachineId,
         /// The path, in that machine's syntax. A relative path starts at the learner's home
         /// directory.
@@ -94,8 +94,8 @@ pub enum Input {
     /// Delivers the output of a cryptographic job that the front end ran. It's ignored unless the
     /// terminal's program is still waiting for that job.
     Job(Job, JobOutput),
-    /// Makes an HSM fail or recover, logs a user in or out from another session, or removes the
-    /// HSM.
+    /// Simulates a change to one HSM: a failure, a recovery, its removal, or a login or logout from
+    /// another session.
     Fault {
         /// The HSM's IP address.
         address: String,
@@ -113,8 +113,8 @@ pub enum Input {
     /// Opens a new terminal with a shell. The shell runs on the client instance, except in a lesson
     /// whose first terminal is still on the laptop.
     OpenTerminal,
-    /// Closes a terminal other than the first. Its programs' HSM sessions end as if their process
-    /// had been killed.
+    /// Closes a terminal other than the first. Its HSM sessions end as if the programs running in
+    /// it had been killed.
     CloseTerminal,
     /// Stores the unsaved text in the terminal's editor, so that it's saved with the lab. The file
     /// doesn't change.

@@ -1,4 +1,4 @@
-//! The `Lab` methods that report a lesson's steps and hints and update progress after each input.
+//! `Lab` methods for querying a lesson's steps and hints and updating progress after each input.
 
 use dojo_base::{
     console::{Console, Effect, PromptKind},
@@ -47,8 +47,8 @@ impl Lab {
         self.progress()?.current(self.lesson()?)
     }
 
-    /// Returns the [`Situation`] that keeps the current step's usual solution from working in this
-    /// terminal, or `None` if the learner is on track.
+    /// Returns the [`Situation`] that blocks the current step's usual solution in this terminal, or
+    /// `None` if the learner is on track.
     pub fn situation(&self, terminal: TerminalId) -> Option<&Situation> {
         self.lesson()?
             .situation(self.current_step()?, &self.state.scene(terminal))
@@ -87,8 +87,8 @@ impl Lab {
             && self.step_feedback(terminal, true).is_empty()
     }
 
-    /// Returns the steps immediately before the current one that were completed ahead of time. The
-    /// learner never saw their instructions.
+    /// Returns the steps just before the current one that the learner completed early, without ever
+    /// seeing their instructions.
     pub fn steps_completed_early(&self) -> Vec<&Step> {
         match (self.lesson(), self.progress()) {
             (Some(lesson), Some(progress)) => progress.completed_early(lesson),
@@ -158,8 +158,8 @@ impl Lab {
         course::expand_document(&Document(blocks), &scene)
     }
 
-    /// Returns `true` if the front end should hide a view (`users`, `audit`, or `picture`) because
-    /// it would give away what the current step asks the learner to find out.
+    /// Returns `true` if the front end should hide `view` (`users`, `audit`, or `picture`) because
+    /// it would give away the answer to the current step.
     pub fn conceals(&self, view: &str) -> bool {
         self.current_step()
             .is_some_and(|step| step.hidden_views.iter().any(|concealed| concealed == view))
@@ -199,8 +199,8 @@ impl Lab {
         self.dead_end(terminal).is_some()
     }
 
-    /// Returns the coach note that explains why the lesson can no longer be completed, if that's
-    /// the case. This depends only on the current state, not on earlier events.
+    /// Returns the coach note explaining why the lesson can no longer be completed, or `None` if it
+    /// still can. This depends only on the current state, not on earlier events.
     pub(super) fn dead_end(&self, id: TerminalId) -> Option<&Note> {
         let scene = self.state.scene(id);
         self.lesson()?
@@ -266,9 +266,9 @@ impl Lab {
         }
     }
 
-    /// Does the work that follows every input: updates lesson progress, adds coach notes, and
-    /// appends the effect for whatever the terminal is now waiting for. Mistakes in lines typed by
-    /// **Show me** aren't counted against the learner.
+    /// Runs after every input to update lesson progress, add coach notes, and append the effect
+    /// that the terminal now waits on, such as a prompt. Mistakes in lines typed by **Show me**
+    /// aren't counted against the learner.
     pub(super) fn finish_input(
         &mut self,
         id: TerminalId,
@@ -278,7 +278,7 @@ impl Lab {
         self.state.world.settle();
         let mut console = self.record_unsupported(console);
 
-        // The tools don't say why a username is invalid. A coach note explains it in a lesson, but
+        // The tools don't say why a username is invalid. Lessons explain it with a coach note, but
         // the sandbox needs a notice.
         let is_bad_username = |event: &_| {
             matches!(
@@ -318,8 +318,8 @@ impl Lab {
         effects
     }
 
-    /// Copies the console's "not simulated" notices into the world's log of unsupported calls. The
-    /// console is taken apart to read them, so this returns a rebuilt one with the same contents.
+    /// Copies the console's "not simulated" notices into the world's log of unsupported calls.
+    /// Reading them consumes `console`, so this returns a new one with the same contents.
     fn record_unsupported(&mut self, console: Console) -> Console {
         let (effects, events) = console.into_parts();
         let mut console = Console::default();
@@ -335,8 +335,8 @@ impl Lab {
         console
     }
 
-    /// Checks an input's events and the new state against the lesson, then applies the scripted
-    /// changes that newly completed steps trigger. Returns `None` in the sandbox.
+    /// Checks an input's events and the new state against the lesson, then applies any scripted
+    /// changes triggered by newly completed steps. Returns `None` in the sandbox.
     fn observe(
         &mut self,
         id: TerminalId,

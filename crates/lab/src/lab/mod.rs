@@ -150,7 +150,7 @@ impl Lab {
     }
 
     /// Handles one input to a terminal and returns the effects for the front end to carry out. `at`
-    /// is the current lab time. If it's earlier than the lab's clock, the clock stands still.
+    /// is the current lab time. If it's earlier than the lab's clock, the clock doesn't change.
     ///
     /// Opening or closing a terminal, storing a draft, and replacing the world don't advance the
     /// clock and return no effects.
@@ -203,8 +203,8 @@ impl Lab {
         effects
     }
 
-    /// Replaces an invalid line, or a request for help during an exam, with a no-op input and
-    /// prints a notice explaining why. Any other input is returned unchanged.
+    /// Replaces a rejected input with a no-op and prints a notice explaining why. Invalid lines are
+    /// rejected, as are requests for help during an exam. Other inputs are returned unchanged.
     fn filter_input(&self, input: Input, console: &mut Console) -> Input {
         if let Input::Line(line) | Input::Show(line) = &input
             && let Some(error) = LineError::check(terminals::first_line(line))
@@ -259,7 +259,7 @@ impl Lab {
         effects
     }
 
-    /// Returns the parameters that the lab was created from.
+    /// Returns the lab's starting parameters, such as its preset and lesson.
     pub fn start(&self) -> &Start {
         &self.start
     }

@@ -27,7 +27,7 @@ use crate::{
 /// A recording of one attempt at a lesson, with everything needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Attempt {
-    /// The parameters for creating a fresh lab in which to replay the inputs.
+    /// The starting parameters, used to create a fresh lab for replay.
     pub start: Start,
     /// The attempt's sequence number within its lab, starting at 1.
     pub number: u32,
@@ -41,7 +41,7 @@ pub struct Attempt {
 /// attempt whose outcome matches its own.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// The lab time at which the summary was taken.
+    /// The lab time when this summary was taken.
     pub clock: LabTime,
     /// The elapsed time and the counts of commands, hints, and mistakes.
     pub tally: Tally,
@@ -60,8 +60,8 @@ pub struct RecordingEntry {
     pub terminal: TerminalId,
     /// The input to replay.
     pub input: RecordedInput,
-    /// The number of times that the input was repeated after its first occurrence. Consecutive
-    /// ticks are merged into one entry this way.
+    /// How many times the input repeated after its first occurrence. This is how consecutive ticks
+    /// are merged into one entry.
     #[serde(rename = "again", default, skip_serializing_if = "is_default")]
     pub repeats: u32,
     /// Whether the input arrived before the front end had supplied the HSMs' certificates.
@@ -84,8 +84,8 @@ pub enum RecordedInput {
     Interrupt,
     EndOfInput,
     Tick,
-    /// The job that the terminal was waiting for finished. Its output isn't recorded, because
-    /// replay can recompute it.
+    /// The terminal's pending cryptographic job finished. Its output isn't recorded, because replay
+    /// can recompute it.
     Job,
     WaitUntil(LabTime),
     Connect,
@@ -96,7 +96,7 @@ pub enum RecordedInput {
     AddHsm,
     Undo,
     Redo,
-    /// The terminal was opened on this machine.
+    /// The terminal was opened on the given machine.
     Open(MachineId),
     /// The terminal was closed.
     Close,
@@ -107,7 +107,7 @@ pub enum RecordedInput {
     Gap,
 }
 
-/// An input that only advances the clock. As with any input, the lesson's goals are checked
+/// A no-op input. It only advances the clock, although the lesson's goals are still checked
 /// afterward.
 const NO_OP: RecordedInput = RecordedInput::WaitUntil(LabTime::from_micros(0));
 
@@ -142,7 +142,7 @@ impl Attempt {
             return false;
         };
 
-        // The last entry in `other` may have a higher repeat count in this attempt.
+        // This attempt may have repeated `other`'s last entry more times.
         let with_same_repeats = RecordingEntry {
             repeats: last.repeats,
             ..RecordingEntry::clone(counterpart)
@@ -241,9 +241,9 @@ impl Lab {
             .map(|progress| progress.done().clone())
             .unwrap_or_default();
 
-        // Ending an exam counts as choosing **I'm done**. But an exam can time out while the web
-        // app is closed, when no input can be recorded. So treat the current step as complete as
-        // soon as that confirmation is all it needs.
+        // Ending an exam counts as choosing **I'm done**, but an exam can time out while the web
+        // app is closed and can't record input. So count the current step as complete if it's only
+        // waiting for that confirmation.
         if let Some(step) = self.current_step()
             && self.is_exam()
             && self

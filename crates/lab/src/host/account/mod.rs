@@ -18,8 +18,8 @@ pub(crate) use self::{
 };
 use super::World;
 
-/// The root certificates that AWS's guide tells users to download. Each entry has the download's
-/// file name without its extension, and the name to pass to `identity::pem` for its contents.
+/// The root certificates that AWS's guide tells users to download, as `(file stem, asset name)`
+/// pairs. Pass the asset name to `identity::pem` to get the certificate.
 pub const ROOTS: [(&str, &str); 3] = [
     ("AWS_CloudHSM_Root-G1", "aws root"),
     ("liquid_security_certificate", "hsm1.medium root"),

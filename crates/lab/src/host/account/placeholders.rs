@@ -1,4 +1,4 @@
-//! Values for the placeholders in lesson text that depend on the cluster and its AWS account.
+//! Resolves the lesson text placeholders whose values come from the cluster or its AWS account.
 
 use crate::host::{World, keys};
 

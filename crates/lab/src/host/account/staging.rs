@@ -13,8 +13,7 @@ use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 /// Performs one stage of cluster setup and waits for it to finish. Returns `None` if a prerequisite
 /// is missing.
 pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
-    // Fail if there's no AWS account. Stages that only write files wouldn't otherwise check for
-    // one.
+    // Require an AWS account up front, since stages that only write files never check for one.
     world.account()?;
 
     let id = world.cluster.id().to_owned();

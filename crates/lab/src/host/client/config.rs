@@ -22,8 +22,8 @@ fn json(text: &str) -> String {
     saved::write(text)
 }
 
-/// Returns CMU's configuration file for a list of server names and IP addresses. Like the real
-/// file, it has four-space indentation and no trailing newline (`docs/reference/host.md` §3.3).
+/// Generates CMU's configuration file from `(server name, IP address)` pairs. Like the real file,
+/// it has four-space indentation and no trailing newline (`docs/reference/host.md` §3.3).
 pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
     let server = |(name, hostname): &(String, String)| {
         format!(

@@ -122,8 +122,8 @@ fn configured_host(machine: &Machine) -> String {
         .to_owned()
 }
 
-/// Returns the cluster that a machine's daemon is configured for, provided that the HSM is
-/// reachable and the installed trust anchor is correct.
+/// Returns the cluster that the daemon on machine `id` is configured for, or `None` if the HSM is
+/// unreachable or the installed trust anchor doesn't match.
 fn connected_cluster(world: &World, id: MachineId) -> Option<&Cluster> {
     let host = &configured_host(world.machine(id));
     let cluster = world.cluster.with_hsm_at(host)?;

@@ -39,8 +39,8 @@ pub trait ClientFiles {
     /// correct certificate is left in the home directory as `name`.
     fn break_issuing_certificate(&mut self, replace: bool, name: &str);
 
-    /// Generates CMU and CloudHSM CLI configuration files for the HSMs at `addresses`, as pairs of
-    /// path and contents. A tool is skipped if this machine has no configuration file for it. If
+    /// Generates CMU and CloudHSM CLI configuration files for the HSMs at `addresses`, as
+    /// `(path, contents)` pairs. Skips a tool if this machine has no configuration file for it. If
     /// `addresses` is empty, CloudHSM CLI's file gets the placeholder address that it ships with.
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)>;
 

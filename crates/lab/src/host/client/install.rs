@@ -14,7 +14,7 @@ use dojo_machine::{
 use super::{ClientPaths, config};
 use crate::host::{Software, account::ROOTS};
 
-/// The name of the SSH private key file that the learner uses to connect to the client instance.
+/// The file name of the learner's SSH private key for the client instance.
 pub const KEY_FILE: &str = assets::LEARNER_KEY;
 
 /// The Linux account that the client daemon runs as.
@@ -158,8 +158,8 @@ pub fn unconfigured_instance(flavour: Flavour, era: Era, software: Software) -> 
     machine
 }
 
-/// Returns `true` if downloading `url` should fail because it points into AWS's CloudHSM software
-/// bucket but its file name doesn't look like a CloudHSM package.
+/// Returns `true` if `url` points into AWS's CloudHSM software bucket but doesn't look like a
+/// CloudHSM package, in which case the download should fail.
 pub fn is_missing_download(url: &str) -> bool {
     let name = url.rsplit('/').next().unwrap_or_default();
     let looks_like_package = name.to_ascii_lowercase().contains("cloudhsm")
@@ -169,8 +169,8 @@ pub fn is_missing_download(url: &str) -> bool {
     url.starts_with("https://s3.amazonaws.com/cloudhsmv2-software/") && !looks_like_package
 }
 
-/// Returns the contents for a file that holds the built-in certificate or key called `name`. The
-/// file is empty if there's no such asset.
+/// Returns the built-in certificate or key called `name` as file contents. The contents are empty
+/// if there's no such asset.
 pub fn asset(name: &str) -> Contents {
     Contents::Asset(name.to_owned(), assets::installed(name).unwrap_or_default())
 }

@@ -51,9 +51,9 @@ fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[&str]) -> Vec<&'h Key> {
 
 /// Returns the check value of an unwanted duplicate key.
 ///
-/// In the comma-separated `conditions`, the first one selects the duplicates, and the rest describe
-/// the key to keep. For example, `label=a,sign=true` picks a key labeled `a` that can't sign, or
-/// the newest one if they all can. Returns `None` if no key meets the first condition.
+/// `conditions` is a comma-separated list. The first condition selects the duplicates, and the rest
+/// describe the key to keep. For example, `label=a,sign=true` picks a key labeled `a` that can't
+/// sign, or the newest one if they all can. Returns `None` if no key meets the first condition.
 pub(super) fn duplicate_check_value(hsm: &Hsm, conditions: &str) -> Option<String> {
     let selector = conditions.split(',').next()?;
     let duplicates = matching_keys(hsm, &split_conditions(selector));
@@ -97,7 +97,7 @@ fn parse_condition(condition: &str, hsm_type: HsmType) -> Result<KeyPredicate<'_
     Ok(match condition.split_once('=').unwrap_or_default() {
         ("owner", name) => Box::new(move |key| key.is_owned_by(name)),
         ("shared", name) => Box::new(move |key| key.is_shared_with(name)),
-        // Every key passes `count`. It's a minimum number of matches, checked in `has_key_with`.
+        // `count` doesn't filter keys. `has_key_with` enforces it as a minimum number of matches.
         ("count", count) if count.parse::<usize>().is_ok() => Box::new(|_| true),
         ("quorum", value) => Box::new(move |key| value.parse() == Ok(key.quorum.usage)),
         _ => {

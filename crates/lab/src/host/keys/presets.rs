@@ -1,4 +1,4 @@
-//! Setup for the `keys` and `active-cluster` presets that runs after their HSMs and users exist.
+//! Finishes setting up the `keys` and `active-cluster` presets once their HSMs and users exist.
 
 use dojo_base::clock::Era;
 use dojo_cluster::{assets::CUSTOMER_CA, cloud::Cluster, hsm::HsmType, service::Account};

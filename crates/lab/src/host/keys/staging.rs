@@ -18,8 +18,8 @@ pub fn sample_material(name: &str) -> Option<KeyMaterial> {
     saved::from_value(materials.get(name)?).ok()
 }
 
-/// Builds a key or key pair, using the cluster's next free handles. Returns `None` unless the
-/// description has the form `MATERIAL LABEL OWNER`, followed by optional `NAME=VALUE` settings.
+/// Builds a key or key pair, using the cluster's next free handles. `description` has the form
+/// `MATERIAL LABEL OWNER [NAME=VALUE]...`. Returns `None` if it's invalid.
 pub(crate) fn from_description(description: &str, world: &World) -> Option<Vec<Rc<Key>>> {
     let mut keys = parse_description(description, world)?;
     assign_key_handles(&mut keys, &world.cluster);

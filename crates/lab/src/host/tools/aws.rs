@@ -24,7 +24,7 @@ use super::{lab_world, lab_world_mut};
 #[serde(transparent)]
 pub struct Aws {
     cli: AwsCli,
-    /// The real environment variables of the calling script, when `aws` runs without an emulated
+    /// The calling script's real environment variables, used when `aws` runs without an emulated
     /// shell. They're never saved.
     #[serde(skip)]
     caller_variables: Vec<(String, String)>,

@@ -124,8 +124,8 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
     update_config(world.instance.cmu_config(), text, context)
 }
 
-/// Accepts only digits, because the ID is inserted into the `cluster.info` path and must not be
-/// able to redirect it.
+/// Returns `true` if `word` is all digits. The daemon ID becomes part of the `cluster.info` path,
+/// so other characters could allow path traversal.
 fn is_daemon_id(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
 }

@@ -95,8 +95,8 @@ const REMOVE_CLUSTER: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// The tool's options (`docs/reference/cloudhsm-cli.md` §2.3). Those in the published usage text
-/// come first, followed by ones added in later releases (section 16 of the same reference).
+/// The `configure-cli` options (`docs/reference/cloudhsm-cli.md` §2.3). Options in the published
+/// usage text come first, then options added in later releases (section 16 of the same reference).
 pub static TABLE: CommandSpec = CommandSpec {
     name: "configure-cli",
     options: &[
@@ -142,8 +142,8 @@ pub static TABLE: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// The error for `--cluster-id` without AWS credentials, which the tool needs to look up the
-/// cluster's IP addresses (`docs/reference/cloudhsm-cli.md` §2.3).
+/// The error for using `--cluster-id` without AWS credentials. The tool needs credentials to look
+/// up the cluster's IP addresses (`docs/reference/cloudhsm-cli.md` §2.3).
 const NO_CREDENTIALS: &str = "No credentials in the property bag";
 
 impl SimpleProgram for ConfigureCli {
@@ -226,8 +226,7 @@ fn reject_unsupported(notice: String, context: &mut ProgramContext) -> i32 {
     1
 }
 
-/// Returns the IP addresses given with `-a`, or looks up the HSMs of the cluster given with
-/// `--cluster-id`.
+/// Returns the HSM IP addresses to configure, either from `-a` or by looking up `--cluster-id`.
 ///
 /// # Errors
 /// Prints the error and returns the exit status if the lookup fails or both options are given.

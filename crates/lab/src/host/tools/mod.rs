@@ -116,8 +116,8 @@ fn redact_passwords(tool: &dyn Interactive, line: &str, view: View) -> String {
         return secret::stand_in(&world.salt, line);
     }
 
-    // Learners sometimes type a password at the command prompt because they expect a hidden one.
-    // Redact it only if it has a digit and no underscore or space. Otherwise, it could be a real
+    // Learners sometimes type a password at the command prompt, mistaking it for a password prompt.
+    // Redact it only if it has a digit and no underscore or space. Anything else could be a real
     // command that happens to match someone's password, and redacting it would break replay.
     let word = line.trim();
     let cannot_be_command =
@@ -140,14 +140,14 @@ fn explain_trust_anchor(world: &World) -> Option<String> {
     diagnosis::explain(path, file, Expected::Certificate)
 }
 
-/// Prints the version and returns `true` if the only argument is `--version` or `-V` and the
-/// machine has the 2026 release of Client SDK 5.
+/// Handles a lone `--version` or `-V` argument for the 2026 release of Client SDK 5. Returns `true`
+/// if it printed the version.
 fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramContext) -> bool {
     if !matches!(arguments, [only] if only == "--version" || only == "-V") {
         return false;
     }
     match context.machine().era.versions().client_sdk {
-        // The 2023 version number is in the tool's `CommandSpec`, so its parser prints that one.
+        // Let the argument parser print the 2023 version number, which is in the `CommandSpec`.
         ClientSdk::V5_8 => return false,
         ClientSdk::V5_17 => context.print_line(&format!("{program} 5.17.2")),
     }

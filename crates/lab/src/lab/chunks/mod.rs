@@ -1,5 +1,4 @@
-//! Content-addressed storage for the data in a world that keeps growing: audit logs, users, keys,
-//! and backups.
+//! Content-addressed storage for a world's ever-growing data: audit logs, users, keys, and backups.
 //!
 //! This data is saved as *chunks*, which are JSON documents identified by their own digest (a
 //! [`ChunkKey`]). Identical data has the same digest, so HSMs, backups, clusters, and undo
@@ -74,7 +73,7 @@ impl From<&str> for ChunkKey {
     }
 }
 
-/// References to the data that was detached from one HSM.
+/// References to the chunks that hold one HSM's audit log, users, and keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HsmChunks {
     /// The audit log's newest sealed (full and immutable) chunk, or `None` if there isn't one yet.
@@ -88,7 +87,7 @@ pub struct HsmChunks {
     /// they're saved inline with the HSM.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub users: Vec<ChunkKey>,
-    /// The key index and a summary of the keys, or `None` if the HSM has no keys.
+    /// The chunk that indexes the HSM's keys, along with key counts. `None` if the HSM has no keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<(ChunkKey, KeyCounts)>,
 }
@@ -113,7 +112,7 @@ pub struct AccountChunks {
     /// The initial contents of each HSM that's still being created.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<HsmChunks>,
-    /// The backup list and a summary of it, or `None` if there are no backups.
+    /// The backup list's chunk key and summary, or `None` if there are no backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backups: Option<(ChunkKey, BackupSummary)>,
 }
@@ -206,7 +205,7 @@ pub fn is_log_chunk(text: &str) -> bool {
     text.starts_with(r#"{"previous":"#)
 }
 
-/// Returns the chunks that a chunk refers to directly, without parsing any pages or audit records.
+/// Returns a chunk's direct references, without parsing any pages or audit records.
 ///
 /// # Errors
 /// Fails if the chunk is corrupted. Chunks that can't contain references aren't checked.

@@ -16,12 +16,12 @@ use super::{
 };
 use crate::lab::LoadError;
 
-/// Loads the data that chunk keys refer to. An implementation may defer parsing HSM keys and
-/// backups until they're used.
+/// Loads chunked data by `ChunkKey`. An implementation may defer parsing HSM keys and backups until
+/// they're used.
 ///
 /// Every method fails if a chunk that it reads is missing or corrupted.
 pub trait ChunkSource {
-    /// Returns the `count` sealed chunks of the audit log that ends with `last`, oldest first.
+    /// Returns `count` sealed audit log chunks, oldest first, ending with `last`.
     fn log(
         &mut self,
         last: Option<&ChunkKey>,
@@ -41,8 +41,8 @@ pub trait ChunkSource {
         summary: BackupSummary,
     ) -> Result<BackupList, LoadError>;
 
-    /// Reverses [`ChunkWriter::detach_hsm`](super::ChunkWriter::detach_hsm) for each HSM, in
-    /// the same order.
+    /// Restores each HSM's audit log, users, and keys. `hsms` and `chunks` must be in the same
+    /// order. This reverses [`ChunkWriter::detach_hsm`](super::ChunkWriter::detach_hsm).
     fn attach_hsms<'a>(
         &mut self,
         hsms: impl Iterator<Item = &'a mut Hsm>,
@@ -60,7 +60,8 @@ pub trait ChunkSource {
         Ok(())
     }
 
-    /// Reverses [`ChunkWriter::detach_account`](super::ChunkWriter::detach_account).
+    /// Restores an account's backups and pending HSMs. This reverses
+    /// [`ChunkWriter::detach_account`](super::ChunkWriter::detach_account).
     fn attach_account(
         &mut self,
         account: Option<&mut Account>,
@@ -169,7 +170,7 @@ impl<'a> ChunkReader<'a> {
         }
     }
 
-    /// Returns the copy of the cluster that a backup chunk contains.
+    /// Loads the copy of the cluster stored in a backup chunk.
     ///
     /// # Errors
     /// Fails if the chunk, or one that it refers to, is missing or corrupted.
@@ -184,7 +185,7 @@ impl<'a> ChunkReader<'a> {
         Ok(self.backups[key].clone())
     }
 
-    /// Returns a log chunk and all the chunks before it, oldest first.
+    /// Returns the log chunk `last` and every chunk before it, oldest first.
     pub(in crate::lab) fn log_chain(
         &mut self,
         last: Option<&ChunkKey>,

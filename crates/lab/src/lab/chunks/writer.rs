@@ -74,7 +74,7 @@ impl ChunkWriter {
         self.stored.insert(key);
     }
 
-    /// Returns `true` for a chunk that was passed to [`ChunkWriter::mark_stored`].
+    /// Returns `true` if `key` was passed to [`ChunkWriter::mark_stored`].
     pub fn is_stored(&self, key: &ChunkKey) -> bool {
         self.stored.contains(key)
     }
@@ -217,8 +217,8 @@ impl ChunkWriter {
         key
     }
 
-    /// Caches the new chunks of an audit log and returns the last chunk's key. Only the chunks
-    /// after the last cached one are read, so earlier ones don't have to be in memory.
+    /// Caches an audit log's new chunks and returns the last chunk's key. Reading starts after the
+    /// newest cached chunk, so earlier ones don't have to be in memory.
     pub fn add_log(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
         let key_of = |chunk: &Rc<AuditChunk>| {
             self.logs_by_address
