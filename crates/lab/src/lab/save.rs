@@ -38,7 +38,7 @@ struct Saved<S, T> {
     format: u32,
     start: S,
     state: T,
-    /// Missing from labs saved by the earliest releases.
+    /// The attempt's statistics. Labs saved by the earliest releases don't have this field.
     #[serde(default)]
     tally: Tally,
     /// The lesson itself, if it isn't in the catalog.
@@ -50,7 +50,7 @@ struct Saved<S, T> {
 #[derive(Deserialize)]
 pub(super) struct SavedHeader {
     pub program: String,
-    /// Present only in files that aren't labs, such as the `hsm-dojo` command's state files.
+    /// The file type. Only files that aren't labs have one, such as `hsm-dojo` state files.
     #[serde(default)]
     kind: Option<String>,
     pub format: u32,
@@ -60,7 +60,7 @@ const MISSING_CHUNKS: &str = "this is only part of a lab that was copied from a 
     To get a complete file, open the lab in that browser and choose \"Export this lab\" in \
     Settings";
 
-/// The reason that a saved lab or undo history couldn't be loaded.
+/// Why a saved lab or undo history couldn't be loaded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LoadError {
     /// The text is too large, too deeply nested, or not JSON.
@@ -76,8 +76,8 @@ pub enum LoadError {
 }
 
 impl LoadError {
-    /// Returns the error to report when a lab in this format version is loaded without its chunks,
-    /// or `None` if the format is self-contained.
+    /// Returns the error for loading a lab of version `format` without its chunks, or `None` if
+    /// that version doesn't use chunks.
     pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
             0..=SAVE_FORMAT => None,
@@ -204,7 +204,7 @@ impl SavedLab {
             .any(|session| session.client() == client)
     }
 
-    /// Replaces the world without attributing its new audit events to the learner.
+    /// Replaces the world. Audit events already in `world` aren't attributed to the learner.
     pub fn set_world(&mut self, world: World) {
         self.state.set_world(world);
     }
@@ -304,8 +304,8 @@ impl Lab {
         ))
     }
 
-    /// Replaces the undo history with the output of [`Lab::save_undo_history`]. The history is
-    /// ignored if the lab has been used since it was saved.
+    /// Replaces the undo history with the output of [`Lab::save_undo_history`]. Does nothing if the
+    /// lab has been used since that history was saved.
     ///
     /// # Errors
     /// Fails without changing anything if the history is invalid or belongs to another lab.

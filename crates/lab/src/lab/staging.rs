@@ -27,15 +27,15 @@ const TYPING_MICROS: u64 = 20_000_000;
 /// infinite loop.
 const TICKS_MAX: usize = 100;
 
-/// The issuing certificate's name in current AWS documentation
+/// The file name that current AWS documentation uses for the issuing certificate
 /// (`docs/reference/cloudhsm-cli.md` §14).
 const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
 /// Applies the lesson's changes that are due.
 ///
-/// `is_due` is called with the ID of the step that triggers each change, or with `None` for a
-/// change at the start of the lesson. `is_completed` is called with a step ID. A change is skipped
-/// if its `until` step, which would end it, is already completed.
+/// `is_due` receives the ID of the step that triggers a change, or `None` if the change happens at
+/// the start of the lesson. A change is skipped if `is_completed` returns `true` for the ID of its
+/// `until` step, which is the step that would end it.
 pub(super) fn apply_due(
     lesson: &Lesson,
     is_due: impl Fn(Option<&str>) -> bool,
@@ -51,7 +51,7 @@ pub(super) fn apply_due(
     }
 }
 
-/// Clears the faults that the lesson scheduled to last until a step that's now completed.
+/// Clears each of the lesson's scripted faults whose `until` step has been completed.
 pub(super) fn clear_step_faults(
     lesson: &Lesson,
     is_completed: impl Fn(&str) -> bool,
@@ -67,7 +67,7 @@ pub(super) fn clear_step_faults(
     }
 }
 
-/// The reason that a lesson's scripted change couldn't be applied.
+/// Why a lesson's scripted change couldn't be applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StagingError {
     /// The change targets every HSM, but the cluster has none.

@@ -34,8 +34,8 @@ pub struct Start {
     /// The initial lab time, or `None` for the beginning of the preset's era.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub begins: Option<LabTime>,
-    /// The time limit in minutes if this is an exam. The lab disables help and undo, and the front
-    /// end enforces the limit.
+    /// The exam's time limit in minutes, or `None` if this isn't an exam. During an exam, the lab
+    /// disables help and undo, and the front end enforces the limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<u32>,
 }
@@ -131,7 +131,7 @@ pub(super) struct State {
 }
 
 impl State {
-    /// Replaces the world without attributing its new audit events to the learner.
+    /// Replaces the world. Audit events already in `world` aren't attributed to the learner.
     pub fn set_world(&mut self, world: World) {
         self.world = world;
         if let Some(progress) = &mut self.progress {
@@ -191,8 +191,7 @@ impl State {
     }
 
     /// Opens every terminal that exists in `other` but not in `self`, so that undo never closes a
-    /// terminal. Each gets a fresh shell, because the programs it was running depend on the world
-    /// in `other`.
+    /// terminal. Each gets a fresh shell, because its old programs depend on `other`'s world.
     pub fn reopen_terminals(&mut self, other: &Self) {
         for (id, session) in &other.sessions {
             if let Some(reopened) = session.reopened(&self.world) {

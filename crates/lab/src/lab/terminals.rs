@@ -127,7 +127,7 @@ impl Lab {
         self.record(id, RecordedInput::Open(machine));
     }
 
-    /// Chooses the terminal for a line of a lesson's solution and strips the line's prefix.
+    /// Chooses which terminal receives `line` from a lesson's solution, and strips its prefix.
     ///
     /// `$ ` marks a command for a shell on the client instance, and `> ` marks an answer to a
     /// program that's running there. If `terminal` can't take the line, for example because it's
@@ -310,7 +310,7 @@ impl Lab {
     }
 }
 
-/// Returns `true` if any HSM holds a quorum token that belongs to this terminal.
+/// Returns `true` if any HSM holds a quorum token for `session`'s client.
 fn has_token(session: &Session, world: &World) -> bool {
     world
         .cluster
@@ -319,8 +319,8 @@ fn has_token(session: &Session, world: &World) -> bool {
         .any(|node| node.hsm().tokens_of(session.client()).next().is_some())
 }
 
-/// Returns the text before the first line break. A submitted line ends there, even if the front end
-/// passes more.
+/// Returns the text before the first line break. Anything that the front end submits after that is
+/// ignored.
 pub(super) fn first_line(line: &str) -> &str {
     line.split('\n').next().unwrap_or_default()
 }

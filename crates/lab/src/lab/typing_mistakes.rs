@@ -12,7 +12,7 @@ const SHELL_COMMANDS: [&str; 22] = [
     "ls", "mv", "nano", "openssl", "pwd", "rm", "ssh", "sudo", "type", "vi",
 ];
 
-/// The length of the shortest password that an HSM accepts.
+/// The minimum length of an HSM password, in characters.
 const PASSWORD_MIN: usize = 7;
 
 /// Returns an event for each mistake in a line that's about to be submitted to `session`.

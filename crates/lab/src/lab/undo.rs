@@ -21,12 +21,12 @@ const BYTES_MAX: usize = 16_000_000;
 /// The state before a command (for undo) or after it (for redo), labeled with that command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Snapshot {
-    /// Unique within the lab, so a front end can use it as a key for its own data.
+    /// An ID that's unique within the lab, so a front end can use it as a key for its own data.
     number: u64,
     label: String,
     pub state: Rc<State>,
-    /// The tally to restore if this snapshot belongs to a different attempt, which happens when a
-    /// reset is undone or redone. It's `None` otherwise, because undo doesn't roll back the tally.
+    /// The tally to restore when undoing or redoing a reset, which switches to a different attempt.
+    /// Other snapshots have `None`, because undo doesn't roll back the tally within an attempt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     tally: Option<Tally>,
 }
@@ -153,7 +153,7 @@ impl Lab {
         self.history.next_redo().map(|snapshot| snapshot.number)
     }
 
-    /// Returns `true` if the snapshot with this number is still on the undo or redo stack.
+    /// Returns `true` if snapshot `number` is still on the undo or redo stack.
     pub fn has_snapshot(&self, number: u64) -> bool {
         self.history
             .snapshots()

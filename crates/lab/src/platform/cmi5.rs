@@ -17,7 +17,7 @@ const SESSION_ID_EXTENSION: &str = "https://w3id.org/xapi/cmi5/context/extension
 pub struct Launch {
     /// The base URL for xAPI requests, which always ends with a slash.
     pub endpoint: String,
-    /// The URL that returns the authorization token. It can be used only once.
+    /// The single-use URL for fetching the authorization token.
     pub fetch: String,
     /// The xAPI agent that identifies the learner, as JSON.
     pub actor: String,
@@ -98,8 +98,8 @@ impl LaunchData {
     /// Returns the verbs that still need to be sent to report the lesson's outcome. The list is
     /// empty until the lesson is complete.
     ///
-    /// `failed` is never sent after `passed`. Until then, it's sent once each time the learner
-    /// finishes with a failing score.
+    /// `failed` is sent once each time the learner finishes with a failing score, but never after
+    /// `passed` has been sent.
     pub fn pending_verbs(&self, report: &Report) -> Vec<Verb> {
         let Some(passed) = report.has_passed(self.mastery()) else {
             return Vec::new();
@@ -281,7 +281,7 @@ pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
     (singles, format!("[{}]", texts.join(",")))
 }
 
-/// The total number of bytes that a browser will send while a page is closing.
+/// The maximum number of bytes that a browser will send, across all requests, while a page closes.
 const MAX_CLOSING_BYTES: usize = 65_536;
 
 /// Returns the encoded record to send along with `statements` while the page closes. It includes

@@ -7,7 +7,8 @@ use crate::{
     view,
 };
 
-/// The description length that every SCORM 2004 platform must support. Longer text is truncated.
+/// The longest description that a SCORM 2004 platform is required to accept. Longer text is
+/// truncated.
 const MAX_TEXT_CHARS: usize = 250;
 
 const ELLIPSIS: &str = "...";
@@ -19,8 +20,8 @@ pub struct Interaction {
     pub id: String,
     /// The takeaway from the mistake, or the problems that the drill contained.
     pub description: String,
-    /// For a drill, a summary of the attempt. For a mistake, a copy of the description, because
-    /// SCORM 1.2 has no description field.
+    /// The text reported as the learner's response. For a drill, it summarizes the attempt. For a
+    /// mistake, it repeats `description`, because SCORM 1.2 has no description field.
     pub response: String,
     /// `true` only for a drill that the learner completed without **Show me**.
     pub is_correct: bool,

@@ -38,7 +38,7 @@ pub struct Record {
     /// Whether the platform has ever stored this record.
     #[serde(rename = "is_known")]
     is_stored: bool,
-    /// The number of times that the learner has finished the lesson.
+    /// How many times the learner has finished the lesson.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     finishes: u32,
     /// Whether the lesson was complete at the last call to `observe`.
@@ -119,13 +119,14 @@ impl Record {
         &self.sent
     }
 
-    /// Records that the platform accepted a statement or interaction, so that it isn't sent again.
+    /// Records that the platform accepted the statement or interaction identified by `key`, so that
+    /// it isn't sent again.
     pub fn mark_sent(&mut self, key: &str) {
         self.sent.insert(key.to_owned());
     }
 
     /// Records that the platform stored this record. If the platform later has no copy,
-    /// [`Record::reconcile`] assumes that it reset the learner's progress.
+    /// [`Record::reconcile`] assumes that the learner's progress was reset.
     pub fn mark_stored(&mut self) {
         self.is_stored = true;
     }
@@ -206,7 +207,7 @@ fn pack(text: &str) -> String {
 /// would otherwise be longer than `max_chars`.
 pub fn write(record: &Record, lab: &str, max_chars: usize) -> String {
     let record_json = saved::write(record);
-    // Compact JSON never contains a line break, so one is safe to use as the separator.
+    // Compact JSON never contains a newline, so it's safe to use a newline as the separator.
     let with_lab = pack(&format!("{record_json}\n{lab}"));
     if with_lab.len() <= max_chars {
         with_lab

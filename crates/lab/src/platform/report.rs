@@ -23,7 +23,7 @@ pub struct Report {
     pub failure_key: String,
     /// The mistakes and drills that haven't been sent yet.
     pub interactions: Vec<Interaction>,
-    /// The time since the lesson was launched.
+    /// The time since the lesson was launched, in seconds.
     pub seconds: u64,
     /// The keys of the statements and interactions that the platform has already accepted.
     pub sent: BTreeSet<String>,

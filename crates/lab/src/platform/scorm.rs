@@ -29,7 +29,8 @@ impl Edition {
         }
     }
 
-    /// Translates the SCORM 2004 name of an API function, such as `Commit`, to this edition.
+    /// Returns this edition's name for an API function, given its SCORM 2004 name, such as
+    /// `Commit`.
     pub fn function(self, name: &str) -> String {
         match (self, name) {
             (Self::Scorm2004, _) => name.to_owned(),

@@ -3,9 +3,9 @@
 /// The protocol that a lesson package uses to communicate with its learning platform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standard {
-    /// The lesson calls a JavaScript API that the platform provides.
+    /// SCORM, where the lesson calls a JavaScript API that the platform provides.
     Scorm(Edition),
-    /// The lesson sends xAPI statements over HTTP.
+    /// The cmi5 standard, where the lesson sends xAPI statements over HTTP.
     Cmi5,
 }
 
@@ -19,7 +19,8 @@ pub enum Edition {
 }
 
 impl Standard {
-    /// Parses the name that a package's launch page uses: `scorm-1.2`, `scorm-2004`, or `cmi5`.
+    /// Parses a standard's name as it appears in a package's launch page: `scorm-1.2`,
+    /// `scorm-2004`, or `cmi5`.
     pub fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "scorm-1.2" => Self::Scorm(Edition::Scorm12),

@@ -22,7 +22,7 @@ const SECTION_DIGITS: usize = 6;
 /// A section's human-readable name and its canonical JSON.
 type Section = (String, String);
 
-/// Adds or replaces the checksum in a result's JSON, and returns the text of the file.
+/// Adds or replaces the checksum in a result's JSON and returns the file's contents.
 pub fn with_checksum(mut tree: Value) -> String {
     let sections = sections(&tree);
     let overall = overall_digest(&sections);
@@ -80,8 +80,8 @@ fn section_digest(overall: &str, section: &Section) -> String {
     to_hex(&Sha256::digest(saved::write(&(overall, section)))[..SECTION_DIGITS / 2])
 }
 
-/// Divides a result into sections: each top-level field, and each attempt's fields, claimed values,
-/// and inputs.
+/// Divides a result into named sections. Each top-level field is a section, and so is each of an
+/// attempt's fields, claimed values, and inputs.
 ///
 /// The names are hashed into the checksum, so rewording one would make every saved result look
 /// edited.

@@ -11,7 +11,7 @@ use crate::{
     view,
 };
 
-/// The reported outcome of one attempt, which verification compares with a replay.
+/// The outcome that a result file reports for one attempt. Verification checks it against a replay.
 ///
 /// The time and counts stop increasing once the lesson is complete.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,17 +24,17 @@ pub struct Claim {
     pub steps: usize,
     /// The title of the first required step that wasn't completed, or `None` if they all were.
     pub stopped_at: Option<String>,
-    /// Elapsed simulated time, which advances only while the lab is open.
+    /// Elapsed simulated time, in seconds. It advances only while the lab is open.
     pub seconds: usize,
     /// The number of commands that the learner entered.
     pub commands: usize,
-    /// The number of times that the learner asked for a hint.
+    /// How many times the learner asked for a hint.
     pub hints: usize,
     /// The titles of the steps where the learner used **Show me**, even if they later undid it.
     pub shown: Vec<String>,
     /// The number of commands that the learner rolled back with undo.
     pub undone: usize,
-    /// The number of times that the learner chose **I'm done** before the step's goal was met.
+    /// How many times the learner chose **I'm done** before the step's goal was met.
     pub checked_early: usize,
     /// The mistakes that the coach recognized, grouped by their takeaway.
     pub mistakes: Vec<Mistake>,
@@ -48,11 +48,11 @@ pub struct Claim {
 /// same when a lesson is reworded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClaimIds {
-    /// The first required step that wasn't completed.
+    /// The ID of the first incomplete required step, or `None` if they were all completed.
     pub stopped_at: Option<String>,
-    /// The steps where the learner used **Show me**.
+    /// The IDs of the steps where the learner used **Show me**.
     pub shown: Vec<String>,
-    /// The number of times that each mistake was made, keyed by coach note ID.
+    /// How many times each mistake was made, keyed by coach note ID.
     pub mistakes: BTreeMap<String, usize>,
 }
 
@@ -61,7 +61,7 @@ pub struct ClaimIds {
 pub struct Mistake {
     /// A one-sentence takeaway, from the coach note that flagged the mistake.
     pub teaches: String,
-    /// The number of times that a coach note with this takeaway was triggered.
+    /// How many times the learner triggered a coach note with this takeaway.
     pub times: usize,
 }
 

@@ -27,7 +27,7 @@ pub struct ClassReport {
     pub exercises: Vec<(String, String)>,
     /// The learners, sorted by name. Learners who share a name can have separate rows.
     pub rows: Vec<LearnerRow>,
-    /// The class's mistakes, starting with the one that the most learners made.
+    /// The class's mistakes, sorted by how many learners made each one, most common first.
     pub mistakes: Vec<CommonMistake>,
     /// Messages for the instructor about the files, such as which duplicates were skipped.
     pub remarks: Vec<String>,
@@ -49,7 +49,7 @@ pub struct CommonMistake {
     pub text: String,
     /// The names of the learners who made the mistake or missed the goal, without duplicates.
     pub learners: Vec<String>,
-    /// The total number of occurrences in all attempts.
+    /// The total number of occurrences across all attempts.
     pub times: usize,
 }
 

@@ -41,7 +41,7 @@ pub struct ResultFile {
     program: String,
     kind: String,
     format: u32,
-    /// The [`VERSION`] that saved the file, which can differ from the one that recorded an attempt.
+    /// The [`VERSION`] that saved the file. The attempts may have been recorded by other versions.
     pub version: String,
     /// The name that the learner entered. Nothing verifies it.
     pub name: String,
@@ -67,14 +67,14 @@ pub struct AttemptEntry {
     pub ended: String,
     /// The [`VERSION`] that recorded the attempt, or a comma-separated list if there were several.
     pub version: String,
-    /// The attempt's number within its lab. Two entries have the same number if the learner
-    /// continued from the same point twice, such as in two browser tabs.
+    /// The attempt's number within its lab. Two entries share a number if the learner continued one
+    /// attempt in two places, such as two browser tabs.
     pub number: u32,
     /// The reported outcome, which can't be trusted until it's verified.
     pub claim: Claim,
     /// The preset, seed, and other settings that a replay starts from.
     pub start: Start,
-    /// Every input in order, with the simulated time between them.
+    /// The recorded inputs in order, each with the simulated time since the previous one.
     pub inputs: Vec<Rc<RecordingEntry>>,
 }
 
@@ -83,7 +83,8 @@ pub struct AttemptEntry {
 pub struct ParsedResult {
     /// The file's unverified contents.
     pub result: ResultFile,
-    /// The location of the first edit, such as `attempt 1, input 7`, or `None` if there are none.
+    /// The location of the first edit, such as `attempt 1, input 7`, or `None` if the file is
+    /// intact.
     pub first_edit: Option<String>,
 }
 
@@ -166,8 +167,8 @@ impl ResultFile {
 
     /// Returns the index of the attempt that's graded, or `None` if there are no attempts.
     ///
-    /// That's the first exam attempt if there is one, using its latest entry if it has several.
-    /// Otherwise, it's the last complete attempt, or the last attempt if none is complete.
+    /// The first exam attempt is graded, using its latest entry if it has several. If there's no
+    /// exam, the last complete attempt is graded, or the last attempt if none is complete.
     pub fn graded_index(&self) -> Option<usize> {
         let attempts = &self.attempts;
         if let Some(first_exam) = attempts.iter().find(|entry| entry.start.exam.is_some()) {

@@ -87,8 +87,8 @@ fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; 
             .unwrap_or_default(),
         entry.began.clone(),
         entry.ended.clone(),
-        // An edited or failed result never counts as complete, because instructors may total this
-        // column without looking at the verdict.
+        // A result that was edited or failed verification never counts as complete, because
+        // instructors may total this column without looking at the verdict.
         yes_or_no(claim.complete && !verdict.is_invalid()),
         claim.reached.to_string(),
         claim.steps.to_string(),

@@ -51,15 +51,15 @@ pub trait ReplayRunner {
 /// The outcome of verifying a result file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The replay confirms the graded attempt and doesn't contradict any other. If the graded
-    /// attempt is incomplete, the list describes what remained to be done in its current step.
+    /// The replay confirms the graded attempt and doesn't contradict the other attempts. If the
+    /// graded attempt is incomplete, the list describes the unmet goals in its current step.
     Verified(Vec<String>),
     /// The file doesn't match its checksum. Contains the location of the first change.
     Edited(String),
     /// The replay contradicts a claim. Contains a description of the mismatch.
     Failed(String),
-    /// The replay doesn't match, but that could be because a different version recorded the result.
-    /// Contains that version.
+    /// The replay doesn't match, possibly because a different version of HSM Dojo recorded the
+    /// result. Contains that version.
     OtherVersion(String),
     /// The replay couldn't be completed. Contains the reason.
     NotReplayed(String),
@@ -121,7 +121,7 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// Verifies a result. `lesson` is the built-in lesson for its exercise, if there is one.
+/// Verifies a result. `lesson` is the built-in lesson that the result refers to, if any.
 ///
 /// This doesn't check the free text in `parsed`, such as step titles and takeaways. To display a
 /// result, use [`check`] instead.

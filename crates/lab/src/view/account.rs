@@ -14,7 +14,7 @@ use crate::host::{World, account::is_signed};
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
 
-/// Only this many Availability Zones, at the start of [`ZONES`], have a subnet in the VPC.
+/// The number of Availability Zones that have a subnet in the VPC. They come first in [`ZONES`].
 const ZONES_WITH_SUBNETS: usize = 3;
 
 /// An overview of the AWS account and its current cluster.
@@ -31,11 +31,11 @@ pub struct AccountView {
     /// Whether the cluster's security group lets the client instance reach the HSMs. It's `None`
     /// until the cluster has been created.
     pub ports_are_open: Option<bool>,
-    /// Each cluster setup milestone's label, and whether it's been reached.
+    /// The cluster setup milestones, as `(label, is_reached)` pairs.
     pub milestones: [(&'static str, bool); 4],
     /// The ID and state of each of the account's other clusters, formatted for display.
     pub other_clusters: Vec<String>,
-    /// A description of the operation that's in progress, and the time when it will finish.
+    /// The operation in progress, if any, as a `(description, finish time)` pair.
     pub pending: Option<(String, LabTime)>,
 }
 

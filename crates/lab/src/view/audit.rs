@@ -10,11 +10,11 @@ use crate::host::World;
 /// Selects audit records. The default filter matches all of them.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AuditFilter<'a> {
-    /// An index into the cluster's HSMs. If set, only that HSM's records match.
+    /// If set, only records from the HSM at this index in the cluster match.
     pub hsm: Option<usize>,
     /// Text to search for in the opcode, response, username, and user type, ignoring case.
     pub query: &'a str,
-    /// If `true`, only operations that the HSM rejected match.
+    /// If `true`, the filter matches only operations that the HSM rejected.
     pub failed_only: bool,
 }
 

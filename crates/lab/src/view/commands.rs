@@ -45,12 +45,12 @@ pub struct CommandRow {
     pub syntax: String,
     /// The short description from the tool's own help.
     pub description: &'static str,
-    /// The syntax and accepted values of each parameter that needs an explanation.
+    /// The parameters that need an explanation, as `(syntax, accepted values)` pairs.
     pub params: Vec<(String, String)>,
 }
 
-/// Returns a tool's simulated commands whose syntax or description contains `query`, ignoring case.
-/// An unrecognized `program` is treated as CMU.
+/// Returns the simulated commands in `program`, keeping those whose syntax or description contains
+/// `query` (ignoring case). An unrecognized `program` is treated as CMU.
 pub fn commands(program: &str, query: &str) -> Vec<CommandRow> {
     let mut rows = Vec::new();
     match program {

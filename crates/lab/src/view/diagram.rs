@@ -32,7 +32,7 @@ const MACHINE_HEIGHT: usize = 52;
 const BUS_Y: usize = MACHINE_HEIGHT + 8;
 /// The y coordinate of the first row of HSMs.
 const GRID_Y: usize = BUS_Y + 8;
-/// The left margin for the vertical line that leads to additional rows of HSMs.
+/// The width of the left margin that's reserved for the vertical line to additional rows of HSMs.
 const TRUNK_WIDTH: usize = 8;
 const ROW_GAP: usize = 12;
 const COLUMN_GAP: usize = 6;
@@ -47,22 +47,22 @@ const CHAR_WIDTH: usize = 6;
 /// The width and height of the HSM icon at 100% scale.
 const ICON_SIZE: usize = 32;
 
-/// A card grows to list logged-in and locked-out users, up to this many lines.
+/// The maximum number of lines that a card can grow to when listing logged-in and locked-out users.
 const MAX_USER_LINES: usize = 3;
-/// The maximum number of user lines on the card of a single-HSM cluster. That card lists all users,
-/// not only those who are logged in or locked out.
+/// The maximum number of user lines on the card in a single-HSM cluster. That card also lists users
+/// who aren't logged in or locked out.
 const MAX_USER_LINES_SINGLE_HSM: usize = 6;
 
 /// A rectangle in diagram coordinates, whose origin is at the top left.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Area {
-    /// The position of the left edge.
+    /// The x coordinate of the left edge, in SVG user units.
     pub x: usize,
-    /// The position of the top edge.
+    /// The y coordinate of the top edge, in SVG user units.
     pub y: usize,
-    /// The distance from the left edge to the right edge.
+    /// The width in SVG user units.
     pub width: usize,
-    /// The distance from the top edge to the bottom edge.
+    /// The height in SVG user units.
     pub height: usize,
 }
 
@@ -98,9 +98,9 @@ pub struct Card {
 /// An HSM's icon: a gate with a keyhole, whose appearance reflects the HSM's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HsmIcon {
-    /// The position of the left edge.
+    /// The x coordinate of the icon's left edge, in SVG user units.
     pub x: usize,
-    /// The position of the top edge.
+    /// The y coordinate of the icon's top edge, in SVG user units.
     pub y: usize,
     /// The icon's scale. At 100%, it's 32 units square.
     pub scale_percent: usize,
@@ -120,7 +120,7 @@ pub struct Diagram {
     pub width: usize,
     /// The overall height, which grows with the number of HSMs and the text on their cards.
     pub height: usize,
-    /// The laptop, the client instance, and then the HSMs in cluster order.
+    /// The cards for the laptop and the client instance, followed by one per HSM in cluster order.
     pub cards: Vec<Card>,
     /// A text alternative for screen readers.
     pub summary: String,
@@ -137,7 +137,8 @@ struct Layout {
     columns: usize,
     card_height: usize,
     icon_percent: usize,
-    /// The number of lines for listing users. At 0, a card has only an icon and an IP address.
+    /// The number of lines available for listing users. If it's 0, a card shows only an icon and an
+    /// IP address.
     user_lines: usize,
 }
 
@@ -322,8 +323,8 @@ fn machine_of(session: &Session) -> MachineId {
     }
 }
 
-/// Lists the program in each of `terminals`, such as `1: CMU, 2: shell`. The number is omitted if
-/// the lab has only one terminal.
+/// Lists the program running in each of `terminals`, such as `1: CMU, 2: shell`. The terminal
+/// number is omitted if the lab has only one terminal.
 fn running_programs(lab: &Lab, terminals: &[TerminalId]) -> String {
     let has_one_terminal = lab.terminals().count() == 1;
     let programs: Vec<_> = terminals
@@ -412,7 +413,7 @@ fn add_detailed_labels(
         "address",
         shorten_address(lab, &node.eni_ip, max_chars),
     );
-    // The user count can be dropped if it doesn't fit, because the Users tab also has it.
+    // Omit the user count if it doesn't fit, because the Users tab also shows it.
     let user_count = hsm.users().len();
     let count_label = pluralize(user_count, "user");
     if node.eni_ip.len() + count_label.len() <= max_chars {

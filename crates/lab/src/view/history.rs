@@ -8,7 +8,7 @@ const MAX_LINES: usize = 1_000;
 /// The lines that were entered at a command prompt, and the user's position while browsing them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
-    /// Ordered from oldest to newest.
+    /// The entered lines, oldest first.
     lines: Vec<String>,
     /// How many lines back the user has moved. At 0, they're editing a new line.
     offset: usize,
@@ -50,7 +50,7 @@ impl History {
         Some(self.lines[self.lines.len() - self.offset].clone())
     }
 
-    /// Returns the newest line that contains `text`, after skipping the `skip` newest matches.
+    /// Returns the newest line that contains `text`, ignoring the `skip` most recent matches.
     pub fn find(&self, text: &str, skip: usize) -> Option<&str> {
         let lines = self.lines.iter().rev().map(String::as_str);
         lines.filter(|line| line.contains(text)).nth(skip)
