@@ -1,4 +1,4 @@
-//! Event patterns, which let a goal check what has happened, and the table of valid events.
+//! Event patterns, which let a goal check what has happened. Also defines the list of valid events.
 
 use serde::{Deserialize, Serialize};
 
@@ -27,13 +27,13 @@ pub struct EventPattern {
     pub stream: Stream,
     /// An event name such as `user-created`, or an audit log opcode such as `CN_LOGIN`.
     pub name: String,
-    /// A step ID. If it's set, an event counts only if it happens after that step is completed.
+    /// The ID of a step that must be completed first. If it's set, earlier events don't count.
     pub after: Option<String>,
     /// The `(field, value)` pairs that the event must have. Its other fields are ignored.
     pub fields: Vec<(String, String)>,
 }
 
-/// The name and fields of an event that programs report.
+/// The definition of one kind of program event: its name and the fields that a pattern can match.
 pub struct EventKind {
     /// The value of the `event` key in a lesson file, such as `user-created`.
     pub name: &'static str,
@@ -170,8 +170,8 @@ pub fn check_event<'a>(
     }
 }
 
-/// Returns a "did you mean" suffix for an error about an unknown fact or event, or an empty string
-/// if no valid name is similar.
+/// Returns a suffix that suggests a similar name, for an error about an unknown fact or event.
+/// Returns an empty string if no valid name is close.
 pub(crate) fn suggestion(name: &str) -> String {
     const EDIT_DISTANCE_MAX: usize = 2;
 
@@ -188,7 +188,8 @@ pub(crate) fn suggestion(name: &str) -> String {
     }
 }
 
-/// Validates the value of an event field that has a fixed set of values. Other fields always pass.
+/// Checks that `value` is allowed for the event field `field`. Fields that don't have a fixed set
+/// of values accept anything.
 pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
     let valid: &[&str] = match field {
         "type" => &["PRECO", "CO", "PCO", "CU", "AU"],

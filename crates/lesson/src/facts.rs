@@ -1,4 +1,4 @@
-//! Facts, which are the conditions that a goal can check about the current state.
+//! Facts: conditions on the current state that a goal can check.
 //!
 //! To add one, add a [`Fact`] variant and a row in [`FACTS`]. Compiler errors then show you where
 //! to add its default message (`loader/missing.rs`) and the code that evaluates it
@@ -27,8 +27,8 @@ pub trait FactSource {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fact {
-    /// The cluster is in this state, such as `ACTIVE`. The loader accepts any text here, so an enum
-    /// would prevent saved lessons with an unrecognized state from loading.
+    /// The cluster is in the given state, such as `ACTIVE`. This is a string because the loader
+    /// accepts any text. With an enum, a saved lesson with an unrecognized state wouldn't load.
     ClusterState(String),
     /// Cluster setup has reached this milestone.
     #[serde(rename = "road")]
@@ -43,7 +43,7 @@ pub enum Fact {
         /// The HSMs on which the user must exist.
         on: Quantifier,
     },
-    /// The HSMs have no users other than these and the appliance user.
+    /// The HSMs have only the listed users, apart from the appliance user.
     NoOtherUsers(Vec<String>),
     /// A user is locked out after too many failed login attempts.
     LockedOut {
@@ -98,7 +98,7 @@ pub enum Fact {
         #[serde(rename = "folder")]
         directory: String,
     },
-    /// The client instance has a nonempty file in which every line contains this text.
+    /// The client instance has a nonempty file with the given text on every line.
     LinesSaved(String),
     /// A file on the client instance contains the given text.
     FileWith {
@@ -106,7 +106,7 @@ pub enum Fact {
         name: Option<String>,
         /// The text to search for. An empty string matches any contents.
         text: String,
-        /// Another file in the home directory. If set, the file `name` must be at least as recent.
+        /// Another file in the home directory. If set, the `name` file must be at least as recent.
         #[serde(rename = "newer")]
         not_older_than: Option<String>,
     },
@@ -116,7 +116,7 @@ pub enum Fact {
     /// A simulated fault is scheduled on an HSM and is still pending.
     #[serde(rename = "planned")]
     FaultPlanned {
-        /// The fault in lesson file syntax, such as `fails createUser 1 invalid-input`.
+        /// The fault as it's written in a lesson file, such as `fails createUser 1 invalid-input`.
         fault: String,
         /// The HSM's IP address.
         #[serde(rename = "at")]
@@ -135,19 +135,19 @@ pub enum Fact {
     /// CMU is offering to roll back a failed command, and doing so would restore a deleted user.
     #[serde(rename = "restorable")]
     CanRestoreUser,
-    /// This program is in the terminal's foreground. PowerShell matches both `shell` and
-    /// `powershell`.
+    /// The named program is running in the terminal's foreground. PowerShell matches both `shell`
+    /// and `powershell`.
     TopProgram(String),
-    /// The terminal is on this machine.
+    /// The terminal is on the given machine: the learner's local computer or the client instance.
     OnMachine(Place),
-    /// The shell's working directory is this absolute path.
+    /// The shell's working directory is the given absolute path.
     #[serde(rename = "in-folder")]
     InDirectory(String),
-    /// The terminal is at this kind of prompt.
+    /// The terminal is waiting at the given kind of prompt.
     AtPrompt(PromptName),
-    /// CMU is running in the terminal, in this mode.
+    /// CMU is running in the terminal and is in the given mode.
     Mode(CmuMode),
-    /// The HSM tool in this terminal is logged in, as any user, on every HSM it's connected to.
+    /// The HSM tool in this terminal is logged in to every connected HSM. Any user counts.
     LoggedIn,
     /// The HSM tool in this terminal is logged in as a crypto officer.
     #[serde(rename = "officer-here")]
@@ -167,7 +167,7 @@ pub enum Fact {
         name: String,
         /// The type that the user must have.
         user_type: UserKind,
-        /// The HSMs to check. Only those that the tool is connected to are considered.
+        /// The HSMs on which the user must be logged in. Only connected HSMs are considered.
         on: Quantifier,
     },
     /// A user has a particular password.
@@ -185,8 +185,8 @@ pub enum Fact {
         name: String,
         /// Whether the key is for quorum or two-factor authentication.
         purpose: KeyPurpose,
-        /// A file in the learner's home directory on the client instance that must contain the
-        /// registered key, or `None` to accept any key.
+        /// The file that must contain the registered key, or `None` to accept any key. The file is
+        /// in the learner's home directory on the client instance.
         file: Option<String>,
         /// The HSMs on which the key must be registered.
         on: Quantifier,
@@ -194,7 +194,7 @@ pub enum Fact {
     /// A key with the given attributes exists.
     KeyWith {
         /// Space-separated attributes in CloudHSM CLI's syntax, such as `label=x sign=true`. You
-        /// can also use `owner=NAME`, `shared=NAME`, and `quorum=2`, or `count=2` to require two
+        /// can also use `owner=NAME`, `shared=NAME`, and `quorum=2`. Add `count=2` to require two
         /// matching keys.
         #[serde(rename = "words")]
         attributes: String,
@@ -216,18 +216,18 @@ pub enum Fact {
     AllSimulated,
     /// A `.pub` file on the client instance contains a private key.
     PrivateKeyAsPublic,
-    /// Other users have access to the SSH key file on the learner's local computer.
+    /// The SSH key file on the learner's local computer is accessible to other users.
     #[serde(rename = "key-unprotected")]
     SshKeyUnprotected,
     /// This terminal has a quorum token on every HSM.
     HasToken {
-        /// The number of the service that the token is for, such as 3 for user management.
+        /// The token's service number, such as 3 for user management.
         service: u16,
         /// The minimum number of officers who must have approved the token.
         approvals: usize,
     },
-    /// On at least one HSM, a user's password is in angle brackets, like a placeholder that was
-    /// copied from the documentation.
+    /// On at least one HSM, a user's password is enclosed in angle brackets, as if a placeholder
+    /// had been copied from the documentation.
     PasswordIsPlaceholder {
         /// The username to look for.
         name: String,
@@ -238,7 +238,7 @@ pub enum Fact {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Quantifier {
-    /// Every HSM, and there must be at least one.
+    /// Every HSM in the cluster. This is never met if there are no HSMs.
     Everywhere,
     /// At least one HSM.
     Somewhere,
@@ -262,7 +262,7 @@ impl Quantifier {
 pub struct FactKind {
     /// The value of the `fact` key, such as `cluster-state`.
     pub name: &'static str,
-    /// The names of the fields that the fact accepts, both required and optional.
+    /// The names of the fact's required and optional fields.
     pub fields: &'static [&'static str],
     parse: ParseFn,
 }
@@ -474,7 +474,7 @@ impl Fact {
         })
     }
 
-    /// Returns the HSMs that the fact is about, if it has an `on` field.
+    /// Returns the HSMs that the fact applies to, or `None` if it has no `on` field.
     pub fn on(&self) -> Option<&Quantifier> {
         match self {
             Self::UserExists { on, .. }

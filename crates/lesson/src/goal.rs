@@ -76,7 +76,7 @@ impl Goal {
         }
     }
 
-    /// Returns a message for each part of the goal that isn't met, in order and without duplicates.
+    /// Returns a message for each unmet part of the goal, in order and without duplicates.
     ///
     /// For a list of alternatives, only the first is reported, because that's the one the lesson
     /// teaches. See [`Self::is_met`] for the meaning of `happened`.

@@ -6,7 +6,7 @@ use crate::{CertificateProblem, Document, FactSource, Goal, Inline, Stage};
 
 /// A compiled lesson, ready to run.
 ///
-/// A lab saves its custom lesson, so every new field needs a default value.
+/// Custom lessons are stored in saved labs, so every new field needs a default value.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Lesson {
     /// A stable identifier, which appears in the lesson's URL.
@@ -17,19 +17,20 @@ pub struct Lesson {
     pub summary: String,
     /// The estimated time to complete the lesson, in minutes.
     pub minutes: u32,
-    /// A description of who the lesson is for.
+    /// Who the lesson is for.
     pub audience: String,
-    /// The operating system of both machines: `linux` or `windows`.
+    /// The operating system of the learner's computer and the client instance: `linux` or
+    /// `windows`.
     pub host: String,
-    /// The ID of the preset that the lesson starts in, such as `three-hsms`.
+    /// The ID of the lesson's starting preset, such as `three-hsms`.
     pub world: String,
     /// The software on the client instance: `sdk-3`, `sdk-5`, `both`, or `none`.
     pub client: String,
-    /// The username and password that **Show me** chooses during the lesson, if any. A learner who
-    /// used **Show me** needs them to log in later.
+    /// The `(username, password)` that **Show me** picks on the learner's behalf, if any. A learner
+    /// who used **Show me** needs these credentials to log in later.
     #[serde(rename = "chooses")]
     pub chosen_credentials: Option<(String, String)>,
-    /// Changes to the preset, applied in order.
+    /// Scripted changes to the starting preset, applied in order.
     pub changes: Vec<Change>,
     /// The introduction, which comes before the first step.
     pub text: Document,
@@ -42,15 +43,15 @@ pub struct Lesson {
     pub findings: Vec<Vec<Inline>>,
     /// The ID of the lesson to suggest next.
     pub next: Option<String>,
-    /// The steps, in the order that they're normally completed.
+    /// The steps, in their intended order.
     pub steps: Vec<Step>,
     /// A digest of the event patterns in the steps' goals. Saved progress refers to those patterns
-    /// by index, and a different digest means that the saved indexes are no longer valid.
+    /// by index, so if the digest changes, the saved indexes are no longer valid.
     #[serde(rename = "goals")]
     pub goals_digest: String,
     /// States in which a step's solution won't work. If several match, the first one is used.
     pub situations: Vec<Situation>,
-    /// The notes that the coach can show in response to what the learner does.
+    /// The coach's notes, which appear in response to what the learner does.
     pub coach: Vec<Note>,
 }
 
@@ -59,7 +60,8 @@ pub struct Lesson {
 pub struct Change {
     /// The ID of the step whose completion triggers the change, or `None` to apply it at the start.
     pub after: Option<String>,
-    /// For a fault, the ID of the step whose completion clears it if it's still pending.
+    /// The ID of the step whose completion clears this fault, if it's still pending. This applies
+    /// only to faults.
     pub until: Option<String>,
     /// The IP address of the HSM to change, or `None` to change every HSM.
     pub server: Option<String>,
@@ -73,9 +75,9 @@ pub struct Change {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorldChange {
-    /// Sets one or more simulated faults on the HSM, separated by `; `. Examples are `slow`,
-    /// `drops done`, and `fails createUser bob 1 user-exists`. `Fault::parse` in `dojo_cluster`
-    /// describes the syntax. Use `healthy` to clear all faults.
+    /// Sets one or more simulated faults on the HSM, separated by `; `. Examples include `slow`,
+    /// `drops done`, and `fails createUser bob 1 user-exists`. Use `healthy` to clear all faults.
+    /// See `Fault::parse` in `dojo_cluster` for the syntax.
     #[serde(rename = "has-fault")]
     SetFault(String),
     /// Creates, changes, or deletes a user on the HSM.
@@ -104,11 +106,11 @@ pub enum WorldChange {
         /// The file's complete contents.
         text: String,
     },
-    /// Expires every quorum token and removes it, as an HSM does when it needs the space.
+    /// Expires and removes every quorum token, as an HSM does when it needs the space.
     #[serde(rename = "tokens-expired")]
     ExpireTokens,
-    /// Runs these lines in a shell on the client instance as if someone else had typed them, 20
-    /// simulated seconds apart.
+    /// Runs the given lines in a shell on the client instance, as if someone else had typed them.
+    /// The lines run 20 seconds apart in simulated time.
     #[serde(rename = "was-typed")]
     RunLines(Vec<String>),
     /// Completes these stages of cluster setup, in order.
@@ -149,9 +151,9 @@ pub struct Step {
     pub title: String,
     /// Whether the learner can skip the step.
     pub optional: bool,
-    /// For a step that can't be undone on a real cluster, a warning that explains why.
+    /// An optional warning that explains why the step can't be undone on a real cluster.
     pub irreversible: Option<String>,
-    /// The instructions that are always shown.
+    /// The step's main instructions, which are always shown.
     pub text: Document,
     /// Extra instructions that appear only in certain states, in display order.
     pub asides: Vec<ConditionalText>,
@@ -159,8 +161,8 @@ pub struct Step {
     /// or `picture` (the cluster diagram).
     #[serde(rename = "conceals")]
     pub hidden_views: Vec<String>,
-    /// Whether the step has an **I'm done** button. The learner doesn't see what's missing until
-    /// they choose it.
+    /// Whether the step has an **I'm done** button. If so, the goal's unmet parts stay hidden until
+    /// the learner chooses that button.
     #[serde(rename = "by_word")]
     pub needs_confirmation: bool,
     /// Hints, ordered from a gentle nudge to the exact command. A hint is skipped while its
@@ -186,15 +188,15 @@ pub struct ConditionalText {
 pub struct Situation {
     /// An identifier that's unique among the lesson's situations.
     pub id: String,
-    /// The IDs of the steps where the situation applies. If it's empty, it applies in every step.
+    /// The IDs of the steps where the situation applies. An empty list means every step.
     pub steps: Vec<String>,
     /// The condition that identifies the situation. It can use facts but not events.
     pub when: Goal,
     /// The hint that explains the situation to the learner.
     pub text: Document,
-    /// The input lines that recover from the situation, or an empty list if the learner can't
-    /// recover in this terminal. `^D` stands for Ctrl-D, and `<YourPassword>` is a placeholder for
-    /// the learner to replace.
+    /// The input lines to enter to recover, or an empty list if the learner can't recover in this
+    /// terminal. `^D` stands for Ctrl-D, and `<YourPassword>` is a placeholder for the learner to
+    /// replace.
     #[serde(rename = "way")]
     pub recovery: Vec<String>,
 }
@@ -214,7 +216,7 @@ pub struct Note {
     pub takeaway: Option<String>,
     /// Whether the mistake is unrecoverable, in which case the learner is offered undo and reset.
     pub dead_end: bool,
-    /// Whether this note suppresses other notes about mistakes because it explains the root cause.
+    /// Whether this note explains a root cause and therefore suppresses other notes about mistakes.
     pub overrides: bool,
 }
 
@@ -259,8 +261,8 @@ impl Lesson {
         step.needs_confirmation && self.steps.last().is_some_and(|last| last.id == step.id)
     }
 
-    /// Returns `true` if any of the lesson's scripted changes runs shell commands. Those could use
-    /// any program, so the web app has to load every program's code first.
+    /// Returns `true` if any of the lesson's scripted changes runs shell commands. Those commands
+    /// could start any program, so the web app has to load the code for all programs first.
     pub fn has_typed_lines(&self) -> bool {
         self.changes
             .iter()

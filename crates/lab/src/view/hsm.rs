@@ -74,8 +74,9 @@ pub fn important_users(hsm: &Hsm, limit: usize) -> Vec<&User> {
 
 /// Summarizes an HSM's quorum state, or returns `None` if it doesn't use quorum authentication.
 ///
-/// If the HSM has a quorum token, the summary shows the newest token's approvals. Otherwise, it
-/// shows the highest quorum minimum (M value), or the number of registered keys if none is set.
+/// If the HSM has any quorum tokens, the summary shows the newest one's approvals. Otherwise, it
+/// shows the highest M value (required approvals) if that's above 1, or else the number of
+/// registered quorum keys.
 pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
     if let Some(token) = hsm.tokens().last() {
         return Some(format!(
@@ -113,8 +114,8 @@ pub(super) fn is_logged_in(hsm: &Hsm, user: &User) -> bool {
     hsm.logged_in_users().any(|other| other.id() == user.id())
 }
 
-/// Returns the numbers of the terminals where `user` is logged in, for display. The list is empty
-/// if the lab has only one terminal, because there's no need to say which.
+/// Returns the number of each terminal where `user` is logged in, as a string. The list is empty if
+/// the lab has only one terminal, because there's no need to say which.
 fn login_terminals(lab: &Lab, hsm: &Hsm, user: &User) -> Vec<String> {
     if lab.terminals().count() < 2 {
         return Vec::new();
@@ -139,7 +140,8 @@ pub(super) fn login_origins(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     origins
 }
 
-/// Like `login_origins`, but unabbreviated: ` from terminal 1 and terminal 2 and elsewhere`.
+/// Returns an unabbreviated suffix that says where `user` is logged in, such as
+/// ` from terminal 1 and terminal 2 and elsewhere`.
 fn login_origins_in_full(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     let terminals = login_terminals(lab, hsm, user).join(" and terminal ");
     let is_elsewhere = hsm.logged_in_elsewhere() == Some(user);

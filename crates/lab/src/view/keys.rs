@@ -22,10 +22,10 @@ const USAGES: [(Flag, &str); 7] = [
     (Flag::Derive, "derive"),
 ];
 
-/// A key in the cluster. If its copies differ between HSMs, the row describes the first copy.
+/// One row in the key table. If the key's copies differ between HSMs, the row describes the first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyRow<'a> {
-    /// The copy on the first HSM that has the key.
+    /// The key as it's stored on the first HSM that has it.
     pub key: &'a Key,
     /// The key handle in both decimal (as in KMU) and hex (as in CloudHSM CLI), such as `12 (0xc)`.
     pub handle: String,
@@ -33,9 +33,9 @@ pub struct KeyRow<'a> {
     pub kind: String,
     /// The operations that the key's attributes allow, such as `sign` and `wrap`.
     pub uses: Vec<&'static str>,
-    /// Describes whether the key can be exported from the HSMs. It's empty for a public key.
+    /// A label for whether the key can be exported, such as `extractable`. Empty for public keys.
     pub extractability: &'static str,
-    /// Describes which HSMs have the key, such as `on both HSMs`.
+    /// A label that says which HSMs have the key, such as `on both HSMs`.
     pub location: String,
     /// Whether the key's copies differ between HSMs, or a token key is missing from an HSM.
     pub is_out_of_sync: bool,

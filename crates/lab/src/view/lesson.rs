@@ -15,11 +15,11 @@ pub const CONCEALED_MESSAGE: &str =
 /// The heading for the unmet parts of a step's goal.
 pub const MISSING_HEADING: &str = "Still to do:";
 
-/// The text shown above a step's instructions if the learner completed the step before reaching it.
+/// The heading above the instructions for a step that the learner completed before reaching it.
 pub const COMPLETED_EARLY_HEADING: &str =
     "You completed this step early. Here are its instructions for reference:";
 
-/// The heading for the list of problems at the end of a drill.
+/// The heading for a completed drill's list of what was wrong with the cluster.
 pub const FINDINGS_HEADING: &str = "What was wrong";
 
 /// Formats the current step's position, such as `Step 2 of 6`. Returns `None` if no steps remain.

@@ -13,7 +13,7 @@ pub struct FileRow<'a> {
     pub entry: &'a Entry,
 }
 
-/// Returns the files whose path contains `query`, ignoring case, grouped by directory path.
+/// Returns the files whose paths contain `query` (ignoring case), as `(directory, files)` pairs.
 /// Directories and files are both sorted by name.
 pub fn listing<'a>(machine: &'a Machine, query: &str) -> Vec<(String, Vec<FileRow<'a>>)> {
     let files = &machine.files;

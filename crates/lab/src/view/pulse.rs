@@ -19,17 +19,17 @@ pub struct Pulse {
 /// The most recent batch of HSM events for the cluster diagram to animate.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pulses {
-    /// Increases with each batch, so that a front end can animate each one exactly once.
+    /// The batch's sequence number, which lets a front end animate each batch exactly once.
     pub number: u64,
-    /// At most one pulse per HSM, in cluster order.
+    /// The events to animate, at most one per HSM, in cluster order.
     pub list: Vec<Pulse>,
     /// Whether the cluster's state also changed in this batch, typically to `ACTIVE`.
     pub activated: bool,
 }
 
 impl Pulses {
-    /// Starts a new batch if anything happened between `before` and `after`. If the audit logs got
-    /// shorter, such as after an undo, the previous batch is cleared.
+    /// Starts a new batch if any HSM had activity between `before` and `after`. If the audit logs
+    /// shrank, as they can after an undo, the previous batch is cleared.
     pub fn update(&mut self, before: &Cluster, after: &Cluster) {
         let mut pulses = Vec::new();
         for (index, (old, new)) in before.nodes().iter().zip(after.nodes()).enumerate() {

@@ -12,8 +12,8 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The approximate number of lines of scrollback. Older blocks are dropped, but the newest is
-/// always kept whole.
+/// The approximate scrollback limit, in lines. Older blocks are dropped to stay within it, but the
+/// newest block is always kept whole.
 pub const SCREEN_LINES: usize = 40_000;
 
 /// The maximum number of lines to keep when saving a screen. Undo also restores at most this many
@@ -28,8 +28,8 @@ pub const PAGE_BLOCKS: u64 = 64;
 
 /// The number of lines above which a block is considered long.
 ///
-/// Answering a prompt rerenders its whole block, so a long block is ended at the next answer.
-/// Starting a block after a long one also trims the scrollback.
+/// Answering a prompt rerenders its whole block, so once a block is long, the next answer starts a
+/// new one. Starting a block after a long one also trims the scrollback.
 const LONG_BLOCK_LINES: usize = 200;
 
 /// Consecutive blocks that are shared and rendered as a unit, so that a long scrollback doesn't
@@ -39,7 +39,7 @@ pub type Page = Vec<Rc<Block>>;
 /// A terminal's output and current prompt. The last line of output may be unfinished.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Screen {
-    /// Every page has at least one block.
+    /// The scrollback, oldest first. No page is ever empty.
     #[serde(rename = "blocks", with = "saved_pages")]
     pages: Rc<Vec<Rc<Page>>>,
     next_id: u64,
@@ -58,17 +58,17 @@ pub struct ScreenPosition {
     pub line_count: usize,
 }
 
-/// A command and its output, including any prompts that it showed and the answers to them.
+/// A command and its output, including any prompts and their answers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Block {
-    /// Increases from each block to the next. An ID can be reused after an undo.
+    /// An ID that increases with each new block. IDs can be reused after an undo.
     pub id: u64,
-    /// The text, without line breaks. If the output ends with a line break, the last line is empty.
+    /// The block's lines, without line breaks. The last is empty if the output ends with a newline.
     pub lines: Vec<Text>,
 }
 
 impl Block {
-    /// Returns the lines to render, which excludes an empty last line.
+    /// Returns the lines to render, omitting the last one if it's empty.
     pub fn visible_lines(&self) -> &[Text] {
         match self.lines.split_last() {
             Some((last, rest)) if last.is_empty() => rest,
@@ -205,7 +205,8 @@ impl Screen {
         })
     }
 
-    /// Returns a copy with at most the last `max_lines` lines, sharing blocks where possible.
+    /// Returns a copy that keeps only the last `max_lines` lines or fewer, sharing blocks where
+    /// possible.
     #[must_use]
     pub fn tail(&self, max_lines: usize) -> Self {
         self.tail_with(max_lines, |block, first_line| {
@@ -219,8 +220,8 @@ impl Screen {
         })
     }
 
-    /// Builds a screen from at most the last `max_lines` lines. `copy` receives each retained block
-    /// and the index of its first retained line.
+    /// Builds a screen from the end of this one, keeping up to `max_lines` lines. `copy` is called
+    /// with each block to keep and the index of the first line to keep from it.
     fn tail_with(&self, max_lines: usize, copy: impl Fn(&Rc<Block>, usize) -> Rc<Block>) -> Self {
         let mut remaining = max_lines;
         let mut blocks = Vec::new();
@@ -257,8 +258,8 @@ impl Screen {
 
     /// Returns a copy that's rewound to a position from [`Screen::end`].
     ///
-    /// Output that has since been dropped isn't restored. If the block at that position has gained
-    /// lines, it's cut back to its old length and its last line is cleared.
+    /// Output that has since been dropped isn't restored. If the block at `position` has grown,
+    /// it's truncated to its old length and its last line is cleared.
     #[must_use]
     pub fn up_to(&self, position: ScreenPosition) -> Self {
         let ScreenPosition {
@@ -295,8 +296,8 @@ impl Screen {
         }
     }
 
-    /// Returns `true` if this screen still contains the last block of `earlier`, or `earlier` is
-    /// empty.
+    /// Returns `true` if this screen is a continuation of `earlier`, meaning that it still contains
+    /// `earlier`'s last block. Every screen continues an empty one.
     pub fn continues(&self, earlier: &Self) -> bool {
         let Some(last) = earlier.last() else {
             return true;
@@ -322,7 +323,8 @@ impl Screen {
     /// Appends the current prompt to the scrollback, followed by the input typed at it.
     fn echo(&mut self, input: &Text, newline: bool) {
         let Some(prompt) = self.prompt.take() else {
-            // Without a prompt, the input is a key such as Ctrl-C that interrupted a program.
+            // With no prompt showing, the input is a keypress that interrupted a program, such as
+            // Ctrl-C.
             let block = self.current_block();
             block.push(input);
             block.end_line();
@@ -632,7 +634,8 @@ mod tests {
             let mut printed = 0;
             while printed < SCREEN_LINES * 3 / 2 {
                 run_command(&mut screen, text);
-                // Count long lines as several, so that the loop also ends soon after `MAX_BYTES`.
+                // Count a long line as several lines, so that the loop also stops soon after the
+                // output exceeds `MAX_BYTES`.
                 let bytes_as_lines = text.len() * SCREEN_LINES / MAX_BYTES;
                 printed += text.lines().count() + bytes_as_lines + 1;
             }
@@ -661,7 +664,7 @@ mod tests {
             run_command(&mut screen, &"row\n".repeat(SCREEN_LINES * 2));
         }
         run_command(&mut screen, "late\n");
-        // Two blocks remain: the last run of rows and the one line "late". Each also has a command
+        // Only the last two commands' blocks remain. Besides its output, each block has a command
         // line and an empty last line.
         assert_eq!(line_count(&screen), SCREEN_LINES * 2 + 2 + 3);
         assert_eq!(screen.blocks().count(), 2);

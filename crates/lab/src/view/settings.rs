@@ -9,18 +9,18 @@ use serde::{Deserialize, Serialize};
 /// The definition of one setting and its possible values.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// The name that the setting is saved under. The root element also has a `data-<id>` attribute
-    /// with the current value.
+    /// The setting's key in saved data. The page's root element also exposes the current value as a
+    /// `data-<id>` attribute.
     pub id: &'static str,
     /// The label in the Settings dialog.
     pub title: &'static str,
     /// An explanation for the Settings dialog, or an empty string if the label is enough.
     pub help: &'static str,
-    /// Each possible value and its label. The first is the default.
+    /// The possible values, as `(value, label)` pairs. The first is the default.
     pub options: &'static [(&'static str, &'static str)],
 }
 
-/// Every setting, in the order that the Settings dialog shows them.
+/// Every setting, in the order shown in the Settings dialog.
 pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "theme",
@@ -140,7 +140,7 @@ pub fn percentage(width: u8) -> String {
 /// The user's current value for each of the [`SETTINGS`], plus the widths of the resizable panes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Settings {
-    /// For each setting, an index into its options.
+    /// The index of the selected option for each entry in `SETTINGS`.
     choices: [u8; SETTINGS.len()],
     widths: [u8; WIDTHS.len()],
 }
@@ -148,7 +148,7 @@ pub struct Settings {
 #[derive(Serialize, Deserialize)]
 struct SavedSettings {
     format: u32,
-    /// The ID and value of each setting and width that differs from its default.
+    /// The settings and pane widths that differ from their defaults, as `(ID, value)` pairs.
     chosen: Vec<(String, String)>,
 }
 
@@ -202,7 +202,7 @@ impl Settings {
         self.widths
     }
 
-    /// Returns `true` if the setting `id` currently has this value.
+    /// Returns `true` if the setting `id` is currently set to `value`.
     pub fn is(self, id: &str, value: &str) -> bool {
         self.value(id) == value
     }

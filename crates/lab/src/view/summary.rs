@@ -1,4 +1,4 @@
-//! The summary of an attempt that's shown when a lesson is complete.
+//! Summarizes the learner's attempt once a lesson is complete.
 
 use super::format_minutes;
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
 pub struct Summary {
     /// Labeled values, such as `("Commands", "7")`. Zero counts and empty lists are omitted.
     pub stats: Vec<(&'static str, String)>,
-    /// The takeaway from each mistake, and the number of times that the learner made it.
+    /// The learner's mistakes, as `(takeaway, number of occurrences)` pairs.
     pub mistakes: Vec<(String, usize)>,
 }
 
@@ -25,7 +25,7 @@ impl Summary {
     }
 }
 
-/// Summarizes the current attempt. Returns `None` unless the lab has a lesson and it's complete.
+/// Summarizes the current attempt. Returns `None` if there's no lesson or it isn't complete yet.
 pub fn summary(lab: &Lab) -> Option<Summary> {
     let lesson = lab.lesson()?;
     if !lab.is_complete() {
@@ -64,8 +64,8 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
     })
 }
 
-/// Returns the takeaway from each mistake in an attempt, and the number of times that it was made.
-/// Coach notes that have the same takeaway are combined.
+/// Returns an attempt's mistakes as `(takeaway, number of occurrences)` pairs. Coach notes with the
+/// same takeaway are combined.
 pub fn mistakes(lesson: &Lesson, tally: &Tally) -> Vec<(String, usize)> {
     let mut mistakes: Vec<(String, usize)> = Vec::new();
     for note in &lesson.coach {

@@ -5,14 +5,14 @@ use dojo_cluster::hsm::{Hsm, User, UserType};
 use super::hsm::is_logged_in;
 use crate::host::World;
 
-/// If a difference affects more HSMs than this, its description gives their count instead of their
-/// IP addresses.
+/// The maximum number of HSMs to list by IP address when describing how a user differs between
+/// them. Beyond this, the description gives only a count.
 const MAX_LISTED_HSMS: usize = 3;
 
 /// A user's state on one HSM.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserCell {
-    /// The ID that this HSM assigned to the user, which can differ from the ID on other HSMs.
+    /// The user's ID on this HSM. Other HSMs may have assigned a different one.
     pub id: u32,
     /// The user's type on this HSM. Activation changes the precrypto officer (PRECO) to a crypto
     /// officer (CO) one HSM at a time, so the type can differ between HSMs.
@@ -34,7 +34,7 @@ pub struct UserCell {
 /// A user's state across the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserRow<'a> {
-    /// The username, as it's capitalized on the first HSM that has the user.
+    /// The username, with the capitalization used on the first HSM that has the user.
     pub name: &'a str,
     /// One cell per HSM, in cluster order. A cell is `None` if that HSM doesn't have the user.
     pub cells: Vec<Option<UserCell>>,
@@ -102,7 +102,7 @@ impl UserRow<'_> {
                 cell.is_some_and(|cell| cell.two_factor)
             });
         }
-        // Being locked out everywhere isn't a difference.
+        // If the user is locked out of every HSM, the HSMs agree, so don't report it.
         if !self.cells.iter().flatten().all(|cell| cell.locked) {
             report("locked out on", &|cell| {
                 cell.is_some_and(|cell| cell.locked)
@@ -148,8 +148,7 @@ fn list_hsms(addresses: &[&str]) -> String {
     }
 }
 
-/// Returns the users whose name contains `query`, ignoring case, in the order that the HSMs list
-/// them.
+/// Returns the users whose names contain `query` (ignoring case), in the order the HSMs list them.
 ///
 /// Users with the same name but different types get separate rows. Officer types are the exception,
 /// because activation turns the precrypto officer (PRECO) into a crypto officer (CO).

@@ -31,8 +31,8 @@ struct Entries<'a> {
     notes: Vec<Entry<'a, RawNote>>,
 }
 
-/// The facts that a lesson's text assumes (its `states` fields), each paired with the ID of its
-/// step, situation, or note.
+/// The facts that a lesson's text assumes, taken from its `states` fields. Each is paired with the
+/// ID of its step, situation, or note.
 #[derive(Default)]
 struct Assumptions {
     steps: Vec<(String, Goal)>,
@@ -42,7 +42,7 @@ struct Assumptions {
 
 impl Source<'_> {
     /// Compiles the lesson in this file. `shared_file` holds the notes and situations that any
-    /// lesson can include. An error in one of those points to this lesson's `shared` list.
+    /// lesson can include. Errors in that file are reported at this lesson's `shared` list.
     pub(super) fn compile(
         &self,
         raw: &RawLesson,

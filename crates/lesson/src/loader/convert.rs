@@ -136,8 +136,8 @@ impl RawGoal {
             return Ok(Goal::WithMessage(Box::new(self.to_goal()?), message));
         }
 
-        // Convert the whole goal first, so that a malformed goal is reported as malformed and not
-        // as lacking a `because` field.
+        // Convert the whole goal first. Otherwise, a malformed goal could be misreported as missing
+        // its `because` field.
         let goal = self.to_goal()?;
         if let Some(parts) = &self.all {
             return convert_each(parts, Self::to_goal_with_messages).map(Goal::AllOf);

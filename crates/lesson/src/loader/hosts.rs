@@ -19,7 +19,7 @@ use toml::{
 /// The operating systems that a lesson can run on.
 pub(super) const HOSTS: [&str; 2] = ["linux", "windows"];
 
-/// The lesson's list fields whose entries can have per-host overrides or an `only` field.
+/// The top-level lists whose entries can have per-host overrides or an `only` field.
 const LISTS: [&str; 5] = ["changes", "steps", "situations", "coach", "routes"];
 
 /// Fields that a `linux` or `windows` table can't override, because the loader needs their values
@@ -33,8 +33,8 @@ const EXPANSION_MAX: usize = 500_000;
 /// The byte range of a problem in the lesson file, and a message that describes it.
 pub(super) type Error = (Range<usize>, String);
 
-/// Lists the hosts that a lesson supports, starting with the one in its `host` field. The other
-/// host is included if the lesson has an override table for it.
+/// Lists the hosts (operating systems) that `lesson` supports, starting with the one in its `host`
+/// field. The other host is included only if the lesson has an override table for it.
 pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
     let field = lesson.get("host").ok_or((
         0..0,
@@ -136,8 +136,8 @@ fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Err
     })
 }
 
-/// Fails if `host` isn't one of the `hosts` that the lesson supports. The lesson is never loaded
-/// for any other host, so content written for one would otherwise be silently ignored.
+/// Fails if `host` isn't in `hosts`, the lesson's supported hosts. Without this check, content for
+/// an unsupported host would be silently ignored, because the lesson is never loaded for it.
 fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(), Error> {
     if hosts.contains(&host) {
         return Ok(());
@@ -151,7 +151,7 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
     ))
 }
 
-/// One host's values from the lesson's `vars` table.
+/// The variables in the lesson's `vars` table, resolved for one host.
 struct Variables {
     host: &'static str,
     /// Each variable's value, or `None` if it isn't defined for this host. An undefined variable is

@@ -294,8 +294,7 @@ fn fact_is_true(fact: &Fact) -> Option<String> {
     })
 }
 
-/// Returns the name that messages use for a program: its product name if it has one, or else its
-/// command name formatted as Markdown code.
+/// Returns a program's product name, or its command name as Markdown code if it doesn't have one.
 fn display_name(program: &str) -> String {
     match program {
         "cloudhsm-cli" => "CloudHSM CLI".to_owned(),
@@ -306,8 +305,9 @@ fn display_name(program: &str) -> String {
     }
 }
 
-/// Returns a suffix such as " on every HSM" for a negative sentence such as "Alice isn't locked
-/// out". `Quantifier::Somewhere` needs no suffix, because the bare sentence means "on any HSM".
+/// Returns a suffix that says which HSMs a negative sentence applies to, such as " on every HSM".
+/// `Quantifier::Somewhere` needs none, because "Alice isn't locked out" already implies "on any
+/// HSM".
 fn negative_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),
@@ -316,8 +316,8 @@ fn negative_scope(on: &Quantifier) -> String {
     }
 }
 
-/// Returns a suffix such as " on at least one HSM" for an affirmative sentence such as "Alice is
-/// locked out".
+/// Returns a suffix that says which HSMs an affirmative sentence applies to, such as " on at least
+/// one HSM".
 fn positive_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),

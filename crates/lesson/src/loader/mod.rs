@@ -36,18 +36,17 @@ const FORMAT: u32 = 2;
 /// A compiled lesson, along with the tests and line numbers that authoring tools need.
 #[derive(Clone, Debug)]
 pub struct LoadedLesson {
-    /// The lesson itself, which is all that's needed at run time.
+    /// The compiled lesson, which is the only part needed at run time.
     pub lesson: Lesson,
     /// The tests for each step, in the same order as the steps.
     pub step_tests: Vec<StepTests>,
-    /// For each coach note, input lines that trigger it when they're entered from the start of the
-    /// lesson.
+    /// For each coach note, test input that triggers it when entered from the start of the lesson.
     pub note_examples: Vec<Vec<String>>,
     /// For each coach note, input sequences that test for false positives. The last line of a
     /// sequence must not trigger the note.
     pub note_counterexamples: Vec<Vec<Vec<String>>>,
-    /// For each situation (a state in which a step's solution won't work), input lines that lead to
-    /// it from the start of the lesson.
+    /// For each situation, test input that reaches it from the start of the lesson. A situation is
+    /// a state in which a step's solution won't work.
     pub situation_examples: Vec<Vec<String>>,
     /// Tests that take other paths through the lesson and check which steps are completed.
     pub routes: Vec<Route>,
@@ -86,7 +85,7 @@ pub struct LineNumbers {
 pub struct StepTests {
     /// Other ways to solve the step. Each one must complete it.
     pub alternatives: Vec<Vec<String>>,
-    /// Attempts that must not complete the step.
+    /// Incorrect attempts, which must not complete the step.
     pub near_misses: Vec<Vec<String>>,
 }
 
@@ -95,14 +94,14 @@ pub struct StepTests {
 pub struct LessonError {
     /// The file name that was passed to the loader.
     pub file: String,
-    /// The 1-based number of the line with the problem.
+    /// The problem's 1-based line number.
     pub line: usize,
     /// A description of the problem, usually prefixed with the name of the field.
     pub message: String,
 }
 
 impl LessonError {
-    /// Appends a note to the message that says which host's version of the lesson has the error.
+    /// Appends a note to the message saying that the error is in the `host` version of the lesson.
     #[must_use]
     pub fn on_host(mut self, host: &str) -> Self {
         self.message = format!("{} (in the {host} version of the lesson)", self.message);

@@ -1,4 +1,4 @@
-//! The types that a lesson file deserializes into, before it's validated.
+//! The deserialized, unvalidated form of a lesson file.
 //!
 //! The doc comments on the types that derive `JsonSchema` become the descriptions in
 //! `static/lesson.schema.json`, so they're written for lesson authors.
