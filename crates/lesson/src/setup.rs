@@ -1,13 +1,13 @@
-//! Cluster setup, which lesson files call `road`: the milestones that a goal can check, and the
-//! stages that a lesson can complete in advance.
+//! Cluster setup (called `road` in lesson files). Goals check setup milestones, and a lesson can
+//! have the simulator complete setup stages for the learner.
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, VariantNames};
 
 /// A condition that marks progress in setting up the current cluster.
 ///
-/// In the variant names, `Saved` means that a file is anywhere in the learner's home directory on
-/// the client instance. `InPlace` means that it also has the file name used in AWS's guide.
+/// In variant names, `Saved` means the file is somewhere in the learner's home directory on the
+/// client instance. `InPlace` means it also has the name used in AWS's guide.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
@@ -43,7 +43,7 @@ pub enum Milestone {
     /// The signed cluster certificate is saved as `<cluster ID>_CustomerHsmCertificate.crt` and is
     /// no older than the root certificate.
     SignedInPlace,
-    /// AWS CloudHSM has accepted the signed certificate and trust anchor to initialize the cluster.
+    /// AWS CloudHSM has accepted the signed certificate and trust anchor for initialization.
     Claimed,
     /// `customerCA.crt` in the learner's home directory contains the cluster's trust anchor.
     AnchorInPlace,
@@ -156,8 +156,8 @@ pub enum Stage {
     KeyStoreConnected,
 }
 
-/// What's wrong with the issuing certificate on the client instance. The correct certificate is
-/// always in the home directory.
+/// A problem with the issuing certificate on the client instance. A correct copy is always
+/// available in the home directory.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]

@@ -33,24 +33,24 @@ pub enum UserKind {
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum Comparison {
-    /// Usernames and user types.
+    /// The HSMs must have the same usernames and user types.
     Users,
-    /// Usernames, user types, and user IDs.
+    /// The HSMs must have the same usernames, user types, and user IDs.
     Ids,
-    /// Usernames, user types, and passwords.
+    /// The HSMs must have the same usernames, user types, and passwords.
     Passwords,
 }
 
-/// What a user has registered a public key for.
+/// The purpose of a user's registered public key.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum KeyPurpose {
-    /// Approving operations that require quorum authentication.
+    /// The key is used to approve operations that require quorum authentication.
     Quorum,
-    /// Logging in with two-factor authentication.
+    /// The key is used to log in with two-factor authentication.
     Login,
 }
 
@@ -82,36 +82,36 @@ pub enum CmuMode {
     Limited,
 }
 
-/// What a terminal is waiting for.
+/// The kind of prompt a terminal is waiting at.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum PromptName {
-    /// A new command.
+    /// The prompt for a new command.
     Command,
-    /// Input that isn't echoed, such as a password.
+    /// A prompt for input that isn't echoed, such as a password.
     Hidden,
     /// A yes-or-no confirmation.
     Confirm,
-    /// A choice to retry, ignore, or abort after a failure.
+    /// A prompt to retry, ignore, or abort after a failure.
     Retry,
-    /// A choice to retry, roll back, or ignore after a failure.
+    /// A prompt to retry, roll back, or ignore after a failure.
     Rollback,
-    /// An answer to any other question from a command. The input is echoed.
+    /// Any other prompt from a command. The input is echoed.
     Answer,
     /// SSH's prompt to trust an unknown host key.
     HostKey,
-    /// The next line of an unfinished command.
+    /// The prompt for the next line of an unfinished command.
     #[strum(serialize = "rest")]
     #[serde(rename = "rest")]
     Continuation,
-    /// Standard input for a program such as `cat`.
+    /// A program such as `cat` is waiting for standard input.
     Input,
 }
 
-/// Parses `text` as one of the keywords of `T`. `field` is the name to use in an error.
+/// Parses `text` as one of `T`'s keywords. `field` is the field name shown in the error message.
 ///
 /// # Errors
 /// Returns a message that lists the valid keywords if `text` isn't one of them.

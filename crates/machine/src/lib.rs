@@ -31,7 +31,7 @@
 //! services, and packages through an [`Extension`]. A program implements [`SimpleProgram`] or
 //! [`Run`], and accesses its machine through a [`ProgramContext`].
 //!
-//! The sources for the emulated output are in `docs/reference/host.md`.
+//! `docs/reference/host.md` cites the sources that the emulated output is based on.
 
 #[doc(hidden)]
 mod deprecated;

@@ -330,8 +330,8 @@ fn constant(value: &str, description: &str) -> Schema {
     json_schema!({ "description": description, "const": value })
 }
 
-/// Returns the schema for one kind of goal. The goal's table must have `key`, matching the `value`
-/// schema, and may also have `because` and any of `fields`.
+/// Returns the schema for one kind of goal: a table with a required `key` field whose schema is
+/// `value`. `because` and the fields listed in `fields` are optional.
 fn goal_variant(key: &str, value: &Schema, fields: &[&str]) -> Schema {
     let mut properties = json_schema!({ key: value });
     for field in fields.iter().chain(&["because"]) {

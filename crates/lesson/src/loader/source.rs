@@ -1,4 +1,4 @@
-//! Parses a TOML file and turns positions in it into errors with line numbers.
+//! Parses a TOML file and reports errors with line numbers.
 
 use std::ops::Range;
 
@@ -9,7 +9,7 @@ use super::LessonError;
 
 /// The name and text of a TOML file: either a lesson or the definitions that lessons share.
 pub(super) struct Source<'a> {
-    /// The file name to use in errors.
+    /// The file name shown in error messages.
     pub file: &'a str,
     pub text: &'a str,
 }
@@ -19,8 +19,8 @@ impl Source<'_> {
         DeTable::parse(self.text).map_err(|error| self.toml_error(&error))
     }
 
-    /// Deserializes `tree`, which must have been parsed from this file for the line numbers in
-    /// errors to be correct.
+    /// Deserializes `tree`. It must come from this file, or errors will have the wrong line
+    /// numbers.
     pub fn deserialize<T: DeserializeOwned>(
         &self,
         tree: toml::Spanned<DeTable>,
@@ -36,13 +36,13 @@ impl Source<'_> {
         }
     }
 
-    /// Returns the 1-based number of the line where `span` starts.
+    /// Returns the 1-based line number where `span` starts.
     pub fn line_number(&self, span: Range<usize>) -> usize {
         let before = self.text.get(..span.start).unwrap_or_default();
         before.matches('\n').count() + 1
     }
 
-    /// Converts a TOML error, adding the field's name and the likely cause if they're known.
+    /// Converts a TOML error to a `LessonError`, adding the field name and likely cause if known.
     fn toml_error(&self, error: &toml::de::Error) -> LessonError {
         let span = error.span().unwrap_or_default();
         let message = error.message();
@@ -56,7 +56,7 @@ impl Source<'_> {
         self.error(span, &format!("{prefix}{message}{advice}"))
     }
 
-    /// Returns a suffix for a TOML error that suggests its likely cause, or an empty string.
+    /// Returns a hint to append to a TOML error message, or an empty string if none applies.
     fn advice(&self, span: Range<usize>, message: &str) -> &'static str {
         let line_index = self.line_number(span) - 1;
         let line = self.text.lines().nth(line_index).unwrap_or_default();

@@ -23,7 +23,7 @@ pub enum Contents {
     /// A placeholder for an executable or another binary file. Reading it returns only a short ELF
     /// header.
     Program {
-        /// The name that identifies the program in the registry.
+        /// The program's name in the program registry.
         name: String,
         /// The size in bytes that directory listings show.
         size: u64,

@@ -77,7 +77,7 @@ impl Entry {
     }
 }
 
-/// The reason that a file operation failed.
+/// Why a file operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FileError {
     /// The file or directory doesn't exist.
@@ -134,8 +134,8 @@ impl Files {
         self.style
     }
 
-    /// Estimates the memory, in bytes, that this file system uses beyond what it shares with
-    /// `other`, which is an earlier or later snapshot.
+    /// Estimates how many bytes of this file system's memory aren't shared with `other`, an earlier
+    /// or later snapshot.
     pub fn unshared_bytes(&self, other: &Self) -> usize {
         if Rc::ptr_eq(&self.entries, &other.entries) {
             return 0;
@@ -358,7 +358,7 @@ impl Files {
             .map_err(|error| CopyError::Target(to, error))
     }
 
-    /// Writes the destination of a copy. `mode` applies only if the file is new.
+    /// Writes copied `contents` to `path`. `mode` applies only if the file is new.
     fn write_copy(
         &mut self,
         path: &Path,
@@ -502,7 +502,7 @@ impl Files {
         self.with_stored_case(&Path(key.split('/').map(str::to_owned).collect()))
     }
 
-    /// Returns the common prefix of the `entries` keys for everything under the directory `path`.
+    /// Returns the key prefix shared by all entries under the directory at `path`.
     fn key_prefix(&self, path: &Path) -> String {
         if path.0.is_empty() {
             String::new()

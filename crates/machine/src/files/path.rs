@@ -105,7 +105,7 @@ impl Path {
         Path(self.0[..self.0.len().saturating_sub(1)].to_vec())
     }
 
-    /// Returns the names along the path, starting from the root.
+    /// Returns the path's components, outermost first. On Windows, the first one is the drive.
     pub fn components(&self) -> &[String] {
         &self.0
     }

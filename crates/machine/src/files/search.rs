@@ -35,8 +35,8 @@ impl Files {
             .any(|contents| contents.lines().all(|line| line.contains(text)))
     }
 
-    /// Returns `true` if another file anywhere under the given directory has the same contents as
-    /// the file at `path`. Empty files don't count as copies.
+    /// Returns `true` if another file anywhere under `directory` has the same contents as the file
+    /// at `path`. Empty files don't count as copies.
     pub fn has_copy(&self, path: &str, directory: &str) -> bool {
         let original_key = self.style.key(&self.style.path(path));
         let Some(original) = self.entries.get(&original_key) else {
@@ -53,7 +53,7 @@ impl Files {
         })
     }
 
-    /// Returns `true` if the named program's executable exists in any directory.
+    /// Returns `true` if an executable for `program` exists in any directory.
     pub fn has_program(&self, program: &str) -> bool {
         self.entries.values().any(|entry| match &entry.contents {
             Contents::Program { name, .. } => name == program,

@@ -1,5 +1,5 @@
-//! [`ProgramContext`], through which a program accesses its streams, files, and the rest of the
-//! world while it handles an event.
+//! [`ProgramContext`] gives a program access to its streams, its files, and shared simulator state
+//! while it handles an event.
 
 use std::collections::BTreeMap;
 
@@ -55,7 +55,7 @@ pub struct PipelineStage {
 
 pub type Variables = BTreeMap<String, String>;
 
-/// A program's access to its streams, environment, and machine while it handles an event.
+/// Gives a program access to its streams, environment, and machine while it handles an event.
 pub struct ProgramContext<'a> {
     /// The state that all terminals share. A program from an extension can downcast it to the
     /// simulator's concrete `World` type.
@@ -63,13 +63,13 @@ pub struct ProgramContext<'a> {
     /// The destination for notices and events. Don't print regular output here, because that would
     /// bypass pipes and redirections.
     pub console: &'a mut Console,
-    /// The number that identifies the program's session (its terminal).
+    /// The ID of the terminal session the program is running in.
     pub session: u32,
     /// The machine that the program runs on.
     pub machine: MachineId,
     /// The user whose permissions apply to file access.
     pub user: String,
-    /// The working directory, against which relative paths are resolved.
+    /// The working directory, used to resolve relative paths.
     pub directory: Path,
     /// The prefix of the enclosing shell's error messages, such as `-bash`.
     pub(crate) shell_prefix: String,
@@ -83,8 +83,8 @@ pub struct ProgramContext<'a> {
     pub(crate) variables: Variables,
     /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub(crate) clear_env: bool,
-    /// Extra state that the simulator computes from environment variables in
-    /// [`World::variable_set`]. Child processes inherit it, and it's saved with the variables.
+    /// Simulator-specific state that [`World::variable_set`] derives from environment variables.
+    /// Child processes inherit it, and it's saved with the variables.
     pub derived: Value,
     /// The program's pending request to start other programs.
     pub(crate) launch: Option<Launch>,
@@ -297,8 +297,8 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Forwards everything that a tool wrote to its own `console`. Printed text goes to this
-    /// program's standard output or error. Other effects and events are passed on unchanged.
+    /// Forwards a tool's output from its separate `console`. Printed text goes to this program's
+    /// standard output or standard error. Other effects and events are passed on unchanged.
     pub fn forward_output(&mut self, console: Console) {
         let (effects, events) = console.into_parts();
         for effect in effects {
@@ -318,15 +318,15 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Records that `command` failed, as an event that lessons can match. `reason` is a code such
-    /// as `no-such-file`. This prints nothing.
+    /// Records a failure event for `command` that lessons can match. `reason` is a code such as
+    /// `no-such-file`. Nothing is printed.
     pub fn report_rejection(&mut self, command: &str, reason: &'static str) {
         self.console
             .report(ToolEvent::rejected("shell", command, reason));
     }
 
-    /// Returns `true` if the program is missing from the current machine but installed on the other
-    /// one (the laptop or the instance).
+    /// Returns `true` if the program `name` is installed on the other machine (the laptop or the
+    /// instance) but not on this one.
     pub fn is_on_other_machine(&self, name: &str) -> bool {
         let other = match self.machine {
             MachineId::Instance => MachineId::Laptop,
@@ -335,8 +335,8 @@ impl ProgramContext<'_> {
         self.is_installed_on(other, name) && !self.is_installed_on(self.machine, name)
     }
 
-    /// Shows a notice that a real command or feature isn't simulated. Returns 127, the status that
-    /// the caller should exit with.
+    /// Shows a notice that a real command or feature isn't simulated. Returns exit status 127 for
+    /// the caller to use.
     pub fn report_unsupported(&mut self, name: &str) -> i32 {
         let available = installed::available_names(self.world.extension(), self.flavour())
             .into_iter()
@@ -374,8 +374,8 @@ impl ProgramContext<'_> {
         is_invalid
     }
 
-    /// Shows a notice that a program is available only on the laptop. Returns 127, the status that
-    /// the caller should exit with.
+    /// Shows a notice that the program `name` is available only on the laptop. Returns exit status
+    /// 127 for the caller to use.
     pub fn report_other_machine(&mut self, name: &str) -> i32 {
         self.console.not_simulated(format!(
             "In {SIMULATOR}, {name} is only available on your local computer, but you're \
@@ -441,7 +441,7 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Requests that this program be replaced with a login shell on `machine`.
+    /// Asks the session to replace this program with a login shell on `machine`.
     pub fn log_in(&mut self, machine: MachineId) {
         self.launch = Some(Launch::Login(machine));
     }

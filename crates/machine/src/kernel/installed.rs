@@ -9,7 +9,7 @@ use crate::{
 /// How a shell finds a program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lookup {
-    /// By command name, without a file on disk.
+    /// The program is found by command name and has no file on disk.
     Name {
         /// The primary name, followed by any aliases.
         names: &'static [&'static str],
@@ -17,7 +17,7 @@ enum Lookup {
         /// Whether this is a cmd built-in, which isn't recognized if its name is quoted.
         built_in: bool,
     },
-    /// By path, through an executable file whose `Contents::Program` has this name.
+    /// The program is found by path, as an executable file whose `Contents::Program` has this name.
     File(&'static str),
 }
 
@@ -28,7 +28,7 @@ pub struct InstalledProgram {
     /// The stable ID that's used to save the program and look up its code.
     pub id: &'static str,
     lookup: Lookup,
-    /// The only machine that has the program, or `None` if both have it.
+    /// Restricts the program to one machine. `None` means it's available on both.
     machine: Option<MachineId>,
     tab_completes: bool,
 }
@@ -118,7 +118,7 @@ impl InstalledProgram {
     }
 }
 
-/// The command names that a shell recognizes in addition to the installed programs.
+/// The commands a shell recognizes besides the installed programs.
 struct Names {
     /// The shell's built-in commands, separated by spaces.
     built_ins: &'static str,
@@ -194,7 +194,7 @@ const fn names(flavour: Flavour) -> &'static Names {
     }
 }
 
-/// Returns `true` if the operating system's shell implements the command itself.
+/// Returns `true` if `name` is a shell built-in on the given operating system.
 pub fn is_built_in(flavour: Flavour, name: &str) -> bool {
     names(flavour)
         .built_ins
@@ -219,7 +219,7 @@ pub fn find(
     })
 }
 
-/// Finds the program that an executable file runs, given the program name stored in the file.
+/// Finds the program for an executable file. `name` is the program name stored in the file.
 pub fn find_file(extension: &Extension, name: &str) -> Option<&'static InstalledProgram> {
     extension
         .installed()

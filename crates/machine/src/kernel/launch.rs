@@ -17,7 +17,7 @@ const STATUS_NOT_EXECUTABLE: i32 = 126;
 /// The exit status of a command that wasn't found.
 pub(super) const STATUS_NOT_FOUND: i32 = 127;
 
-/// The reason that a command couldn't be started.
+/// Why a command couldn't be started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LaunchError {
     /// No program has this name.
@@ -42,7 +42,7 @@ impl LaunchError {
         }
     }
 
-    /// Returns the `strerror` text that a program prints when it fails to start another one.
+    /// Returns this error's `strerror` text, for the parent program to print.
     pub fn message(self) -> &'static str {
         match self {
             Self::File(error) => wording::linux_error(error),
@@ -66,8 +66,8 @@ impl LaunchError {
 /// Starts `command` as a child process, for programs such as `sudo` and `env`. The child runs as
 /// `user`, if given.
 ///
-/// Returns 0 if the command is empty or will be started. Otherwise, reports the error and returns
-/// its exit status. `format_error` builds the error message from the command name.
+/// Returns 0 if the launch was requested or `command` is empty. Otherwise, reports the error and
+/// returns its exit status. `format_error` builds the error message from the command name.
 pub fn start(
     command: &[String],
     user: Option<String>,

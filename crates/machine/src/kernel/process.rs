@@ -39,8 +39,8 @@ pub struct Process {
 pub enum PendingEvent {
     /// The process was started with these arguments.
     Started(Vec<String>),
-    /// The pipeline that the process started has finished with this status. The event isn't
-    /// delivered until every process in the pipeline has exited.
+    /// The process's child pipeline finished with this exit status. The event isn't delivered until
+    /// every process in the pipeline has exited.
     #[serde(rename = "ended")]
     ChildrenExited(i32),
 }
@@ -103,12 +103,12 @@ impl Processes {
         }
     }
 
-    /// Returns a process followed by its ancestors, nearest first.
+    /// Returns process `id` followed by its ancestors, nearest first.
     pub fn lineage(&self, id: ProcessId) -> impl Iterator<Item = &Process> {
         std::iter::successors(self.get(id), |process| self.get(process.parent?))
     }
 
-    /// Returns the nearest shell among a process and its ancestors.
+    /// Returns the nearest shell, starting at process `id` and walking up through its ancestors.
     pub fn shell_of(&self, id: ProcessId) -> Option<&Shell> {
         self.lineage(id)
             .find_map(|process| process.program.as_shell())
@@ -167,8 +167,8 @@ pub struct SavedProcess {
 }
 
 impl SavedProcess {
-    /// Returns the default record for the process at `index`, which is a child of the previous
-    /// process and has all its streams connected to the terminal.
+    /// Returns the default record for the process at `index`. Its parent is the previous process,
+    /// and all its streams are connected to the terminal.
     fn simple(index: usize) -> Self {
         let id = ProcessId::try_from(index).map_or(ProcessId::MAX, |index| index + 1);
         Self {

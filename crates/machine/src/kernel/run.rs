@@ -18,17 +18,17 @@ use crate::World;
 /// The exit status of a program that was stopped with Ctrl-C (128 + `SIGINT`).
 pub const INTERRUPTED: i32 = 130;
 
-/// The read-only context that a program gets when it's queried between events.
+/// The read-only context passed to a program when it's queried between events.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
     /// The state that all terminals share. A program from an extension can downcast it to the
     /// simulator's concrete `World` type.
     pub world: &'a dyn World,
-    /// The name of the user that the program runs as.
+    /// The username the program runs as.
     pub user: &'a str,
 }
 
-/// Queries that a session makes about a program's state between events.
+/// Lets a session query a program's state between events.
 pub trait Interactive {
     /// Returns what the program is waiting for. This is called only while the program is running.
     fn waiting(&self, _view: View) -> Waiting {
@@ -41,7 +41,7 @@ pub trait Interactive {
         None
     }
 
-    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    /// Returns the kind of input the current prompt expects, or `None` if there's no prompt.
     fn input_kind(&self) -> Option<InputKind> {
         None
     }
@@ -68,7 +68,7 @@ pub trait Interactive {
     }
 }
 
-/// A program, written as a state machine that's driven by events.
+/// A program, implemented as an event-driven state machine.
 pub trait Run: Interactive {
     /// Handles one event and returns whether the program is still running.
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome;
@@ -76,7 +76,7 @@ pub trait Run: Interactive {
 
 /// A program that does all its work at startup and then exits.
 ///
-/// If it starts child processes, it waits for them and exits with their status instead.
+/// If it starts child processes, it waits for them and exits with their status instead of its own.
 pub trait SimpleProgram {
     /// Runs the program and returns its exit status. `arguments` doesn't include the program name.
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32;

@@ -120,7 +120,7 @@ pub struct Pipes {
     #[serde(rename = "last")]
     last_id: PipeId,
     open: BTreeMap<PipeId, Pipe>,
-    /// The pipes that supply endless random bytes, and how many times each has been refilled.
+    /// Maps each random pipe (an endless source like `/dev/urandom`) to its refill count.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     random: BTreeMap<PipeId, u32>,
 }
@@ -149,8 +149,8 @@ impl Pipes {
         self.random.contains_key(&pipe)
     }
 
-    /// Adds more bytes to a random pipe. `random_bytes` must derive them deterministically from the
-    /// label that it's given.
+    /// Adds more bytes to a random pipe. `random_bytes` must be a deterministic function of its
+    /// label argument.
     pub fn refill(&mut self, pipe: PipeId, random_bytes: impl Fn(&str) -> [u8; 32]) {
         let Some(refills) = self.random.get_mut(&pipe) else {
             return;

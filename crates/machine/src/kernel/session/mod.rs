@@ -1,12 +1,12 @@
-//! [`Session`], which runs the processes of one terminal.
+//! [`Session`] runs one terminal's processes.
 //!
 //! A session acts as the operating system for its programs. It delivers events, starts child
 //! processes, moves bytes through pipes, serves file requests, and propagates exit statuses. This
 //! file handles input, [`scheduler`] runs the processes, and [`status`] has the read-only queries.
 //!
-//! After each input, the session runs until every program is idle or it reaches a limit on the
-//! number of events. At the limit, it asks to be woken immediately, which gives the front end a
-//! chance to render and to deliver Ctrl-C.
+//! After each input, the session runs until every program is idle or it hits its event limit. If it
+//! hits the limit, it asks to be woken immediately, which gives the front end a chance to render
+//! and to deliver Ctrl-C.
 
 mod scheduler;
 mod status;
@@ -163,13 +163,13 @@ impl Session {
         }
     }
 
-    /// Returns the number that the session was created with.
+    /// Returns the number that identifies this session to its programs.
     pub fn number(&self) -> u32 {
         self.number
     }
 
-    /// Sends the editor's unsaved text to the program that opened it. Does nothing if no editor is
-    /// open.
+    /// Sends the editor's unsaved text to the program that opened the editor. Does nothing if no
+    /// editor is open.
     pub fn store_draft(&mut self, text: String, world: &mut dyn World) {
         if let Some(Waiting::Editor(_)) = self.waiting(world)
             && let Some(editor) = self.processes.foreground()
@@ -228,8 +228,8 @@ impl Session {
         self.run(world, console);
     }
 
-    /// Delivers the result of a file request to the foreground process, after the front end has
-    /// carried out the request.
+    /// Delivers the result of a file request to the foreground process. Call this after the front
+    /// end has carried out the request.
     pub fn deliver_file(
         &mut self,
         result: Result<Vec<u8>, FileFailure>,

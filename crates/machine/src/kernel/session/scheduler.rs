@@ -28,8 +28,8 @@ use crate::{
 /// The maximum number of events to process before yielding to the front end.
 const EVENTS_MAX: usize = 256;
 
-/// The maximum number of batches of work that busy programs such as `yes` can do before the session
-/// yields. It's much lower than [`EVENTS_MAX`] because each batch can print a lot.
+/// The maximum number of work batches to run for busy programs such as `yes` before yielding to the
+/// front end. It's much lower than [`EVENTS_MAX`] because each batch can print a lot.
 const TURNS_MAX: usize = 6;
 
 /// The maximum number of processes in a session, like `ulimit -u` on a real machine.
@@ -41,7 +41,7 @@ const CANNOT_FORK: i32 = 254;
 /// The exit status of a program that writes to a closed pipe (128 + `SIGPIPE`).
 const BROKEN_PIPE: i32 = 141;
 
-/// The next thing that the scheduler can do for a process.
+/// The scheduler's next step for a process.
 #[derive(Clone, Copy)]
 pub(super) enum Action {
     /// Deliver the process's [`PendingEvent`].
@@ -66,8 +66,7 @@ pub(super) struct Location {
     pub directory: Path,
 }
 
-/// The outcome of delivering an event, plus the launch request and flags that the program set in
-/// its context.
+/// The outcome of delivering an event, plus any launch request and flags the program set.
 struct StepResult {
     outcome: Outcome,
     launch: Option<Launch>,
@@ -114,8 +113,8 @@ impl Session {
         }
     }
 
-    /// Returns `true` if any program's code hasn't loaded. The whole session pauses until the code
-    /// loads, so that other programs don't fill up their pipes in the meantime.
+    /// Returns `true` if any program is still waiting for its code to load. The whole session
+    /// pauses until it loads, so that other programs don't fill up their pipes in the meantime.
     pub(super) fn lacks_code(&self, world: &dyn World) -> bool {
         self.processes
             .iter()
@@ -166,8 +165,8 @@ impl Session {
         }
     }
 
-    /// Returns the next action for a process that's reading `pipe`: `read` if the data is ready,
-    /// `EndInput` or `Refill` if it has run out, or `None` if it has to wait for the writer.
+    /// Returns the next action for a process that's reading `pipe`: `read` if data is ready,
+    /// `EndInput` or `Refill` if the data has run out, or `None` to wait for the writer.
     fn pipe_action(&self, pipe: PipeId, read: Action) -> Option<Action> {
         let unread = self.pipes.unread(pipe);
         let is_random = self.pipes.is_random(pipe);
@@ -234,8 +233,8 @@ impl Session {
 
                 let is_shell = self.processes.0[index].program.as_shell().is_some();
                 if is_shell && !line.ends_with(b"\n") {
-                    // `Event::Line` wouldn't show that the newline is missing. A shell needs to
-                    // know, because `read` fails on an unterminated line.
+                    // `Event::Line` would hide the missing newline. A shell needs to know about it
+                    // because `read` fails on an unterminated line.
                     Event::Bytes(line)
                 } else {
                     let text = line.strip_suffix(b"\n").unwrap_or(&line);
@@ -255,8 +254,8 @@ impl Session {
         Some(event)
     }
 
-    /// Delivers one event to a process, then starts any programs that it requested or removes it if
-    /// it exited.
+    /// Delivers one event to a process. Afterward, starts any programs it requested, or removes the
+    /// process if it exited.
     pub(super) fn step(
         &mut self,
         id: ProcessId,
@@ -448,7 +447,7 @@ impl Session {
         }
     }
 
-    /// Returns a process's environment variables and the data that the simulator derives from them.
+    /// Returns a process's environment variables and the simulator state derived from them.
     ///
     /// The environment starts with the nearest shell's exported variables. Each process between
     /// that shell and this one then adds its own.

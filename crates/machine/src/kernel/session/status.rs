@@ -25,7 +25,7 @@ use crate::{
 };
 
 impl Session {
-    /// Returns what the session needs in order to continue, or `None` if it has no processes.
+    /// Returns what the session is waiting for, or `None` if it has no processes.
     ///
     /// If there's still work to do, this returns `Waiting::Time` with the current time, so that the
     /// front end wakes the session immediately.
@@ -98,8 +98,7 @@ impl Session {
         })
     }
 
-    /// Returns the command history of all running shells, oldest first. Each line is paired with
-    /// the machine that it was entered on.
+    /// Returns the command history of all running shells as `(machine, line)` pairs, oldest first.
     pub fn history(&self) -> impl Iterator<Item = (MachineId, &str)> {
         self.processes
             .shells()
@@ -114,8 +113,7 @@ impl Session {
         }
     }
 
-    /// Returns when to call [`Session::tick`], or `None` if the session is waiting for something
-    /// other than time.
+    /// Returns when to call [`Session::tick`], or `None` if the session isn't waiting on a timer.
     pub fn wake_time(&self, world: &dyn World) -> Option<LabTime> {
         match self.waiting(world)? {
             Waiting::Time(time) => Some(time),
@@ -152,8 +150,8 @@ impl Session {
             .is_some_and(Shell::is_powershell)
     }
 
-    /// Returns what the current prompt asks for, or `None` if the program is busy or reading
-    /// standard input.
+    /// Returns the kind of input the current prompt expects, or `None` if the program is busy or
+    /// reading standard input.
     pub fn input_kind(&self) -> Option<InputKind> {
         self.foreground_program()?.interactive().input_kind()
     }
@@ -212,7 +210,7 @@ impl Session {
         Text::typed(line, passwords)
     }
 
-    /// Returns the form of `line` to record for later replay. The program that reads the line may
+    /// Returns `line` as it should be recorded for replay. The program that reads the line may
     /// replace passwords with placeholders that have the same effect when replayed.
     pub fn line_to_record(&self, line: &str, world: &dyn World) -> String {
         let Some(reader) = self.reader(world).and_then(|id| self.processes.get(id)) else {

@@ -5,7 +5,7 @@ use regex_lite::Regex;
 /// A `pattern { action }` pair. A program is a list of rules.
 pub struct Rule {
     pub pattern: Pattern,
-    /// `None` if the rule has no action, in which case it prints each matching record.
+    /// The statements to run for each match. If this is `None`, the rule prints the record.
     pub action: Option<Vec<Statement>>,
 }
 
@@ -24,7 +24,7 @@ pub enum Statement {
     Print(Vec<Expression>),
     Printf(Vec<Expression>),
     Expression(Expression),
-    /// The condition, the `if` branch, and the `else` branch, which may be empty.
+    /// An `if` statement: its condition, its body, and its `else` branch, which may be empty.
     If(Expression, Vec<Statement>, Vec<Statement>),
     /// A `while`, `do`-`while`, or C-style `for` loop.
     Loop {
@@ -52,7 +52,7 @@ pub enum Statement {
 pub enum Expression {
     Number(f64),
     String(String),
-    /// A `/pattern/` literal. When it's used as a value, it tests the current record.
+    /// A `/pattern/` literal. Used as a value, it evaluates to whether the current record matches.
     Regex(Regex),
     LValue(LValue),
     /// `target = value`, or a compound assignment such as `target += value` if there's an operator.
@@ -63,8 +63,8 @@ pub enum Expression {
         delta: f64,
         is_prefix: bool,
     },
-    /// An operator such as `"<="` with its operands. Concatenation has no symbol in `awk`, so its
-    /// operator is `""`.
+    /// A binary operator such as `"<="`, with its operands. Concatenation has no symbol in `awk`,
+    /// so its operator is `""`.
     Binary(&'static str, Box<Expression>, Box<Expression>),
     Not(Box<Expression>),
     Negate(Box<Expression>),
@@ -80,8 +80,8 @@ pub enum Expression {
 /// An expression that can be assigned to.
 pub enum LValue {
     Variable(String),
-    /// `array[key]`.
+    /// An array element, `array[key]`.
     Element(String, Box<Expression>),
-    /// `$index`.
+    /// A field of the current record, `$index`.
     Field(Box<Expression>),
 }

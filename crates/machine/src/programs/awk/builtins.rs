@@ -83,9 +83,9 @@ impl Awk {
         })
     }
 
-    /// Replaces the contents of `array` with the `parts` from a `split` call and returns how many
-    /// there are. `text_len` is the original string's size in bytes, which is used to count the
-    /// work toward the interpreter's step limit.
+    /// Replaces the contents of `array` with the `parts` from a `split` call and returns their
+    /// count. `text_len` is the original string's size in bytes, used to charge the work against
+    /// the interpreter's step limit.
     fn fill_array(
         &mut self,
         array: &str,
@@ -232,7 +232,7 @@ fn format_value(mut conversion: Conversion, value: &Value) -> String {
             .format_str(&char::from_u32(*code as u32).map_or_else(String::new, String::from)),
         ('c', value) => conversion.format_str(&value.to_text().chars().take(1).collect::<String>()),
         (letter @ ('e' | 'E' | 'g' | 'G'), value) => {
-            // Remove the precision from `conversion`, or it would also truncate the result below.
+            // Take the precision out of `conversion` so it doesn't also truncate the result below.
             let precision = conversion.precision.take().unwrap_or(DEFAULT_PRECISION);
             let notation = match letter {
                 'g' | 'G' => Notation::General,
