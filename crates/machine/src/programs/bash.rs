@@ -130,8 +130,8 @@ impl Bash {
 /// an error and returns the exit status.
 fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
     let (message, status) = match context.read(file).map(std::str::from_utf8) {
-        // ELF executables start with 0x7F. Check for it because the placeholder contents of an
-        // emulated executable are valid UTF-8.
+        // Detect ELF executables by their leading 0x7F byte. The UTF-8 check alone would miss them,
+        // because an emulated executable's placeholder contents are valid UTF-8.
         Ok(Ok(text)) if !text.starts_with('\u{7f}') => {
             return Ok(Shell::for_script(file, text, context));
         }

@@ -109,7 +109,8 @@ impl Cat {
         }
     }
 
-    /// Appends `byte` to `output`, using `^` and `M-` notation if the options call for it.
+    /// Appends `byte` to `output`, using `^` and `M-` notation for tabs and nonprinting characters
+    /// if the options ask to show them.
     fn format_byte(&self, byte: u8, output: &mut Vec<u8>) {
         match byte {
             b'\t' if self.shows_tabs => output.extend(b"^I"),

@@ -119,8 +119,8 @@ impl FileOperation for Cp {
 }
 
 impl Cp {
-    /// Copies a directory recursively. Continues past failures and returns all their messages
-    /// together.
+    /// Copies a directory recursively. Keeps going if an entry fails to copy, and returns all the
+    /// error messages in one string.
     fn copy_tree(
         &self,
         from: &Location,

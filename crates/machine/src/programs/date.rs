@@ -1,4 +1,4 @@
-//! `date`: prints the simulated time, which starts on the same day for every learner
+//! `date`: prints the simulated date and time. The clock starts on the same day for every learner
 //! (`docs/reference/README.md`, "Data").
 
 use dojo_base::clock::strftime;

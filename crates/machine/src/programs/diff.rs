@@ -187,8 +187,8 @@ impl Diff {
 
 /// Computes the edits that turn `old` into `new`.
 ///
-/// The running time grows with the product of the two lengths. If that product is still too large
-/// after trimming the common prefix and suffix, the remaining lines are reported as one change.
+/// The running time is proportional to `old.len() * new.len()`. If the inputs are still too large
+/// after trimming their common prefix and suffix, the remaining lines are reported as one change.
 fn compare(old: &[Vec<u8>], new: &[Vec<u8>]) -> Vec<DiffOp> {
     const MAX_PRODUCT: usize = 4_000_000;
 

@@ -58,8 +58,8 @@ fn fail(message: &str, context: &mut ProgramContext) -> i32 {
 }
 
 impl Dnf {
-    /// Parses the arguments and prints the planned transaction. Returns `Ok` if the user must
-    /// confirm it. Otherwise, returns the exit status as an `Err`, even when it's 0.
+    /// Parses the arguments and prints the planned transaction. Returns `Ok` if it needs the user's
+    /// confirmation, or `Err` with the exit status (possibly 0) if the command has finished.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
         let options = parse("dnf", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
@@ -131,8 +131,9 @@ impl Dnf {
         )
     }
 
-    /// Finds the package that a name, URL, or file refers to. Returns `Ok(None)` if there's nothing
-    /// to do, as when it's already installed. Fails with the exit status if it can't be installed.
+    /// Resolves a name, URL, or file path to a package. Returns `Ok(None)` if there's nothing to do
+    /// (for example, it's already installed), or `Err` with the exit status if it can't be
+    /// installed.
     fn resolve_package(
         &self,
         name: &str,

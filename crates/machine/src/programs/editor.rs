@@ -1,4 +1,4 @@
-//! `vi`, `vim`, `nano`, and `notepad` (`docs/reference/host.md` §5).
+//! The text editors `vi`, `vim`, `nano`, and `notepad` (`docs/reference/host.md` §5).
 //!
 //! They all open the front end's own editor. If the file can't be saved, the learner sees the error
 //! that the real program would show.

@@ -1,4 +1,4 @@
-//! `env`: prints the environment, or runs a command in a modified one.
+//! `env`: prints the environment, or runs a command with a modified environment.
 
 use serde::{Deserialize, Serialize};
 
@@ -46,8 +46,8 @@ impl SimpleProgram for Env {
             return 0;
         }
 
-        // `variables` is the child's complete environment. After `-i` or `-u`, turn off the
-        // operating system's defaults, or the removed variables would reappear.
+        // `variables` is the child's complete environment. With `-i` or `-u`, don't add the
+        // operating system's default variables, which would bring back the removed ones.
         context.clear_env |= !options.occurrences.is_empty();
         let user = Some(context.user.clone());
         launch::start(

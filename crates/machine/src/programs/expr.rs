@@ -9,7 +9,7 @@ use crate::{
 
 const EXIT_INVALID: i32 = 2;
 
-/// The maximum nesting of operands, which bounds the evaluator's stack use.
+/// The maximum nesting depth of subexpressions. This limit bounds the evaluator's stack use.
 const MAX_DEPTH: usize = 100;
 
 /// Binary operators, from lowest to highest precedence.
@@ -76,8 +76,8 @@ impl<'a> Evaluator<'a> {
         Ok(next)
     }
 
-    /// Evaluates a binary expression, consuming only operators with at least the precedence of
-    /// `level`, which is an index into [`OPERATORS`].
+    /// Evaluates a binary expression whose operators have precedence `level` or higher. `level` is
+    /// an index into [`OPERATORS`].
     fn binary(&mut self, level: usize) -> Result<String, &'static str> {
         let Some(operators) = OPERATORS.get(level) else {
             return self.operand();

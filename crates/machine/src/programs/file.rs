@@ -20,7 +20,7 @@ Usage: file [-bchikLlNnprsvz0] [--apple] [--mime-encoding] [--mime-type]
        file -C [-m magicfiles]
        file [--help]";
 
-/// File types that are recognized by how they start, as (prefix, description) pairs.
+/// File types identified by their leading bytes, as `(prefix, description)` pairs.
 const SIGNATURES: [(&str, &str); 5] = [
     ("-----BEGIN CERTIFICATE-----", "PEM certificate"),
     ("-----BEGIN CERTIFICATE REQ", "PEM certificate request"),
@@ -32,7 +32,7 @@ const SIGNATURES: [(&str, &str); 5] = [
     ("#!/bin/sh", "POSIX shell script, ASCII text executable"),
 ];
 
-/// A line with more bytes than this is reported as "very long".
+/// The length, in bytes, above which `file` reports a line as very long.
 const LONG_LINE_THRESHOLD: usize = 300;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -32,8 +32,8 @@ pub struct Find {
     /// The results (`true` for success) of the actions that have already run on the current file.
     #[serde(rename = "done")]
     action_results: Vec<bool>,
-    /// The paths collected for `-exec ... {} +`. Each is paired with the index in `expression`
-    /// where its command starts.
+    /// The paths collected for `-exec ... {} +`, as `(command index, path)` pairs. The index is the
+    /// position of the command's first word in `expression`.
     #[serde(rename = "gathered")]
     batched_paths: Vec<(usize, String)>,
     status: i32,
@@ -41,11 +41,11 @@ pub struct Find {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct File {
-    /// The path as `find` prints it, which begins with the starting path as the user typed it.
+    /// The path to print. It begins with the starting path exactly as the user typed it.
     #[serde(rename = "written")]
     path: String,
     depth: usize,
-    /// Set if the file doesn't exist or the user can't reach it.
+    /// Whether the file is nonexistent or inaccessible to the user.
     is_missing: bool,
     /// The error to report if the file couldn't be found or the directory couldn't be listed.
     #[serde(rename = "complaint")]
@@ -61,7 +61,7 @@ const UNSUPPORTED_NAMES: &str = "\
 
 /// A node in a `find` expression: a test, an action, or an operator.
 enum Predicate {
-    /// `-name`, `-iname`, or `-path`.
+    /// A glob match against the file's name (`-name`, `-iname`) or its whole path (`-path`).
     Name {
         pattern: Pattern,
         is_path: bool,
@@ -72,7 +72,7 @@ enum Predicate {
     Empty,
     MinDepth(usize),
     Always,
-    /// `-print` or `-print0`, with the character that follows each path.
+    /// The `-print` or `-print0` action. The value is the terminator to print after each path.
     Print(char),
     /// `-exec command ;`, which runs the command for each file.
     Exec(Vec<String>),
@@ -89,7 +89,7 @@ enum Predicate {
 enum ParseError {
     /// The expression is malformed. The string is GNU `find`'s error message.
     Invalid(String),
-    /// The expression uses a feature that the simulator lacks.
+    /// The expression uses a feature that isn't simulated.
     Unsupported(String),
 }
 
@@ -162,7 +162,7 @@ impl Find {
         Ok(())
     }
 
-    /// Processes files until there's a command to wait for or nothing is left to do.
+    /// Processes the pending files until all are done or an `-exec` command starts.
     fn proceed(&mut self, context: &mut ProgramContext) -> Outcome {
         let Ok(predicate) = Parser::new(&self.expression).parse() else {
             return Outcome::Exited(1);
@@ -337,7 +337,7 @@ struct Parser<'a> {
     words: &'a [String],
     position: usize,
     nesting: usize,
-    /// The value of `-maxdepth`, which limits the walk instead of testing each file.
+    /// The value of `-maxdepth`. It limits the directory walk and isn't evaluated per file.
     max_depth: usize,
     has_action: bool,
 }
@@ -508,7 +508,7 @@ impl<'a> Parser<'a> {
         })
     }
 
-    /// Parses the command after `-exec`, through its closing `;` or `{} +`.
+    /// Parses the command after `-exec`, up to and including its closing `;` or `{} +`.
     fn exec(&mut self) -> Result<Predicate, ParseError> {
         let command_index = self.position;
         let words = &self.words[command_index..];

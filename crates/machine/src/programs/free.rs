@@ -13,7 +13,8 @@ const UNSUPPORTED_OPTIONS: &str = "clsw count seconds si wide";
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Free;
 
-/// Total, used, free, shared, cached, and available memory in KiB, typical of a small instance.
+/// Total, used, free, shared, cached, and available memory, in KiB. The values are typical of a
+/// small instance.
 const MEMORY: [u64; 6] = [983_148, 72_104, 594_164, 408, 316_880, 770_660];
 
 impl SimpleProgram for Free {

@@ -25,8 +25,8 @@ use crate::{
 /// The exit status for errors. Status 1 is reserved for a search that selects no lines.
 const EXIT_ERROR: i32 = 2;
 
-// `Options` identifies each option by a character. These have no short form, so the characters are
-// arbitrary.
+// `Options` identifies each option by a character. These three options have no short form, so their
+// characters are arbitrary.
 const INCLUDE: char = '+';
 const EXCLUDE: char = '-';
 const EXCLUDE_DIR: char = '/';
@@ -54,7 +54,7 @@ pub struct Grep {
     /// The maximum number of lines to select from each file (`-m`).
     #[serde(rename = "limit")]
     max_count: Option<usize>,
-    /// Whether a line has been selected in any file, which determines the exit status.
+    /// Whether any file has had a selected line. This determines the exit status.
     #[serde(rename = "has_found")]
     has_selected: bool,
     /// Whether any line has been printed yet. The `--` separator goes between groups of context
@@ -90,7 +90,7 @@ enum OutputMode {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct FileState {
     name: String,
-    /// The 1-based number of the most recently read line.
+    /// The 1-based line number of the last line read.
     #[serde(rename = "number")]
     line_number: usize,
     #[serde(rename = "found")]
@@ -101,7 +101,7 @@ struct FileState {
     /// How many more lines to print as context after the last selected line.
     #[serde(rename = "after")]
     trailing_remaining: usize,
-    /// The number of the most recently printed line, or 0 if nothing has been printed.
+    /// The line number of the last line printed from this file, or 0 if there isn't one.
     #[serde(rename = "shown")]
     last_printed_line: usize,
 }
@@ -220,7 +220,8 @@ impl Filter for Grep {
 }
 
 impl Grep {
-    /// Parses `-A`, `-B`, `-C`, and `-m`. Fails with GNU's message if a value isn't a number.
+    /// Parses `-A`, `-B`, `-C`, and `-m`. Returns GNU `grep`'s error message for a non-numeric
+    /// value.
     fn parse_numeric_options(&mut self, options: &Options) -> Result<(), String> {
         let number = |letter| {
             options
@@ -411,8 +412,8 @@ fn output_mode(options: &Options) -> OutputMode {
     }
 }
 
-/// Lists the files for a recursive search of `operands`, or of the working directory if there are
-/// none. Paths that can't be read stay in the list so that their errors are reported.
+/// Recursively lists the files under `operands`, or under the working directory if `operands` is
+/// empty. Unreadable paths are included so that their errors get reported.
 fn files_to_search(
     operands: &[String],
     options: &Options,

@@ -19,7 +19,7 @@ pub struct Head {
     /// The number of lines or bytes left to print from the current input.
     #[serde(rename = "left")]
     remaining: usize,
-    /// Holds the whole input if the count is negative, which means "all but the last N".
+    /// The buffered input. It's used only for a negative count, which means "all but the last N".
     #[serde(rename = "kept")]
     buffer: BufferedInput,
 }

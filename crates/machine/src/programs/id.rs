@@ -10,8 +10,7 @@ use crate::{
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Id;
 
-/// The names and IDs of the groups that the learner's account belongs to on Amazon Linux 2, in
-/// addition to its primary group.
+/// The learner's supplementary groups on Amazon Linux 2, as `(name, GID)` pairs.
 const SUPPLEMENTARY_GROUPS: [(&str, u32); 3] =
     [("adm", 4), ("wheel", 10), ("systemd-journal", 190)];
 

@@ -41,8 +41,8 @@ impl Run for Journalctl {
     }
 }
 
-/// Prints the matching log entries. Returns `true` if the program should keep running (`-f`), or
-/// the exit status as an error if the options are invalid.
+/// Prints the matching log entries. Returns `true` if the program should keep running (`-f`). Fails
+/// with the exit status if the options are invalid.
 fn print_log(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32> {
     let supported = [
         flag('f', "follow"),

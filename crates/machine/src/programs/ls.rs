@@ -48,7 +48,7 @@ impl SimpleProgram for Ls {
             flag('r', "reverse"),
             flag('F', "classify"),
             flag('C', ""),
-            // Accepted, but the output is never colored.
+            // `--color` is accepted, but the output is never colored.
             value('\0', "color"),
         ];
         // Drop a bare `--color` so that it doesn't take the next argument as its value.
@@ -189,8 +189,8 @@ impl Listing<'_, '_> {
         let _ = writeln!(self.errors, "ls: {message}");
     }
 
-    /// Sorts by name, or newest first with `-t`, or largest first with `-S`. Ties are broken by
-    /// name, and `-r` reverses the whole order.
+    /// Sorts by name (the default), newest first (`-t`), or largest first (`-S`). Ties are broken
+    /// by name, and `-r` reverses the whole order.
     fn sort(&self, entries: &mut [Entry]) {
         entries.sort_by_cached_key(|entry| collation::collation_key(&entry.name));
         if self.options.has('t') {
@@ -229,8 +229,8 @@ impl Listing<'_, '_> {
         2 + children.iter().filter(|entry| entry.is_directory()).count()
     }
 
-    /// Formats entries in the layout that the options select. The default is columns on a terminal,
-    /// and one name per line elsewhere.
+    /// Formats `entries` in the selected layout. The default is columns on a terminal and one name
+    /// per line otherwise.
     fn format_entries(&self, entries: &[Entry], parent: &Path) -> String {
         if self.options.has('l') {
             return self.format_long(entries, parent);

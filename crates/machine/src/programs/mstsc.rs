@@ -18,8 +18,8 @@ use crate::{
 pub struct Mstsc;
 
 impl Run for Mstsc {
-    /// Logs in to the instance if `/v:` specifies its IP address. Otherwise, shows a notice where
-    /// the real program would open a dialog box.
+    /// Logs in to the instance if `/v:` specifies its IP address. Otherwise, shows a notice in
+    /// place of the real program's dialog box.
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let Event::Started(arguments) = event else {
             return Outcome::Exited(INTERRUPTED);

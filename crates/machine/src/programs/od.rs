@@ -39,8 +39,8 @@ pub struct Od {
 /// One output format, as selected by `-t`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 struct OutputType {
-    /// `o` for octal, `x` for hexadecimal, `d` for signed decimal, `u` for unsigned decimal, or `c`
-    /// for characters.
+    /// The format letter: `o` for octal, `x` for hexadecimal, `d` for signed decimal, `u` for
+    /// unsigned decimal, or `c` for characters.
     kind: char,
     /// The number of bytes per value: 1, 2, 4, or 8.
     size: usize,
@@ -212,7 +212,7 @@ fn parse_types(spec: &str) -> Option<Vec<OutputType>> {
 impl OutputType {
     /// Returns the number of characters in the widest possible value.
     fn width(&self) -> usize {
-        // Each array has the widths for 1, 2, 4, and 8 bytes.
+        // Each array lists the widths of 1-, 2-, 4-, and 8-byte values.
         let widths = match self.kind {
             'x' => [2, 4, 8, 16],
             'o' => [3, 6, 11, 22],

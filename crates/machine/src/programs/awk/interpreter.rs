@@ -11,8 +11,8 @@ use super::{
     value::Value,
 };
 
-/// The maximum amount of work for one batch of input, which stops runaway programs. Each loop
-/// iteration counts as one step, and storing a value counts in proportion to its size.
+/// The step limit for one batch of input, which keeps a runaway program from hanging. Each loop
+/// iteration costs one step, and the cost of storing a value is proportional to its size.
 const MAX_STEPS: usize = 2_000_000;
 
 /// Storing this many bytes of a string counts as one step.
@@ -21,17 +21,17 @@ pub const BYTES_PER_STEP: usize = 16;
 /// The maximum number of fields that a program can create by assigning to `NF` or a field.
 const MAX_FIELDS: usize = MAX_STRING_LEN / 1000;
 
-/// Control flow or an error that propagates out of the current statement.
+/// A control flow jump or error that propagates out of the current statement.
 pub enum Unwind {
     Next,
     Break,
     Continue,
     Exit(i32),
-    /// A runtime error, with gawk's message for it.
+    /// A fatal runtime error. The string is gawk's error message.
     Fatal(Cow<'static, str>),
 }
 
-/// The error for exceeding any size or step limit.
+/// The error raised when a program exceeds a size or step limit.
 pub const OUT_OF_MEMORY: Unwind = Unwind::Fatal(Cow::Borrowed(
     "can't allocate memory (Cannot allocate memory)",
 ));
@@ -40,7 +40,7 @@ pub type EvalResult<T = ()> = Result<T, Unwind>;
 
 /// Where an [`LValue`] is stored, once its array key or field number has been evaluated.
 pub enum Location {
-    /// A variable or array element, by its name in [`Awk::variables`].
+    /// A variable or array element. The string is its key in [`Awk::variables`].
     Variable(String),
     /// A field number, where 0 is the whole record.
     Field(usize),
@@ -394,8 +394,8 @@ impl Awk {
         })
     }
 
-    /// Evaluates `expression` as a regular expression. Returns `None` if it's a string that doesn't
-    /// compile.
+    /// Evaluates `expression` as a regular expression. Returns `None` if it evaluates to a string
+    /// that isn't a valid pattern.
     pub(super) fn eval_regex(&mut self, expression: &Expression) -> EvalResult<Option<Regex>> {
         Ok(match expression {
             Expression::Regex(regex) => Some(regex.clone()),
@@ -404,7 +404,8 @@ impl Awk {
     }
 }
 
-/// Splits `text` by the rules for `FS`, where a single space means any run of whitespace.
+/// Splits `text` into fields using the `FS` rules. A `separator` of `" "` matches any run of
+/// whitespace.
 pub fn split_fields(text: &str, separator: &str) -> Vec<String> {
     if text.is_empty() {
         return Vec::new();

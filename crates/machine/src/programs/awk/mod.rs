@@ -49,18 +49,18 @@ const DEFAULT_SEPARATORS: [(&str, &str); 5] = [
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Awk {
     program: String,
-    /// Both variables and array elements. An element is stored under its array's name, followed by
-    /// a newline and its key.
+    /// The values of all variables and array elements. Elements are keyed as `"{array}\n{key}"`.
     variables: BTreeMap<String, Value>,
     /// The current record's fields, starting with `$1`.
     fields: Vec<String>,
     /// The current record, `$0`.
     record: String,
-    /// The indexes of the rules whose range pattern has matched its start but not yet its end.
+    /// The indexes of the rules that are inside a range: the start pattern has matched, but the end
+    /// pattern hasn't yet.
     #[serde(rename = "ranges")]
     active_ranges: BTreeSet<usize>,
     output: String,
-    /// Set once the program has called `exit` or hit a fatal error.
+    /// The exit status, or `None` until the program calls `exit` or hits a fatal error.
     #[serde(rename = "ended")]
     exit_status: Option<i32>,
     /// Input that hasn't been split into records. If `RS` isn't a newline, the whole file is
@@ -198,7 +198,7 @@ impl Filter for Awk {
     }
 }
 
-/// Returns `true` if `operand` is a `name=value` assignment instead of a file name.
+/// Returns `true` if `operand` is a `name=value` assignment rather than a file name.
 fn is_assignment(operand: &str) -> bool {
     let Some((name, _)) = operand.split_once('=') else {
         return false;
@@ -297,7 +297,7 @@ impl Awk {
         1
     }
 
-    /// Runs either the `BEGIN` rules or the `END` rules, as chosen by `is_selected`.
+    /// Runs the `BEGIN` or `END` rules, depending on which pattern `is_selected` accepts.
     fn run_special_rules(
         &mut self,
         rules: &[Rule],

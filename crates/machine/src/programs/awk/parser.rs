@@ -65,8 +65,8 @@ const MAX_PROGRAM_LEN: usize = 4000;
 /// The maximum nesting of statements and expressions, which bounds the parser's stack use.
 const MAX_DEPTH: usize = 40;
 
-/// The maximum number of binary operators in one statement. Each operator in a chain adds a level
-/// to the syntax tree, so this bounds the interpreter's stack use.
+/// The maximum number of binary operators in one statement. This limit bounds the interpreter's
+/// stack use, because each operator in a chain adds a level to the syntax tree.
 const MAX_OPERATORS: usize = 300;
 
 /// Returns `true` if `name` has a special meaning in gawk that the simulator doesn't implement.
@@ -107,8 +107,8 @@ struct Parser<'a> {
     loop_depth: usize,
     /// The number of binary operators in the current statement so far.
     operator_count: usize,
-    /// Set while parsing the arguments of `print` or `printf`, where `>` is a redirection instead
-    /// of a comparison.
+    /// Whether the parser is in the arguments of `print` or `printf`, where `>` means redirection
+    /// rather than comparison.
     in_print_arguments: bool,
 }
 
@@ -288,7 +288,7 @@ impl<'a> Parser<'a> {
         Ok(condition)
     }
 
-    /// Parses either kind of `for` loop, starting after the keyword.
+    /// Parses a `for (key in array)` or C-style `for` loop, starting after the `for` keyword.
     fn for_loop(&mut self) -> ParseResult<Statement> {
         self.expect("(")?;
         let start = self.position;
@@ -502,7 +502,8 @@ impl<'a> Parser<'a> {
         self.conditional(left)
     }
 
-    /// Parses `? a : b` if it comes next. Otherwise, returns `condition` unchanged.
+    /// Parses the `? a : b` part of a conditional expression. Returns `condition` unchanged if no
+    /// `?` follows.
     fn conditional(&mut self, condition: Expression) -> ParseResult<Expression> {
         if !self.eat("?") {
             return Ok(condition);
@@ -516,8 +517,8 @@ impl<'a> Parser<'a> {
         ])))
     }
 
-    /// Parses a binary expression, consuming only operators with at least the precedence of
-    /// `level`, which is an index into [`OPERATORS`].
+    /// Parses a binary expression whose operators have precedence `level` or higher. `level` is an
+    /// index into [`OPERATORS`].
     fn binary(&mut self, level: usize) -> ParseResult<Expression> {
         let Some(operators) = OPERATORS.get(level) else {
             return self.unary();
@@ -615,7 +616,8 @@ impl<'a> Parser<'a> {
         self.exponentiation(value)
     }
 
-    /// Parses `^ exponent` or `** exponent` if it comes next. Otherwise, returns `base` unchanged.
+    /// Parses an optional `^ exponent` or `** exponent` after `base`. Returns `base` unchanged if
+    /// there isn't one.
     fn exponentiation(&mut self, base: Expression) -> ParseResult<Expression> {
         let is_power = ["^", "**"].iter().any(|operator| {
             let after = self.rest().strip_prefix(operator);

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 /// The precision that `%e` and `%g` use if none is specified.
 pub const DEFAULT_PRECISION: usize = 6;
 
-/// Any `f64` can be represented unambiguously with this many significant decimal digits.
+/// The number of significant decimal digits needed to represent any `f64` unambiguously.
 const MAX_SIGNIFICANT_DIGITS: usize = 17;
 
 /// Whole numbers below this magnitude are printed without an exponent. They're formatted as an
@@ -137,9 +137,10 @@ fn format_number(number: f64) -> String {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Notation {
-    /// `%e`, which always has an exponent.
+    /// The `%e` format, which always includes an exponent.
     Scientific,
-    /// `%g`, which drops trailing zeros and has an exponent only for very large or small numbers.
+    /// The `%g` format, which drops trailing zeros and uses an exponent only for very large or very
+    /// small numbers.
     General,
 }
 
@@ -181,8 +182,8 @@ pub fn format_float(number: f64, precision: usize, notation: Notation) -> String
     format!("{sign}{integer}{dot}{fraction}{suffix}")
 }
 
-/// Rounds `magnitude` to `count` significant digits. Returns the digits as an integer, and the
-/// decimal exponent of the first digit.
+/// Rounds `magnitude` to `count` significant digits. Returns `(digits, exponent)`, where `exponent`
+/// is the first digit's power of ten. For example, 1234 rounded to two digits gives `(12, 3)`.
 fn round_to_digits(magnitude: f64, count: usize) -> (u64, i32) {
     let exponent = if magnitude == 0.0 {
         0

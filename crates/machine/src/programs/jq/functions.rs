@@ -14,7 +14,8 @@ use super::{
 };
 use crate::support::base64::encode;
 
-/// A built-in function, which takes its input and its arguments. An error holds jq's message.
+/// A built-in function, called with the input value and the evaluated arguments. On failure, it
+/// returns jq's error message.
 pub type Function = fn(Value, &[Value]) -> Result<Value, String>;
 
 /// Each function's name, number of arguments, and implementation.
@@ -258,7 +259,7 @@ pub fn find(name: &str, arity: usize) -> Option<Function> {
         .map(|(_, _, function)| *function)
 }
 
-/// Returns `true` if jq has a function called `name` that the simulator doesn't implement.
+/// Returns `true` if `name` is a jq built-in that the simulator doesn't implement.
 pub fn is_unsupported(name: &str) -> bool {
     UNSUPPORTED_NAMES
         .split_whitespace()

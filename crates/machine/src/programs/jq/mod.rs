@@ -61,7 +61,7 @@ const UNSUPPORTED_SHORT_OPTIONS: &str = "aCfhR";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Jq {
-    /// The filter's source, or `None` if the command line has no filter, which means `.`.
+    /// The filter's source, or `None` if none was given. The default filter is `.`.
     filter: Option<String>,
     /// The variables from `--arg` and `--argjson`, as pairs like `("$name", json_text)`.
     arguments: Vec<(String, String)>,
@@ -302,8 +302,8 @@ impl Jq {
         };
     }
 
-    /// Prints the message for a filter that failed, and returns the exit status. `location` is
-    /// empty if the filter wasn't running on an input value, as with a syntax error.
+    /// Prints a failed filter's error message and returns the exit status. `location` is empty if
+    /// the error isn't tied to an input value, as with a syntax error.
     fn report_error(&self, unwind: Unwind, location: &str, context: &mut ProgramContext) -> i32 {
         let report_compile_error = |message: String, context: &mut ProgramContext| {
             context.print_error_line(&format!("jq: error: {message}\njq: 1 compile error"));

@@ -10,7 +10,7 @@ use super::json::{COMPACT, MAX_DEPTH, number, to_json};
 /// The longest string that concatenation or repetition can produce, in bytes.
 const MAX_STRING_LEN: usize = 16 << 20;
 
-/// The maximum length that an array can grow to when a filter assigns past its end.
+/// The maximum length an array can reach through assignment past its end.
 const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
 
 /// The maximum length of a value quoted in an error message, in bytes, including any `...`.
@@ -86,7 +86,7 @@ fn sorted_keys(object: &Map<String, Value>) -> Vec<&String> {
     keys
 }
 
-/// Determines how values of different types sort relative to each other.
+/// Returns the rank of `value`'s type in jq's sort order. Lower ranks sort first.
 fn type_rank(value: &Value) -> u8 {
     match value {
         Value::Null => 0,
@@ -111,7 +111,7 @@ pub fn split(text: &str, separator: &str) -> Value {
     }
 }
 
-/// Applies `+`, `-`, `*`, `/`, or `%`. Some operators also work on other types besides numbers. For
+/// Applies `+`, `-`, `*`, `/`, or `%`. Some operators also accept non-numeric operands. For
 /// example, `+` concatenates arrays and `/` splits a string.
 pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, String> {
     match (left, operator, right) {
@@ -196,8 +196,8 @@ fn merge(mut left: Map<String, Value>, right: Map<String, Value>) -> Map<String,
     left
 }
 
-/// Converts a jq index, where negative numbers count from the end, into an offset. Returns `None`
-/// if it's before the start. The offset may be past the end.
+/// Converts a jq index to an offset. Negative indexes count from the end. Returns `None` if the
+/// index falls before the start, but doesn't check the upper bound.
 fn resolve_index(key: f64, length: usize) -> Option<usize> {
     let key = key.floor();
     let position = if key < 0.0 { key + length as f64 } else { key };

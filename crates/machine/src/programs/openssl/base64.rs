@@ -52,7 +52,7 @@ pub(super) fn base64(call: &mut Call) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Returns `true` if OpenSSL would decode `input`. It silently ignores input that it can't decode.
+/// Returns `true` if OpenSSL would decode `input` rather than silently ignore it.
 ///
 /// With `-A` (`single_line`), the input must be exactly one line. Otherwise, the first line must
 /// end with a newline and not be too long.

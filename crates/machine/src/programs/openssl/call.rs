@@ -35,15 +35,15 @@ pub(super) type Stop = replay::Stop<i32, Need>;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Need {
-    /// All of standard input.
+    /// The command is waiting to read all of standard input.
     Input,
-    /// One line of standard input, without a prompt.
+    /// The command is waiting for one line of standard input, with no prompt.
     Line,
-    /// One line of standard input, after displaying this prompt.
+    /// A prompt to display. The command continues with the next line of standard input.
     Question(String),
-    /// One line typed at the keyboard without echo, after displaying this prompt.
+    /// A passphrase prompt to display. The reply is read from the keyboard without echo.
     Passphrase(String),
-    /// The output of this job.
+    /// A cryptographic job to run. The command continues with its output.
     Job(Job),
 }
 
@@ -52,13 +52,13 @@ pub(super) enum Need {
 #[serde(rename_all = "lowercase")]
 pub(super) enum Reply {
     Line(String),
-    /// Ctrl-C.
+    /// The user pressed Ctrl-C.
     Interrupt,
-    /// Ctrl-D, or the end of piped input.
+    /// The user pressed Ctrl-D, or the piped input ended.
     End,
 }
 
-/// The state of a command that persists from one replay to the next.
+/// The command state that persists between replays.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Progress {
     /// When the command started. This also seeds its random bytes.
@@ -69,16 +69,16 @@ pub(super) struct Progress {
     pub key: Option<Bytes>,
     pub input: BufferedInput,
     pub input_has_ended: bool,
-    /// The original contents of each file that the command has read. Replays use these copies,
-    /// because the command may have overwritten an input file with its output.
+    /// The original contents of each file read so far. Replays use these copies because the command
+    /// may have overwritten an input file with its output.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     files: BTreeMap<String, Bytes>,
     /// The number of writes (printed messages and [`Call::write_file`] calls) already performed. A
     /// replay skips this many so that nothing is written twice.
     #[serde(default, rename = "said")]
     writes_done: usize,
-    /// What the command is waiting for, if anything. If a saved session lacks this field and
-    /// `replies`, the restored command asks all of its prompts again.
+    /// What the command is waiting for, if anything. If a saved session has neither this field nor
+    /// `replies`, the restored command repeats all of its prompts.
     pub waits_for: Option<Need>,
     #[serde(default, rename = "entries")]
     pub replies: Vec<Reply>,
@@ -174,7 +174,7 @@ impl<'a, 'b> Call<'a, 'b> {
         stop
     }
 
-    /// Like [`Self::fail`], but also reports a usage error event.
+    /// Like [`Self::fail`], but also reports a rejection event with the reason `usage`.
     pub fn usage_error(&mut self, message: &str) -> Stop {
         self.context.report_rejection("openssl", "usage");
         self.fail(message)
@@ -240,7 +240,7 @@ impl<'a, 'b> Call<'a, 'b> {
         Ok(())
     }
 
-    /// Like [`Self::write_file`], but on OpenSSL 3, it also sets the file's mode to 0600.
+    /// Like [`Self::write_file`], but also sets the file's mode to 0600 on OpenSSL 3.
     pub fn write_private_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
         self.write_file(file, bytes)?;
         self.restrict_to_owner(Some(file));
@@ -260,7 +260,7 @@ impl<'a, 'b> Call<'a, 'b> {
         }
     }
 
-    /// Creates or truncates a file. `v1_error` formats the OpenSSL 1.0.2 message if that fails.
+    /// Creates or truncates `file`. On OpenSSL 1.0.2, `v1_error` formats the error message.
     fn create(
         &mut self,
         file: &str,
@@ -283,8 +283,8 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Truncates `file` and makes it the command's main output. `None` selects standard output.
     ///
-    /// `v1_error` formats the OpenSSL 1.0.2 message for a file that can't be opened, which differs
-    /// from command to command.
+    /// `v1_error` formats the error message if the file can't be opened on OpenSSL 1.0.2, where the
+    /// wording varies by command.
     pub fn open_output(
         &mut self,
         file: Option<&str>,
@@ -316,7 +316,7 @@ impl<'a, 'b> Call<'a, 'b> {
         self.context.write_to(&output, bytes);
     }
 
-    /// Returns the contents that a file had when this command first read it.
+    /// Reads `file` and caches its contents, so later reads and replays see the same bytes.
     pub fn read(&mut self, file: &str) -> Result<Vec<u8>, FileError> {
         if let Some(Bytes(bytes)) = self.progress.files.get(file) {
             return Ok(bytes.clone());
@@ -352,8 +352,8 @@ impl<'a, 'b> Call<'a, 'b> {
             .chance(&format!("{} {label}", self.progress.started.micros()))
     }
 
-    /// Generates an RSA key, which may take several jobs to search for primes. `bits` must be a key
-    /// size that [`RsaKeySearch`] supports.
+    /// Generates an RSA key. The search for primes may take several jobs. `bits` must be a key size
+    /// that [`RsaKeySearch`] supports.
     pub fn new_rsa_key(&mut self, bits: u32) -> Result<Bytes, Stop> {
         if let Some(key) = &self.progress.key {
             return Ok(key.clone());

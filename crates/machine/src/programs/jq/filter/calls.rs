@@ -35,8 +35,8 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. `origin` is the input
-    /// to the whole path expression, and it's also the input to `f` in `.a[f]`.
+    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. Index expressions,
+    /// such as `f` in `.a[f]`, are evaluated against `origin`, the whole path expression's input.
     pub(super) fn follow_path<'t>(
         &self,
         parts: &'t [(Part<Term<'t>>, Opt)],
@@ -117,8 +117,8 @@ impl Interpreter<'_> {
         self.call_builtin(name, arguments, input, scope, emit)
     }
 
-    /// Calls a function that's implemented in Rust. The ones that need the interpreter are handled
-    /// here, and the rest are looked up in [`functions`].
+    /// Calls a built-in function that's implemented in Rust. Functions that need the interpreter
+    /// are handled here, and the rest are looked up in [`functions`].
     fn call_builtin<'t>(
         &self,
         name: &'t str,
@@ -230,11 +230,11 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Calls a function defined with `def`. Each recursive call binds one of the remaining
-    /// `arguments` to its parameter. When none are left, it evaluates the function's body.
+    /// Calls a function defined with `def`. This method recurses to bind `arguments` to their
+    /// parameters one at a time, and then evaluates the function's body.
     ///
-    /// The arguments are evaluated in `caller_scope`. `body_scope` has the function itself and the
-    /// parameters that have been bound so far.
+    /// The arguments are evaluated in `caller_scope`. `body_scope` contains the function itself and
+    /// the parameters bound so far.
     fn call_function<'t>(
         &self,
         function: &'t Def<&'t str>,
@@ -277,8 +277,8 @@ impl Interpreter<'_> {
         )
     }
 
-    /// Calls one of the [`functions`] with every combination of its arguments' results. `values`
-    /// holds the arguments that have been evaluated so far.
+    /// Calls a built-in from [`functions`] once for each combination of argument values. `values`
+    /// holds the arguments evaluated so far.
     fn call_with_values<'t>(
         &self,
         name: &str,

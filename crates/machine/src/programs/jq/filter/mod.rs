@@ -53,14 +53,15 @@ type EvalResult = Result<(), Unwind>;
 /// A callback that receives each result of a filter as it's produced.
 type Emit<'e> = &'e mut dyn FnMut(Item) -> EvalResult;
 
-/// An error or control flow that ends a filter early.
+/// An error or control flow jump that ends a filter early.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Unwind {
-    /// A jq error, which can be any value and which `try` can catch.
+    /// A jq error that `try` can catch. Its payload can be any JSON value.
     Error(Value),
     /// The filter used a function or variable that isn't defined.
     Undefined(String),
-    /// The filter uses an unsupported feature. The string names it in the learner's notice.
+    /// The filter uses an unsupported feature. The string describes it for the notice shown to the
+    /// learner.
     Unsupported(String),
     /// The filter exceeded a limit on size, steps, or depth.
     OutOfMemory,
@@ -104,8 +105,8 @@ impl Item {
         }
     }
 
-    /// Creates an item for a `value` computed from this one. Its path is `Path::Computed` if paths
-    /// are being tracked, and `Path::Untracked` otherwise.
+    /// Creates an item for `value`, which was computed from this item. The new path is
+    /// `Path::Computed` if paths are being tracked, and `Path::Untracked` otherwise.
     fn derive(&self, value: Value) -> Self {
         let path = if matches!(self.path, Path::Untracked) {
             Path::Untracked
@@ -279,7 +280,7 @@ impl Interpreter<'_> {
         self.nested(|| self.eval_term(term, input, scope, emit))
     }
 
-    /// Dispatches on the kind of term. Anything complex is in a separate method, which keeps this
+    /// Evaluates `term` according to its kind. Complex cases are in separate methods to keep this
     /// function's stack frame small.
     fn eval_term<'t>(
         &self,
@@ -482,8 +483,8 @@ impl Interpreter<'_> {
         Ok(values)
     }
 
-    /// Evaluates `term` and returns the value of the error that it raises, if any. Errors from
-    /// `emit` belong to a later stage of the pipeline, so they propagate instead of being caught.
+    /// Evaluates `term` and returns its error value if it fails. Errors from `emit` belong to a
+    /// later stage of the pipeline, so they propagate instead of being caught.
     fn catch_error<'t>(
         &self,
         term: &'t Term<'t>,
@@ -821,8 +822,8 @@ impl Interpreter<'_> {
     }
 }
 
-/// Calls one of the [`functions`] with arguments that have already been evaluated. An unknown name
-/// is reported as an invalid format, because only a format string (`@foo "..."`) can supply one.
+/// Calls a built-in from [`functions`] with already evaluated arguments. An unknown `name` can only
+/// come from a format string (`@foo "..."`), so it's reported as an invalid format.
 fn apply_function(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Unwind> {
     match functions::find(name, arguments.len()) {
         Some(function) => {
@@ -875,7 +876,7 @@ fn iterate(item: Item, emit: Emit) -> EvalResult {
     }
 }
 
-/// Returns `true` if `term` is a simple literal or a variable, so it ignores its input.
+/// Returns `true` if `term` is a simple literal or a variable, which means it ignores its input.
 fn is_constant(term: &Term) -> bool {
     match term {
         Term::Num(_) | Term::Var(_) => true,
@@ -884,7 +885,7 @@ fn is_constant(term: &Term) -> bool {
     }
 }
 
-/// Estimates the memory that `value` uses, in units where a number, Boolean, or `null` counts as 1.
+/// Estimates the memory footprint of `value`. A number, Boolean, or `null` counts as one unit.
 fn weight(value: &Value) -> usize {
     const STRING_BYTES_PER_UNIT: usize = 32;
 

@@ -17,7 +17,7 @@ pub(super) const MAX_NESTING: usize = 60;
 
 /// Parses `source` and calls `use_filter` with the result. A blank filter is the same as `.`.
 ///
-/// The filter goes to a callback because it borrows from values that are local to this function.
+/// This takes a callback because the parsed filter borrows from local variables.
 ///
 /// # Errors
 /// Returns [`Unwind::Error`] with the start of jq's message if there's a syntax error, or

@@ -28,7 +28,7 @@ impl Position {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReadError {
-    /// There's no complete value left. Unless the input has ended, more input may provide one.
+    /// The remaining text has no complete value. One may still arrive if the input hasn't ended.
     Incomplete,
     /// The input isn't valid JSON. The string is jq's message, including the position.
     Syntax(String),
@@ -59,7 +59,7 @@ pub struct Reader<'t> {
     pub rest: &'t str,
     /// The position in the whole input where `rest` starts.
     pub position: Position,
-    /// Whether `rest` is the last of the input. If so, an unfinished value is a syntax error.
+    /// Whether the input ends after `rest`. If so, an unfinished value is a syntax error.
     pub is_eof: bool,
 }
 
@@ -124,7 +124,7 @@ impl Reader<'_> {
 /// An array or object whose closing bracket hasn't been read yet.
 enum Container {
     Array(Vec<Value>),
-    /// The entries so far, and the most recent key if its value hasn't been read yet.
+    /// An unfinished object: its entries so far, and the key that's awaiting a value, if any.
     Object(Map<String, Value>, Option<String>),
 }
 
@@ -135,9 +135,9 @@ struct PartialValue {
     open: Vec<Container>,
     /// The most recently parsed value, if it hasn't been added to a container yet.
     value: Option<Value>,
-    /// While a number or keyword is being read, the byte offset where it starts.
+    /// The starting byte offset of the number or keyword being read, if any.
     literal_start: Option<usize>,
-    /// While a string is being read, the byte offset of its opening quote.
+    /// The byte offset of the opening quote, if a string is being read.
     string_start: Option<usize>,
     /// Whether the previous character was a backslash that starts an escape sequence.
     is_escaped: bool,
@@ -159,8 +159,8 @@ impl PartialValue {
         }
     }
 
-    /// Handles the `character` at byte offset `index` in `text`, while a string is open. At the
-    /// closing quote, it decodes the whole string.
+    /// Handles one `character` inside a string, at byte offset `index` in `text`. Decodes the whole
+    /// string on reaching the closing quote.
     fn push_string_char(
         &mut self,
         text: &str,

@@ -120,7 +120,7 @@ fn format_number(number: f64) -> String {
         return format!("{sign}0");
     }
 
-    // The position of the decimal point, relative to the start of `digits`.
+    // Find the position of the decimal point relative to the start of `digits`.
     let leading_zeros = all_digits.len() - all_digits.trim_start_matches('0').len();
     let point = integer.len() as i32 + exponent.parse().unwrap_or(0) - leading_zeros as i32;
     let count = digits.len() as i32;
