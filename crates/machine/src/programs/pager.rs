@@ -261,7 +261,7 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
                     self.search(context)
                 }
                 None if keys.trim().is_empty() => self.advance(PAGE_ROWS, context),
-                // Ignore an unknown key, where the real programs would beep.
+                // Ignore unknown keys. The real programs would beep.
                 None => Outcome::Running,
             },
         }

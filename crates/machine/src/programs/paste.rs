@@ -15,13 +15,13 @@ use crate::{
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Paste {
-    /// The characters to put between cells, used in rotation (`-d`).
+    /// The characters to cycle through as column separators (`-d`).
     #[serde(rename = "dividers")]
     delimiters: String,
     /// Whether each input becomes a row instead of a column (`-s`).
     is_serial: bool,
-    /// For each column, an index into `inputs`. If `-` is given more than once, those columns share
-    /// standard input.
+    /// The index into `inputs` that each column reads from. If `-` is given more than once, those
+    /// columns share standard input.
     columns: Vec<usize>,
     inputs: Vec<BufferedInput>,
 }

@@ -70,7 +70,7 @@ enum Stop {
     /// A `%b` argument contained `\c`, the escape that suppresses all further output.
     Requested,
     InvalidFormat,
-    /// The conversion is valid in the real `printf` but isn't simulated.
+    /// A conversion specifier that the real `printf` accepts but the simulator doesn't.
     Unsupported(char),
     /// A width or precision exceeds the simulator's limit.
     TooWide,
@@ -80,7 +80,7 @@ struct Printer<'a> {
     /// The arguments that haven't been consumed yet.
     arguments: &'a [String],
     output: Vec<u8>,
-    /// Errors and warnings for standard error.
+    /// Errors and warnings to print to standard error.
     messages: Vec<String>,
 }
 
@@ -91,8 +91,8 @@ impl Printer<'_> {
         Some(first)
     }
 
-    /// Prints `format`, reusing it until the arguments run out. If it doesn't consume any
-    /// arguments, it's printed only once.
+    /// Prints `format` repeatedly until the arguments run out. A format that consumes no arguments
+    /// is printed only once.
     fn print_all(&mut self, format: &str) -> Result<(), Stop> {
         loop {
             let count_before = self.arguments.len();

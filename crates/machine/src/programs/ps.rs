@@ -56,9 +56,9 @@ impl SimpleProgram for Ps {
 
 #[derive(Clone, Copy)]
 enum Layout {
-    /// The columns of `ps u`.
+    /// The user-oriented format that `ps u` prints.
     User,
-    /// The columns of `ps -f`.
+    /// The full listing that `ps -f` prints.
     Full,
     Short,
 }

@@ -24,8 +24,7 @@ pub struct Rm {
     /// Whether `-d` was given, which allows removing empty directories without `-r`.
     #[serde(rename = "empty_folders")]
     empty_directories: bool,
-    /// The paths that couldn't be removed. Their parent directories are skipped without another
-    /// error message.
+    /// The paths that couldn't be removed. Their parent directories are then skipped silently.
     #[serde(rename = "kept")]
     failed: Vec<String>,
 }

@@ -153,7 +153,8 @@ impl Seq {
         Ok(())
     }
 
-    /// Returns the scale of `next`, `step`, and `last`, such as 0.01 for two decimal places.
+    /// Returns the unit that `next`, `step`, and `last` count in, such as 0.01 for two decimal
+    /// places.
     fn unit(&self) -> Decimal {
         decimal::ONE / Decimal::from(10_u64.pow(self.decimal_places as u32))
     }

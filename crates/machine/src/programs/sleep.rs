@@ -47,8 +47,8 @@ impl Run for Sleep {
     }
 }
 
-/// Adds up the durations in the arguments. If they're missing or invalid, prints an error and
-/// returns the exit status.
+/// Returns the sum of the duration arguments in microseconds. If there are none or one is invalid,
+/// prints an error and returns the exit status as `Err`.
 fn total_micros(arguments: &[String], context: &mut ProgramContext) -> Result<u64, i32> {
     let durations = parse("sleep", arguments, &[], "", context)?.operands;
     if durations.is_empty() {

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// The exit status for errors. Status 1 is reserved for `-c` finding unsorted input.
+/// The exit status for errors. Status 1 is reserved for when `-c` finds unsorted input.
 const EXIT_ERROR: i32 = 2;
 
 /// The size suffixes that `-h` recognizes, from smallest to largest.
@@ -53,8 +53,8 @@ pub struct Sort {
     keys: Vec<Key>,
     /// The field separator (`-t`). If it's `None`, fields are separated by spaces and tabs.
     separator: Option<u8>,
-    /// Whether `-r` was given. This field affects only the whole-line comparison that breaks ties.
-    /// A key is reversed if its own `Key::order` contains `r`.
+    /// Whether to reverse the whole-line comparison that breaks ties (`-r`). Keys aren't affected
+    /// by this field: each is reversed only if its own `Key::order` contains `r`.
     is_reversed: bool,
     /// Whether lines with equal keys stay in their input order (`-s`).
     is_stable: bool,
@@ -90,10 +90,10 @@ struct Key {
 enum Rank {
     Bytes(Vec<u8>),
     Text(collation::CollationKey),
-    /// The size suffix's rank (1 for `K`, 2 for `M`, and so on, or 0 without `-h`), then the
-    /// number. Comparing the suffix first puts `900K` before `1M`.
+    /// A number, as `(suffix rank, value)`. The rank is 1 for `K`, 2 for `M`, and so on, or 0
+    /// without `-h`. Comparing the rank first puts `900K` before `1M`.
     Number(i32, Decimal),
-    /// A version string, as pairs of text and the number that follows it.
+    /// A version string split into `(text, number)` pairs, such as `("v", 1), (".", 10)`.
     Version(Vec<(Vec<u8>, u128)>),
 }
 
@@ -275,8 +275,8 @@ impl Sort {
         Ordering::Equal
     }
 
-    /// Returns exit status 0 if `lines` are already sorted, and 1 if not. With `reports_disorder`,
-    /// it also prints the first out-of-order line.
+    /// Returns exit status 0 if `lines` are already sorted, and 1 otherwise. If `reports_disorder`
+    /// is set, also prints the first out-of-order line.
     fn check(
         &self,
         lines: &[RankedLine],
@@ -435,8 +435,8 @@ fn field_ranges(line: &[u8], separator: Option<u8>) -> Vec<Range<usize>> {
     }
 }
 
-/// Splits a version string into pairs of text and the number after it, so `v1.10` becomes
-/// `("v", 1)` and `(".", 10)`.
+/// Splits a version string into `(text, number)` pairs. For example, `v1.10` becomes `("v", 1)` and
+/// `(".", 10)`.
 fn split_version(version: &[u8]) -> Vec<(Vec<u8>, u128)> {
     let mut parts = Vec::new();
     for part in version.chunk_by(|byte, next| !byte.is_ascii_digit() || next.is_ascii_digit()) {

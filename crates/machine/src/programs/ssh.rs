@@ -27,10 +27,10 @@ pub struct Ssh {
     /// Whether the instance will accept the user name and private key.
     #[serde(rename = "admitted")]
     is_authorized: bool,
-    /// Whether the user gave an invalid answer, which changes the prompt.
+    /// Whether the user gave an invalid answer to the host key prompt, which changes its wording.
     asked_again: bool,
-    /// The private key file's name and mode, if `ssh` will reject the key because other users can
-    /// access it.
+    /// The private key file's name and mode. Set only if its permissions are too open, which makes
+    /// `ssh` reject the key.
     #[serde(
         rename = "unprotected",
         default,
@@ -263,7 +263,7 @@ fn unprotected_mode(key: &str, context: &ProgramContext) -> Option<u16> {
     (entry.owner == context.user && entry.mode & 0o077 != 0).then_some(entry.mode & 0o777)
 }
 
-/// Returns `true` if the user name is right for the instance, and the `-i` file has the same
+/// Returns `true` if the user name matches the instance's account and the `-i` file has the same
 /// contents as the private key in the laptop's home directory.
 fn has_valid_credentials(options: &Options, context: &ProgramContext) -> bool {
     let laptop = context.machine();

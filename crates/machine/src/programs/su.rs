@@ -1,7 +1,7 @@
 //! `su`: starts a shell as another user.
 //!
-//! Only root can use it, because root isn't asked for a password. Anyone else is prompted and then
-//! always rejected, since the emulated accounts have no passwords.
+//! It succeeds only for root, who isn't asked for a password. Other users get a password prompt
+//! that always fails, because the emulated accounts have no passwords.
 
 use dojo_base::{
     console::Prompt,

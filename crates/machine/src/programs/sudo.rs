@@ -89,7 +89,7 @@ impl SimpleProgram for Sudo {
             context,
             |name, _| format!("sudo: {name}: command not found"),
         );
-        // `sudo` exits with 1 if it can't start the command, where a shell would use 126 or 127.
+        // `sudo` exits with 1 if it can't start the command, whereas a shell would use 126 or 127.
         status.min(1)
     }
 }

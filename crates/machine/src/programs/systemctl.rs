@@ -22,8 +22,8 @@ const EXIT_STATUS_UNKNOWN: i32 = 4;
 const EXIT_NO_PERMISSION: i32 = 4;
 const EXIT_NOT_INSTALLED: i32 = 5;
 
-/// The parser identifies each option by a letter. `--now` has no short form, so it uses this
-/// control character instead.
+/// A placeholder letter for `--now`, which has no short form. The option parser needs a letter to
+/// identify each option.
 const NOW_OPTION: char = '\u{1}';
 
 impl SimpleProgram for Systemctl {
@@ -182,7 +182,7 @@ fn list_unit_files(context: &mut ProgramContext) {
     context.print_line(&format!("{} unit files listed.", rows.len()));
 }
 
-/// Runs `command` on one service and returns the exit status. With `applies_now` (`--now`),
+/// Runs `command` on one service and returns the exit status. If `applies_now` is set (`--now`),
 /// `enable` also starts the service and `disable` also stops it.
 fn run_command(command: &str, name: &str, applies_now: bool, context: &mut ProgramContext) -> i32 {
     let service = context.service(name);
@@ -274,8 +274,8 @@ fn enabled_label(enabled: bool) -> &'static str {
     if enabled { "enabled" } else { "disabled" }
 }
 
-/// Enables or disables a service by creating or removing its symlink. Does nothing for an operating
-/// system service, which is always enabled.
+/// Enables or disables a service by creating or removing its symlink. Does nothing for built-in OS
+/// services, which are always enabled.
 fn set_enabled(service: &Service, enabled: bool, context: &mut ProgramContext) {
     if is_enabled(service, context) == enabled || service.is_system_service() {
         return;

@@ -33,7 +33,7 @@ pub struct Tail {
     is_following: bool,
 }
 
-/// The first phase of `tail`, which reads each input and prints the end of it.
+/// The first phase of `tail`, which prints the end of each input before `-f` starts following.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct TailFilter {
     #[serde(rename = "extent")]

@@ -80,7 +80,7 @@ pub fn evaluate_condition(name: &str, arguments: &[String], context: &mut Progra
 enum TestError {
     /// The condition is malformed. The string is Bash's error message.
     Invalid(String),
-    /// Bash supports this operator, but the simulator doesn't.
+    /// An operator that Bash supports but the simulator doesn't.
     Unsupported(UnaryPredicate),
 }
 
@@ -189,8 +189,8 @@ fn binary_test(
         Binary::FilesReferToSameDeviceAndInodeNumbers => {
             exists(left, context) && context.resolve(left) == context.resolve(right)
         }
-        // Only `=` and `==` get here. The other remaining variants are for `[[`, and the `test`
-        // parser never produces them.
+        // Only `=` and `==` reach this arm. The other unmatched variants are specific to `[[`, so
+        // the `test` parser never produces them.
         _ => left == right,
     })
 }

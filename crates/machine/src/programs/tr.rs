@@ -11,7 +11,7 @@ use crate::{
     },
 };
 
-/// The cap on `N` in `[x*N]`, which repeats `x` `N` times. There are only 256 byte values to map.
+/// The maximum repeat count `N` in `[x*N]`. It's capped because there are only 256 byte values.
 const MAX_REPEAT: usize = 256;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -117,8 +117,8 @@ impl Tr {
     }
 }
 
-/// Splits the operands into `SET1` and an optional `SET2`. Returns an error message if there are
-/// too many or too few for the combination of `-d` and `-s`.
+/// Splits the operands into `SET1` and an optional `SET2`. Returns an error message if the operand
+/// count is wrong, which depends on whether `-d` and `-s` are given.
 fn split_operands(
     operands: &[String],
     deletes: bool,

@@ -162,8 +162,8 @@ impl Uniq {
         }
     }
 
-    /// Appends one line to `output` for the current run of duplicates, unless `-d` or `-u` excludes
-    /// it.
+    /// Appends the current run of duplicates to `output` as a single line, unless `-d` or `-u`
+    /// filters it out.
     fn format_run(&self, output: &mut Vec<u8>) {
         let is_excluded =
             (self.only_repeated && self.count == 1) || (self.only_unique && self.count > 1);

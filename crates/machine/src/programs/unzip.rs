@@ -1,5 +1,5 @@
-//! `unzip`: extracts an archive that the simulator provides (`docs/reference/host.md` §7.6). Real
-//! ZIP files aren't supported.
+//! `unzip`: extracts the simulator's own archives (`docs/reference/host.md` §7.6). Real ZIP files
+//! aren't supported.
 
 use serde::{Deserialize, Serialize};
 

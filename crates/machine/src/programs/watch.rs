@@ -89,8 +89,8 @@ impl Watch {
             context.now().format("%a %b %e %T %Y")
         ));
 
-        // Pipe through `cat` so that, as under the real `watch`, the command's output isn't a
-        // terminal and it never starts a pager.
+        // Pipe through `cat` so that the command's output isn't a terminal and it never starts a
+        // pager. This matches the real `watch`.
         let command = [
             "sh".to_owned(),
             "-c".to_owned(),

@@ -13,7 +13,7 @@ use crate::{
 /// The option letter for each count, in output order. The arrays in [`Wc`] use the same order.
 const COUNT_OPTIONS: [char; 5] = ['l', 'w', 'm', 'c', 'L'];
 
-/// The index of the `-L` (longest line) count. Its total is the maximum across inputs, not the sum.
+/// The index of the longest-line count (`-L`). Its total is the maximum across inputs, not the sum.
 const LONGEST_LINE_INDEX: usize = 4;
 
 /// The column width to use when the size of the input isn't known in advance.

@@ -41,8 +41,8 @@ pub(super) fn pem(label: &str, der: &[u8]) -> String {
 impl Call<'_, '_> {
     /// Parses every certificate or CSR in `file`, or in standard input if `file` is `None`.
     ///
-    /// The inner `Err` means that the file couldn't be opened, which each command reports in its
-    /// own way.
+    /// Returns the inner `Err` if the file can't be opened, so that each command can report that in
+    /// its own way.
     pub fn read_all(
         &mut self,
         file: Option<&str>,
@@ -77,8 +77,8 @@ impl Call<'_, '_> {
         Ok(Ok(TaskOutput::certificates(&output)))
     }
 
-    /// Reads the first certificate in a file. `name` is how OpenSSL 1.0.2 refers to it in error
-    /// messages, such as `CA Certificate`.
+    /// Reads the first certificate in `file`. `name` is what OpenSSL 1.0.2 calls the certificate in
+    /// error messages, such as `CA Certificate`.
     pub fn read_certificate(
         &mut self,
         file: Option<&str>,
@@ -173,8 +173,8 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Signs a certificate or CSR. If the simulator can't sign `template`, exits with a notice that
-    /// its name, key, serial number, or date isn't supported.
+    /// Creates a signed certificate or CSR from `template`. Exits with a notice if the simulator
+    /// doesn't support the template's name, key, serial number, or date.
     pub fn sign(&mut self, template: Template) -> Result<Certificate, Stop> {
         let output = self.job(Task::Sign(Box::new(template)).into_job())?;
         TaskOutput::certificates(&output)
@@ -182,8 +182,8 @@ impl Call<'_, '_> {
             .ok_or_else(|| self.report_unsupported("with this name, key, serial number or date"))
     }
 
-    /// Returns the validity period from `-days`, or the default if it isn't given. Only OpenSSL
-    /// 1.0.2 accepts a negative value, which produces an already expired certificate.
+    /// Returns the validity period in days, from `-days` or the default. Only OpenSSL 1.0.2 accepts
+    /// a negative value, which produces a certificate that has already expired.
     pub fn days(&mut self, options: &Options) -> Result<i64, Stop> {
         let Some(value) = options.get("days") else {
             return Ok(DEFAULT_DAYS);
@@ -243,7 +243,7 @@ impl Call<'_, '_> {
     }
 
     /// Parses each line as an X.509 extension, such as `basicConstraints=CA:TRUE`, and adds it to
-    /// `extensions` as `(is_critical, extension)`. It replaces any extension of the same type.
+    /// `extensions` as `(is_critical, extension)`, replacing any existing one of the same type.
     pub fn add_extensions<'t>(
         &mut self,
         extensions: &mut Vec<(bool, Extension)>,

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::support::wording;
 
-/// The options of `rsa` and `pkey` that aren't simulated. Most of them select a cipher.
+/// The `rsa` and `pkey` options that aren't simulated. Most of them select a cipher.
 const UNSUPPORTED_OPTIONS: &str = "\
     aes128 aes192 aes-128-cbc aes-192-cbc camellia128 camellia192 camellia256 des des3 engine idea \
     pvk-none pvk-strong pvk-weak RSAPublicKey_in RSAPublicKey_out seed sgckey text text_pub";
@@ -106,7 +106,7 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     call.write_key(&preamble, key.bytes, form)
 }
 
-/// Runs `openssl pkey`, which accepts both RSA and EC keys.
+/// Runs `openssl pkey`, which converts an RSA or EC key or extracts its public key.
 pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&PKEY)?;
     let passphrase = call.resolve_passphrase(options.get("passin"))?;
@@ -143,7 +143,7 @@ pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
     } else if let Some(passphrase) = new_passphrase {
         call.encrypted_pkcs8(passphrase)
     } else {
-        // If the prompt fails, `pkey` exits successfully without printing the error.
+        // If the passphrase prompt fails, `pkey` still exits successfully and prints no error.
         let Ok(passphrase) = call.prompt_pem_passphrase()? else {
             return Ok(());
         };

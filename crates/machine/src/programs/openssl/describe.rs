@@ -1,4 +1,4 @@
-//! Formats certificates and CSRs for display, including names, dates, and the output of `-text`
+//! Display formatting for certificates and CSRs: distinguished names, dates, and `-text` output
 //! (`docs/reference/cluster-setup.md` §7.4).
 
 use dojo_base::{
@@ -183,8 +183,8 @@ pub(super) fn text(certificate: &Certificate, is_v3: bool) -> String {
     )
 }
 
-/// Formats the value after `Serial Number:`. A number that fits in 63 bits stays on the same line,
-/// and a larger one goes on the next line in hex.
+/// Formats a serial number for `-text` output. A number that fits in 63 bits stays on the same line
+/// as its label, and a larger one goes on the next line in hex.
 fn serial(bytes: &[u8]) -> String {
     let number = bytes.iter().try_fold(0_i64, |sum, byte| {
         sum.checked_mul(256)?.checked_add((*byte).into())

@@ -44,9 +44,9 @@ impl KeyFile<'_> {
 /// A parsed and decrypted key.
 pub(super) struct Key {
     pub kind: KeyKind,
-    /// The DER encoding of the key.
+    /// The key in DER format.
     pub bytes: Bytes,
-    /// The RSA modulus. Ignore this for other types of keys.
+    /// The RSA modulus. It's only meaningful for an RSA key.
     pub modulus: Vec<u8>,
 }
 
@@ -105,7 +105,7 @@ impl Call<'_, '_> {
             };
             ("wrong-passphrase", details)
         } else if self.is_v3() || (is_public && self.name == "dgst") {
-            // In 1.0.2, `dgst` doesn't explain why it couldn't load a public key.
+            // In OpenSSL 1.0.2, `dgst` gives no details when it can't load a public key.
             ("no-key", String::new())
         } else {
             ("no-key", messages::invalid_key(&bytes, is_der, is_public))
@@ -171,7 +171,7 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Returns the encrypted PKCS#8 format that this version of OpenSSL writes.
+    /// Returns the encrypted PKCS#8 key format for the machine's OpenSSL version.
     pub fn encrypted_pkcs8(&self, passphrase: String) -> KeyFormat {
         let encryption = self.encryption(passphrase);
         if self.is_v3() {

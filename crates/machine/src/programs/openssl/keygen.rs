@@ -12,8 +12,8 @@ use super::{
 };
 use crate::support::wording;
 
-/// How many primality tests OpenSSL 1.0.2 runs on a prime, as `(minimum size in bits, tests)`. Its
-/// progress output has one `+` per test.
+/// How many primality tests OpenSSL 1.0.2 runs, as `(minimum prime size in bits, test count)`
+/// pairs. The progress output shows one `+` per test.
 const PRIMALITY_TESTS: [(u32, usize); 5] = [(1_300, 2), (850, 3), (650, 4), (550, 5), (450, 6)];
 
 /// The number of `+` characters that OpenSSL 3 prints for each prime.
@@ -55,9 +55,8 @@ const ECPARAM: OptionSpec = OptionSpec {
     usage: "ecparam [options] <infile >outfile",
 };
 
-/// Returns the progress output for one step of RSA key generation: a dot for each of the `tested`
-/// candidates, then plus signs if the step found a prime. If it did, `found` holds the RSA key's
-/// size in bits.
+/// Returns the progress output for one step of RSA key generation: a dot per candidate tested, then
+/// plus signs if a prime was found. In that case, `found` holds the RSA key size in bits.
 pub(super) fn progress_marks(tested: u32, found: Option<u32>, is_v3: bool) -> String {
     let dots = ".".repeat(tested as usize);
     let Some(bits) = found else { return dots };
@@ -308,7 +307,7 @@ pub(super) fn new_key(call: &mut Call, kind: KeyKind) -> Result<Bytes, Stop> {
     }
 }
 
-/// Returns `true` for a curve that the real OpenSSL has but the simulator doesn't.
+/// Returns `true` if `name` is a curve that the real OpenSSL supports but the simulator doesn't.
 fn is_unsupported_curve(name: &str) -> bool {
     ["P-224", "P-521", "secp224r1", "secp256k1", "secp521r1"].contains(&name)
 }

@@ -3,7 +3,7 @@
 
 use crate::{files::FileError, support::wording};
 
-/// The thread ID that starts each library error. The real one changes from run to run.
+/// The thread ID at the start of each library error. In the real OpenSSL, it varies between runs.
 pub(super) const THREAD_ID: &str = "140271926343568";
 
 /// The error for a failed passphrase prompt while writing a key.
@@ -12,7 +12,7 @@ pub(super) const NO_NEW_PASSPHRASE: &str =
 /// The error for a failed passphrase prompt while reading a key.
 pub(super) const NO_PASSPHRASE: &str =
     "0906A068:PEM routines:PEM_do_header:bad password read:pem_lib.c:463:";
-/// The error for a failure at the library's own `Enter PEM pass phrase:` prompt.
+/// The error for a failed passphrase prompt in OpenSSL's PEM library.
 pub(super) const PROMPT_FAILED: &str =
     "0906406D:PEM routines:PEM_def_callback:problems getting password:pem_lib.c:116:";
 /// The start of the error for a passphrase that's too short or too long. The caller appends the
@@ -86,8 +86,8 @@ pub(super) fn bad_decrypt(file: &[u8]) -> String {
     })
 }
 
-/// Returns `true` if `file` contains the PEM `-----BEGIN` line for a private key, or for a public
-/// key if `is_public` is set.
+/// Returns `true` if `file` contains a PEM `-----BEGIN` line for the expected key type: public if
+/// `is_public` is set, and private otherwise.
 pub(super) fn has_pem_header(file: &[u8], is_public: bool) -> bool {
     let end = if is_public {
         "PUBLIC KEY-----"
@@ -133,7 +133,7 @@ pub(super) fn no_start_line(expected: &str) -> String {
     )])
 }
 
-/// Returns the errors for failing to open a certificate bundle, such as the `-CAfile`.
+/// Returns the errors for a certificate bundle (such as the `-CAfile` file) that can't be opened.
 pub(super) fn bundle_open_error(file: &str, error: FileError) -> String {
     let details = error_lines(&[
         "0B084002:x509 certificate routines:X509_load_cert_crl_file:system lib:by_file.c:253:",

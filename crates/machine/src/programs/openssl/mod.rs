@@ -4,8 +4,8 @@
 //!
 //! Each command, such as `genrsa`, is a plain function that takes a [`Call`]. When it needs a
 //! passphrase, a job's output, or the rest of standard input, it returns early with a [`Need`].
-//! [`Openssl`] waits for that, records it in [`Progress`], and runs the function again from the
-//! start. `Call` replays what was recorded and makes sure that side effects happen only once.
+//! [`Openssl`] waits for that input, records it in [`Progress`], and reruns the function from the
+//! start. `Call` replays the recorded inputs and ensures that side effects happen only once.
 //!
 //! If the session is saved mid-command, all of `Progress` is saved, including any passphrase.
 

@@ -11,10 +11,10 @@ pub(super) struct OptionSpec {
     /// Whether options can follow operands. If not, every argument after the first operand is
     /// treated as an operand.
     pub options_after_operands: bool,
-    /// The OpenSSL 1.0.2 message for an unknown option, or empty if it prints none. `{}` is
-    /// replaced with the whole argument, and `{name}` with the argument minus its hyphens.
+    /// OpenSSL 1.0.2's message for an unknown option, or an empty string if it prints none. `{}` is
+    /// replaced with the whole argument, and `{name}` with the argument minus its leading hyphens.
     pub unknown_message: &'static str,
-    /// The usage line that OpenSSL 1.0.2 prints after an error in the arguments.
+    /// The usage line that OpenSSL 1.0.2 prints if the arguments are invalid.
     pub usage: &'static str,
 }
 
@@ -29,7 +29,7 @@ pub(super) enum ParseError {
     MissingValue,
     /// An option that isn't in any of the `OptionSpec` lists.
     Unknown(String),
-    /// The real command has this option, but the simulator doesn't.
+    /// An option that the real command has but the simulator doesn't.
     Unsupported(String),
 }
 

@@ -1,4 +1,4 @@
-//! Getting a passphrase, either from an argument such as `pass:secret` or by prompting for it.
+//! Reads a passphrase from an argument such as `pass:secret`, or prompts for one.
 
 use super::{
     call::{Call, Need, Reply, Stop},
@@ -54,8 +54,8 @@ impl Call<'_, '_> {
         Err(self.fail(&format!("{error}\nError getting {noun}")))
     }
 
-    /// Prompts for the passphrase of a key file as OpenSSL 1.0.2 does, starting over whenever the
-    /// length is invalid. With `confirm`, the user has to type it twice.
+    /// Prompts for a key file's passphrase as OpenSSL 1.0.2 does, asking again if it's too short or
+    /// too long. If `confirm` is set, the user has to type it twice.
     ///
     /// Prints an error and returns `None` if the user cancels or the two passphrases differ.
     pub fn prompt_passphrase(

@@ -62,7 +62,7 @@ pub(super) fn rand(call: &mut Call) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Parses the leading digits of `operand` and ignores anything after them.
+/// Parses the leading digits of `operand` as a byte count, ignoring anything after them.
 fn parse_count(operand: &str) -> Option<usize> {
     let end = operand
         .find(|c: char| !c.is_ascii_digit())

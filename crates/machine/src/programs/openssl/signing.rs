@@ -158,8 +158,8 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     }
 }
 
-/// Prints the digest of each input file. An unreadable file doesn't stop the command, but makes it
-/// exit with status 1.
+/// Prints the digest of each input file. If a file is unreadable, the command continues with the
+/// rest and then exits with status 1.
 fn print_digests(call: &mut Call, options: &Options, name: &str) -> Result<(), Stop> {
     let format = OutputFormat::new(options, name, None, call.is_v3());
     let mut all_readable = true;
@@ -232,7 +232,7 @@ fn max_signature_size(key: &Key) -> usize {
     }
 }
 
-/// Verifies a signature with `key`, first extracting its public key if it's a private key. The
+/// Verifies a signature with `key`. If `key` is private, its public key is extracted first. The
 /// `job` closure receives the public key and returns the verification job to run.
 fn verify_signature(
     call: &mut Call,

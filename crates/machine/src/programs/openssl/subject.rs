@@ -1,5 +1,5 @@
-//! The subject of a new certificate or CSR, which `req` takes from `-subj` or prompts for field by
-//! field (`docs/reference/host.md` §7.2).
+//! Builds the subject of a new certificate or CSR. `req` either parses it from `-subj` or prompts
+//! for each field (`docs/reference/host.md` §7.2).
 
 use dojo_base::crypto::x509::{ATTRIBUTES, Name};
 
@@ -22,7 +22,7 @@ struct Field {
     /// The attribute's short name, such as `CN`.
     name: &'static str,
     prompt: &'static str,
-    /// The value to use for an empty answer or with `-batch`.
+    /// The value to use if the user enters nothing or `-batch` is given.
     default: &'static str,
     min_bytes: usize,
     max_bytes: usize,
@@ -148,8 +148,8 @@ fn prompt_subject(call: &mut Call, is_certificate: bool) -> Result<Rdns, Stop> {
     Ok(rdns)
 }
 
-/// Prompts for one field until the answer has a valid length. Returns the default for an empty
-/// answer, and an empty string for `.`, which omits the field from the subject.
+/// Prompts for `field` until the answer has a valid length. An empty answer selects the default.
+/// Answering `.` returns an empty string, which omits the field from the subject.
 fn prompt_field(call: &mut Call, field: &Field) -> Result<String, Stop> {
     let Field {
         prompt,
@@ -187,7 +187,7 @@ fn prompt_field(call: &mut Call, field: &Field) -> Result<String, Stop> {
     }
 }
 
-/// Stops the command with `message`, followed by the closing line that all subject errors share.
+/// Stops the command, printing `message` and then the footer that ends every subject error.
 /// `message` must be empty or end with a newline.
 fn fail(call: &mut Call, message: &str) -> Stop {
     let footer = if call.is_v3() {

@@ -107,7 +107,7 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
         })
         .collect();
 
-    // OpenSSL 1.0.2 lists these errors but still prints OK.
+    // OpenSSL 1.0.2 reports these errors but still accepts the certificate.
     let is_tolerated = |error: ChainError| {
         !is_v3
             && matches!(
@@ -135,8 +135,8 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     is_valid
 }
 
-/// Returns OpenSSL's numeric code and message for a certificate chain error. The message is printed
-/// after a colon, and it starts with a space only in OpenSSL 3.
+/// Returns OpenSSL's numeric code and message for a certificate chain error. For OpenSSL 3, the
+/// message includes the space that follows the colon in the output.
 fn describe_error(error: ChainError, is_v3: bool) -> (u8, String) {
     let message = match error {
         ChainError::NoIssuer => "unable to get issuer certificate",

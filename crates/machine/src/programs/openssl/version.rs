@@ -1,4 +1,5 @@
-//! `openssl version`, which prints 1.0.2k or 3.2.2, depending on the machine's software versions.
+//! `openssl version`, which reports 1.0.2k on a machine with 2023 software and 3.2.2 on one with
+//! 2026 software.
 
 use super::{
     call::{Call, Stop},

@@ -5,7 +5,7 @@ use crate::{files::FileError, support::wording};
 
 pub(super) const VERSION: &str = "OpenSSL 3.2.2 4 Jun 2024 (Library: OpenSSL 3.2.2 4 Jun 2024)";
 
-/// The thread ID that starts each library error. The real one changes from run to run.
+/// The thread ID at the start of each library error. In the real OpenSSL, it varies between runs.
 const THREAD_ID: &str = "40B7FE03EB7F0000";
 
 /// The errors for a passphrase that doesn't decrypt the key.
@@ -23,7 +23,7 @@ pub(super) const PASSPHRASE_LENGTH: &str = "\
     14000065:UI routines:UI_set_result_ex:result too small:\
     ../crypto/ui/ui_lib.c:911:You must type in 4 to 1024 characters";
 
-/// The errors that follow any failed prompt for a new passphrase.
+/// The errors printed whenever a prompt for a new passphrase fails.
 pub(super) const NO_NEW_PASSPHRASE: [&str; 4] = [
     "1400006B:UI routines:UI_process:processing error:\
      ../crypto/ui/ui_lib.c:573:while reading strings",

@@ -110,7 +110,7 @@ fn format_field(
     })
 }
 
-/// Returns the output of `-fingerprint`, which uses the last digest option or defaults to SHA-1.
+/// Returns the output of `-fingerprint`. The last digest option wins, and the default is SHA-1.
 fn format_fingerprint(certificate: &Certificate, options: &Options, is_v3: bool) -> String {
     let algorithm = options
         .names()
@@ -258,8 +258,8 @@ fn collect_extensions(
     Ok(extensions)
 }
 
-/// Returns the new certificate's serial number and, if the CA uses a serial number file, that
-/// file's path. The file holds the last number issued, so the caller must write the new one to it.
+/// Returns the new certificate's serial number and the path of the CA's serial number file, if it
+/// uses one. That file holds the last number issued, so the caller must update it.
 fn choose_serial(call: &mut Call, options: &Options) -> Result<(Vec<u8>, Option<String>), Stop> {
     if let Some(serial) = call.explicit_serial(options)? {
         return Ok((serial, None));

@@ -1,8 +1,8 @@
 //! `sed`, the stream editor, modeled on GNU sed (`docs/reference/host.md` §5).
 //!
 //! [`Sed`] runs one *cycle* per line: it reads the line into the pattern space, runs the commands
-//! that [`script`] parsed, and prints the result. A `$` address and the `n` and `N` commands depend
-//! on input that may not have arrived yet, so a cycle can pause at any command and resume later.
+//! that [`script`] parsed, and prints the result. A cycle can pause at any command and resume
+//! later, because the `$` address and the `n` and `N` commands may have to wait for more input.
 
 mod script;
 
@@ -67,8 +67,8 @@ pub struct Sed {
     /// The index of the next command to run in this cycle.
     #[serde(rename = "at")]
     command_index: usize,
-    /// Whether the cycle paused after matching the address of the command at `command_index`. If
-    /// so, the address isn't tested again when the cycle resumes.
+    /// Whether the address of the command at `command_index` had already matched when the cycle
+    /// paused. If so, the address isn't tested again when the cycle resumes.
     #[serde(rename = "is_chosen")]
     is_command_selected: bool,
     /// The address ranges that are currently open, as a map from command index to the range's last
@@ -212,7 +212,7 @@ impl Filter for Sed {
 }
 
 impl Sed {
-    /// Runs the script on the pending lines. `is_eof` means that no more lines will follow them.
+    /// Runs the script on the pending lines. `is_eof` means that no more input will follow.
     fn run(&mut self, is_eof: bool, context: &mut ProgramContext) -> Wants {
         // `start` already validated the script, so this fails only if a saved session is corrupt.
         let Ok(script) = script::parse(&self.script, self.is_extended) else {
@@ -350,8 +350,8 @@ impl Sed {
         cycle_end
     }
 
-    /// Returns whether a command's address or range selects the current line, and updates
-    /// `active_ranges`. Returns `None` if that depends on whether more input is coming.
+    /// Returns whether `command`'s address or range selects the current line, and updates
+    /// `active_ranges`. Returns `None` if the answer depends on input that hasn't arrived yet.
     fn selects(&mut self, command: &Command, is_eof: bool) -> Option<bool> {
         let (start, end) = match &command.selector {
             None => return Some(true),
@@ -492,8 +492,8 @@ impl Sed {
         }
     }
 
-    /// With `-i`, replaces the current file with the output, after saving a backup if one was
-    /// requested. Otherwise, does nothing.
+    /// Replaces the current file with the output, saving a backup first if one was requested. Does
+    /// nothing unless `-i` was given.
     fn write_in_place(&mut self, context: &mut ProgramContext) {
         let Some(suffix) = &self.in_place_suffix else {
             return;
@@ -550,8 +550,8 @@ fn transliterate(line: &str, pairs: &[(char, char)]) -> String {
         .collect()
 }
 
-/// Converts a character offset in the combined script into the 1-based number of the `-e`
-/// expression that contains it, and the offset within that expression.
+/// Converts a character offset in the combined script to `(expression, offset)`: the 1-based number
+/// of the `-e` expression that contains it, and the offset within that expression.
 fn locate_error(scripts: &[String], mut offset: usize) -> (usize, usize) {
     for (index, script) in scripts.iter().enumerate() {
         let length = script.chars().count();

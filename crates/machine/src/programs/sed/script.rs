@@ -7,7 +7,7 @@ use crate::support::expression::{PatternError, Syntax, compile, translate};
 pub struct Command {
     /// The lines that the command applies to, or `None` for every line.
     pub selector: Option<Selector>,
-    /// Set by `!`, which applies the command to the lines that aren't selected.
+    /// Whether the selection is inverted (`!`), so that the command runs on all the other lines.
     pub is_negated: bool,
     pub action: Action,
 }
@@ -15,7 +15,7 @@ pub struct Command {
 /// The address or address range in front of a command.
 pub enum Selector {
     Single(Address),
-    /// `start,end`, which includes both lines.
+    /// An inclusive range of lines, written `start,end`.
     Range(Address, RangeEnd),
 }
 
@@ -41,7 +41,7 @@ pub enum RangeEnd {
 }
 
 pub enum Action {
-    /// `{`, with the index of the first command after its closing `}`.
+    /// `{`, which starts a block. Holds the index of the first command after the closing `}`.
     Block(usize),
     Substitute(Substitution),
     Delete,
@@ -58,7 +58,7 @@ pub enum Action {
     Insert(String),
     /// `c`, which prints text instead of the selected lines.
     Change(String),
-    /// `y`, with pairs of a character and its replacement.
+    /// `y`, which replaces individual characters. Holds `(from, to)` pairs.
     Transliterate(Vec<(char, char)>),
     /// `n`, which replaces the pattern space with the next line.
     Next,
@@ -72,7 +72,7 @@ pub struct Substitution {
     pub replacement: Vec<ReplacementPart>,
     /// Which match to replace, counting from 1.
     pub occurrence: usize,
-    /// Whether to replace every later match too (the `g` flag).
+    /// Whether to also replace every match after `occurrence` (the `g` flag).
     pub is_global: bool,
     /// Whether to print the pattern space if anything was replaced (the `p` flag).
     pub prints: bool,
@@ -81,7 +81,7 @@ pub struct Substitution {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReplacementPart {
     Text(String),
-    /// The text of a capture group, where 0 is the whole match.
+    /// A reference to a capture group by number. Group 0 is the whole match.
     Group(usize),
 }
 
@@ -89,7 +89,7 @@ pub enum ReplacementPart {
 pub enum ParseError {
     /// A syntax error, with its character offset in the script and GNU sed's message.
     Syntax(usize, String),
-    /// The script uses an unsupported feature. The string names it in the learner's notice.
+    /// A feature that isn't simulated. The string names it in the notice shown to the learner.
     Unsupported(String),
 }
 
@@ -119,14 +119,14 @@ pub fn parse(script: &str, is_extended: bool) -> ParseResult<Vec<Command>> {
 
 struct Parser {
     characters: Vec<char>,
-    /// The index of the next character, which syntax errors report as their position. GNU sed's
-    /// position includes the offending character, so the parser often consumes it before failing.
+    /// The index of the next character, also used as the position in syntax errors. GNU sed counts
+    /// the offending character in that position, so the parser often consumes it before failing.
     position: usize,
     syntax: Syntax,
     /// The most recent non-empty pattern. An empty pattern (`//`) reuses it.
     last_regex: Option<Regex>,
     commands: Vec<Command>,
-    /// The indexes in `commands` of each `{` that hasn't been closed yet.
+    /// The index in `commands` of each `{` that hasn't been closed yet.
     open_blocks: Vec<usize>,
 }
 
@@ -275,7 +275,7 @@ impl Parser {
         })
     }
 
-    /// Parses `/pattern/`, or `\cpatternc` with any delimiter `c`, and an optional `I` flag.
+    /// Parses `/pattern/` or `\cpatternc`, where `c` is any delimiter, plus an optional `I` flag.
     fn address_regex(&mut self) -> ParseResult<Regex> {
         let delimiter = match self.next() {
             Some('\\') => self.next(),
@@ -466,7 +466,7 @@ impl Parser {
         let replacement = parse_replacement(&replacement)?;
 
         // Make sure that each `\N` refers to a group that exists. Count the groups in `last_regex`,
-        // because `regex` may be an empty pattern that stands for the previous one.
+        // because `regex` may be empty (`//`), which reuses the previous pattern.
         let group_count = self.last_regex.as_ref().map_or(1, Regex::captures_len);
         for part in &replacement {
             if let ReplacementPart::Group(group) = part
