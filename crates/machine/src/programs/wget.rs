@@ -12,7 +12,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// Real `wget` options that aren't simulated: one word of short options, then the long options.
 const UNSUPPORTED_OPTIONS: &str = "\
     aABbdDeFiIklLmnNoprRStTUwxX ca-certificate header input-file no-check-certificate no-clobber \
     post-data recursive spider timeout timestamping tries user user-agent";
@@ -104,8 +104,8 @@ impl SimpleProgram for Wget {
     }
 }
 
-/// Names a download after the last segment of its URL, adding `.1`, `.2`, and so on if that name is
-/// taken.
+/// Picks a file name for a download. Uses the last segment of `url`, adding `.1`, `.2`, and so on
+/// if that name is taken.
 fn unused_file_name(directory: Option<&str>, url: &str, context: &ProgramContext) -> String {
     let file_name = url.rsplit('/').next().unwrap_or_default();
     let base = match directory {

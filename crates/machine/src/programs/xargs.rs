@@ -38,8 +38,8 @@ pub struct Xargs {
     /// The maximum number of arguments per invocation (`-n`), or [`ONE_LINE_PER_BATCH`].
     #[serde(rename = "count")]
     max_arguments: Option<usize>,
-    /// The string to replace with each input line wherever it appears in `command`, such as the
-    /// `{}` in `-I {}`.
+    /// The placeholder set by `-I`, such as `{}`. Each occurrence in `command` is replaced with the
+    /// current input line.
     #[serde(rename = "replaced")]
     placeholder: Option<String>,
     /// The character that separates arguments (`-d` or `-0`). If it's `None`, whitespace separates
@@ -258,8 +258,8 @@ fn pack(words: Vec<String>, max_arguments: usize) -> Vec<Vec<String>> {
     batches
 }
 
-/// Splits `text` at whitespace, honoring quotes and backslashes. If `keeps_whitespace` is set, the
-/// result is a single word with only its leading whitespace removed.
+/// Splits `text` at whitespace, honoring quotes and backslashes. If `keeps_whitespace` is set,
+/// trims leading whitespace but doesn't split, so the result is a single word.
 ///
 /// # Errors
 /// Fails with `"single"` or `"double"` if there's an unmatched quote of that kind.

@@ -32,7 +32,7 @@ pub struct Xxd {
     is_uppercase: bool,
     /// The number of bytes per line (`-c`).
     columns: Option<usize>,
-    /// The number of bytes between spaces (`-g`).
+    /// The number of bytes in each space-separated group of hex digits (`-g`).
     #[serde(rename = "group")]
     group_size: Option<usize>,
     /// The offset of the first byte to dump (`-s`).
@@ -57,7 +57,7 @@ impl Filter for Xxd {
         let mut files = Vec::new();
         let mut rest = arguments.iter();
         while let Some(argument) = rest.next() {
-            // The value can be attached, as in `-c8`, or be the next argument.
+            // An option's value is either attached, as in `-c8`, or in the next argument.
             let mut number = || match argument.get(2..)? {
                 "" => parse_number(rest.next()?),
                 attached => parse_number(attached),

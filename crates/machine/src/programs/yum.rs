@@ -20,7 +20,7 @@ use crate::{
     system::packages::{PREINSTALLED_AL2, Package},
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// Real `yum` options that aren't simulated: one word of short options, then the long options.
 const UNSUPPORTED_OPTIONS: &str =
     "cCdeRtvx disablerepo enablerepo exclude nogpgcheck releasever skip-broken";
 
@@ -99,8 +99,8 @@ impl Run for Yum {
 }
 
 impl Yum {
-    /// Parses the arguments and prints the planned transaction. Returns `Ok` if `yum` now has to
-    /// wait for confirmation. If it's finished, returns `Err` with the exit status, which can be 0.
+    /// Parses the arguments and prints the planned transaction. Returns `Ok` if `yum` needs the
+    /// user's confirmation, or `Err` with the exit status (possibly 0) if it has already finished.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
         let options = parse("yum", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
@@ -318,7 +318,8 @@ pub(super) fn is_yes(answer: &str) -> bool {
     matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes")
 }
 
-/// Finds an installed package by its short or full name. Prints a message if there's no match.
+/// Finds an installed package by name, with or without its version and architecture. Prints a
+/// message if there's no match.
 fn package_to_remove(name: &str, context: &mut ProgramContext) -> Option<Package> {
     let package = context
         .installed_packages()

@@ -10,7 +10,7 @@ use super::bash::{Expander, Halt};
 const PARENTHESES_MAX: usize = 12;
 
 /// The maximum number of punctuation characters in an expression. The parser recurses for each
-/// operator, so this protects the stack.
+/// operator, so this limit prevents a stack overflow.
 const PUNCTUATION_MAX: usize = 150;
 
 /// Evaluates an expression with 64-bit wrapping arithmetic. An empty expression is 0.
@@ -43,7 +43,7 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     evaluate_node(&expression, text, expander)
 }
 
-/// Evaluates a subexpression. `text` is the whole expression, which error messages quote.
+/// Evaluates a subexpression. `text` is the whole expression, for use in error messages.
 fn evaluate_node(node: &ArithmeticExpr, text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     let mut eval = |node: &ArithmeticExpr| evaluate_node(node, text, expander);
     Ok(match node {

@@ -17,7 +17,7 @@ const BASE64_LINE_WIDTH: usize = 64;
 pub struct Certutil;
 
 enum Error {
-    /// An error that `certutil` prints.
+    /// A Windows error, reported the way the real `certutil` reports it.
     Win32 {
         /// The HRESULT, which is also the exit status.
         code: u32,
@@ -172,7 +172,8 @@ fn convert(
     Ok(())
 }
 
-/// Encodes bytes as base64. `certutil` adds a certificate header and footer, whatever the data is.
+/// Encodes `bytes` as base64. Like `certutil`, always adds a certificate header and footer, even if
+/// the data isn't a certificate.
 fn encode(bytes: &[u8]) -> Vec<u8> {
     let lines = base64::encode(bytes, BASE64_LINE_WIDTH);
     [
@@ -183,7 +184,7 @@ fn encode(bytes: &[u8]) -> Vec<u8> {
     .concat()
 }
 
-/// Decodes base64, ignoring whitespace and any header or footer. Returns `None` if it's invalid.
+/// Decodes base64, ignoring whitespace and any header or footer. Returns `None` for invalid input.
 fn decode(text: &[u8]) -> Option<Vec<u8>> {
     let lines = text
         .split(|byte| *byte == b'\n')

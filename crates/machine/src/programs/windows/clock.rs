@@ -1,5 +1,5 @@
-//! The cmd built-ins `date` and `time`. Both display the clock and, unless `/t` is given, prompt
-//! for a new value. Changing the clock isn't simulated.
+//! The cmd built-ins `date` and `time`. Each prints the current date or time and, unless `/t` is
+//! given, prompts for a new value. Changing the clock isn't simulated.
 
 use dojo_base::{
     console::Prompt,

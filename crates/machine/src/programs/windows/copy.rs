@@ -25,8 +25,8 @@ pub struct Copy {
     #[serde(rename = "lists")]
     print_names: bool,
     copied: usize,
-    /// Whether to omit the closing count of copied files. `copy` prints the count after a success
-    /// or an `ACCESS_DENIED` error, but not if the most recent error was of another kind.
+    /// Whether to omit the final count of copied files. Set if the most recent error was anything
+    /// other than `ACCESS_DENIED`.
     #[serde(rename = "is_explained")]
     skip_summary: bool,
 }

@@ -38,8 +38,8 @@ fn split_switches(argument: &str) -> Vec<String> {
     switches.split('/').map(with_colon).collect()
 }
 
-/// Parses the value of `/a` or `/o`, such as `g-d`. Yields each letter in lowercase, and whether a
-/// `-` negates it.
+/// Parses the value of `/a` or `/o`, such as `g-d`, into `(lowercase letter, is_negated)` pairs. A
+/// `-` negates the letter after it.
 fn parse_letters(value: &str) -> impl Iterator<Item = (char, bool)> {
     value
         .char_indices()

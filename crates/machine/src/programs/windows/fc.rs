@@ -38,7 +38,7 @@ impl SimpleProgram for Fc {
         let left = &contents[0];
         let right = &contents[1];
 
-        // The real `fc` uppercases the second file's name, but not the first.
+        // The real `fc` uppercases only the second file name.
         let right_name = right_name.to_uppercase();
         context.print_line(&format!("Comparing files {left_name} and {right_name}"));
         let is_same = left == right;

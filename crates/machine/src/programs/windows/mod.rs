@@ -44,7 +44,7 @@ impl Arguments {
     ///
     /// # Errors
     ///
-    /// If a switch isn't in `supported`, reports the problem and returns the exit status.
+    /// Reports any switch that isn't in `supported` and fails with the exit status.
     fn parse(
         command: &str,
         arguments: &[String],
@@ -123,7 +123,7 @@ fn find_recursively(path: &str, context: &ProgramContext) -> Vec<String> {
 ///
 /// # Errors
 ///
-/// Returns the exit status if there are operands but no readable files.
+/// Fails with the exit status if operands were given but none matches a readable file.
 fn readable_files(
     operands: &[String],
     context: &mut ProgramContext,

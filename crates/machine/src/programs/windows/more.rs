@@ -9,8 +9,8 @@ use crate::{
     support::filter::{Filter, Wants},
 };
 
-/// The number of lines after which the real `more` pauses. If the output is longer, the simulator
-/// shows a notice instead of pausing.
+/// The real `more` pauses after this many lines. For longer output, the simulator shows a notice
+/// instead of pausing.
 const PAGE_LINES: usize = 29;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -11,8 +11,8 @@ use crate::{
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Msiexec;
 
-/// The exit status for a package that can't be opened. The real `msiexec` explains this error in a
-/// dialog box. The simulator has only a terminal, so it shows a notice there.
+/// The exit status when a package can't be opened. The real `msiexec` explains this error in a
+/// dialog box, but the simulator has no GUI, so it shows a notice in the terminal.
 const PACKAGE_OPEN_FAILED: i32 = 1619;
 
 impl SimpleProgram for Msiexec {

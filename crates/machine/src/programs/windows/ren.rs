@@ -57,7 +57,7 @@ fn rename(from: &str, to: &str, context: &mut ProgramContext) -> Result<(), &'st
     Ok(())
 }
 
-/// Applies a target pattern to a file name. A `*` before or after the dot keeps that part of the
+/// Builds a file's new name from `pattern`. A `*` before or after the dot keeps that part of the
 /// old name, so `*.bak` turns `a.txt` into `a.bak`.
 fn new_name(old: &str, pattern: &str) -> String {
     let (old_stem, old_extension) = old.rsplit_once('.').unwrap_or((old, ""));

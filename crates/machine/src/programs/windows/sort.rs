@@ -9,7 +9,7 @@ use crate::{
     support::filter::{Filter, Wants},
 };
 
-/// The maximum amount of input that `sort` buffers. Any more is an error.
+/// The limit on how much input `sort` buffers. Exceeding it is an error.
 const MAX_INPUT_BYTES: usize = 16 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

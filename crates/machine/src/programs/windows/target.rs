@@ -1,4 +1,4 @@
-//! The destination operand of `copy` and `move`, and the overwrite prompt that they share.
+//! Destination handling and the overwrite prompt, shared by `copy` and `move`.
 
 use serde::{Deserialize, Serialize};
 
@@ -31,8 +31,7 @@ impl Target {
         }
     }
 
-    /// Returns the destination path for the source `file`. The result is relative if the target's
-    /// path is.
+    /// Returns the destination path for the source `file`. A relative target gives a relative path.
     pub fn path_for(&self, file: &str) -> String {
         let name = file.rsplit(['\\', '/', ':']).next().unwrap_or_default();
         if !self.is_directory {
@@ -62,7 +61,7 @@ impl Target {
             .then(|| format!("Overwrite {display_path}? (Yes/No/All): "))
     }
 
-    /// Returns `true` if `answer` allows the overwrite. "All" also turns off later prompts.
+    /// Returns `true` if `answer` allows the overwrite. Answering "All" also skips later prompts.
     pub fn confirm_overwrite(&mut self, answer: &str) -> bool {
         self.overwrite_all |= answer.trim_start().starts_with(['a', 'A']);
         self.overwrite_all || answer.trim_start().starts_with(['y', 'Y'])

@@ -46,7 +46,7 @@ impl SimpleProgram for Where {
 }
 
 /// Searches the current directory and the `PATH` for `name`, with or without an executable
-/// extension. If `name` is an emulated program, the results also include a path in `System32`.
+/// extension. Emulated programs are listed as if they were in `System32`.
 fn search_path(name: &str, context: &ProgramContext) -> Vec<String> {
     let path = context.variable("path").unwrap_or_default();
     let current = context.files().style().display(&context.directory);

@@ -1,7 +1,7 @@
 //! The Bash built-ins that need access to the shell's state (`docs/reference/host.md` §4).
 //!
-//! Other built-ins of the real shell, such as `echo`, are implemented as ordinary programs. Most of
-//! the `run_*` methods here return the command's exit status.
+//! Bash's other built-ins, such as `echo`, are implemented as ordinary programs. Most of the
+//! `run_*` methods here return the command's exit status.
 
 use std::str::FromStr;
 
@@ -466,7 +466,7 @@ impl Shell {
         self.status
     }
 
-    /// Simulates replacing the shell with a program by running the program and then exiting.
+    /// Runs `exec`. Instead of being replaced by the program, the shell runs it and then exits.
     fn run_exec(
         &mut self,
         arguments: &[String],

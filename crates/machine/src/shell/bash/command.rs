@@ -62,8 +62,8 @@ impl Shell {
             return Ok(Flow::Continue);
         };
         let Some((name, arguments)) = words.split_first() else {
-            // An assignment with no command succeeds, unless it has command substitutions. In that
-            // case, it keeps the exit status of the last one.
+            // With no command name, the exit status comes from the last command substitution, or is
+            // 0 if there wasn't one.
             if substitutions_used == 0 {
                 self.status = 0;
             }
@@ -112,8 +112,8 @@ impl Shell {
     }
 
     /// Runs a built-in or program with the redirected `streams`, then restores the shell's own
-    /// streams. If the command starts a script or a `read` that has to wait, they're restored when
-    /// that finishes instead.
+    /// streams. If the command starts a script or is a `read` that has to wait, the redirections
+    /// stay in place until it finishes.
     fn run_with_streams(
         &mut self,
         name: &str,
@@ -203,7 +203,7 @@ impl Shell {
     /// an error and returns `None`.
     ///
     /// `substitutions_used` is the number of command substitutions in the command's words and
-    /// assignments. It lets a substitution in a redirection find its own stored output.
+    /// assignments. Their stored outputs are skipped when expanding the redirections.
     pub(super) fn open_redirections(
         &mut self,
         redirections: &[Redirection],
@@ -277,10 +277,10 @@ impl Shell {
     }
 }
 
-/// Returns the source text of a command with its first word replaced by an alias's definition.
+/// Joins `words` into a command line, replacing the first word with the alias `definition`.
 fn substitute_alias(definition: &str, words: &[String]) -> String {
-    // An alias such as `ls='ls -l'` would expand forever. Prefixing it with `command` means that
-    // `ls` is no longer the first word, so it isn't expanded again.
+    // An alias such as `ls='ls -l'` would expand forever. Only the first word is alias-expanded, so
+    // putting `command` in front stops the recursion.
     let is_recursive = definition.split_whitespace().next() == Some(words[0].as_str());
     let prefix = if is_recursive { "command" } else { "" };
 

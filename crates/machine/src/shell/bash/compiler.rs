@@ -55,7 +55,7 @@ impl Compiler {
         self.steps.len() - 1
     }
 
-    /// Fills in the jump target of the step at `index`, pointing it to the next step to be emitted.
+    /// Patches the step at `index` to jump to whichever step is emitted next.
     fn patch(&mut self, index: usize) {
         let next = self.steps.len();
         match &mut self.steps[index] {

@@ -3,12 +3,11 @@
 use super::{Bash, Shell};
 use crate::kernel::context::ProgramContext;
 
-/// The number of commands that the history keeps. It's small because the history is stored in every
-/// saved session.
+/// The maximum number of history entries. It's small because every saved session includes them.
 const HISTORY_MAX: usize = 100;
 
-/// The maximum length in bytes of a line after history expansion, which is the same as a terminal's
-/// limit on a typed line.
+/// The maximum length of a line after history expansion, in bytes. Matches a terminal's limit on
+/// typed lines.
 const EXPANDED_LINE_MAX: usize = 4095;
 
 impl Bash {
@@ -73,8 +72,8 @@ impl Shell {
             let special = char::from(rest.as_bytes()[index]);
             let tail = &rest[index + 1..];
 
-            // The number of bytes after `special` that belong with it: the character after a
-            // backslash, the comment after a `#`, or the history designator after a `!`.
+            // How many bytes to consume along with `special`: the character after a backslash, the
+            // comment after a `#`, or the history designator after a `!`.
             let length = match special {
                 '\'' => {
                     is_quoted = !is_quoted;
@@ -120,7 +119,7 @@ fn can_start_reference(before: &str) -> bool {
     !before.ends_with(['[', '$']) && !before.ends_with("${")
 }
 
-/// Returns the length in bytes of the history designator at the start of `text`.
+/// Returns the byte length of the history designator (the part after a `!`) at the start of `text`.
 fn designator_length(text: &str) -> usize {
     if text.starts_with(['!', '$', '"']) {
         return 1;

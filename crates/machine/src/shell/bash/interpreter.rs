@@ -43,8 +43,8 @@ pub struct Frame {
     /// The caller's positional parameters, if this frame is a function or a sourced file.
     #[serde(rename = "arguments", default, skip_serializing_if = "Option::is_none")]
     pub saved_arguments: Option<Vec<String>>,
-    /// The previous values of the variables shadowed by this frame's locals, to restore when it
-    /// ends. `None` means that the variable was unset.
+    /// The variables shadowed by this frame's locals, as `(name, previous value)` pairs to restore
+    /// when the frame ends. `None` means the variable was unset.
     #[serde(rename = "variables", default, skip_serializing_if = "Vec::is_empty")]
     pub saved_variables: Vec<(String, Option<Variable>)>,
 }
@@ -192,7 +192,7 @@ impl Shell {
         }
     }
 
-    /// Launches a command substitution and moves back one step, so that the current step runs again
+    /// Launches a command substitution and rewinds the script, so that the current step runs again
     /// once the substitution's output is available.
     fn start_substitution(&mut self, command: &str, context: &mut ProgramContext) {
         let bash = &mut self.bash;
@@ -218,8 +218,8 @@ impl Shell {
         context.launch = Some(Launch::Programs(vec![self.subshell(script, streams)]));
     }
 
-    /// Sets the exit status to 1 and skips to the end of the current top-level command, leaving any
-    /// functions and loops that it was running.
+    /// Sets the exit status to 1 and skips to the end of the current top-level command, breaking
+    /// out of any active functions and loops.
     fn skip_top_level_command(&mut self, context: &mut ProgramContext) {
         while self.bash.frames.len() > 1 {
             self.pop_frame(context);
@@ -499,7 +499,7 @@ impl Shell {
             self.pop_frame(context);
         }
 
-        // If there are fewer loops than levels, the outermost loop is the target.
+        // If `levels` exceeds the number of enclosing loops, target the outermost one.
         let frame = self.current_frame();
         let remaining = frame.loops.len().saturating_sub(levels - 1).max(1);
         frame.loops.truncate(remaining);

@@ -3,8 +3,9 @@
 //! Errors use the real shell's wording, and features that aren't simulated produce a notice.
 //!
 //! The [`parser`] and [`compiler`] turn input into a [`Script`], a flat list of steps with jumps.
-//! The [`interpreter`] runs those steps until it has to wait for a program or for the user. Its
-//! position is a stack of [`Frame`]s in [`Bash`], so it's saved along with everything else.
+//! The [`interpreter`] runs those steps until it has to wait for a program or for the user. It
+//! tracks its position with a stack of [`Frame`]s in [`Bash`], so a running script can be saved
+//! with the rest of the shell's state.
 //!
 //! This file defines the shell's state, handles input, and prints the shell's own error messages.
 
@@ -47,13 +48,12 @@ use crate::{
     system::machine::{Machine, MachineId},
 };
 
-/// When a script has a syntax error, the complete commands before it still run. This is the maximum
-/// number of lines to search backward from the error for the end of a complete command.
+/// How many lines to search backward from a syntax error for the end of a complete command. The
+/// commands up to that point still run.
 const RECOVERY_LINES_MAX: usize = 50;
 
-/// The size limit, in bytes, for running the commands that precede a script's syntax error. Finding
-/// those commands means parsing the script repeatedly, so for a larger script, the shell reports
-/// the error without running anything.
+/// The maximum script size, in bytes, for syntax error recovery. Finding the commands before an
+/// error takes repeated parsing, so a larger script reports the error without running anything.
 const RECOVERY_BYTES_MAX: usize = 1 << 16;
 
 /// How a shell was started, which determines whether it's interactive and which name it uses in
@@ -67,19 +67,19 @@ enum Mode {
     /// An interactive shell that another program started.
     #[serde(rename = "lines")]
     Interactive,
-    /// A login shell that another program started, as `su -` does.
+    /// A login shell started by another program, such as `su -`.
     #[serde(rename = "user")]
     UserLogin,
     /// A non-interactive shell that runs one script and exits. Contains the script's name.
     Script(String),
-    /// A copy of a shell that runs part of its script, such as `(...)` or a pipeline stage, and
-    /// exits. Contains the original shell's mode.
+    /// A copy of a shell that runs one part of a script, such as `(...)` or a pipeline stage, and
+    /// then exits. Contains the original shell's mode.
     #[serde(rename = "part")]
     Subshell(Box<Mode>),
 }
 
 impl Mode {
-    /// Returns the mode of the shell that a subshell was forked from, or `self` for other shells.
+    /// Returns the original shell's mode if this is a subshell, or `self` otherwise.
     fn original(&self) -> &Self {
         match self {
             Self::Subshell(parent) => parent.original(),
@@ -115,7 +115,7 @@ pub(super) struct Bash {
     /// dropping one doesn't renumber the rest.
     #[serde(rename = "dropped")]
     history_offset: usize,
-    /// Lines that don't form a complete command yet, or the text of a script that hasn't started.
+    /// Input waiting to be run: either an incomplete command or a script that hasn't started yet.
     #[serde(rename = "unfinished")]
     pending_input: Option<String>,
     /// The delimiter of the here-document that the user is typing.
@@ -125,12 +125,12 @@ pub(super) struct Bash {
     random: u64,
     /// The enabled `set` options, one letter each.
     pub options: String,
-    /// Whether the most recent step is a kind whose failure triggers `set -e`, such as a command or
-    /// pipeline.
+    /// Whether a failure in the most recent step can trigger `set -e`. It's `true` after a command
+    /// or pipeline, for example.
     #[serde(rename = "may_end")]
     errexit_applies: bool,
-    /// The previous values of the variables that the current step has set. If the step can't
-    /// finish, they're restored so that running it again doesn't apply an assignment twice.
+    /// The previous value of each variable set by the current step. If the step can't finish, these
+    /// are restored so that rerunning it doesn't apply an assignment twice.
     #[serde(rename = "tentative", skip_serializing_if = "Vec::is_empty")]
     undo_log: Vec<(String, Option<Variable>)>,
     /// The call stack, with the innermost script last.
@@ -210,7 +210,7 @@ impl Bash {
         self.capture == Some(pipe)
     }
 
-    /// Returns the streams that will be restored as the frames on the call stack finish.
+    /// Returns the streams that each frame on the call stack will restore when it ends.
     pub fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
         self.frames
             .iter()
@@ -490,7 +490,7 @@ fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
 }
 
 /// Reports `ToolEvent::DocumentEndMissed` if the last line of an unterminated here-document looks
-/// like an attempt to end it, such as the delimiter with extra spaces, quotes, or the wrong case.
+/// like a mistyped delimiter, such as one with extra spaces, quotes, or the wrong case.
 fn report_mistyped_delimiter(text: &str, delimiter: &str, context: &mut ProgramContext) {
     let last_line = text.rsplit('\n').next().unwrap_or_default();
     let word = last_line.trim().trim_matches(['\'', '"']);

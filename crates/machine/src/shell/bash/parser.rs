@@ -29,7 +29,7 @@ const COMMAND_PREFIXES: [&str; 10] = [
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ParseError {
-    /// A quote, group, or list is still open. An interactive shell prompts for another line.
+    /// The input ends inside a quote, group, or list. An interactive shell prompts for more.
     Incomplete,
     /// The here-document that starts on `line` is missing its closing delimiter.
     UnterminatedHereDocument {
@@ -40,7 +40,7 @@ pub enum ParseError {
         token: String,
         line: usize,
     },
-    /// The text uses a feature that isn't simulated. Contains a description for the notice.
+    /// The text uses a feature that isn't simulated. Contains the feature's user-facing name.
     Unsupported(&'static str),
 }
 
@@ -101,7 +101,7 @@ fn is_redirection(operator: &str) -> bool {
     )
 }
 
-/// Returns the deepest nesting of parentheses and braces in `text`, including quoted ones.
+/// Returns the maximum nesting depth of parentheses and braces in `text`, even inside quotes.
 fn bracket_depth(text: &str) -> usize {
     let mut depth = 0_usize;
     let mut deepest = 0;

@@ -27,14 +27,14 @@ pub enum Step {
     /// Inverts the exit status, as `!` does.
     Not,
     Jump(usize),
-    /// A conditional jump, as `(needs_success, target)`. If `needs_success` is `true`, it jumps
-    /// when the last command failed. If it's `false`, it jumps when the last command succeeded.
+    /// A conditional jump, as `(needs_success, target)`. Jumps on failure if `needs_success` is
+    /// `true`, or on success if it's `false`.
     #[serde(rename = "unless")]
     JumpUnless(bool, usize),
     /// Starts a `while` or `until` loop. Contains the index of its [`Step::EndLoop`].
     Loop(usize),
-    /// Starts a `for` loop over `words`, or over the positional parameters if that's `None`. `end`
-    /// is the index of its [`Step::EndLoop`].
+    /// Starts a `for` loop over `words`, or over the positional parameters if `words` is `None`.
+    /// `end` is the index of the loop's [`Step::EndLoop`].
     For {
         variable: String,
         words: Option<Vec<String>>,
@@ -46,14 +46,15 @@ pub enum Step {
     Repeat,
     /// Ends the innermost loop and sets the exit status from the last command run in its body.
     EndLoop,
-    /// Jumps to the target of the first pattern that matches `word`, or to `end` if none does.
+    /// Runs a `case` statement. `patterns` holds `(pattern, jump target)` pairs. Jumps to the first
+    /// branch whose pattern matches `word`, or to `end` if none does.
     Case {
         word: String,
         patterns: Vec<(String, usize)>,
         end: usize,
     },
-    /// Evaluates one test in `[[ ... ]]`, either `[operator, operand]` or
-    /// `[left, operator, right]`.
+    /// Evaluates one test in `[[ ... ]]`. Contains the test's words, either `[operator, operand]`
+    /// or `[left, operator, right]`.
     Test(Vec<String>),
     /// Evaluates `((...))`, which succeeds if the result is nonzero.
     Arithmetic(String),
@@ -70,7 +71,7 @@ pub enum Step {
     /// Shows a notice that the next command runs in the foreground despite its trailing `&`.
     #[serde(rename = "foreground")]
     ForegroundNotice,
-    /// Stops the script with a notice that this feature isn't simulated.
+    /// Stops the script with a notice that the named feature isn't simulated.
     Unsupported(String),
     /// Reports a syntax error by parsing the stored source text again. Making this a step delays
     /// the message until the commands before the error have run.

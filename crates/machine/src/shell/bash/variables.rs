@@ -138,7 +138,7 @@ impl Shell {
         }
     }
 
-    /// Sets a variable until the current function returns.
+    /// Sets a local variable. Its previous value is restored when the current function returns.
     pub(super) fn set_local(&mut self, name: &str, value: &str, context: &ProgramContext) {
         let previous = self.bash.variables.get(name).cloned();
         if let Some(function) = self

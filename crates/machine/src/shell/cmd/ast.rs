@@ -1,4 +1,4 @@
-//! The syntax tree that cmd and PowerShell commands are parsed into.
+//! The syntax tree for cmd and PowerShell commands.
 
 use serde::{Deserialize, Serialize};
 
@@ -48,8 +48,9 @@ impl Node {
         }
     }
 
-    /// Returns the text that cmd echoes before it runs this node as a loop body. Returns `None` if
-    /// the node isn't echoed because it contains an `@` command, a pipeline, an `if`, or a `for`.
+    /// Returns the text that cmd echoes before running this node as a loop body, or `None` if it
+    /// isn't echoed. Nodes containing an `@` command, a pipeline, an `if`, or a `for` aren't
+    /// echoed.
     pub fn echo_text(&self) -> Option<String> {
         match self {
             Self::Command(text) if text.starts_with('@') => None,
@@ -120,10 +121,11 @@ pub struct Condition {
 #[serde(rename_all = "lowercase")]
 pub enum Test {
     Exist(String),
-    /// True if `%ERRORLEVEL%` is at least this number.
+    /// `if errorlevel N`, which is true if `%ERRORLEVEL%` is at least `N`.
     ErrorLevel(String),
     Defined(String),
-    /// A left operand, a lowercase operator such as `==` or `equ`, and a right operand.
+    /// A comparison, as `(left, operator, right)`. The operator is lowercase, such as `equ` or
+    /// `==`.
     Compare(String, String, String),
 }
 
@@ -131,7 +133,7 @@ pub enum Test {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ForKind {
-    /// With no switch, iterates over words, expanding wildcards to file names.
+    /// A plain `for` iterates over words, expanding wildcards to file names.
     Words,
     /// `/l` iterates over a range of numbers.
     Numbers,
@@ -140,8 +142,8 @@ pub enum ForKind {
     /// `/d` iterates over words, expanding wildcards to directory names.
     #[serde(rename = "folders")]
     Directories,
-    /// `/r` iterates over the words once per directory in a tree. Contains the tree's root, which
-    /// is empty for the working directory.
+    /// `/r` repeats the loop in every directory of a tree. Contains the root directory, or an empty
+    /// string for the working directory.
     #[serde(rename = "below")]
     Recursive(String),
 }

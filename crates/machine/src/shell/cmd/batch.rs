@@ -41,7 +41,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Schedules `lines` to run from index `next`, or aborts if calls are nested too deeply.
+    /// Schedules a batch file's `lines` to run, starting at index `next`. Aborts if calls are
+    /// nested too deeply.
     fn push_batch(&mut self, name: &str, lines: Rc<[String]>, next: usize, arguments: Vec<String>) {
         if self.shell.cmd.batch_depth() >= CALL_DEPTH_MAX {
             self.abort();
@@ -74,8 +75,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Schedules the next command in a batch file, which can span several lines. Ends the file if
-    /// there are no more commands or the next one has a syntax error.
+    /// Schedules a batch file's next command, which may span several lines. Ends the file if there
+    /// are no more commands or the next one has a syntax error.
     pub fn continue_batch(&mut self, mut batch: Batch) {
         let mut text = String::new();
         while let Some(line) = batch.lines.get(batch.next) {
@@ -161,7 +162,7 @@ impl Interpreter<'_, '_> {
     }
 }
 
-/// Returns `true` if `line` is a label. That includes `::` comments.
+/// Returns `true` if `line` is a label or a `::` comment.
 pub fn is_label(line: &str) -> bool {
     label_name(line).is_some()
 }

@@ -1,8 +1,8 @@
 //! The cmd built-ins that change the shell's state or parse their own command line
 //! (`docs/reference/host.md` §14.4).
 //!
-//! Other built-ins of the real shell, such as `dir`, are implemented as ordinary programs. In this
-//! module, `tail` is the text that follows the command's name.
+//! cmd's other built-ins, such as `dir`, are implemented as ordinary programs. In this module,
+//! `tail` is the text that follows the command's name.
 
 use super::{
     Interpreter, expansion,
@@ -24,7 +24,7 @@ use crate::{
 /// The `%ERRORLEVEL%` after `set /a` divides by zero.
 const DIVIDE_BY_ZERO_STATUS: i32 = 1_073_750_993;
 
-/// The `%ERRORLEVEL%` after any other error in `set /a`.
+/// The `%ERRORLEVEL%` after any `set /a` error other than division by zero.
 const MISSING_OPERAND_STATUS: i32 = 1_073_750_988;
 
 impl Interpreter<'_, '_> {
@@ -44,7 +44,7 @@ impl Interpreter<'_, '_> {
         };
         let tail = line.tail.trim_matches([' ', '\t']);
 
-        // Assume success. A command that fails sets `has_failed` again.
+        // Assume success. If the command fails, it sets `has_failed` itself.
         self.shell.cmd.has_failed = false;
         match name.as_str() {
             "" if !line.quoted => {}
@@ -191,7 +191,7 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Runs `set /a`, which prints its result only outside a batch file.
+    /// Runs `set /a`. The result is printed at the prompt, but not in a batch file.
     fn evaluate_arithmetic(&mut self, tail: &str) {
         let expression = tail.replace('"', "");
         match arithmetic::evaluate(&expression, &mut Expander::new(self.shell, self.context)) {
@@ -241,8 +241,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Runs `call`, which runs a command, batch file, or label and then returns to the caller. The
-    /// line's `%` variables were expanded before parsing, and `call` expands the result again.
+    /// Implements `call`, which runs a command, batch file, or label and then returns to the
+    /// caller. `call` expands `%` variables a second time, on top of the expansion before parsing.
     fn run_call(&mut self, tail: &str) {
         let batch = self.shell.cmd.current_batch().cloned();
         let parameters = batch
@@ -268,7 +268,7 @@ impl Interpreter<'_, '_> {
         self.in_call = false;
     }
 
-    /// Exits the shell. With `/b`, exits only the current batch file if there is one.
+    /// Exits the shell. In a batch file, `exit /b` exits only that file.
     fn run_exit(&mut self, tail: &str) {
         let after_switch = strip_prefix_ignoring_case(tail, "/b");
         let status = after_switch.unwrap_or(tail).trim().parse().ok();

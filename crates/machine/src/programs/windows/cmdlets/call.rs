@@ -1,5 +1,5 @@
-//! [`Call`], a PowerShell command as the user typed it. A call binds its arguments to a cmdlet's
-//! parameters, and prints errors that point to its position in the line.
+//! [`Call`], a PowerShell command as the user typed it. Handles binding its arguments to a cmdlet's
+//! parameters and printing errors that show where in the line they occurred.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{kernel::context::ProgramContext, support::wildcards::matches};
 
-/// The width of the PowerShell window, at which error messages wrap.
+/// The width of the PowerShell window, in characters. Error messages wrap to fit it.
 const COLUMNS: usize = 120;
 
 /// The maximum length of [`ErrorRecord::target`] in an error message, in characters. A longer
@@ -53,9 +53,9 @@ pub struct Call {
     pub name: String,
     /// The entire command line, which error messages quote.
     line: String,
-    /// The part of `line` that contains just this command.
+    /// This command's own text within the full command line.
     text: String,
-    /// Each argument and whether it was quoted. A quoted argument is never a parameter name.
+    /// The arguments, as `(text, is_quoted)` pairs. A quoted argument is never a parameter name.
     #[serde(rename = "words")]
     arguments: Vec<(String, bool)>,
 }
@@ -227,7 +227,7 @@ fn abbreviate(target: &str) -> String {
     start.iter().chain(&['.'; 3]).chain(end).collect()
 }
 
-/// Wraps text at spaces so that each line fits in `COLUMNS`. A longer word isn't split.
+/// Wraps `text` at spaces to fit in `COLUMNS`. A word that's too long for one line isn't split.
 pub fn wrap(text: &str) -> String {
     let mut lines = Vec::new();
     let mut line = String::new();

@@ -190,7 +190,7 @@ fn number(params: &Parameters, name: &str) -> Option<usize> {
     params.get(name)?.parse().ok()
 }
 
-/// Keeps only the `first` or `last` lines. If both are given, `first` wins.
+/// Returns the first `first` lines or the last `last` lines. If both are given, `first` wins.
 fn head_or_tail(lines: &[String], first: Option<usize>, last: Option<usize>) -> &[String] {
     let count = lines.len();
     match (first, last) {

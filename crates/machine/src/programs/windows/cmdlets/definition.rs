@@ -1,4 +1,4 @@
-//! How a cmdlet is defined, and the parameters that its implementation receives.
+//! Types that describe a cmdlet and the parameters passed to it.
 
 use super::error::{CmdletError, ErrorRecord};
 use crate::kernel::context::ProgramContext;
@@ -6,11 +6,11 @@ use crate::kernel::context::ProgramContext;
 /// A cmdlet's names, parameters, and implementation.
 pub struct Definition {
     pub name: &'static str,
-    /// Other names for the cmdlet, in lowercase. They're compared with the lowercased command name.
+    /// The cmdlet's aliases. They must be lowercase, since lookup lowercases the command name.
     pub aliases: &'static [&'static str],
     /// The names of the parameters that take a value.
     pub parameters: &'static [&'static str],
-    /// The number of entries at the start of `parameters` that can also be passed by position.
+    /// How many of the leading entries in `parameters` can also be passed by position.
     pub positional_count: usize,
     /// The names of the parameters that don't take a value.
     pub switches: &'static [&'static str],
@@ -27,7 +27,7 @@ pub struct Parameters {
     pub cmdlet: &'static str,
     pub values: Vec<(&'static str, String)>,
     pub switches: Vec<&'static str>,
-    /// The unnamed arguments of a cmdlet that has no positional parameters.
+    /// Arguments that weren't bound to a parameter. Empty if the cmdlet has positional parameters.
     pub unbound: Vec<String>,
     /// The piped-in text, or `None` if nothing is piped in or the cmdlet doesn't accept input.
     pub input: Option<String>,
@@ -70,8 +70,8 @@ impl Parameters {
         })
     }
 
-    /// Returns the comma-separated paths in a mandatory parameter, with wildcards expanded. Fails
-    /// if a path without wildcards doesn't exist.
+    /// Splits a mandatory parameter's value at commas and expands any wildcards in the resulting
+    /// paths. Fails if a path without wildcards doesn't exist.
     pub fn paths(
         &self,
         parameter: &str,

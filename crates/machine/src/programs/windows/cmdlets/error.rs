@@ -6,8 +6,8 @@ use crate::files::FileError;
 pub enum CmdletError {
     /// An error that the real cmdlet would also report.
     Failed(ErrorRecord),
-    /// The command uses a feature that isn't simulated. The string describes the feature for the
-    /// notice, such as "object properties".
+    /// The command uses a feature that isn't simulated. Contains the feature's name as shown to the
+    /// user, such as "object properties".
     Unsupported(String),
 }
 
@@ -17,12 +17,12 @@ impl From<ErrorRecord> for CmdletError {
     }
 }
 
-/// A PowerShell error, with the details that PowerShell prints below the message.
+/// A PowerShell error message and the details printed below it.
 pub struct ErrorRecord {
     pub message: String,
     /// The first item on the `CategoryInfo` line, such as `ObjectNotFound`.
     pub category: &'static str,
-    /// The path or name that the error is about, or empty if there isn't one.
+    /// The path or name that caused the error, or empty if there isn't one.
     pub target: String,
     /// The name of the .NET exception type, such as `IOException`.
     pub exception: &'static str,

@@ -143,7 +143,7 @@ pub(super) const TABLE: &[Definition] = &[
     },
 ];
 
-/// Formats entries as a PowerShell table, under a heading with the path of `directory`.
+/// Formats `entries` as a PowerShell table, with the path of `directory` as its heading.
 fn format_listing(directory: &Path, entries: &[&Entry], context: &ProgramContext) -> String {
     let display_path = context.files().style().display(directory);
     let rows: String = entries.iter().map(|entry| format_row(entry)).collect();
@@ -256,8 +256,8 @@ fn get_child_item(params: &Parameters, context: &mut ProgramContext) -> Result<(
     Ok(())
 }
 
-/// Collects the entries that `Get-ChildItem` lists, grouped by parent directory. A target that is a
-/// directory is replaced by its contents.
+/// Collects the entries for `Get-ChildItem`, grouped by parent directory. If a target is a
+/// directory, collects its contents instead.
 fn entries_by_directory<'a>(
     targets: &[String],
     recurse: bool,
@@ -292,7 +292,8 @@ fn entries_by_directory<'a>(
     groups
 }
 
-/// Returns the new path for `from`: inside `to` if `to` is a directory, and otherwise `to` itself.
+/// Returns the path to copy or move `from` to. If `to` is a directory, the path is inside it.
+/// Otherwise, it's `to` itself.
 fn destination_path(from: &Path, to: &Path, context: &ProgramContext) -> Path {
     match context.files().check_can_enter(to, &context.user) {
         Ok(()) => to.join(from.name().unwrap_or_default()),

@@ -30,12 +30,12 @@ use crate::kernel::{
     streams::Source,
 };
 
-/// The maximum amount of pipeline input that a cmdlet buffers. Any more is an error.
+/// The limit on a cmdlet's buffered pipeline input. Exceeding it causes an out-of-memory error.
 const MAX_INPUT_BYTES: usize = 16 << 20;
 
 const TABLES: [&[Definition]; 4] = [content::TABLE, files::TABLE, packages::TABLE, system::TABLE];
 
-/// A running cmdlet, with the pipeline input that it has received so far.
+/// A running cmdlet and the pipeline input it has received so far.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cmdlet {
     call: Call,

@@ -83,7 +83,7 @@ fn get_date(params: &Parameters, context: &mut ProgramContext) -> Result<(), Cmd
     for (dotnet, strftime) in DATE_SPECIFIERS {
         text = text.replace(dotnet, &now.format(strftime));
     }
-    // Any remaining letter could be a specifier that isn't simulated.
+    // Reject any leftover letters, since they could be specifiers that aren't simulated.
     if text.contains(char::is_alphabetic) {
         return Err(CmdletError::Unsupported(format!(
             "Get-Date -Format {format}"
@@ -171,8 +171,8 @@ fn get_service(params: &Parameters, context: &mut ProgramContext) -> Result<(), 
     Ok(())
 }
 
-/// Puts each selected service through `states` in order, where `true` means running and `false`
-/// means stopped. For example, `[false, true]` restarts it.
+/// Starts or stops each selected service, applying `states` in order. `true` starts the service and
+/// `false` stops it, so `[false, true]` is a restart.
 fn set_running(
     params: &Parameters,
     states: &[bool],

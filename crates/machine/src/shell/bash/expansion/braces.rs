@@ -10,7 +10,7 @@ use super::{EXPANSION_BYTES_MAX, Halt};
 /// The maximum number of words that brace expansion can produce from one word.
 const WORDS_MAX: usize = EXPANSION_BYTES_MAX / 8;
 
-/// Expands the braces in `word`. The resulting words still need every other kind of expansion.
+/// Expands the braces in `word`. The caller must apply all other expansions to the results.
 pub fn expand(word: &str) -> Result<Vec<String>, Halt> {
     if !word.contains('{') {
         return Ok(vec![word.to_owned()]);
@@ -22,8 +22,8 @@ pub fn expand(word: &str) -> Result<Vec<String>, Halt> {
     }
 }
 
-/// Returns every combination of the parts' alternatives. For example, `{a,b}{1,2}` gives `a1`,
-/// `a2`, `b1`, and `b2`.
+/// Expands each brace expression in `parts` and returns every combination. For example,
+/// `{a,b}{1,2}` gives `a1`, `a2`, `b1`, and `b2`.
 fn combinations(parts: &[BraceExpressionOrText]) -> Result<Vec<String>, Halt> {
     let mut words = vec![String::new()];
     for part in parts {

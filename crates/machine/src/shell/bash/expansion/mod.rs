@@ -35,11 +35,12 @@ pub enum Halt {
     /// The step needs the output of this command substitution. The interpreter runs the command and
     /// then restarts the step.
     NeedsOutput(String),
-    /// An error message. The shell prints it and skips the rest of the top-level command.
+    /// A recoverable error. The shell prints this message and skips the rest of the top-level
+    /// command.
     Error(String),
-    /// An error message. The shell prints it and abandons the whole script.
+    /// A fatal error. The shell prints this message and aborts the whole script.
     Fatal(String),
-    /// The step uses a feature that isn't simulated. Contains a description for the notice.
+    /// The step uses a feature that isn't simulated. Contains the feature's user-facing name.
     Unsupported(String),
 }
 
@@ -68,7 +69,7 @@ enum Segment {
         /// Whether the text is subject to field splitting.
         splits: bool,
     },
-    /// The boundary between two of the arguments in `$@`.
+    /// The boundary between two arguments in the expansion of `$@`.
     FieldBreak,
 }
 
@@ -123,8 +124,8 @@ impl Field {
 
 /// Expands the words of one script step.
 ///
-/// A step restarts after each of its command substitutions runs, and the nth substitution uses the
-/// nth stored output. Callers must therefore expand the words in the same order every time.
+/// The step restarts after each command substitution runs, and stored outputs are matched to
+/// substitutions by position. Callers must therefore expand the words in the same order every time.
 pub struct Expander<'a, 'b> {
     pub shell: &'a mut Shell,
     pub context: &'a mut ProgramContext<'b>,
@@ -172,8 +173,8 @@ impl<'a, 'b> Expander<'a, 'b> {
         Ok(fields)
     }
 
-    /// Expands a word without brace expansion, field splitting, or globbing, as for the value in an
-    /// assignment or the target of a redirection.
+    /// Expands a word without brace expansion, field splitting, or globbing. Used for assignment
+    /// values and redirection targets, for example.
     pub fn expand_string(&mut self, word: &str) -> Result<String, Halt> {
         let text = join(self.segments(word)?).text;
         if text.len() > EXPANSION_BYTES_MAX {
@@ -294,8 +295,8 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     /// Returns the value of `$?` and reports a [`ToolEvent::StatusRead`] event.
     ///
-    /// A step restarts after each command substitution, which changes the shell's status. A `$?` to
-    /// the left of a substitution, as in `echo $? $(false)`, gets the status from before it ran.
+    /// Running a command substitution changes the shell's status and restarts the step. A `$?` that
+    /// precedes one, as in `echo $? $(false)`, therefore uses the status saved before it ran.
     fn read_last_status(&mut self) -> i32 {
         let bash = &self.shell.bash;
         let next = self.substitutions_used;
@@ -397,7 +398,7 @@ fn split_fields(segments: Vec<Segment>, separators: &str) -> Vec<Field> {
                     } else if character.is_whitespace() {
                         fields.extend(current.take());
                     } else {
-                        // Unlike whitespace, other separators can produce an empty field.
+                        // A non-whitespace separator can produce an empty field.
                         fields.push(current.take().unwrap_or_default());
                     }
                 }

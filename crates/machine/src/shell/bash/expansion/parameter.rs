@@ -107,8 +107,8 @@ impl Expander<'_, '_> {
         Ok(())
     }
 
-    /// Expands the forms that compute a new string from a value, such as `${#name}` and
-    /// `${name%pattern}`.
+    /// Expands an operator that derives a new string from a parameter's value, such as `${#name}`
+    /// or `${name%pattern}`.
     fn expand_string_operator(&mut self, expression: ParameterExpr) -> Result<String, Halt> {
         Ok(match expression {
             ParameterExpr::ParameterLength {
@@ -292,8 +292,8 @@ fn display_name(parameter: &Parameter) -> String {
     }
 }
 
-/// Implements `${name:offset:length}`. Both numbers are in characters, and a negative one counts
-/// back from the end of `text`.
+/// Implements `${name:offset:length}`. `offset` and `length` are in characters, and negative values
+/// count back from the end of `text`.
 fn substring(text: &str, offset: i64, length: Option<i64>) -> String {
     let characters: Vec<char> = text.chars().collect();
     let count = i64::try_from(characters.len()).unwrap_or(i64::MAX);
