@@ -37,7 +37,7 @@ pub(super) fn complete(
     completions
 }
 
-/// Returns `true` if the word that follows `text` is a command name.
+/// Returns `true` if the next word after `text` would be a command name.
 fn expects_command(text: &str) -> bool {
     let text = text.trim_end();
     text.is_empty() || text.ends_with(['|', '&', ';', '(']) || text.ends_with("sudo")

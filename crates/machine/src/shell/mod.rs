@@ -53,7 +53,7 @@ pub struct Shell {
     last_directory: Option<Path>,
     /// Exit status of the last command.
     status: i32,
-    /// The user that the shell's child process runs as. Only older saves have this field, because
+    /// The user account for the shell's child process. Only older saves have this field, because
     /// the user is now saved with the child process.
     #[serde(default, skip_serializing)]
     program_user: Option<String>,
@@ -61,7 +61,7 @@ pub struct Shell {
     /// next prompt (`docs/reference/host.md` §16).
     #[serde(rename = "owes_line")]
     newline_pending: bool,
-    /// The simulator's own data about this shell's environment variables, which it updates in
+    /// State that the simulator derives from this shell's environment variables in
     /// [`World::variable_set`]. Child processes inherit it.
     #[serde(
         rename = "environment",
@@ -197,7 +197,7 @@ impl Shell {
             .flat_map(|command| command.lines())
     }
 
-    /// Returns the working directory.
+    /// Returns the shell's working directory, which is the base for relative paths.
     pub fn directory(&self) -> &Path {
         &self.directory
     }
@@ -225,8 +225,8 @@ impl Shell {
         self.bash.variables.remove(name).is_some()
     }
 
-    /// Takes the user that the shell's child process runs as, so that it can be moved to the child.
-    /// Returns `None` unless the shell came from an older save, which stored that user here.
+    /// Takes the child process's user, which older saves stored on the shell, so that the caller
+    /// can move it to the child. Returns `None` unless the shell came from such a save.
     pub fn take_program_user(&mut self) -> Option<String> {
         self.program_user.take()
     }
@@ -255,8 +255,8 @@ impl Shell {
         world.variable_set(name, value, &mut self.derived);
     }
 
-    /// Prints the pending blank line, if any, that cmd puts before its prompt. The line is skipped
-    /// if the screen was just cleared.
+    /// Prints the blank line before cmd's next prompt, if one is pending. The line is skipped if
+    /// the screen was just cleared.
     pub fn print_pending_newline(&mut self, console: &mut Console) {
         if !self.cmd.is_idle() {
             return;

@@ -117,7 +117,7 @@ fn char_boundaries(text: &str) -> impl DoubleEndedIterator<Item = usize> {
         .chain([text.len()])
 }
 
-/// Returns the paths in the directory `parent` that match one slash-separated part of a pattern.
+/// Returns the paths in `parent` whose names match `component`, a single path segment of a glob.
 fn glob_component(parent: &str, component: &str, context: &ProgramContext) -> Vec<String> {
     let files = context.files();
     let join = |name: &str| match parent {

@@ -8,7 +8,8 @@ pub const STDIN: u8 = 0;
 pub const STDOUT: u8 = 1;
 pub const STDERR: u8 = 2;
 
-/// A redirection. Streams are identified by file descriptor, and words haven't been expanded yet.
+/// A parsed I/O redirection. Streams are identified by file descriptor, and any variables in file
+/// names or text haven't been expanded yet.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Redirection {

@@ -7,19 +7,19 @@ const WIDTH_MAX: usize = 4096;
 
 const DEFAULT_PRECISION: usize = 6;
 
-/// The description of the unsupported feature to report if [`Conversion::is_too_wide`] is `true`.
+/// The unsupported feature to report when [`Conversion::is_too_wide`] returns `true`.
 pub const TOO_WIDE: &str = "formats with a width or precision over 4096";
 
 /// A parsed conversion specification: `%[flags][width][.precision]specifier`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Conversion {
-    /// Any of `-`, `+`, space, `0`, `#`, and `'`.
+    /// The conversion's flag characters, which can be any of `-`, `+`, space, `0`, `#`, and `'`.
     flags: String,
     /// The minimum field width, in characters.
     pub width: usize,
     /// The number after the `.`, or `None` if it's omitted or negative.
     pub precision: Option<usize>,
-    /// The conversion character, such as `s` or `d`. It's `\0` if the format ends before one.
+    /// The conversion character, such as `s` or `d`, or `\0` if the format string ends early.
     pub specifier: char,
 }
 
@@ -45,7 +45,7 @@ impl Conversion {
             }
         }
 
-        // Length modifiers are accepted but have no effect.
+        // Length modifiers, such as the `l` in `%ld`, are accepted but have no effect.
         let mut chars = rest
             .trim_start_matches(['h', 'l', 'j', 'z', 't', 'L'])
             .chars();
@@ -73,7 +73,7 @@ impl Conversion {
         self.pad("", &text[..end], false)
     }
 
-    /// Formats an integer as `%d`, `%i`, `%u`, `%x`, `%X`, or `%o` does.
+    /// Formats an integer for a `%d`, `%i`, `%u`, `%x`, `%X`, or `%o` conversion.
     pub fn format_integer(&self, number: i64) -> String {
         // Unsigned conversions show a negative number in two's complement.
         let bits = number as u64;

@@ -2,7 +2,7 @@
 
 use super::decimal::{self, Decimal};
 
-/// The longest supported wait, which is one year.
+/// The longest supported duration (one year), in microseconds.
 const MICROS_MAX: u64 = 365 * 86400 * 1_000_000;
 
 /// Parses a duration such as `1.5m` into seconds. A number without a suffix is in seconds.
@@ -18,7 +18,7 @@ pub fn parse_seconds(text: &str) -> Option<Decimal> {
     decimal::parse(number).map(|number| number.saturating_mul(unit))
 }
 
-/// Parses a duration such as `1.5m` into microseconds, up to a maximum of one year.
+/// Parses a duration such as `1.5m` into microseconds, capped at one year.
 pub fn parse_micros(text: &str) -> Option<u64> {
     parse_seconds(text).map(seconds_to_micros)
 }

@@ -20,8 +20,8 @@ pub trait FileOperation {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
 
-    /// The reason code that's reported when the operation fails on a file, so that lessons can
-    /// match the failure.
+    /// The reason code to report when the operation fails on a file. Lessons use it to detect the
+    /// failure.
     const REJECTION_REASON: &'static str = "not-done";
 
     /// Parses the arguments and returns the files to process, in order.

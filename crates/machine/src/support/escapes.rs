@@ -1,6 +1,6 @@
 //! Backslash escapes, as used by `echo -e`, `printf`, and `$'…'`.
 
-/// A set of escape rules. The sets differ in how they treat `\101`, `\c`, and `\"`.
+/// A variant of backslash escape syntax. Dialects differ in how they treat `\101`, `\c`, and `\"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EscapeDialect {
     /// The rules for `echo -e`, where an octal escape must start with `\0`.

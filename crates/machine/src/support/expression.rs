@@ -12,7 +12,7 @@ const SIZE_MAX: usize = 100_000;
 /// The largest repetition count allowed in `{…}`.
 const REPEAT_MAX: u32 = 32767;
 
-/// The syntax that a pattern is written in.
+/// The regular expression syntax to use when interpreting a pattern.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Syntax {
     /// POSIX basic syntax (BRE), such as `\(a\|b\)\+`.
@@ -23,10 +23,10 @@ pub enum Syntax {
     Fixed,
 }
 
-/// The reason that a pattern can't be translated or compiled.
+/// An error from translating or compiling a pattern.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PatternError {
-    /// The pattern is malformed or too large. The message matches GNU's.
+    /// The pattern is malformed or too large. Contains the error message that GNU tools print.
     Invalid(&'static str),
     /// The pattern uses a backreference, which `regex-lite` doesn't support.
     Unsupported,
@@ -84,7 +84,8 @@ pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> 
 struct Translator<'a> {
     rest: Peekable<Chars<'a>>,
     extended: bool,
-    /// The translated alternatives of each open group, starting with the top level of the pattern.
+    /// A stack of open groups, each with its translated alternatives. The first entry is the
+    /// pattern's top level.
     groups: Vec<Vec<String>>,
 }
 
@@ -116,7 +117,7 @@ impl Translator<'_> {
         };
 
         match character {
-            // Basic syntax writes these operators with a backslash, and extended syntax without.
+            // These operators need a backslash in basic syntax and are bare in extended syntax.
             '(' | ')' | '{' | '|' | '+' | '?' if is_escaped != self.extended => {
                 self.operator(character)
             }

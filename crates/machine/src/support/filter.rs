@@ -26,7 +26,7 @@ pub enum Wants {
     MoreInput,
     /// Skip the rest of the current input and go to the next one.
     NextInput,
-    /// Stop reading and finish.
+    /// Skip all remaining input and finish the program.
     Nothing,
 }
 
@@ -90,9 +90,9 @@ pub trait Filter {
     /// Whether input is delivered in whole lines. If not, bytes are delivered as they arrive.
     const BY_LINES: bool = true;
 
-    /// Whether a directory operand gets calls to [`Filter::start_input`] and [`Filter::end_input`]
-    /// around its error message. This imitates programs that open a directory successfully and
-    /// fail only when they read it.
+    /// Whether to call [`Filter::start_input`] before reporting that an operand is a directory, and
+    /// [`Filter::end_input`] afterward. This imitates programs that open a directory successfully
+    /// and fail only when they read it.
     const OPENS_DIRECTORIES: bool = false;
 
     /// Parses the arguments and returns the files to read, in order. Both `-` and an empty list
@@ -115,13 +115,13 @@ pub trait Filter {
     /// Called at the start of each input. `file` is `None` for standard input.
     fn start_input(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {}
 
-    /// Called for each operand in order, so that the program can handle one that isn't a file name,
-    /// such as awk's `name=value`. Returns `false` if the operand should be read as a file.
+    /// Lets the program handle an operand that isn't a file name, such as awk's `name=value`.
+    /// Operands are passed in order. Returns `false` if `operand` should be read as a file.
     fn handle_operand(&mut self, _operand: &str) -> bool {
         false
     }
 
-    /// Processes more of the current input. If [`Filter::BY_LINES`] is set, `bytes` consists of
+    /// Processes the next chunk of input. If [`Filter::BY_LINES`] is set, `bytes` consists of
     /// whole lines, although an input's last line may not have a newline.
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants;
 
@@ -145,7 +145,7 @@ pub trait Filter {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct FilterProgram<F> {
     pub filter: F,
-    /// The operands that come after the current input.
+    /// The operands that remain to be processed after the current input.
     files: VecDeque<String>,
     /// An incomplete line from standard input, buffered until the rest of it arrives.
     #[serde(rename = "rest")]
@@ -226,8 +226,8 @@ impl<F: Filter> FilterProgram<F> {
         self.filter.process(bytes, context)
     }
 
-    /// Processes the remaining operands, pausing at any that has to be read as a stream, such as
-    /// standard input. Finishes the program after the last operand.
+    /// Processes the remaining operands, then finishes the program. Pauses at any operand that has
+    /// to be read as a stream, such as standard input.
     fn read_files(&mut self, context: &mut ProgramContext) -> Outcome {
         while let Some(file) = self.files.pop_front() {
             if file == "-" {

@@ -91,7 +91,7 @@ impl HeadTailRange {
         self.has_printed_header = true;
     }
 
-    /// Returns the offset at which the last `self.count` lines or bytes start.
+    /// Returns the byte offset where the last `self.count` lines or bytes begin.
     pub fn tail_start(&self, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().saturating_sub(self.count);
@@ -140,7 +140,7 @@ fn parse_count(text: &str) -> Option<usize> {
         return None;
     }
 
-    // Saturating is safe because all counts larger than the input have the same effect.
+    // Saturating is safe because any count that exceeds the input's length gives the same result.
     let count = digits.parse().unwrap_or(usize::MAX);
     Some(count.saturating_mul(multiplier))
 }

@@ -1,4 +1,4 @@
-//! Helpers that several programs and shells share.
+//! Helpers shared by the shells and programs.
 //!
 //! Two modules provide the event loop for a whole class of programs: [`filter`] for those that read
 //! files or standard input, and [`each_file`] for those that act on each file operand. [`options`]

@@ -7,7 +7,7 @@ use std::slice::Iter;
 
 use crate::kernel::context::ProgramContext;
 
-/// The definition of an option that a program supports.
+/// A command-line option's short name, long name, and whether it takes a value.
 #[derive(Clone, Copy)]
 pub struct Opt {
     /// The short option, which also identifies the option in [`Options`].
@@ -42,7 +42,7 @@ pub enum Arity {
     Flag,
     /// The option requires a value, either attached (`-n3`) or as the next argument (`-n 3`).
     RequiredValue,
-    /// If there's a value, it must be attached, as in `-i.old` or `--color=auto`.
+    /// The value is optional and must be attached, as in `-i.old` or `--color=auto`.
     OptionalValue,
 }
 
@@ -159,7 +159,7 @@ fn parse_arguments(
 enum OptionError {
     /// The real program has this option, but it isn't simulated.
     Unsupported(String),
-    /// The option is invalid. The message matches GNU's.
+    /// The option is invalid. Contains the error message that GNU tools print.
     Usage(String),
 }
 
@@ -180,7 +180,7 @@ impl OptionError {
 }
 
 impl Options {
-    /// Parses a group of short options such as `-ln3`, without its dash.
+    /// Parses a group of short options such as `-ln3`. `group` excludes the leading dash.
     fn parse_short(
         &mut self,
         group: &str,
@@ -221,7 +221,7 @@ impl Options {
         Ok(())
     }
 
-    /// Parses a long option such as `--lines=3`, without its dashes.
+    /// Parses a long option such as `--lines=3`. `argument` excludes the leading dashes.
     fn parse_long(
         &mut self,
         argument: &str,

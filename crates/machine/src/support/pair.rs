@@ -1,4 +1,4 @@
-//! The two inputs that `cmp` and `diff` compare.
+//! Input handling for `cmp` and `diff`, which each compare two files.
 
 use dojo_base::event::ToolEvent;
 use serde::{Deserialize, Serialize};
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::filter::{BufferedInput, Wants};
 use crate::kernel::context::ProgramContext;
 
-/// Buffers the two inputs of a comparison, along with their names as they were typed.
+/// Buffers the two inputs being compared, along with their names as the user typed them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct InputPair {
     inputs: Vec<(String, BufferedInput)>,

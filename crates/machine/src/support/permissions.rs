@@ -19,7 +19,8 @@ pub fn format_mode(mode: u16) -> String {
         symbols.push(if is_set { symbol } else { '-' });
     }
 
-    // `ls` shows setuid, setgid, and sticky in the execute columns, in uppercase if execute is off.
+    // `ls` shows the setuid, setgid, and sticky bits in the execute columns. The letter is
+    // uppercase if the execute bit is clear.
     for (bit, index, symbol) in [(SETUID, 2, 's'), (SETGID, 5, 's'), (STICKY, 8, 't')] {
         if mode & bit != 0 {
             symbols[index] = if symbols[index] == 'x' {

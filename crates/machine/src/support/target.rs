@@ -1,4 +1,4 @@
-//! The destination handling that `cp` and `mv` share.
+//! Destination handling for `cp` and `mv`.
 
 use serde::{Deserialize, Serialize};
 

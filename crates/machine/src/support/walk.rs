@@ -2,7 +2,7 @@
 
 use crate::{files::FileError, kernel::context::ProgramContext};
 
-/// A file or directory that a traversal visited.
+/// A file or directory found while walking a directory tree.
 pub struct WalkEntry {
     /// The entry's path, which begins with the starting path as it was typed.
     pub path: String,
@@ -21,8 +21,8 @@ pub fn walk_tree(start: &str, max_depth: usize, context: &ProgramContext) -> Vec
     let mut visited = Vec::new();
     let mut stack = vec![(start.to_owned(), context.resolve(start), 0)];
     while let Some((display_path, path, depth)) = stack.pop() {
-        // Listing the starting path is what reveals that it's missing or unreadable, so do that
-        // even if `max_depth` is 0.
+        // Always list the starting path, even if `max_depth` is 0, to detect whether it's missing
+        // or unreadable.
         let listing = if depth == 0 || depth < max_depth {
             files.list(&path, user)
         } else {

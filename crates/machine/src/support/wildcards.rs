@@ -6,8 +6,8 @@ impl ProgramContext<'_> {
     /// Returns the paths of the files that match a Windows wildcard pattern, sorted by name.
     /// Directories never match.
     ///
-    /// Each path keeps the pattern's directory as it was typed. A pattern without wildcards is
-    /// returned unchanged if the file exists.
+    /// Each path starts with the pattern's directory, exactly as typed. A pattern without wildcards
+    /// is returned unchanged if the file exists.
     pub fn files_matching(&self, pattern: &str) -> Vec<String> {
         let (parent, name) = split_file_name(pattern);
         if !name.contains(['*', '?']) {
@@ -39,7 +39,8 @@ impl ProgramContext<'_> {
     }
 }
 
-/// Splits a path just after its last separator or drive colon.
+/// Splits `path` into its directory and file name. The directory keeps its trailing separator or
+/// drive colon.
 fn split_file_name(path: &str) -> (&str, &str) {
     let name_start = path.rfind(['\\', '/', ':']).map_or(0, |index| index + 1);
     path.split_at(name_start)

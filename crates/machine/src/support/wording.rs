@@ -1,4 +1,4 @@
-//! The standard Linux and Windows error messages and date formats that shells and programs share.
+//! Standard Linux and Windows error messages and date formats, shared by shells and programs.
 
 use dojo_base::clock::LabTime;
 
@@ -45,12 +45,12 @@ pub fn windows_error(error: FileError) -> &'static str {
     }
 }
 
-/// Formats a date as Windows directory listings do, such as `05/12/2023`.
+/// Formats a date for a Windows directory listing, such as `05/12/2023`.
 pub fn windows_listing_date(at: LabTime) -> String {
     at.format("%m/%d/%Y")
 }
 
-/// Formats a time as Windows directory listings do, such as `02:02 PM`.
+/// Formats a time for a Windows directory listing, such as `02:02 PM`.
 pub fn windows_listing_time(at: LabTime) -> String {
     at.format("%I:%M %p")
 }

@@ -8,10 +8,11 @@ use crate::{
     files::{Contents, FileError},
 };
 
-/// The prefix that marks a [`Contents::Program`] as an archive. The member's name follows it.
+/// The name prefix that marks a [`Contents::Program`] as an archive. The archived file's name
+/// follows the prefix.
 const NAME_PREFIX: &str = "archive ";
 
-/// Creates an archive that contains one file, whose text comes from
+/// Creates an archive containing a single file called `name`. The file's text comes from
 /// [`World::archived`](crate::World::archived).
 pub fn archive(name: &str) -> Contents {
     Contents::Program {

@@ -20,7 +20,7 @@ impl Flavour {
     /// Every operating system, in declaration order.
     pub const ALL: [Self; 2] = [Self::Linux, Self::Windows];
 
-    /// Returns the stable ID that's used in URLs and command-line options.
+    /// Returns the operating system's stable ID, for use in URLs and command-line options.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Linux => "linux",

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::{parser::LINE_MAX, words::split_leading_letters};
 use crate::files::PathStyle;
 
-/// The values of the active `for` variables, which have single-character names.
+/// The current value of each active `for` variable, keyed by its single-character name.
 pub type ForVariables = BTreeMap<char, String>;
 
 /// Expands `%NAME%`, `%NAME:old=new%`, and `%NAME:~start,length%`.
@@ -94,7 +94,7 @@ pub fn expand_for_variables(text: &str, variables: &ForVariables) -> String {
 }
 
 /// Expands a batch parameter such as `%1`, `%*`, or `%~dp0`, or the `%%` escape. `text` starts
-/// after the first `%`. Returns the value and the remaining text, or `None` if it's none of those.
+/// after the first `%`. Returns the value and the remaining text, or `None` if nothing matches.
 fn batch_parameter<'a>(
     text: &'a str,
     name: &str,
@@ -129,8 +129,8 @@ fn for_variable<'a>(text: &'a str, variables: &ForVariables) -> Option<(String, 
         return Some((value.clone(), chars.as_str()));
     }
 
-    // In a reference such as `%~nxi`, the last letter that's an active loop variable (`i`) is the
-    // variable, and the letters before it (`nx`) are modifiers.
+    // In a reference such as `%~nxi`, find the last letter that names an active loop variable
+    // (`i`). The letters before it (`nx`) are modifiers.
     let after_tilde = text.strip_prefix('~')?;
     let (letters, _) = split_leading_letters(after_tilde);
     let (index, value) = letters
@@ -162,8 +162,8 @@ fn resolve_reference(reference: &str, lookup: impl Fn(&str) -> Option<String>) -
     })
 }
 
-/// Replaces every occurrence of `from`, ignoring case. If `from` starts with `*`, replaces
-/// everything up to and including the first occurrence instead.
+/// Replaces every occurrence of `from` with `to`, ignoring case. If `from` is `*text`, replaces
+/// everything up to and including the first occurrence of `text` instead.
 fn replace(value: &str, from: &str, to: &str) -> String {
     let haystack = value.to_ascii_lowercase();
     let needle = from.to_ascii_lowercase();

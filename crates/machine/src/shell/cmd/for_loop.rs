@@ -118,7 +118,7 @@ impl LoopValues {
 }
 
 impl Interpreter<'_, '_> {
-    /// Starts a loop. `set` is the text between its parentheses.
+    /// Starts a `for` loop. `set` is the text inside the parentheses of `in (...)`.
     pub fn start_for_loop(&mut self, kind: ForKind, variable: char, set: &str, body: Node) {
         let set = self.expand_at_run_time(set);
         match kind {
@@ -236,7 +236,7 @@ impl Interpreter<'_, '_> {
         Ok(text)
     }
 
-    /// Starts a loop over the lines of `text`. Lines that start with `;` are comments.
+    /// Starts a `for /f` loop over the lines of `text`, skipping lines that start with `;`.
     pub fn loop_over_lines(
         &mut self,
         text: &str,

@@ -95,7 +95,7 @@ pub(super) fn set_variable(shell: &mut Shell, name: &str, value: &str, context: 
 struct Interpreter<'a, 'b> {
     shell: &'a mut Shell,
     context: &'a mut ProgramContext<'b>,
-    /// The status to exit with, once `exit` has run.
+    /// The shell's exit status, or `None` until `exit` runs.
     exit_status: Option<i32>,
     /// Whether the current command was started by `call`.
     in_call: bool,
@@ -215,7 +215,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
     }
 
-    /// Prepares a copy of this shell that runs `node` as a child process.
+    /// Creates a pipeline stage that runs `node` in a copy of this shell.
     fn subshell(&self, node: Node, streams: Streams) -> PipelineStage {
         let mut shell = self.shell.clone();
         shell.cmd.mode = Mode::OneShot;
@@ -346,7 +346,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         result != condition.is_negated
     }
 
-    /// Returns `true` if a file or directory matches `pattern`, whose last component can have
+    /// Returns `true` if a file or directory matches `pattern`. The last path component can contain
     /// wildcards.
     fn exists(&self, pattern: &str) -> bool {
         self.can_enter(&self.context.resolve(pattern))

@@ -9,7 +9,7 @@ use crate::shell::redirection::{Redirection, STDOUT};
 /// The maximum nesting depth of groups, `if` commands, and `for` loops.
 const DEPTH_MAX: usize = 10;
 
-/// cmd's limit on the length of a line, in bytes.
+/// The maximum length of a cmd command line, in bytes.
 pub const LINE_MAX: usize = 8191;
 
 const COMPARISON_OPERATORS: [&str; 7] = ["==", "equ", "neq", "lss", "leq", "gtr", "geq"];
@@ -27,7 +27,7 @@ pub enum ParseError {
     Syntax,
     /// A line is longer than [`LINE_MAX`].
     TooLong,
-    /// The command uses a feature that isn't simulated. Contains a description for the notice.
+    /// The command uses a feature that isn't simulated. The string describes it to the user.
     Unsupported(&'static str),
 }
 
@@ -315,7 +315,7 @@ impl Parser {
         self.word_until(|_| false)
     }
 
-    /// Parses a word, stopping early at any unquoted position where `is_stop` returns `true`.
+    /// Parses a word, stopping early if `is_stop` returns `true` outside quotes.
     fn word_until(&mut self, is_stop: impl Fn(&Self) -> bool) -> Result<String, ParseError> {
         self.skip_spaces();
         let mut word = String::new();

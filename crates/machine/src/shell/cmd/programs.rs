@@ -23,7 +23,7 @@ use crate::{
 /// The file extensions to try, in order, when resolving a command name to a file.
 const EXTENSIONS: [&str; 5] = ["", ".com", ".exe", ".bat", ".cmd"];
 
-/// The `%ERRORLEVEL%` after a command that isn't recognized.
+/// The value of `%ERRORLEVEL%` after an unrecognized command.
 const NOT_RECOGNIZED_STATUS: i32 = 9009;
 
 /// The switches that `cmd` accepts before `/c` or `/k`. Only `/q` and `/v:on` have an effect.
@@ -79,7 +79,7 @@ impl Interpreter<'_, '_> {
         self.launch(Program::new(program), arguments);
     }
 
-    /// Looks up an emulated program by name. If the name was `quoted`, cmd's built-ins don't match.
+    /// Looks up an emulated program by name, skipping cmd's built-ins if `quoted` is `true`.
     pub fn find_installed(&self, name: &str, quoted: bool) -> Option<&'static InstalledProgram> {
         let context = &self.context;
         installed::find(
@@ -192,7 +192,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Prints cmd's error for an unknown command. Shows a notice instead if the command is real but
-    /// isn't simulated, or if it's only available on the laptop.
+    /// isn't simulated, or if it's only available on the user's simulated laptop.
     fn report_unknown_command(&mut self, line: &CommandLine) {
         let command = &line.command;
         let name = command.to_ascii_lowercase();

@@ -31,7 +31,7 @@ pub struct Cmd {
     pub variables: BTreeMap<String, String>,
     #[serde(rename = "letters")]
     pub for_variables: ForVariables,
-    /// Lines that don't form a complete command yet.
+    /// The lines entered so far for an incomplete multiline command.
     #[serde(rename = "unfinished")]
     pub pending_input: Option<String>,
     /// The stack of remaining work, with the next task last.
@@ -41,10 +41,10 @@ pub struct Cmd {
     /// The directory stack for `pushd` and `popd`.
     #[serde(rename = "folders")]
     pub directories: Vec<Path>,
-    /// Whether `echo off` is in effect, which hides the prompt and the commands in batch files.
+    /// Whether `echo off` is in effect, which hides the prompt and stops echoing batch commands.
     #[serde(rename = "is_quiet")]
     pub echo_off: bool,
-    /// Whether `!NAME!` is expanded.
+    /// Whether delayed variable expansion (`!NAME!`) is enabled.
     #[serde(rename = "is_delayed", skip_serializing_if = "std::ops::Not::not")]
     pub delayed_expansion: bool,
     /// Whether the last command failed, which is what `&&` and `||` test. It's separate from
@@ -78,7 +78,7 @@ impl Cmd {
         self.tasks.is_empty() && self.pending_prompt.is_none() && self.pending_input.is_none()
     }
 
-    /// Returns the variables that child processes inherit, which in cmd is all of them.
+    /// Returns the variables that child processes inherit. In cmd, every variable is exported.
     pub fn exported(&self) -> Variables {
         self.variables.clone()
     }
@@ -173,13 +173,13 @@ impl Cmd {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Mode {
-    /// The first shell on a machine.
+    /// The shell that the user gets when logging in to a machine.
     #[default]
     Login,
-    /// An interactive shell that another shell started.
+    /// An interactive shell launched from another shell.
     #[serde(rename = "lines")]
     Interactive,
-    /// Exits when it runs out of tasks, as `cmd /c` and the stages of a pipeline do.
+    /// A non-interactive shell that exits after its last task, such as `cmd /c` or a subshell.
     #[serde(rename = "tasks")]
     OneShot,
 }
@@ -193,7 +193,7 @@ pub enum Task {
     /// The remaining commands are stored in reverse order.
     #[serde(rename = "rest")]
     ContinueList(ListOperator, Vec<Node>),
-    /// Switches back to these streams after a redirected command.
+    /// Restores the shell's original streams after a redirected command finishes.
     #[serde(rename = "streams")]
     RestoreStreams(Streams),
     /// Runs a loop's next iteration, or ends the loop.
@@ -241,7 +241,7 @@ pub struct Batch {
     pub saved_variables: Option<BTreeMap<String, String>>,
 }
 
-/// A prompt from the shell itself that's waiting for an answer.
+/// A prompt that the shell itself has shown and the user hasn't answered yet.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PendingPrompt {
@@ -249,7 +249,7 @@ pub enum PendingPrompt {
     Variable(String, String),
     #[serde(rename = "key")]
     Pause,
-    /// The confirmation after Ctrl-C in a batch file.
+    /// The prompt to confirm stopping a batch file after Ctrl-C.
     Terminate,
 }
 
@@ -280,10 +280,11 @@ pub struct ForLoop {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LoopValues {
-    /// One entry per iteration. Only `for /f` has more than one value in an entry.
+    /// The string values for each remaining iteration. Only `for /f` can have several per
+    /// iteration.
     #[serde(rename = "texts")]
     Strings(VecDeque<Vec<String>>),
-    /// The rest of a `for /l` range, which includes `last`.
+    /// The remaining numbers in a `for /l` loop, from `next` through `last` inclusive.
     Numbers { next: i64, step: i64, last: i64 },
 }
 
@@ -302,7 +303,7 @@ pub struct LineOptions {
     pub has_back_quotes: bool,
 }
 
-/// The additional state of a shell that's running as PowerShell.
+/// The PowerShell-specific part of a shell's state.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PowerShell {

@@ -5,7 +5,7 @@
 pub struct CommandLine {
     /// The command name, with any quotes removed.
     pub command: String,
-    /// Whether the command name had quotes, which keeps it from matching a built-in.
+    /// Whether the command name was quoted. A quoted name never matches a built-in.
     pub quoted: bool,
     /// Everything after the command name, including the leading delimiter.
     pub tail: String,
@@ -31,14 +31,15 @@ impl CommandLine {
 /// The rules for splitting arguments, which differ between cmd's built-ins and external programs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum SplitRules {
-    /// Commas, semicolons, and equals signs separate arguments, as spaces do.
+    /// The rules for built-ins: commas, semicolons, and equals signs also separate arguments.
     BuiltIn,
-    /// Only spaces and tabs separate arguments, and `\"` is a literal quote.
+    /// The rules for external programs: only spaces and tabs separate arguments, and `\"` is a
+    /// literal quote.
     Program,
 }
 
-/// Returns the byte offset where the command name ends, which is at the first unquoted delimiter or
-/// `/`. A few built-ins also end at other punctuation, as in `cd..` and `echo.`.
+/// Returns the length of the command name in bytes. The name ends at the first unquoted delimiter
+/// or `/`. Other punctuation can also end the names of a few built-ins, as in `cd..` and `echo.`.
 fn command_end(text: &str) -> usize {
     let (name, rest) = split_leading_letters(text);
     let allows_punctuation = ["cd", "echo", "md", "rd"]

@@ -39,7 +39,7 @@ SerializationVersion           1.1.0.1
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Word {
     pub text: String,
-    /// Whether the word started with a quote, which keeps it from being read as a parameter name.
+    /// Whether the word started with a quote. A quoted word is never treated as a parameter name.
     pub is_quoted: bool,
 }
 
@@ -57,7 +57,7 @@ impl Word {
 pub struct Assignment<'a> {
     name: &'a str,
     appends: bool,
-    /// An expression, or a command whose output is assigned.
+    /// The right-hand side: an expression, or a command whose output is assigned.
     value: &'a str,
 }
 
@@ -233,7 +233,7 @@ impl Interpreter<'_, '_> {
         Ok((value, rest))
     }
 
-    /// Expands the first word in `text`. Returns an empty string if there's no word or it uses an
+    /// Expands the first word in `text`. Returns an empty string if `text` is blank or uses an
     /// unsupported feature.
     pub fn expand_powershell_word(&self, text: &str) -> String {
         let words = self.split_powershell_words(text).unwrap_or_default();
@@ -256,7 +256,7 @@ fn has_operator(item: &str) -> bool {
     }
 }
 
-/// Implements `+=`, which adds two integers and concatenates any other values.
+/// Implements `+=`. Adds the operands if both are integers, and concatenates them otherwise.
 fn add(left: &str, right: &str) -> String {
     match (left.parse::<i64>(), right.parse::<i64>()) {
         (Ok(left), Ok(right)) => left.saturating_add(right).to_string(),

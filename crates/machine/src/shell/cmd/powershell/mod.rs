@@ -25,7 +25,7 @@ use crate::{
     },
 };
 
-/// The `-replace` operator, including the space that has to follow it.
+/// PowerShell's `-replace` operator, including its required trailing space.
 const REPLACE_OPERATOR: &str = "-replace ";
 
 impl Interpreter<'_, '_> {
@@ -39,8 +39,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Parses `text` and schedules it to run. If it's incomplete, the shell waits for another line,
-    /// or reports an error if `is_final` is `true`.
+    /// Parses `text` and schedules it to run. Incomplete input is an error if `is_final` is `true`.
+    /// Otherwise, the shell waits for another line.
     pub fn schedule_powershell(&mut self, text: String, is_final: bool) {
         if let Some(powershell) = &mut self.shell.cmd.powershell {
             powershell.line.clone_from(&text);
@@ -196,7 +196,7 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Runs `Set-Location`, which goes to the user's home directory if there's no path.
+    /// Runs `Set-Location`. With no path, it changes to the user's home directory.
     fn set_location(&mut self, call: &Call, arguments: &[String]) {
         let home = self.context.variable("userprofile").unwrap_or_default();
         let path = arguments
@@ -246,8 +246,8 @@ impl Interpreter<'_, '_> {
     }
 
     /// Prints PowerShell's error for an unknown command, or shows a notice if the command is real
-    /// but isn't simulated. Set `exists_here` if the working directory has a file with that name,
-    /// which adds a suggestion to run it as `.\name`.
+    /// but isn't simulated. `exists_here` means the working directory has a file with that name, so
+    /// the error also suggests running it as `.\name`.
     fn report_not_recognized(&mut self, call: &Call, command: &str, exists_here: bool) {
         let name = command.to_ascii_lowercase();
         if self.shell.is_unsimulated(name.trim_end_matches(".exe")) {

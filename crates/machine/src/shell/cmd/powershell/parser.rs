@@ -1,6 +1,6 @@
 //! Splits PowerShell input into statements, pipeline stages, and redirections.
 //!
-//! Each stage stays as text, quotes and all. It's split into words when it runs.
+//! Each stage is kept as raw text, including its quotes, and isn't split into words until it runs.
 
 use std::{iter::Peekable, mem, str::Chars};
 
@@ -201,8 +201,8 @@ fn is_word_start(text: &str) -> bool {
     text.is_empty() || text.ends_with(' ')
 }
 
-/// Tracks quoting one character at a time. `open` is the quote that's in effect before `character`,
-/// and the result is the quote that's in effect after it. `None` means unquoted.
+/// Returns the quote that's open after `character`, given the one that was `open` before it. `None`
+/// means the text is unquoted.
 pub fn next_quote(open: Option<char>, character: char) -> Option<char> {
     match open {
         Some(quote) if quote == character => None,
