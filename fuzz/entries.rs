@@ -31,7 +31,8 @@ const CMU_LOGIN: &str = "loginHSM CO officer1 password1";
 const START_CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
 const CLI_LOGIN: &str = "login --username officer1 --role admin --password password1";
 
-/// Enters each line of `data` in a terminal, then checks the lab's invariants and that it reloads.
+/// Enters each line of `data` in a terminal, then checks that the lab's invariants hold and that it
+/// can be reloaded.
 ///
 /// The first byte selects the starting state. Bits 0 and 1 select the preset, bit 2 selects
 /// Windows, and on Linux, bit 3 starts in the shell instead of CMU. A line that starts with `\x02`
@@ -106,8 +107,8 @@ pub fn lab(data: &[u8]) {
     );
 }
 
-/// Loads `data` as the world in a state file. If it loads, checks that CMU runs in it without
-/// panicking, and that the resulting world can be saved and reloaded.
+/// Parses `data` as a state file's world. If that succeeds, checks that running CMU doesn't panic
+/// and that the resulting world can be saved and reloaded.
 pub fn world(data: &[u8]) {
     let Ok(world) = saved::read::<World>(&String::from_utf8_lossy(data)) else {
         return;
@@ -375,7 +376,7 @@ fn node_change(choice: usize) -> NodeChange {
         5 => return NodeChange::Remove,
         6 => return NodeChange::LogOut,
         other => {
-            // Pick only from errors that have an error code, since an HSM can't return the others.
+            // An HSM can only return errors that have an error code, so pick from those.
             let errors: Vec<_> = HsmError::ALL
                 .iter()
                 .filter(|error| error.code().is_some())
@@ -458,7 +459,7 @@ fn check_invariants(lab: &Lab) {
     }
 }
 
-/// Applies a fixed mix of commands, control keys, and lab actions, 10 seconds apart.
+/// Applies a fixed mix of commands, control keys, and lab actions at 10-second intervals.
 fn apply_everything(lab: &mut Lab) {
     let lines = [
         "y",

@@ -12,7 +12,7 @@ fn main() {
     hsm_dojo::web::run();
 }
 
-/// The entry points at which the release build is split into chunks (see `docs/loading.md`).
+/// The split points that divide the release build into chunks (see `docs/loading.md`).
 ///
 /// The first call to each `wasm_split` function downloads that function's chunk.
 #[cfg(in_parts)]

@@ -1,4 +1,4 @@
-//! The root component, which renders the header and the page that the URL selects.
+//! The root component, which renders the header and the page for the current URL.
 
 use std::rc::Rc;
 
@@ -41,7 +41,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     });
     // The skip link can't be a real link to `#main`, because the URL fragment selects the page.
     let skip_to_main = Callback::from(|_| browser::focus("main"));
-    // The outcome of the learner's last request, such as an import.
+    // Reports the outcome of the learner's last action, such as an import.
     let status_message = use_state(String::new);
     use_title(&route, &status_message);
 
@@ -58,9 +58,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
     storage::use_unload_confirmation();
 
-    // Opening a saved lab requires `Chunk::Rest`, but starting a new one doesn't. Check only when
-    // the page opens. Otherwise, a new lab would count as saved after its first command, and it
-    // would disappear until that chunk loaded.
+    // Opening a saved lab requires `Chunk::Rest`, but starting a new one doesn't. Check this only
+    // when the page opens. Otherwise, a new lab would count as saved after its first command and
+    // disappear until that chunk loaded.
     let route_needs_rest = use_memo((route.clone(), *generation), |(route, _)| {
         loading::needs_rest_chunk(route)
     });

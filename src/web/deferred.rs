@@ -1,6 +1,8 @@
 //! The chunks that load after the first screen, and the entry points into them.
 //!
-//! A chunk holds either programs, which the lab finds through the [`registry`], or pages.
+//! A chunk is a separately downloaded part of the app. It holds pages, or programs that the lab
+//! looks up in the [`registry`].
+//!
 //! `scripts/seal` finds the code that's reachable only from the `register_` functions and moves it
 //! into separate files. Calling an entry point directly from elsewhere still works, but it pulls
 //! that page's code into the first download.
@@ -31,7 +33,7 @@ pub use crate::web::deprecated::deferred::*;
 /// A separately downloaded part of the web app. Chunks load in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chunk {
-    /// The shell and the most common programs of one operating system.
+    /// One operating system's shell and most common programs.
     Shell(Flavour),
     /// CMU, CloudHSM CLI, and their configuration tools.
     Tools,
@@ -59,8 +61,8 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     connect_platform: platform::connect,
 };
 
-/// The entry points that read a saved lab. Any program can be running in a saved lab, so these need
-/// every program to be loaded.
+/// The entry points for reading a saved lab. They need all programs to be loaded, because a saved
+/// lab could be running any of them.
 pub(super) struct SavedLabs {
     pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
     pub assemble_lab_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
@@ -94,7 +96,7 @@ thread_local! {
     static INSTRUCTOR: Cell<Option<&'static InstructorPages>> = const { Cell::new(None) };
 }
 
-/// Returns `true` if a chunk has loaded.
+/// Returns `true` if `chunk` has loaded.
 pub fn is_loaded(chunk: Chunk) -> bool {
     match chunk {
         Chunk::Shell(Flavour::Linux) => HAS_LINUX.get(),

@@ -56,8 +56,8 @@ pub trait World: Any {
     /// Called when an environment variable is set or removed. A removed variable has an empty
     /// value.
     ///
-    /// The simulator can keep its own data about the variables in `derived`. That value is saved
-    /// with the shell and inherited by its child processes.
+    /// The simulator can use `derived` to store its own data about the variables. It's saved with
+    /// the shell and inherited by child processes.
     fn variable_set(&self, _name: &str, _value: &str, _derived: &mut Value) {}
 }
 
@@ -74,13 +74,13 @@ pub enum Port {
 
 /// The programs, services, packages, and accounts that a simulator adds to the machines.
 pub struct Extension {
-    /// The programs that are available in addition to this crate's own.
+    /// The programs that the simulator adds to this crate's built-in ones.
     pub programs: &'static [InstalledProgram],
     /// Looks up a program's code by ID. It must cover this crate's programs and the extension's.
     ///
-    /// Returns `None` if the code hasn't loaded yet. A session that starts the program then waits
-    /// for the code. Shells don't wait: they can show a prompt without their code, but it must be
-    /// loaded before they receive any input.
+    /// Returns `None` if the code hasn't loaded yet, in which case a session that starts the
+    /// program waits for it. Shells are the exception: a shell can show its prompt before its code
+    /// has loaded, but the code must load before the shell receives any input.
     pub code: fn(&str) -> Option<&'static ProgramCode>,
     /// Additional services, each paired with the operating system that it runs on.
     pub services: &'static [(Flavour, Service)],
@@ -88,7 +88,7 @@ pub struct Extension {
     pub packages: &'static [Package],
     /// Returns `true` if the real package server would reject a request for the given URL.
     pub refuses_download: fn(&str) -> bool,
-    /// Additional Linux accounts, as pairs of user name and UID.
+    /// Additional Linux accounts, as `(user name, UID)` pairs.
     pub accounts: &'static [(&'static str, u32)],
     /// The file name of the SSH key for logging in to the instance. The file is in the laptop's
     /// home directory.

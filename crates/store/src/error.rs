@@ -10,7 +10,7 @@ use dojo_lab::lab::LoadError;
 pub struct FileError {
     /// The path of the state file, which is empty for [`StateError::EmptyPath`].
     pub path: PathBuf,
-    /// The reason the file can't be used.
+    /// Why the file can't be used.
     pub error: StateError,
 }
 
@@ -31,9 +31,9 @@ pub enum StateError {
     Unreadable(saved::Error),
     /// The file is valid JSON, but it isn't an HSM Dojo state file.
     NotAStateFile,
-    /// The file is a lab copied from browser storage, without the chunks that it refers to.
+    /// The file holds a lab that was copied from browser storage without its chunks.
     MissingChunks,
-    /// A newer release saved the file, using the given format version.
+    /// The file was saved by a newer release. The value is the file's format version.
     NewerFormat(u32),
     /// The file is a state file, but its contents are invalid. The string describes the problem.
     Corrupted(String),
@@ -45,7 +45,7 @@ pub enum StateError {
     WouldBeTooDeep,
     /// The path refers to a directory or a special file.
     NotAFile,
-    /// The path is a symbolic link to the given target, which doesn't exist.
+    /// The path is a symbolic link whose target doesn't exist. The value is the target.
     DanglingLink(PathBuf),
     /// The command needs existing state, but the file is empty or doesn't exist.
     Missing,
@@ -57,13 +57,13 @@ pub enum StateError {
     Emptied,
     /// The file was deleted while this process was using it.
     Removed,
-    /// Another process is keeping the file locked, as a shell does while it has a lab open.
+    /// Another process holds the file's lock, such as a shell that has the lab open.
     Busy,
-    /// Initializing the file would overwrite existing state. The string describes what it contains.
+    /// Initializing the file would overwrite existing state. The string describes that state.
     AlreadyInitialized(String),
     /// The saved state doesn't match the command-line options. The string describes what's saved.
     OptionsMismatch(String),
-    /// An I/O operation failed. The string says what was attempted and prefixes the error message.
+    /// An I/O operation failed. The string describes the operation and prefixes the error message.
     Io(&'static str, io::Error),
 }
 

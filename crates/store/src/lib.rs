@@ -1,12 +1,12 @@
 //! State files, which let separate processes work on one simulated environment.
 //!
 //! Open a [`StateFile`], [lock](StateFile::lock) it, read the [`State`], change it, and save it
-//! through the [`FileLock`]. The state is either a [`SharedWorld`], which many processes can take
-//! turns changing, or a lab, which belongs to one shell at a time. A process that opens HSM
-//! sessions also holds a [`ProcessSlot`], so that the others can tell when it has exited.
+//! through the [`FileLock`]. The state is either a [`SharedWorld`], which many processes can modify
+//! in turn, or a lab, which belongs to one shell at a time. A process that opens HSM sessions also
+//! holds a [`ProcessSlot`], so that other processes can tell when it has exited.
 //!
-//! The crate handles atomic writes, the append-only journal for large files, and reading every
-//! format that an earlier release wrote.
+//! The crate handles atomic writes and the append-only journal for large files. It also reads every
+//! format written by earlier releases.
 
 #![allow(
     clippy::disallowed_macros,

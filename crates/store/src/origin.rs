@@ -8,17 +8,17 @@ use dojo_lab::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The options that a world was created with.
+/// The options used to create a world.
 ///
 /// A state file stores them so that later commands can check their own options against them, and so
 /// that `:reset` can recreate the world.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
-    /// The scenario that the world starts from, as chosen with `--preset`.
+    /// The world's starting scenario, chosen with `--preset`.
     pub preset: Preset,
     /// The operating system of the emulated machines.
     pub flavour: Flavour,
-    /// The seed that all of the world's randomness is derived from.
+    /// The seed for all of the world's randomness.
     pub seed: u64,
     /// HSM IP addresses taken from the user's own configuration file. If this is empty, the world
     /// uses the preset's addresses.
@@ -28,7 +28,7 @@ pub struct Origin {
     /// is set when the user specifies a seed.
     #[serde(default)]
     pub fixed_clock: bool,
-    /// The simulated time at which the world starts, or `None` for the start of its era.
+    /// The world's simulated start time, or `None` to use the start of its era.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub begins: Option<LabTime>,
     /// Whether the client software starts out as freshly installed, with no HSMs configured.
@@ -43,7 +43,7 @@ pub struct Origin {
 }
 
 impl Origin {
-    /// Returns the options that a lab's world was created with.
+    /// Extracts the world creation options from a lab's `start` settings.
     pub fn from_start(start: &Start) -> Self {
         let Start {
             preset,

@@ -31,7 +31,7 @@ pub enum State {
 pub struct SharedWorld {
     /// The current state of the simulated environment.
     pub world: World,
-    /// The options that the world was created with, or `None` if the file comes from a release that
+    /// The options used to create the world, or `None` if the file was saved by a release that
     /// didn't record them.
     pub origin: Option<Origin>,
     /// The path of the file that describes this world's installation, if it has one. An
@@ -50,8 +50,8 @@ impl SharedWorld {
         }
     }
 
-    /// Serializes `world` with this value's metadata. The world is a parameter so that a journal
-    /// can pass a copy with the chunks removed.
+    /// Serializes `world` with the metadata from `self`. The world is passed separately so that a
+    /// journal can supply a copy with the chunks removed.
     pub(crate) fn to_json(&self, world: &World) -> String {
         saved::write(&SavedWorld {
             program: PROGRAM.to_owned(),
@@ -73,7 +73,7 @@ impl State {
         }
     }
 
-    /// Replaces the world. If a lesson is running, audit events that come with the new world don't
+    /// Replaces the world. If a lesson is running, audit events already in the new world don't
     /// count toward the learner's goals.
     pub fn set_world(&mut self, world: World) {
         match self {
@@ -82,7 +82,7 @@ impl State {
         }
     }
 
-    /// Returns the options that the world was created with, if the file records them.
+    /// Returns the options used to create the world, if the file records them.
     pub fn origin(&self) -> Option<Origin> {
         match self {
             Self::World(shared) => shared.origin.clone(),

@@ -12,8 +12,8 @@
 //! applies the change, saves, and unlocks. It doesn't hold the lock while it waits or accesses a
 //! real file. A lab includes its terminal, so a lab's file stays locked until the shell exits.
 //!
-//! A process that can hold HSM sessions also keeps its own small file locked, so that the others
-//! can tell when it has exited (see [`lock_file`](super::lock_file)).
+//! A process that can hold HSM sessions also keeps its own lock file locked, so that other
+//! processes can tell when it has exited (see [`lock_file`](super::lock_file)).
 //!
 //! # Durability
 //!
@@ -48,8 +48,8 @@ use crate::{
     state::{Kind, SharedWorld, State, detect_kind, parse},
 };
 
-/// The size limit for a state file. It applies to both reading and saving, so anything that's saved
-/// can be opened again.
+/// The maximum size of a state file, in bytes. It applies to both reading and saving, so anything
+/// that's saved can be opened again.
 pub const BYTES_MAX: u64 = 1 << 30;
 /// The first bytes of every state file. A large file that starts differently is rejected without
 /// being read.
@@ -68,7 +68,7 @@ const STICKY_BIT: u32 = 0o1000;
 pub struct StateFile {
     path: PathBuf,
     journal: RefCell<Journal>,
-    /// The world as `journal` last read or wrote it. Reads reuse it until the file changes.
+    /// The world most recently read or written by `journal`. Reads reuse it until the file changes.
     cached_world: RefCell<Option<SharedWorld>>,
     scope: Scope,
     corruption: CorruptionFlag,
@@ -83,12 +83,12 @@ pub struct FileLock<'a> {
     lock: LockFile,
 }
 
-/// A guard that signals to other processes that this process is still using a state file.
+/// A guard that tells other processes that this one is still using a state file.
 ///
 /// Each process takes the lowest free slot, so identical runs get identical client IDs.
 #[derive(Debug)]
 pub struct ProcessSlot {
-    /// The client that holds this process's HSM sessions.
+    /// The client ID that owns this process's HSM sessions.
     pub client: Client,
     lock: LockFile,
 }
@@ -522,9 +522,8 @@ impl FileLock<'_> {
     /// Unlike [`StateFile::read`], this also returns [`StateError::Emptied`] if the file has lost
     /// its contents.
     pub fn read(&self) -> Result<Option<State>, FileError> {
-        // The lock file is kept only once something has been saved, so if it already existed, the
-        // state file used to have contents. An empty state file without one is new, such as a file
-        // created by `mktemp`.
+        // The lock file only persists after a save, so if it already existed, the state file once
+        // had contents. An empty state file with no lock file is new (from `mktemp`, for example).
         if self.lock.already_existed && self.file.size() == Some(0) {
             return Err(self.file.error(StateError::Emptied));
         }

@@ -15,9 +15,9 @@ pub enum LabAddress {
     Lesson {
         /// The lesson or drill to open.
         exercise: Exercise,
-        /// The preset that the exercise starts from.
+        /// The exercise's starting scenario.
         preset: Preset,
-        /// The operating system that the exercise is written for.
+        /// The exercise's target operating system.
         flavour: Flavour,
         /// The time limit in minutes, if the exercise is taken as an exam.
         exam: Option<u32>,
@@ -125,8 +125,8 @@ impl LabAddress {
         Some(Self::Sandbox { preset, flavour })
     }
 
-    /// Returns the address of a lab that was created from `start`, or `None` if this version of the
-    /// app has no such lab, for example because it doesn't have the lesson.
+    /// Returns the address of the lab created from `start`. Returns `None` if this version of the
+    /// app can't open that lab, for example because the lesson is unknown.
     pub fn from_start(start: &Start) -> Option<Self> {
         let address = match start.lesson.as_deref() {
             Some(id) => Self::lesson(id)?.with_exam(start.exam),
@@ -200,8 +200,8 @@ impl LabAddress {
         )
     }
 
-    /// Returns `true` if a lab that was created from `start` belongs at this address. The seed and
-    /// the clock settings are ignored.
+    /// Returns `true` if a lab created from `start` belongs at this address, ignoring the seed and
+    /// clock settings.
     pub fn matches_start(self, start: &Start) -> bool {
         let mut expected = Start {
             fixed_clock: start.fixed_clock,

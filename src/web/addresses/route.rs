@@ -21,14 +21,14 @@ pub const TASKS: &str = "#/tasks";
 /// The URL fragment of the overview page for instructors.
 pub const INSTRUCTORS: &str = "#/instructors";
 
-/// The page that a URL selects.
+/// A page of the app, parsed from the URL fragment.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
     /// The list of lessons.
     Home,
     /// A lesson, drill, task, exam, or sandbox.
     Lab(LabAddress),
-    /// The password worksheet, with the cluster ID to fill in. The ID can be empty.
+    /// The password worksheet. The string is the cluster ID to prefill, which may be empty.
     Worksheet(String),
     /// The learner's result for a lesson.
     Result(LabAddress),
@@ -37,7 +37,7 @@ pub enum Route {
     Tasks(Option<String>),
     /// An instructor page, with the path and query that follow `instructors/`.
     Instructors(String),
-    /// A URL that matches no page, with its fragment for the error message.
+    /// A URL that doesn't match any page. The string is its fragment, for the error message.
     Unknown(String),
 }
 

@@ -98,7 +98,7 @@ pub fn script_url(purpose: &str) -> Option<String> {
         .get_attribute(&attribute)
 }
 
-/// Sets the title that the browser shows for this tab.
+/// Sets the browser tab's title.
 pub fn set_title(title: &str) {
     if let Some(document) = document() {
         document.set_title(title);
@@ -180,7 +180,7 @@ pub fn selected_text() -> Option<String> {
     Some(text)
 }
 
-/// Returns the value of the form field that an event targets, or an empty string if it has none.
+/// Returns the value of the form field that fired `event`, or an empty string if it has no value.
 pub fn event_value(event: &Event) -> String {
     event
         .target()

@@ -31,7 +31,7 @@ pub fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
     files
 }
 
-/// Like [`take_selected_files`], but returns only the first file.
+/// Returns the first file selected in the file input that fired `event`, and clears the input.
 pub fn take_selected_file(event: &Event) -> Option<File> {
     take_selected_files(event)
         .into_iter()
@@ -46,7 +46,7 @@ pub fn take_selected_file(event: &Event) -> Option<File> {
 /// Returns a message for the learner if the file is unreadable, too large, or not text.
 pub async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> {
     let read_error = |_| "your browser couldn't read the file".to_owned();
-    // One byte past the limit is enough to detect an oversized file.
+    // Reading one byte past the limit is enough to detect an oversized file.
     let blob = file
         .slice_with_f64_and_f64(0.0, (exchange_file::BYTES_MAX + 1) as f64)
         .map_err(read_error)?;
@@ -83,7 +83,7 @@ fn click_link(url: &str, name: &str) -> Option<()> {
     Some(())
 }
 
-/// Creates a URL that serves `text` until the URL is dropped.
+/// Creates a `blob:` URL for `text`. The URL is valid until it's dropped.
 pub fn file_url(text: &str) -> FileUrl {
     FileUrl::from(Blob::new(text))
 }

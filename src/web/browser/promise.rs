@@ -4,7 +4,7 @@ use js_sys::Promise;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
-/// The value that a promise was fulfilled or rejected with.
+/// A promise's outcome: `Ok` if it was fulfilled, or `Err` if it was rejected.
 pub type Settled = Result<JsValue, JsValue>;
 
 /// Calls `on_done` once `promise` is fulfilled or rejected.

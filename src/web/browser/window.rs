@@ -87,8 +87,7 @@ pub fn width() -> f64 {
     width.unwrap_or(WIDE_MIN_WIDTH)
 }
 
-/// Installs a permanent listener that keeps the lab page from being covered by an on-screen
-/// keyboard.
+/// Installs a permanent listener that resizes the lab page to fit above an on-screen keyboard.
 pub fn fit_above_keyboard() {
     if let Some(viewport) = web_sys::window().and_then(|window| window.visual_viewport()) {
         EventListener::new(&viewport.clone(), "resize", move |_| {

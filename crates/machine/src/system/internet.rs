@@ -11,7 +11,7 @@ const NETWORK_FAILURE: i32 = 4;
 
 /// The result of requesting a URL.
 pub enum Download {
-    /// The URL downloads the given package.
+    /// The URL points to this package.
     Package(Package),
     /// The real server would reject the request.
     Rejected,
@@ -61,8 +61,8 @@ pub fn save(
     let user = context.user.clone();
     let now = context.now();
 
-    // `write_as` checks permissions but accepts only bytes, so write an empty file with it and then
-    // replace the contents.
+    // `write_as` checks permissions but only accepts bytes, so use it to create an empty file and
+    // then replace the contents.
     let files = context.files_mut();
     files
         .write_as(&path, Vec::new(), &user, now)

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::files::{Contents, Files};
 
-/// The instance's files in `/etc`, as pairs of path and contents.
+/// The instance's files in `/etc`, as `(path, contents)` pairs.
 const SYSTEM_FILES: [(&str, &str); 5] = [
     (
         "/etc/os-release",

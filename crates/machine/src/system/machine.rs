@@ -41,7 +41,7 @@ pub struct Machine {
     /// The working directory of a new shell.
     #[serde(rename = "start")]
     pub initial_directory: Path,
-    /// The file system. Software counts as installed if its programs are here.
+    /// The file system. Software counts as installed if its executables exist in it.
     pub files: Files,
     /// The time of the most recent remote login, which the Linux login banner shows.
     pub last_login: Option<LabTime>,
@@ -51,7 +51,7 @@ pub struct Machine {
     /// The era that determines the operating system and program versions.
     #[serde(default, skip_serializing_if = "is_default")]
     pub era: Era,
-    /// The time that the lab started, which is also reported as the system services' start time.
+    /// When the lab started. System services also report this as their start time.
     #[serde(rename = "began", default, skip_serializing_if = "is_default")]
     pub start_time: LabTime,
 }
@@ -153,9 +153,9 @@ impl Machine {
             .ok()
     }
 
-    /// Reads, hashes, or writes a file as `user` on behalf of a program. Relative paths are
-    /// resolved against `directory`. Returns the file's contents, its digest, or no bytes for a
-    /// write.
+    /// Handles a program's request to read, hash, or write a file as `user`. Relative paths are
+    /// resolved against `directory`. Returns the contents for a read, the digest for a hash, and an
+    /// empty vector for a write.
     pub(crate) fn serve(
         &mut self,
         request: FileRequest,

@@ -1,7 +1,7 @@
 //! Software packages (`docs/reference/host.md` §8).
 //!
-//! There's no package database. A package counts as installed if the first program that it lists
-//! exists on the machine.
+//! There's no package database. A package counts as installed if its first program exists on the
+//! machine.
 
 use dojo_base::{
     clock::{Era, LabTime},
@@ -16,7 +16,7 @@ use crate::{
 /// The prefix that marks a [`Contents::Program`] as a package file. The package's name follows it.
 const NAME_PREFIX: &str = "package ";
 
-/// The size in bytes that's reported for every package file.
+/// The size reported for every package file, in bytes.
 pub const FILE_SIZE: u64 = 1_982_292;
 
 /// A package that a simulator makes available to download and install. Packages are compared by
@@ -29,9 +29,9 @@ pub struct Package {
     pub version: &'static str,
     /// The operating system and era in which the package is available.
     pub system: (Flavour, Era),
-    /// The URL that the package is downloaded from.
+    /// The package's download URL.
     pub url: &'static str,
-    /// The directory that the programs are installed in.
+    /// The install directory for the package's programs.
     pub directory: &'static str,
     /// The name and size in bytes of each program. The package counts as installed if the first one
     /// exists.

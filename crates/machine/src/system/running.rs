@@ -12,8 +12,8 @@ pub struct ProcessEntry {
     pub command: String,
 }
 
-/// Returns a few system processes, any running daemons, and the learner's login session. The
-/// programs that are actually running in a terminal aren't included.
+/// Lists a few system processes, any running daemons, and the learner's login session. Programs
+/// running in a terminal aren't included.
 pub fn process_table(context: &ProgramContext) -> Vec<ProcessEntry> {
     let row = |user: &str, pid, parent_pid, terminal, command: &str| ProcessEntry {
         user: user.to_owned(),

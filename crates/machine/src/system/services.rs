@@ -11,7 +11,7 @@ use crate::ProgramContext;
 /// A systemd unit or Windows service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Service {
-    /// The name that commands such as `systemctl start` take.
+    /// The name used in commands such as `systemctl start`.
     pub name: &'static str,
     /// The description on Linux, or the display name on Windows.
     pub title: &'static str,
@@ -24,7 +24,7 @@ pub struct Service {
 pub struct Daemon {
     /// The name of the daemon's program. The service exists only while that program is installed.
     pub program: &'static str,
-    /// The command line that process listings show.
+    /// The command line shown in process listings.
     pub command: &'static str,
     /// The user that the daemon runs as.
     pub user: &'static str,
@@ -70,7 +70,7 @@ impl Service {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Services {
-    /// Each service's start time by name, or `None` if it's stopped. Services that are still in
+    /// Maps each service's name to its start time, or to `None` if it's stopped. Services still in
     /// their initial state have no entry.
     changed: BTreeMap<String, Option<LabTime>>,
 }
@@ -83,7 +83,7 @@ impl Services {
 }
 
 impl Machine {
-    /// Returns the time that a service started, or `None` if it isn't running.
+    /// Returns when `service` started, or `None` if it isn't running.
     pub fn running_since(&self, service: &Service) -> Option<LabTime> {
         match self.services.changed.get(service.name) {
             Some(start_time) => *start_time,

@@ -121,7 +121,7 @@ impl ChunkCache {
         Ok(keys)
     }
 
-    /// Returns the keys of the chunks that the cached chunk `key` refers to directly.
+    /// Returns the keys of the chunks directly referenced by the cached chunk `key`.
     pub fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
         let chunks = self.chunks.borrow();
         let chunk = chunks.get(key).ok_or(Error::Corrupted)?;

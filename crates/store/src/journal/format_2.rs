@@ -22,7 +22,7 @@ pub const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\
 
 #[derive(Deserialize)]
 struct Footer {
-    /// For each HSM, the number that identifies its log and how many chunks the log has.
+    /// Each HSM's audit log, as a `(log number, chunk count)` pair.
     sealed: Vec<(u32, usize)>,
 }
 

@@ -31,7 +31,7 @@ pub(super) const FOOTER_START: &[u8] = b"{\"sealed\":";
 
 #[derive(Deserialize)]
 struct Footer {
-    /// For each HSM, the last chunk of its log and how many chunks the log has.
+    /// Each HSM's audit log, as a `(last chunk's key, chunk count)` pair.
     sealed: Vec<(Option<ChunkKey>, usize)>,
     #[serde(rename = "pages")]
     user_pages: Vec<Span>,
@@ -48,7 +48,7 @@ struct Footer {
 
 /// The last complete save in a format 3 journal.
 pub struct LastSave {
-    /// The serialized world, without its chunks and pages.
+    /// The serialized world, without its audit log chunks or its pages of users and keys.
     pub world_line: String,
     footer: Footer,
     logs: ChunkWriter,

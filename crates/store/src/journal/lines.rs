@@ -12,10 +12,10 @@ use serde::de::DeserializeOwned;
 use super::Error;
 use crate::state_file::BYTES_MAX;
 
-/// How many bytes at the end of a file to search for the footer before searching the whole file.
+/// How many trailing bytes to search for the footer before falling back to the whole file.
 const TAIL_BYTES: u64 = 1 << 15;
 
-/// The offset and length of a line, including its line break.
+/// A line's file offset and length in bytes. The length includes the line break.
 pub(super) type Span = (u64, u64);
 
 pub(super) struct ChunkLine<'a> {

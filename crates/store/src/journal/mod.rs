@@ -74,7 +74,7 @@ use serde::{Deserialize, Serialize};
 pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
 /// The format version in [`HEADER`].
 pub(super) const FORMAT: u32 = 4;
-/// How many of each audit log's newest chunks are kept by compaction. They hold 32,768 records.
+/// How many chunks compaction keeps from the end of each audit log (32,768 records).
 const LOG_CHUNKS_KEPT: usize = 512;
 /// A sanity limit on an audit log's chunk count. A footer that exceeds it is treated as corrupted.
 const LOG_CHUNKS_MAX: usize = 1 << 20;
@@ -105,7 +105,7 @@ struct Footer {
     world_bytes: u64,
 }
 
-/// A world that's been split for saving into chunk references and the remaining JSON.
+/// A world prepared for saving, split into chunk references and the remaining JSON.
 struct SplitWorld {
     hsms: Vec<HsmChunks>,
     account: AccountChunks,
@@ -113,8 +113,8 @@ struct SplitWorld {
     world_line: String,
 }
 
-/// Returns the keys of the chunks that hold each HSM's users and its index of key pages. This
-/// includes HSMs that are still being created.
+/// Returns the chunk keys for each HSM's users and key page index, including HSMs that are still
+/// being created.
 fn users_and_keys<'a>(hsms: &'a [HsmChunks], account: &'a AccountChunks) -> BTreeSet<&'a ChunkKey> {
     hsms.iter()
         .chain(&account.pending)
@@ -151,7 +151,7 @@ impl LastSave {
     }
 }
 
-/// The write that's needed to save a world: either a whole new file or an append.
+/// The bytes to write to save a world, either as a whole new file or as an append.
 pub(super) enum Save {
     /// The complete contents of a new or compacted file.
     Whole(Vec<u8>),
@@ -230,7 +230,7 @@ impl Journal {
         Ok(world_line)
     }
 
-    /// Loads the chunks that `scope` includes from `bytes`, which start at `offset` in the file.
+    /// Caches the chunks in `bytes` that `scope` selects. `offset` is the file position of `bytes`.
     fn scan(&mut self, bytes: &[u8], offset: u64, scope: Scope) -> Result<(), Error> {
         for line in chunk_lines(bytes, offset) {
             let is_log = is_log_chunk(line.text);
@@ -246,7 +246,8 @@ impl Journal {
         Ok(())
     }
 
-    /// Adds the data that's stored in chunks to a world parsed from [`Journal::read`]'s result.
+    /// Restores the data stored in chunks to `world`, which was parsed from the line returned by
+    /// [`Journal::read`].
     ///
     /// Keys and backups are parsed on first use. If that fails, `corruption` is set.
     pub fn attach(&mut self, world: &mut World, corruption: &CorruptionFlag) -> Result<(), Error> {
@@ -265,11 +266,11 @@ impl Journal {
         Ok(())
     }
 
-    /// Works out what to write so that the file holds `world`, or returns `None` if the world is
-    /// small enough not to need a journal.
+    /// Prepares the write that will save `world`. Returns `None` if the world is too small to need
+    /// a journal.
     ///
-    /// `old_file` is the current file, if it's a journal. An append that would take the file past
-    /// `bytes_max` becomes a compaction.
+    /// `old_file` is the current file, if it's a journal. If appending would grow the file past
+    /// `bytes_max`, the file is compacted instead.
     ///
     /// After a successful write, call [`Journal::finish_save`]. Otherwise, discard this `Journal`,
     /// because its cache may no longer match the file.
@@ -340,9 +341,9 @@ impl Journal {
 
         self.cache.share_pages(&mut self.writer);
 
-        // A changed backup list is written again, along with any backups that aren't marked as
-        // stored. The old list's backups are already in the file, but this process may never have
-        // read them, so mark them here.
+        // When the backup list changes, it's rewritten along with any backups not marked as stored.
+        // The old list's backups are already in the file, but this process may never have read
+        // them, so mark them as stored here.
         let list_digest = world
             .account()
             .and_then(|account| account.backups.contents().digest());

@@ -1,4 +1,4 @@
-//! Tests the journal through the state file API.
+//! Journal tests that go through the state file API.
 
 mod backups;
 
@@ -119,7 +119,7 @@ fn save_size_does_not_grow_with_log() {
     let mut compactions = 0;
     for round in 0..600 {
         add_records(&mut world, IPS[round % 3], 16);
-        // Don't measure the first rounds, in which the file becomes a journal.
+        // Skip measuring the early rounds, while the file is still becoming a journal.
         if round <= 100 {
             save(&file, &world);
             continue;
@@ -168,7 +168,7 @@ fn truncated_save_falls_back_to_previous_save() {
     let mut after = before.clone();
     add_records(&mut after, IPS[0], 64);
 
-    // Like a real command, change the world that was read from the file.
+    // Modify the world read from the file, as a real command would.
     let file = directory.file();
     let mut world = read(&file);
     add_records(&mut world, IPS[0], 64);
@@ -397,7 +397,7 @@ fn changing_one_of_many_users_appends_one_page() {
     }
 }
 
-/// For each of `texts`, checks that a state file with that text is reported as corrupted and left
+/// Writes each of `texts` to the state file and checks that it's reported as corrupted and left
 /// unchanged.
 #[track_caller]
 fn assert_corrupted(directory: &Directory, texts: &[String]) {

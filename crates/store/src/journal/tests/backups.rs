@@ -1,5 +1,5 @@
-//! Tests journals that contain keys, backups, and multiple clusters. Each command should parse only
-//! the data it needs, and every save should reopen correctly.
+//! Tests for journals with keys, backups, and multiple clusters. Each command should parse only the
+//! data it needs, and every save should reopen correctly.
 
 use std::{fs, rc::Rc};
 
@@ -165,7 +165,7 @@ fn command_parses_only_keys_and_backups_it_uses() {
     back_up_twice(&mut world);
     save(&directory.file(), &world);
 
-    // Whether each command parses the keys, the list of backups, and the contents of a backup.
+    // Each command's flags say whether it parses the keys, the backup list, and backup contents.
     let cases = [
         (
             "aws cloudhsmv2 describe-clusters".to_owned(),
@@ -372,9 +372,9 @@ proptest! {
         ..ProptestConfig::default()
     })]
 
-    /// After each step, compares the reloaded world with a reference world, `expected`. Lazily
-    /// parsed values can be compared by the digests they get when saved. `expected` is never saved,
-    /// which forces a comparison of the actual contents.
+    /// After each step, compares the reloaded world with a reference world, `expected`. Once saved,
+    /// lazily parsed values are compared by digest only, so `expected` is never saved. This forces
+    /// a comparison of the actual contents.
     #[test]
     fn every_step_reopens_from_state_file_browser_chunks_and_lab_file(
         steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
