@@ -1,7 +1,7 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each submodule holds the deprecated aliases for one module of the web app, which re-exports
-//! them.
+//! Each submodule holds the deprecated aliases for one module of the web app and is re-exported by
+//! that module.
 
 pub mod root {
     #[deprecated = "renamed to `panel`"]

@@ -93,7 +93,7 @@ pub fn list(tag: &'static str, class: &str, name: &str, items: Vec<Html>) -> Htm
     }
 }
 
-/// Renders a dropdown from `(value, label, selected)` options. `name` is its accessible name.
+/// Renders a dropdown from `(value, label, selected)` tuples. `name` is its accessible name.
 pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callback<Event>) -> Html {
     // Set `selected` on the option, because a `value` on the `<select>` is lost when the options
     // change.
@@ -127,7 +127,7 @@ pub fn page(class: &str, children: Vec<Html>) -> Html {
     }
 }
 
-/// Renders a status message, such as "Copied," in an ARIA live region.
+/// Renders a short status message, such as a copy confirmation, in an ARIA live region.
 ///
 /// Render it even when `text` is empty, so that screen readers announce the next message.
 pub fn status(text: &str) -> Html {

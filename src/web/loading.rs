@@ -12,7 +12,7 @@ use super::{
 };
 use crate::host::Flavour;
 
-/// How long a chunk's download is postponed while the first screen is still loading.
+/// How long to postpone a chunk's download while the first screen is still loading.
 const POSTPONE_MILLIS: u32 = 500;
 
 /// How long to wait before automatically retrying a failed download.
@@ -42,7 +42,7 @@ pub fn set_fetcher(fetcher: Fetch) {
     _ = FETCHER.set(fetcher);
 }
 
-/// Downloads a chunk, then calls `on_done` whether or not the download succeeded.
+/// Downloads `chunk`, then calls `on_done` whether or not the download succeeded.
 ///
 /// In a build that isn't split into chunks, this calls `on_done` immediately.
 pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
@@ -65,8 +65,8 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
     }
 }
 
-/// Returns the next chunk to download for a page, or `None` if all of its chunks have loaded.
-/// `needs_rest` is the result of `needs_rest_chunk` for the same route.
+/// Returns the next chunk to download for `route`, or `None` if all of its chunks have loaded. Pass
+/// the result of `needs_rest_chunk(route)` as `needs_rest`.
 pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
     let flavour = if let Route::Lab(address) = route {
         address.start(0).flavour

@@ -158,7 +158,7 @@ fn take_offered_reset() -> Option<String> {
     offered
 }
 
-/// Returns `None` if the browser blocks storage, in which case there's no saved lab to reset.
+/// Returns `sessionStorage`, or `None` if storage is blocked (so there's no saved lab to reset).
 fn session_storage() -> Option<Storage> {
     web_sys::window()?.session_storage().ok()?
 }

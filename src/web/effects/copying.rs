@@ -1,4 +1,4 @@
-//! Copies text to the clipboard and reports the outcome as an action.
+//! Copies text to the clipboard, then dispatches an action to report success or failure.
 
 use crate::web::{
     browser,

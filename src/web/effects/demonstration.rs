@@ -104,8 +104,8 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
         } else if pause_ticks > 0 {
             pause_ticks -= 1;
         } else if !is_submitted {
-            // If the line has to wait for a chunk to load, this timer keeps firing. The flag keeps
-            // it from submitting the line again.
+            // This timer keeps firing while the submitted line waits for part of the app to
+            // download. The flag prevents a duplicate submission.
             is_submitted = true;
             remove_typed(terminal, &line);
             handle.dispatch(Action::SubmitDemonstratedLine(number));
@@ -151,15 +151,15 @@ fn stop_on_learner_input(
     Some([listen("keydown"), listen("paste")])
 }
 
-/// Returns `true` if a key press means that the learner is taking over.
+/// Returns `true` if `event` is a key press that should stop the demonstration.
 fn is_stop_key(event: &KeyboardEvent) -> bool {
     let key = event.key();
     let is_unmodified = !(event.ctrl_key() || event.alt_key() || event.meta_key());
     let is_character = key.chars().count() == 1;
 
     if browser::is_field_focused() {
-        // Count every key except these, because on-screen keyboards don't report which key was
-        // pressed. Enter is excluded because the terminal handles it.
+        // List the keys to ignore, because on-screen keyboards don't report which key was pressed.
+        // Enter is ignored because the terminal handles it.
         is_character
             || !matches!(
                 key.as_str(),

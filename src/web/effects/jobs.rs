@@ -1,4 +1,4 @@
-//! Runs the programs' cryptographic jobs in the web worker (`crates/jobs`).
+//! Runs cryptographic jobs for the simulated programs in a web worker (`crates/jobs`).
 //!
 //! The worker starts when the first job is requested, handles one job at a time, and stays alive
 //! for later jobs. If it fails to load, crashes, or times out, it's restarted with exponential
@@ -65,7 +65,7 @@ struct RunnerState {
     last_terminal: TerminalId,
     /// The number of failures since a job last succeeded.
     failures: u32,
-    /// The response timeout, or the restart delay after a failure.
+    /// The timer for the worker's response timeout or, after a failure, for its restart.
     timer: Option<Timeout>,
 }
 
@@ -73,8 +73,8 @@ impl RunnerState {
     /// Picks the next job to run, taking the terminals in round-robin order.
     fn next_job(&self) -> Option<(TerminalId, Rc<Job>)> {
         let model = self.handle.model();
-        // Inputs are queued while part of the app is downloading, including job results. A terminal
-        // with a queued result still appears to be waiting, so its job would run twice.
+        // While part of the app is downloading, all inputs are queued, including job results. A
+        // terminal with a queued result still appears to be waiting, so its job would run twice.
         if model.is_waiting_for_chunk() {
             return None;
         }

@@ -16,8 +16,8 @@ struct ScrollTrigger {
 /// Scrolls to the current step, or to the result once the lesson is complete, whenever the step or
 /// the pane layout changes.
 ///
-/// `is_visible` is whether the lesson pane is selected. If the pane is hidden when it needs to
-/// scroll, the scroll is tried again when `is_visible` changes.
+/// Set `is_visible` if the lesson pane is selected. If the pane is hidden, scrolling is retried
+/// when `is_visible` changes.
 #[hook]
 pub fn use_reveal(handle: &LabHandle, is_visible: bool) {
     let model = handle.model();

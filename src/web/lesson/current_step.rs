@@ -112,8 +112,8 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
     }
 }
 
-/// Renders a hidden live region that announces each new step, and the end of the lesson, to screen
-/// readers, no matter which pane is visible.
+/// Renders a hidden live region so that screen readers announce each new step and the end of the
+/// lesson, no matter which pane is visible.
 pub fn step_status(handle: &LabHandle) -> Html {
     let last_step = handle.model().lab().steps().pop();
     let message = match (handle.model().current_step(), last_step) {

@@ -32,8 +32,8 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
         connect_shortcut(on_connect)
     };
 
-    // Omit "Save result" from a completed lesson, whose summary already has the link, and from an
-    // exam, which has to be submitted first.
+    // Omit "Save result" once the lesson is complete, because the summary already has the link.
+    // Exams omit it too, because they have to be submitted first.
     let has_started = has_progress || !lab.tally().has_no_activity();
     let result_link = if has_started && !lab.is_exam() && !lab.is_complete() {
         let href = addresses::result_hash(&lesson.id);

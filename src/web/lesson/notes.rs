@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-/// Shown while a command is waiting for a cryptography worker that isn't responding.
+/// The notice shown while a command is waiting for an unresponsive cryptography worker.
 const WORKER_UNAVAILABLE: &str = "This command needs HSM Dojo's cryptography module, which hasn't \
     loaded or isn't working. Your work is safe. HSM Dojo will keep trying to load the module, and \
     the command will continue once it's ready. To cancel the command, press Ctrl-C in the \

@@ -171,7 +171,7 @@ fn download(handout: &Handout) -> Outcome {
     .into()
 }
 
-/// Returns "for practice" or a description of the exam, worded to follow "The task is set up".
+/// Returns the phrase that completes "The task is set up ...", such as "for practice".
 fn describe_purpose(handout: &Handout) -> String {
     match handout.exam_minutes {
         Some(minutes) => {

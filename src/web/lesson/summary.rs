@@ -15,8 +15,8 @@ use crate::{
     },
 };
 
-/// Renders the learner's result and links for what to do next. The container is empty until the
-/// lesson is complete.
+/// Renders the learner's result and links for what to do next. Until the lesson is complete, this
+/// renders an empty container.
 ///
 /// This isn't a live region, because the lesson pane might be hidden.
 /// [`step_status`](super::step_status) announces completion instead.

@@ -38,7 +38,7 @@ pub struct GoalEditorProps {
     pub on_change: Callback<Draft>,
 }
 
-/// The goal's conditions, with controls for adding and removing them.
+/// An editor for adding and removing the conditions in a task's goal.
 #[function_component]
 pub fn GoalEditor(props: &GoalEditorProps) -> Html {
     let message = use_state_eq(String::new);

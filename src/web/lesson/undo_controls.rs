@@ -1,4 +1,4 @@
-//! The "Undo," "Redo," and "Start over" buttons, and the history for jumping to any command.
+//! The "Undo," "Redo," and "Start over" buttons, and a history list for jumping to any command.
 
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ use crate::{
     },
 };
 
-/// The history lists at most this many commands to undo, and at most this many to redo.
+/// The maximum number of commands that the history lists in each direction (undo and redo).
 const MAX_HISTORY_ITEMS: usize = 30;
 
 pub fn undo_controls(handle: &LabHandle) -> Html {
@@ -52,7 +52,7 @@ pub fn undo_controls(handle: &LabHandle) -> Html {
     }
 }
 
-/// Lists the commands from oldest to newest. Undone commands come after "You are here."
+/// Renders the command history, oldest first. Undone commands follow the "You are here" marker.
 fn undo_history(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     let mut items = Vec::new();

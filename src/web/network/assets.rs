@@ -1,4 +1,4 @@
-//! Fetches the certificates of the simulated HSMs, which aren't needed for the first render.
+//! Fetches the simulated HSMs' certificates, which aren't needed for the first render.
 
 use std::rc::Rc;
 
@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// The delay before the first attempt, so that the download doesn't hold up the first prompt.
+/// The delay before the first download attempt, so that it doesn't hold up the first prompt.
 const INITIAL_DELAY_MS: u32 = 1_000;
 
 /// The longest delay between retries.
@@ -25,7 +25,7 @@ pub fn fetch_certificates(on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
     fetch_after(INITIAL_DELAY_MS, on_loaded);
 }
 
-/// Schedules one attempt. Each failure doubles the delay, up to [`MAX_DELAY_MS`].
+/// Fetches the certificates after `delay_ms`. Each retry doubles the delay, up to [`MAX_DELAY_MS`].
 fn fetch_after(delay_ms: u32, on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
     let fetch = move || {
         // Only the HSM tools use the certificates, so let the shell download first.

@@ -16,7 +16,8 @@ use crate::{
     },
 };
 
-/// How long to wait before showing an error. The request isn't canceled, so it can still succeed.
+/// How long to wait for a lesson to download before showing an error. The request isn't canceled,
+/// so it can still succeed.
 const SLOW_RESPONSE_MS: u32 = 4_000;
 
 const HTTP_OK: u16 = 200;
@@ -54,7 +55,7 @@ pub async fn fetch_lesson_text(exercise: Exercise) -> Option<String> {
 /// A download that failed or is taking too long.
 #[derive(Clone, Copy)]
 struct Failure {
-    /// The value of [`Loader::visit`] when the download started.
+    /// The value of [`Loader::visit`] when the download started, used to detect a stale failure.
     visit: u32,
     /// The HTTP status code, or `None` if the server didn't respond.
     status: Option<u16>,
@@ -172,9 +173,9 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     Err(error_page(exercise, failure, retry))
 }
 
-/// Starts downloading a lesson. When the download ends, this calls `set_failure` with the failure,
-/// or with `None` on success, to trigger a render. It skips that call if the learner has navigated
-/// away, in which case `visit` no longer matches the loader's.
+/// Starts downloading a lesson. When the download ends, this triggers a render by calling
+/// `set_failure` (with `None` on success). That call is skipped if the learner has navigated away,
+/// which is detected by comparing `visit` with `loader.visit`.
 fn start_fetch(
     exercise: Exercise,
     visit: u32,

@@ -23,13 +23,13 @@ const START_DELAY_MS: u32 = 1_000;
 /// How long "Ready to work offline" stays on the screen.
 const READY_MESSAGE_MS: u32 = 10_000;
 
-/// How often to repeat the request for a new service worker to take over.
+/// How often to resend the message that tells a new service worker to take over.
 const UPDATE_RETRY_MS: u32 = 1_000;
 
 /// The last line of `static/sw.js`, used to check that the server sent the right file in full.
 const SIGNATURE: &str = "// hsm-dojo";
 
-/// The service worker's status, as it's shown in the header.
+/// The service worker status to show in the header.
 #[derive(Clone, PartialEq)]
 pub enum OfflineStatus {
     /// There's nothing to report, or the last message was dismissed.
@@ -38,7 +38,7 @@ pub enum OfflineStatus {
     Ready,
     /// Offline mode failed. The string is the message for the learner.
     Unavailable(String),
-    /// A new version of the app has been downloaded completely.
+    /// A new version of the app has finished downloading.
     UpdateAvailable(ServiceWorkerRegistration),
 }
 

@@ -22,7 +22,7 @@ use crate::{
 /// the display skip a second.
 const TICK_MILLIS: u32 = 250;
 
-/// The minutes remaining at which the countdown warns the learner, in ascending order.
+/// When the countdown warns the learner, in minutes remaining. Sorted in ascending order.
 const WARNING_MINUTES: [u64; 2] = [1, 5];
 
 const RULES: [&str; 4] = [
@@ -59,7 +59,7 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
     let result_url = addresses::result_hash(&props.lesson.id);
     use_effect_with(seconds_left == Some(0), move |is_over| {
         if *is_over {
-            // Record the end so that setting the system clock back can't reopen the exam.
+            // Record that the exam has ended so that setting the system clock back can't reopen it.
             ExamSession::end(address);
             browser::replace(&result_url);
         }
@@ -81,8 +81,8 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
     }
 }
 
-/// Returns `page`, or redirects to the exam if the learner is in the middle of an exam on the same
-/// lesson and `address` refers to something other than that exam.
+/// Redirects to any in-progress exam on the same lesson as `address`. Returns `page` if there isn't
+/// one, or if `address` is itself an exam in progress.
 ///
 /// Practicing the lesson or reading an earlier result would give the learner an unfair advantage.
 pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {

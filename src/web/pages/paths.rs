@@ -15,7 +15,7 @@ use crate::{
 struct LearningPath {
     /// The short name for labels, such as "CMU" in "CMU lessons".
     name: &'static str,
-    /// Who the path is for. This text appears below the start button.
+    /// A description of the path's intended audience, shown below the start button.
     audience: &'static str,
     title: &'static str,
     description: &'static str,
@@ -24,7 +24,7 @@ struct LearningPath {
     includes: fn(&Entry) -> bool,
 }
 
-/// The learning paths in display order. The retirement date that their text mentions comes from
+/// The learning paths, in display order. The HSM retirement date in the descriptions comes from
 /// `docs/reference/cloudhsm-cli.md` §14.
 const PATHS: [LearningPath; 4] = [
     LearningPath {

@@ -140,8 +140,8 @@ fn download(result: &ResultFile) -> String {
     )
 }
 
-/// Opens the browser's print dialog. The unused argument and the empty status message let
-/// `export_form` treat this the same way as `download`.
+/// Opens the browser's print dialog. The signature matches `download` so that `export_form` can
+/// call either one. The returned status message is always empty.
 fn print(_: &ResultFile) -> String {
     browser::print();
     String::new()

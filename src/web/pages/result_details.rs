@@ -1,4 +1,4 @@
-//! The printable details of a result file, which both learners and instructors see.
+//! The printable view of a result file, shown to both learners and instructors.
 
 use dojo_base::text::escape_control;
 use yew::prelude::*;
@@ -79,7 +79,7 @@ fn statistics(attempt: &AttemptEntry) -> Html {
         _ => String::new(),
     };
 
-    // Rows with an empty value are omitted.
+    // `description_list` omits rows with an empty value.
     description_list(&[
         ("Started", escape(&browser::local_time(&attempt.began))),
         (

@@ -83,7 +83,7 @@ fn focus_next_pane(
     // A narrow layout shows one pane at a time, so the pane can't take focus until it's rendered.
     let show_pane = show_pane.clone();
     after_render(move || {
-        // The terminal can always take focus, so the recursion ends here at the latest.
+        // The terminal can always take focus, which guarantees that the recursion ends.
         if next == Pane::Terminal {
             browser::focus_terminal(terminal);
             return;

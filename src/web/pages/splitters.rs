@@ -16,7 +16,7 @@ use crate::{
 const MIN_PERCENT: u8 = 10;
 const MAX_PERCENT: u8 = 60;
 
-/// The setting value that lets the style sheet choose a pane's width.
+/// A sentinel width that lets the style sheet choose the pane's size.
 const DEFAULT_WIDTH: u8 = 0;
 
 const STEP_PERCENT: u8 = 2;
@@ -32,8 +32,8 @@ pub enum Side {
 }
 
 impl Side {
-    /// Returns the splitter's element ID, which is also the name of the setting and the CSS custom
-    /// property that hold its pane's width.
+    /// Returns the splitter's element ID. The setting and CSS custom property for the pane's width
+    /// have the same name.
     fn id(self) -> &'static str {
         WIDTHS[self as usize]
     }
@@ -88,7 +88,7 @@ pub fn splitter(handle: &LabHandle, side: Side) -> Html {
     }
 }
 
-/// Measures a pane's actual width, which the layout can make larger or smaller than the setting.
+/// Measures a pane's rendered width as a percentage of the page. It can differ from the setting.
 ///
 /// Returns `None` before the first render.
 fn rendered_width(side: Side) -> Option<u8> {
@@ -97,7 +97,7 @@ fn rendered_width(side: Side) -> Option<u8> {
     width_at(&splitter, center, side)
 }
 
-/// Returns the width that a pane would have with its splitter at the viewport coordinate `x`.
+/// Returns a pane's width, as a percentage, if its splitter were at viewport coordinate `x`.
 fn width_at(splitter: &Element, x: f64, side: Side) -> Option<u8> {
     let page = splitter.parent_element()?.get_bounding_client_rect();
     let from_left = (x - page.left()) / page.width();

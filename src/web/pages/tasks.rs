@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The list of tasks that are saved in this browser, with a button that opens one from a file.
+/// Lists the tasks saved in this browser, with a button to open a task file.
 #[function_component]
 pub fn TasksPage() -> Html {
     let message = use_state(String::new);
@@ -59,8 +59,8 @@ pub fn TasksPage() -> Html {
     page("", children)
 }
 
-/// Reads a task or custom lesson. A `.toml` file is parsed as lesson source, and any other file as
-/// the JSON that an instructor shares with learners.
+/// Reads a task or custom lesson. A `.toml` file is parsed as lesson source. Any other file is
+/// parsed as the JSON that an instructor shares with learners.
 async fn read_task_file(file: &web_sys::File) -> Result<Handout, String> {
     let name = file.name();
     let text = browser::read_exchange_file(file).await?;
@@ -112,8 +112,7 @@ pub struct TaskLinkPageProps {
     pub link: String,
 }
 
-/// Saves the task that's encoded in a link and redirects to its lab, or shows why the link is
-/// invalid.
+/// Saves the task encoded in a link and redirects to its lab, or explains why the link is invalid.
 #[function_component]
 pub fn TaskLinkPage(TaskLinkPageProps { link }: &TaskLinkPageProps) -> Html {
     let parsed = use_memo(link.clone(), |link| parse_link(link));

@@ -51,7 +51,7 @@ const INSTRUCTIONS: &str = "Fill out and print this worksheet before you set the
 const NOT_SAVED_NOTICE: &str = "What you enter here isn't saved, and it's cleared when you leave \
     the page. If you download the worksheet, the file includes everything except the password.";
 
-/// Renders the worksheet with `cluster_id`, which can be empty, in the Cluster field.
+/// Renders the worksheet, prefilling the Cluster field with `cluster_id` (which can be empty).
 pub fn worksheet(cluster_id: &str) -> Html {
     let fields = FIELDS.iter().map(|&(id, label, default)| {
         let value = if default == CLUSTER_FROM_URL {

@@ -48,7 +48,7 @@ pub struct WorkspaceProps {
     pub settings: Settings,
     /// Receives the new settings when a control on this page changes one.
     pub on_settings_change: Callback<Settings>,
-    /// Set to `true` while the learner is in an unfinished lesson.
+    /// Tells the parent component whether the learner is in an unfinished lesson.
     pub in_lesson: UseStateSetter<bool>,
 }
 
@@ -164,8 +164,7 @@ fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>)
     });
 }
 
-/// Reports whether a lesson is in progress, so that the app doesn't offer an update in the middle
-/// of it.
+/// Reports whether a lesson is in progress, so that the app doesn't interrupt it with an update.
 #[hook]
 fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     let lab = handle.model().lab();
@@ -176,8 +175,8 @@ fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     });
 }
 
-/// Opens the lab on the first render. Returns a handle to the lab, along with what was found in
-/// storage, which determines whether and when the lab gets saved.
+/// Opens the lab on the first render. Returns the lab's handle and a record of what was in storage.
+/// That record determines whether and when the lab is saved.
 #[hook]
 fn use_lab(
     address: LabAddress,

@@ -48,7 +48,7 @@ pub fn account_diagram(handle: &LabHandle) -> Html {
 #[derive(PartialEq, Properties)]
 struct AccountProps {
     view: AccountView,
-    /// The real time until the pending change completes, or `None` if nothing is pending.
+    /// Wall-clock time until the pending change completes, or `None` if nothing is pending.
     wait_millis: Option<u64>,
     /// Skips the wait by advancing the lab's clock until the pending change completes.
     finish_wait: Callback<()>,

@@ -87,7 +87,7 @@ fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
 
 /// Returns the index of the HSM to filter by, or `None` to show every HSM's records.
 ///
-/// An index that's out of range because an HSM was removed is ignored.
+/// If the selected index is out of range because an HSM was removed, this returns `None`.
 fn selected_hsm(handle: &LabHandle) -> Option<usize> {
     let model = handle.model();
     let hsm_count = model.lab().world().cluster.nodes().len();

@@ -1,4 +1,4 @@
-//! Controls and helpers that the cluster panel's tabs share.
+//! Controls and helpers shared by the cluster panel's tabs.
 
 use yew::prelude::*;
 

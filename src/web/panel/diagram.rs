@@ -131,9 +131,9 @@ fn gate_icon(gate: HsmIcon) -> Html {
 
 /// Renders each HSM's latest event as a pulse that travels along the link and flashes on the card.
 ///
-/// If the events activated the cluster, `frame`, which surrounds the whole diagram, also flashes.
-/// Each batch of events gets a new Yew key, which recreates the elements so that the animation
-/// plays exactly once.
+/// If the events activated the cluster, the `frame` around the whole diagram also flashes. Each
+/// batch of events gets a new Yew key, which recreates the elements so that the animation plays
+/// exactly once.
 fn event_pulses(handle: &LabHandle, cards: &[Card], frame: Area) -> Html {
     let pulses = handle.model().pulses();
     let mut groups = Vec::new();

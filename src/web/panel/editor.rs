@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// The element ID of the text area in which the learner edits a file.
+/// The element ID of the file editor's text area.
 pub const EDITOR_ID: &str = "file-text";
 
 /// The ID of the heading that shows the open file's path.

@@ -25,13 +25,13 @@ const ADD_HSM_ID: &str = "add-hsm";
 /// The maximum number of users in the "Logged in elsewhere" list.
 const MAX_USERS: usize = 12;
 
-/// The choices for how many operations in a row an HSM rejects when it's set to fail.
+/// The choices for how many consecutive operations a failing HSM rejects.
 const FAILURE_COUNTS: [u8; 2] = [1, 3];
 
 const INTRO: &str = "Inject a fault to see how the CloudHSM tools respond. A tool doesn't notice a \
     fault until the fault affects one of its operations. You can undo any change you make here.";
 
-/// An option's value, its label, and whether it's selected.
+/// A dropdown option, as `(value, label, selected)`.
 type SelectOption = (String, String, bool);
 
 /// Renders the contents of the Faults tab.
@@ -75,8 +75,8 @@ fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
 /// Lists the faults that the learner can inject. Each option's value is a fault specification that
 /// `Fault::parse_list` accepts, such as `slow`.
 ///
-/// The HSM's current faults appear together as the selected option. Selecting a fault that affects
-/// only upcoming operations, such as `fails`, adds it to them. Selecting `healthy` clears them all.
+/// The selected option shows all of the HSM's current faults. A fault that affects only upcoming
+/// operations, such as `fails`, is added to the current ones. Selecting `healthy` clears them all.
 fn fault_options(current: &Faults) -> Vec<SelectOption> {
     let mut values = Vec::new();
     for value in ["healthy", "slow", "unreachable", "drops", "drops done"] {
@@ -127,7 +127,7 @@ fn login_options(node: &Node) -> Vec<SelectOption> {
     options
 }
 
-/// Parses a value such as `CO admin` as a login. Anything else is a logout.
+/// Parses a dropdown value such as `CO admin` into a login. Any other value means log out.
 fn parse_login(value: &str) -> NodeChange {
     if let Some((type_name, name)) = value.split_once(' ')
         && let Some(user_type) = parse_user_type(type_name)

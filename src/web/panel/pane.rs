@@ -19,8 +19,8 @@ use crate::web::{
 /// Renders the cluster panel, including its diagrams and tabs.
 pub fn cluster_panel(handle: &LabHandle) -> Html {
     let state = handle.model().panel();
-    // Unless the learner has chosen a width, expand the panel for every tab except Users, which is
-    // the only one that fits in a narrow panel.
+    // Only the Users tab fits in a narrow panel, so expand the panel for the other tabs unless the
+    // learner has chosen a width.
     let is_wide = state.wide.unwrap_or(state.tab != PanelTab::Users);
 
     // Render both the narrow and the wide diagram. The style sheet shows the one that fits.

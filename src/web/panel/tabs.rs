@@ -17,7 +17,7 @@ use crate::web::{
     },
 };
 
-/// Returns the stable name that's used in a tab's element IDs, such as `users` in `tab-users`.
+/// Returns the stable name used in a tab's element IDs, such as `users` in `tab-users`.
 const fn tab_id(tab: PanelTab) -> &'static str {
     match tab {
         PanelTab::Users => "users",

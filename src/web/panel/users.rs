@@ -1,4 +1,4 @@
-//! The Users tab. If the cluster has several HSMs, the tab highlights how their users differ.
+//! The Users tab. In a cluster with several HSMs, it highlights users that differ between them.
 
 use dojo_cluster::{
     cloudhsm_cli::{self, role_name},
@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The target number of table cells per page. The more HSMs there are, the fewer users a page has.
+/// The target number of table cells per page, so clusters with more HSMs show fewer users per page.
 const CELLS_PER_PAGE: usize = 1_000;
 const MIN_PAGE_SIZE: usize = 25;
 const MAX_PAGE_SIZE: usize = 200;

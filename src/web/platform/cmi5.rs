@@ -20,14 +20,14 @@ use crate::{
     web::browser,
 };
 
-/// The total time allowed for all of the requests at launch, or all of those at exit. It's short
+/// The total time allowed for the launch requests, and separately for the exit requests. It's short
 /// because the learner is waiting.
 const FOREGROUND_TIMEOUT_MS: u32 = 8_000;
 
 /// The timeout for each background request, such as a progress report.
 const BACKGROUND_TIMEOUT_MS: u32 = 30_000;
 
-/// The ID of the xAPI state document that holds the lesson's record.
+/// The ID of the xAPI state document that holds the lesson's progress record.
 const RECORD_STATE_ID: &str = "hsm-dojo";
 
 #[derive(Clone)]
@@ -80,7 +80,7 @@ impl Request {
     }
 }
 
-/// Connects to the platform that's specified in the page's query string.
+/// Connects to the learning platform specified in the page's query string.
 pub fn connect(on_launch: Box<dyn FnOnce(LaunchResult)>) {
     match Launch::read(browser::query_parameter) {
         Some(launch) => yew::platform::spawn_local(async {
@@ -197,8 +197,8 @@ struct Session {
     /// The verbs of the statements that have been delivered in this session.
     sent_verbs: RefCell<Vec<Verb>>,
     timestamps: RefCell<Timestamps>,
-    /// The session's final requests, each of which is removed once it gets a response. This is
-    /// `None` until the session starts closing.
+    /// The session's final requests that haven't had a response yet, or `None` until the session
+    /// starts closing.
     closing: RefCell<Option<VecDeque<Request>>>,
 }
 
@@ -269,9 +269,8 @@ impl Session {
             });
         }
 
-        // Interactions (mistakes and drill results) could push the final requests over the
-        // browser's size limit for `keepalive` requests, so leave them for the next session if
-        // this one is ending.
+        // If the session is ending, leave interactions (mistakes and drill results) for the next
+        // one. They could push the final requests over the browser's `keepalive` size limit.
         if !is_ending && let Some(report) = report {
             for interaction in &report.interactions {
                 pending.push(PendingStatement {

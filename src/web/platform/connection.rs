@@ -1,4 +1,4 @@
-//! The interface that the SCORM and cmi5 connections share.
+//! The interface shared by the SCORM and cmi5 connections.
 
 use std::rc::Rc;
 
@@ -9,8 +9,8 @@ use crate::platform::Report;
 pub struct Receipt {
     /// Whether the platform accepted the entire report.
     pub is_accepted: bool,
-    /// Identifies the send-once items, such as interactions, that the platform received. Later
-    /// reports must omit them.
+    /// The keys of items that the platform received and that must be sent only once, such as
+    /// interactions. Later reports must omit them.
     pub delivered: Vec<String>,
 }
 
@@ -35,7 +35,7 @@ pub trait Connection {
 /// had already provided it.
 pub type LaunchResult = Result<LaunchedLesson, Option<String>>;
 
-/// What a platform provides when it launches a lesson.
+/// The connection, learner details, and saved progress for a lesson launched by a platform.
 pub struct LaunchedLesson {
     pub connection: Rc<dyn Connection>,
     /// The platform's ID for the learner.

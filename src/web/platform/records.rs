@@ -1,7 +1,7 @@
 //! The browser's copy of the progress record that a learning platform keeps for each lesson.
 //!
-//! This module keeps different learners' data apart, and decides whether to resume the lab in the
-//! browser or the one on the platform.
+//! This module keeps each learner's data separate and decides whether to resume from the browser's
+//! or the platform's copy of the lab.
 
 use dojo_base::{bytes::to_hex, saved};
 use sha2::{Digest, Sha256};

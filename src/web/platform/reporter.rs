@@ -56,14 +56,14 @@ const PRIVACY_WARNING: &str = "This lab is saved to the learning platform. The p
 
 struct Reporter {
     standard: Standard,
-    /// `None` if connecting to the platform failed.
+    /// The open platform session, or `None` if connecting failed.
     connection: Option<Rc<dyn Connection>>,
     /// The launched lesson, or `None` if the URL doesn't name a valid one.
     address: Option<LabAddress>,
-    /// `false` in browse and review mode, where progress isn't tracked.
+    /// Whether progress is tracked for this session. It's `false` in browse and review mode.
     is_for_credit: bool,
-    /// `false` if the platform's record couldn't be loaded and must not be overwritten. Progress is
-    /// then saved only in the browser.
+    /// Whether reports can be sent. It's `false` if the platform's record couldn't be loaded and
+    /// must not be overwritten, in which case progress is saved only in the browser.
     can_report: bool,
     record: Record,
     /// The passing score, from 0 to 1. It's cleared after the learner is warned about a low score,
@@ -71,7 +71,7 @@ struct Reporter {
     mastery: Option<f64>,
     /// The number of interactions (mistakes and drill results) at the last call to `observe`.
     interaction_count: usize,
-    /// The target of the "Back to course" link, until that link has been added to the page.
+    /// The URL for the "Back to course" link. It's cleared once the link is added to the page.
     return_url: Option<String>,
     /// Warnings to show the next time a lab is opened or saved.
     warnings: Vec<String>,
@@ -83,7 +83,7 @@ struct Reporter {
     has_unsent_changes: bool,
     last_send_failed: bool,
     has_timer: bool,
-    /// The learner chose to go back to the course, so the session is ending.
+    /// Whether the session is ending because the learner chose to go back to the course.
     is_exiting: bool,
     /// The value of [`browser::micros`] at launch.
     launch_micros: u64,
@@ -132,7 +132,7 @@ fn with_reporter<T>(f: impl FnOnce(&mut Reporter) -> Option<T>) -> Option<T> {
     REPORTER.with_borrow_mut(|reporter| f(reporter.as_mut()?))
 }
 
-/// Runs when any lab is opened, and each time it's saved.
+/// Updates the progress record and the learner's warnings whenever a lab is opened or saved.
 fn on_lab_saved(lab: &LabHandle) {
     let Some((is_urgent, actions)) = with_reporter(|reporter| {
         let is_urgent = reporter.address == Some(lab.address()) && reporter.observe(lab);
@@ -382,10 +382,9 @@ impl Reporter {
 
     /// Builds the report that ends the session.
     ///
-    /// No `Receipt` comes back for the final report, so a failing result is marked as sent in
-    /// advance to keep the next session from repeating it. The mark goes in both the browser's
-    /// record and the one being sent. It's left out of the report's own `sent` set, so this report
-    /// still includes the result.
+    /// The final report gets no `Receipt`, so a failing result is marked as sent in advance to keep
+    /// the next session from repeating it. Both the browser's record and the outgoing record are
+    /// marked, but the report's own `sent` set isn't, so this report still includes the result.
     fn final_report(&mut self) -> Option<Report> {
         let report = self.report()?;
         if report.score.is_none() {
