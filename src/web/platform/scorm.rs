@@ -16,8 +16,8 @@ const SEARCH_INTERVAL_MS: u32 = 250;
 /// How many levels of nested frames to search.
 const FRAME_DEPTH_MAX: usize = 50;
 
-/// The error codes that mean the platform doesn't implement a data model element. Both editions of
-/// SCORM make some elements optional.
+/// The error codes that a platform returns for a data model element that it doesn't implement. Both
+/// SCORM editions make some elements optional.
 const UNSUPPORTED_ELEMENT: [&str; 2] = ["401", "402"];
 
 /// The error code for an element that has no value yet.
@@ -49,7 +49,7 @@ fn try_connect(edition: Edition, retries: u32, on_launch: Box<dyn FnOnce(LaunchR
     }
 }
 
-/// Searches this window and its ancestors for the API object, and then the opener and its
+/// Searches for the API object in this window and its ancestors, then in the opener window and its
 /// ancestors.
 fn find_api(name: &str) -> Option<JsValue> {
     let window = web_sys::window()?;
@@ -100,7 +100,7 @@ impl Scorm {
         let (learner, record) = match (learner, record) {
             (Some(learner), Ok(record)) => (learner, record),
             (learner, _) => {
-                // A record may exist, so give up rather than risk overwriting it.
+                // The platform may have saved progress, so give up rather than risk overwriting it.
                 scorm.call("Terminate", &[""]);
                 return Err(learner);
             }

@@ -88,7 +88,7 @@ pub fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html 
     Html::from_iter([open_button, modal])
 }
 
-/// Closes the Settings dialog if it's open.
+/// Closes the Settings dialog. Does nothing if it's already closed.
 pub fn close() {
     browser::close_dialog(DIALOG_ID);
 }

@@ -10,7 +10,7 @@ use crate::web::{
     storage::{self, BrowserStorage, RecoveryCopy},
 };
 
-/// The size limit for an imported file, set higher than a browser's local storage quota.
+/// The size limit for an imported file. It's higher than a browser's local storage quota.
 const MAX_IMPORT_MEGABYTES: u64 = 12;
 
 const STORAGE_HELP: &str = "Your work is saved in this browser and isn't sent anywhere unless you \
@@ -107,7 +107,7 @@ fn recovery_copy_item(copy: &RecoveryCopy, status: &UseStateHandle<String>) -> H
     group("li", "", children)
 }
 
-/// Renders a button whose accessible name includes the title of the recovery copy that it acts on.
+/// Renders an action button for a recovery copy. Its accessible name includes the copy's `title`.
 fn recovery_copy_button(label: &'static str, title: &str, onclick: Callback<MouseEvent>) -> Html {
     let title = AttrValue::from(title.to_owned());
     html! {

@@ -7,14 +7,14 @@ use dojo_cluster::assets::Certificates;
 use super::panel::PanelChange;
 use crate::lab::{Input, TerminalId};
 
-/// An [`Action`] along with when and where it was dispatched.
+/// An [`Action`] tagged with its dispatch time and target terminal.
 #[derive(Clone, Debug)]
 pub struct TimedAction {
-    /// Microseconds since the page was opened.
+    /// When the action was dispatched, in microseconds since the page was opened.
     pub micros: u64,
-    /// The terminal that the action applies to, if it's specific to one.
+    /// The target terminal. Actions that aren't specific to a terminal ignore it.
     pub terminal: TerminalId,
-    /// The change to make.
+    /// The requested change to the model.
     pub action: Action,
 }
 
@@ -25,10 +25,9 @@ pub enum Action {
     Submit(Vec<String>),
     /// Passes an input, such as Ctrl-C or a job's result, to the lab. Typed lines use `Submit`.
     Input(Input),
-    /// Advances the lab's clock to when the next sleeping program is due, and wakes that program
-    /// along with any others that are due at the same time.
+    /// Advances the lab's clock to the earliest timer and wakes every program that's due then.
     Wake,
-    /// Reports that the web worker failed. The jobs that are waiting will be retried.
+    /// Reports that the web worker failed. Pending cryptographic jobs will be retried.
     JobsFailed,
     /// Undoes (if negative) or redoes (if positive) this many commands.
     UndoRedo(i32),
@@ -45,9 +44,9 @@ pub enum Action {
     Draft(String),
     /// Opens a new terminal and switches to it.
     OpenTerminal,
-    /// Switches to the action's terminal.
+    /// Switches to the terminal that this action was dispatched for.
     ShowTerminal,
-    /// Closes the action's terminal, unless it's the first one.
+    /// Closes the terminal that this action was dispatched for. The first terminal can't be closed.
     CloseTerminal,
     /// Reveals the next hint.
     Hint,
@@ -55,8 +54,8 @@ pub enum Action {
     Check,
     /// Starts typing the current step's solution for the learner.
     StartDemonstration,
-    /// Submits the line that the demonstration has finished typing. The value is the line's number,
-    /// so that an action for an earlier line can be ignored.
+    /// Submits the line that the demonstration has finished typing. The value is the line's
+    /// sequence number, which lets the reducer ignore stale actions.
     SubmitDemonstratedLine(u64),
     /// Cancels the demonstration, if one is running or paused.
     StopDemonstration,
@@ -79,8 +78,9 @@ pub enum Action {
 }
 
 impl Action {
-    /// Returns `true` if this action takes control of the lab or a terminal, as submitting a line
-    /// does. Such an action stops any running demonstration. Timers, hints, and notes don't count.
+    /// Returns `true` if this action means that the learner has taken control, for example by
+    /// submitting a line. That stops any running demonstration. Timers, hints, and notes don't
+    /// count.
     pub fn is_learner_action(&self) -> bool {
         !matches!(
             self,

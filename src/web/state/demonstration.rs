@@ -7,15 +7,15 @@ use crate::{
     lab::TerminalId,
 };
 
-/// The line that stands for Ctrl-D in a step's solution.
+/// The marker that represents Ctrl-D in a step's solution.
 pub const END_OF_INPUT: &str = "^D";
 
 /// A demonstration in progress, in which the simulator types a step's solution line by line.
 #[derive(Clone, Debug)]
 pub struct Demonstration {
-    /// The terminal that the current line is typed in.
+    /// The terminal where the current line is being typed.
     pub terminal: TerminalId,
-    /// The terminal that the demonstration started in. While an HSM tool is running there, shell
+    /// The terminal where the demonstration started. While an HSM tool is running there, shell
     /// commands go to another terminal.
     pub(super) home: TerminalId,
     /// The line being typed, or `None` while the program isn't prompting for one.

@@ -66,7 +66,7 @@ impl LabHandle {
         self.terminal
     }
 
-    /// Returns the handle's terminal, or the first terminal if that one was just closed.
+    /// Returns this handle's terminal, falling back to the first terminal if it was just closed.
     pub fn terminal(&self) -> &Terminal {
         let terminals = self.model.terminals();
         // The first terminal can't be closed, so the list is never empty.
@@ -95,7 +95,7 @@ impl LabHandle {
         });
     }
 
-    /// Dispatches an [`Action::Input`].
+    /// Passes `input` to the lab by dispatching an [`Action::Input`] for this handle's terminal.
     pub fn input(&self, input: Input) {
         self.dispatch(Action::Input(input));
     }

@@ -17,7 +17,7 @@ use crate::{
 const LINES_PER_ACTION: usize = 200;
 
 impl Model {
-    /// Submits a terminal's queued lines for as long as it's prompting, up to [`LINES_PER_ACTION`].
+    /// Submits up to [`LINES_PER_ACTION`] queued lines, stopping if the terminal isn't at a prompt.
     /// If any remain, [`Model::micros_to_wake`] requests another action to submit them.
     pub(super) fn submit_queued(&mut self, micros: u64, id: TerminalId) {
         for _ in 0..LINES_PER_ACTION {
@@ -160,8 +160,8 @@ impl Model {
         }
     }
 
-    /// If the lab has taken an undo snapshot since `previous`, records each screen's current end
-    /// position so that undo can truncate the screen to it.
+    /// Records where each screen ends if the lab has an undo snapshot newer than `previous`. Undo
+    /// truncates the screens to those positions.
     ///
     /// Call this before applying the input's effects, while the screens still match the snapshot.
     fn record_new_snapshot(&mut self, previous: Option<u64>) {

@@ -135,13 +135,13 @@ impl Model {
         self.notes.list()
     }
 
-    /// Returns the record of which hints have been revealed for the current step.
+    /// Returns the hint state, which tracks the hints revealed so far for the current step.
     pub fn hints(&self) -> &HintLadder {
         &self.hints
     }
 
-    /// Returns `true` if the learner has asked to check the current step and, apart from requesting
-    /// hints, has done nothing since.
+    /// Returns `true` if the learner asked to check the current step and hasn't done anything since
+    /// except request hints.
     pub fn is_check_requested(&self) -> bool {
         self.is_check_requested
     }
@@ -224,13 +224,13 @@ impl Model {
         self.terminals.iter().filter_map(Terminal::due).min()
     }
 
-    /// Returns the lab for modification, first cloning it if an earlier model still shares it.
+    /// Returns a mutable reference to the lab, first cloning it if an earlier model shares it.
     pub(super) fn lab_mut(&mut self) -> &mut Lab {
         Rc::make_mut(&mut self.lab)
     }
 
-    /// Handles a UI-only action immediately. An action that involves the lab runs once the programs
-    /// it needs have loaded.
+    /// Handles an action. UI-only actions take effect immediately, while those that involve the lab
+    /// wait until the programs they need have loaded.
     fn handle(&mut self, timed: TimedAction) {
         if timed.action.is_learner_action() {
             self.stop_demonstration();

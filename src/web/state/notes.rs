@@ -10,20 +10,20 @@ const NOTES_MAX: usize = 4;
 pub struct Note {
     /// Identifies the note for [`Notes::dismiss`]. IDs are never reused on a page.
     pub id: u64,
-    /// The note's type and text.
+    /// The note's content, which also determines its style and how long it stays on screen.
     pub kind: NoteKind,
 }
 
 /// A note's type and text. The type determines how it's styled and how long it stays on screen.
 #[derive(Clone, Debug, PartialEq)]
 pub enum NoteKind {
-    /// A message from the simulator itself, such as that a feature isn't simulated.
+    /// A message from the simulator itself, such as a notice that a feature isn't simulated.
     Notice(String),
     /// Announces that **Show me** is demonstrating a step. The string is the step's title.
     Demonstrating(String),
     /// A problem that stays on screen until it's dismissed.
     Warning(String),
-    /// Another browser tab has saved this lab, and the learner has to choose a version.
+    /// Asks the learner which version to keep after another browser tab has saved this lab.
     OtherTab,
     /// Explains why a demonstration can't continue in this terminal. It's shown even if the coach
     /// is turned off.
@@ -32,9 +32,9 @@ pub enum NoteKind {
     Coach {
         /// The text, with its placeholders filled in from the lab's state when the note was added.
         text: Document,
-        /// Whether the note is about a mistake that the learner made.
+        /// Whether the note points out a learner's mistake.
         mistake: bool,
-        /// Whether the learner has reached a state that no command can recover from.
+        /// Whether the lab is in a state that the learner can't fix with any command.
         dead_end: bool,
     },
 }

@@ -8,14 +8,14 @@ pub use crate::web::deprecated::state_panel::*;
 /// A tab in the cluster panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PanelTab {
-    /// The users on the HSMs.
+    /// Lists the HSM users.
     #[default]
     Users,
-    /// The keys on the HSMs.
+    /// Lists the keys stored on the HSMs.
     Keys,
-    /// The HSMs' audit logs.
+    /// Shows the HSMs' audit logs.
     Audit,
-    /// The files on the simulated machines.
+    /// Lets the learner view and edit files on the simulated machines.
     Files,
     /// A command reference for the HSM tools.
     Commands,
@@ -40,7 +40,7 @@ impl PanelTab {
 pub struct PanelState {
     /// The selected tab.
     pub tab: PanelTab,
-    /// Whether the panel is expanded, or `None` until the learner chooses.
+    /// Whether the panel is expanded. If this is `None`, the selected tab determines the width.
     pub wide: Option<bool>,
     /// How many extra pages of rows the learner has requested in the selected tab.
     pub extra_pages: usize,
@@ -48,8 +48,8 @@ pub struct PanelState {
     pub status: String,
     /// The search text for each tab, indexed by [`PanelTab`].
     searches: [String; PanelTab::ALL.len()],
-    /// The tool selected in the Commands tab, and the program that was running when the learner
-    /// selected it. The selection applies only while that program is running.
+    /// The selection in the Commands tab, as `(selected tool, program running at the time)`. It
+    /// applies only while that program is running.
     pub commands_tool: Option<(&'static str, &'static str)>,
     /// The index of the HSM whose audit log is shown, or `None` for all HSMs.
     pub audit_hsm: Option<usize>,
@@ -57,7 +57,7 @@ pub struct PanelState {
     pub audit_failed_only: bool,
     /// Whether the learner has turned off auto-scroll in the Audit log tab.
     pub audit_follow_off: bool,
-    /// The machine whose files are shown, or `None` until the learner chooses.
+    /// The machine selected in the Files tab, or `None` if the learner hasn't picked one.
     pub files_machine: Option<MachineId>,
     /// The path of the file that's open in the Files tab, or an empty string if there is none.
     pub files_open: String,
@@ -76,7 +76,7 @@ pub enum PanelChange {
     Search(String),
     /// Shows another page of rows.
     More,
-    /// Shows the audit log of the HSM at this index, or of all HSMs for `None`.
+    /// Filters the audit log to the HSM at this index. `None` shows all HSMs.
     AuditHsm(Option<usize>),
     /// Switches the Audit log tab between showing only failed operations and showing all of them.
     ToggleAuditFailedOnly,

@@ -1,8 +1,8 @@
-//! Holds back actions until the programs that they need have loaded.
+//! Defers actions until the emulated programs they need have been downloaded.
 //!
 //! Each action is tried on a copy of the model. If it needs a missing program, the copy is
-//! discarded and the action waits, along with every later one. The lab therefore never sees which
-//! chunks have loaded, and neither do its goals, its recording, or its saved state.
+//! discarded and the action waits, along with every later one. As a result, download timing never
+//! affects the lab, its goals, its recording, or its saved state.
 
 use std::collections::VecDeque;
 
@@ -12,7 +12,7 @@ use crate::{
     lab::{Input, TerminalId},
 };
 
-/// The actions that are waiting for a program, oldest first.
+/// The actions that are waiting for an emulated program to load, oldest first.
 #[derive(Clone, Default)]
 pub(super) struct Pending {
     actions: VecDeque<TimedAction>,
@@ -91,7 +91,7 @@ impl Model {
         self.pending = pending;
     }
 
-    /// Returns `true` while an action is waiting for a chunk to load.
+    /// Returns `true` while an action is waiting for an emulated program's code to load.
     pub fn is_waiting_for_chunk(&self) -> bool {
         !self.pending.actions.is_empty()
     }

@@ -32,8 +32,8 @@ impl Model {
         self.reveal_requests += 1;
     }
 
-    /// Returns `true` if the step can't be advanced from this terminal. In that case, this also
-    /// shows the lesson's advice, such as a suggestion to switch to another terminal.
+    /// If the current step can't be advanced from terminal `id`, shows the lesson's advice (such as
+    /// switching to another terminal) and returns `true`.
     fn explain_if_blocked(&mut self, id: TerminalId) -> bool {
         let Some(situation) = self
             .lab
@@ -47,8 +47,7 @@ impl Model {
         true
     }
 
-    /// Resumes a demonstration that was paused in this terminal. One that was paused in another
-    /// terminal is discarded.
+    /// Resumes the paused demonstration if it was paused in terminal `id`, or else discards it.
     pub(super) fn resume_demonstration(&mut self, id: TerminalId) {
         self.demonstration = self
             .paused_demonstration
@@ -148,7 +147,7 @@ impl Model {
     }
 
     /// Ends the demonstration after its last line. If the step only needs the learner to click "I'm
-    /// done," this does that for them. If it's incomplete for another reason, this shows a note.
+    /// done," confirms it for them. If the step is incomplete for any other reason, shows a note.
     fn end_demonstration(&mut self, id: TerminalId) {
         let demonstrated = self
             .demonstration

@@ -7,7 +7,7 @@ use crate::{
     view::{SAVED_LINES, Screen, ScreenPosition},
 };
 
-/// Screens are saved across a reload for at most this many undo steps and this many redo steps.
+/// The maximum number of undo steps whose screens survive a reload. Redo has the same limit.
 const SAVED_MAX: usize = 12;
 
 /// How many copies of cleared screens are kept for undo.
@@ -19,14 +19,14 @@ pub type Screens = Vec<(TerminalId, Screen)>;
 /// The data that's saved with a lab's screens so that undo and redo work after a reload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ScreenHistory {
-    /// The terminal that was displayed. It's 0 in records that were saved without this field.
+    /// The terminal that was displayed. Defaults to 0 for records saved without this field.
     #[serde(rename = "shown", default)]
     pub active_terminal: TerminalId,
-    /// Each screen's end position at each undo snapshot, starting with the next snapshot to
-    /// restore. Each entry is a flat list of `terminal, block, line` triples.
+    /// Where the screens ended at each undo snapshot, most recent first. Each entry is a flat list
+    /// of `terminal, block, line` triples.
     #[serde(default)]
     pub undo: Vec<Vec<usize>>,
-    /// Each screen's end position at each redo snapshot, in the same form as [`Self::undo`].
+    /// Where the screens ended at each redo snapshot, in the same format as [`Self::undo`].
     #[serde(default)]
     pub redo: Vec<Vec<usize>>,
     /// The screens as they'd look after redoing every step in [`Self::redo`], or an empty list if
@@ -55,8 +55,8 @@ struct Entry {
     number: u64,
     /// Each screen's end position when the snapshot was taken, as returned by [`end_positions`].
     ends: Vec<usize>,
-    /// A copy of the screens if they can't be recovered from the current ones, which is the case
-    /// after an undo or a clear. Otherwise, this is empty.
+    /// A copy of the screens, kept after an undo or a clear because they can't be rebuilt from the
+    /// current output. Empty otherwise.
     screens: Screens,
 }
 
@@ -76,8 +76,8 @@ impl SnapshotScreens {
         }
     }
 
-    /// Copies the last lines of screens that are about to be cleared, so that undoing snapshot
-    /// `number` can restore them.
+    /// Backs up the last lines of each screen before a clear, so that undoing to snapshot `number`
+    /// can restore them.
     pub fn back_up(&mut self, number: u64, current: &Screens) {
         if let Some(entry) = self.find_mut(number)
             && entry.screens.is_empty()
@@ -97,7 +97,7 @@ impl SnapshotScreens {
         }
     }
 
-    /// Returns the screens to show after undoing snapshot `number`, and keeps `current` for redo.
+    /// Returns the screens to show after undoing to snapshot `number`. Keeps `current` for redo.
     pub fn undo(&mut self, number: u64, current: Screens) -> Screens {
         let Some(entry) = self.find_mut(number) else {
             return current;
@@ -163,7 +163,7 @@ impl SnapshotScreens {
         }
     }
 
-    /// Rebuilds the entries for a lab that was just opened.
+    /// Rebuilds the snapshots' screen data from the saved `history` when a lab is opened.
     pub fn from_history(lab: &Lab, history: &ScreenHistory) -> Self {
         let [undo, redo] = lab.snapshot_numbers();
         let undo_entries = undo

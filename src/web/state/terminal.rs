@@ -54,7 +54,7 @@ impl Terminal {
         }
     }
 
-    /// Returns the time at which the program needs to be woken, if it's sleeping.
+    /// Returns the program's wake-up time, if it's sleeping.
     pub fn due(&self) -> Option<LabTime> {
         self.due
     }
@@ -79,7 +79,7 @@ impl Terminal {
         &self.fill
     }
 
-    /// Returns the number of lines that are queued until the program prompts for them.
+    /// Returns the number of submitted lines that the program hasn't read yet.
     pub fn queued_lines(&self) -> usize {
         self.queued.len()
     }
@@ -119,7 +119,7 @@ impl Terminal {
         !self.queued.is_empty() && self.screen.prompt().is_some()
     }
 
-    /// Appends lines to the queue.
+    /// Queues `lines` until the program prompts for them.
     pub fn submit(&mut self, lines: Vec<String>) {
         self.queued.extend(lines);
     }
@@ -168,8 +168,8 @@ impl Terminal {
         };
     }
 
-    /// Adds a demonstration's line to the count of submitted lines. Those lines bypass the queue,
-    /// so they aren't counted automatically.
+    /// Counts a line that a demonstration submitted. Such lines bypass the queue, so they aren't
+    /// counted automatically.
     pub fn count_demonstrated_line(&mut self) {
         self.submitted_lines += 1;
     }

@@ -87,8 +87,8 @@ impl Model {
         self.reveal_requests += 1;
     }
 
-    /// Adds and removes terminals to match the lab's. Each terminal takes its screen from
-    /// `screens`, or keeps its current one if it isn't listed.
+    /// Adds and removes UI terminals to match those in the lab. Each terminal takes its screen from
+    /// `screens`, or keeps its current screen if it isn't listed there.
     pub(super) fn sync_terminals(&mut self, mut screens: Screens) {
         let mut previous = std::mem::take(&mut self.terminals);
         for id in self.lab.terminals().collect::<Vec<_>>() {

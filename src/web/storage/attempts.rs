@@ -31,8 +31,7 @@ pub fn attempts(lesson_id: &str) -> (Vec<DatedAttempt>, usize) {
     (attempts, unreadable)
 }
 
-/// Returns the stored attempts that were made in `lab`, identified by their start settings and
-/// seed.
+/// Returns the stored attempts whose start settings and seed match `lab`.
 pub fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
     let Some(lesson_id) = lab.start().lesson.as_deref() else {
         return Vec::new();
@@ -42,7 +41,7 @@ pub fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
     stored
 }
 
-/// Saves a lab's attempts, skipping those that are unchanged from `already_saved`.
+/// Saves a lab's attempts, skipping any that are in `already_saved` and haven't changed.
 ///
 /// # Errors
 ///

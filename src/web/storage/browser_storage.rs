@@ -18,7 +18,7 @@ use crate::web::browser;
 /// Set by [`close`] to keep this page from using storage again.
 static CLOSED: AtomicBool = AtomicBool::new(false);
 
-/// The reason that a storage operation failed.
+/// Why a storage operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StorageError {
     /// The browser doesn't allow storage for this site, or the app has called [`close`].
@@ -28,8 +28,8 @@ pub enum StorageError {
 }
 
 impl StorageError {
-    /// Returns the cause and a suggested fix as a phrase to put after a colon in an error message.
-    /// It has no final period.
+    /// Returns the cause and a suggested fix, worded to follow a colon in an error message. The
+    /// text has no trailing period.
     pub const fn advice(self) -> &'static str {
         match self {
             Self::Blocked => {
@@ -136,7 +136,7 @@ impl BrowserStorage {
             .map_err(StorageError::from_exception)
     }
 
-    /// Returns HSM Dojo's keys, ignoring those of other apps on the same site.
+    /// Returns HSM Dojo's storage keys, ignoring any that belong to other apps on the same site.
     pub fn keys(&self) -> Vec<String> {
         let length = self.storage.length().unwrap_or(0);
         let keys = (0..length).filter_map(|index| self.storage.key(index).ok().flatten());

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::lab::ChunkKey;
 
-/// One of a lab's two sets of stored chunks: either its state or its terminal output.
+/// Stores the chunks for either a lab's state or its terminal output.
 pub struct ChunkStore<'a> {
     storage: &'a BrowserStorage,
     /// The part of each storage key that comes before the digest.
@@ -104,7 +104,7 @@ impl<'a> ChunkStore<'a> {
 
 /// Returns the chunks that belong to the record under `key`, as `(storage key, value)` pairs.
 ///
-/// The list is empty for an undo history, because the chunks that it refers to belong to its lab.
+/// The list is empty for an undo history record, because the lab owns its chunks.
 pub fn owned_chunks(storage: &BrowserStorage, key: &str) -> Vec<(String, String)> {
     if let Some(name) = key.strip_prefix(LAB_PREFIX) {
         ChunkStore::for_lab(storage, name).records()

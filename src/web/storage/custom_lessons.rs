@@ -42,7 +42,7 @@ pub fn custom_lesson(address: LabAddress) -> Option<Rc<CustomLesson>> {
     Some(lesson)
 }
 
-/// Returns a custom lesson's time limit in minutes, if it was most recently shared as an exam.
+/// Returns a custom lesson's time limit in minutes, or `None` unless it was last shared as an exam.
 pub fn shared_exam_minutes(address: LabAddress) -> Option<u32> {
     read(address)?.exam_minutes
 }

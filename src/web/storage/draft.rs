@@ -11,7 +11,7 @@ use crate::{
     web::addresses::LabAddress,
 };
 
-/// The state that learners will start a task from.
+/// A task's starting point: the lab state and terminal output that learners begin with.
 #[derive(Clone, Debug)]
 pub struct TaskStart {
     /// The sandbox as it was when the instructor chose the starting point.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{fallback_store, keys::EXAM_PREFIX};
 use crate::web::{addresses::LabAddress, browser};
 
-/// The timing of an exam that the learner has started.
+/// The start time and status of an exam.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExamSession {
     /// When the exam started, as Unix time in milliseconds.
@@ -42,7 +42,7 @@ impl ExamSession {
             .collect()
     }
 
-    /// Returns the exam's remaining time, which is 0 once it has ended and `None` before it starts.
+    /// Returns the seconds left in the exam, 0 if it has ended, or `None` if it hasn't started.
     pub fn seconds_left(address: LabAddress) -> Option<u64> {
         let session = Self::of(address)?;
         let limit = u64::from(address.exam()?) * 60;

@@ -1,4 +1,4 @@
-//! Checks a record's format version. [`dojo_base::saved`] explains when a version has to change.
+//! Checks a record's format version. See [`dojo_base::saved`] for when to bump the version.
 
 use dojo_base::{saved, saved::Value};
 

@@ -38,8 +38,8 @@ use crate::{
 /// Storage records as `(key, value)` pairs.
 type Records = Vec<(String, String)>;
 
-/// The maximum number of records in an imported file. A real export never has this many, because
-/// browser storage holds about 5 million characters and a record and its key take more than 500.
+/// The maximum number of records in an imported file. A real export can't reach it: browser storage
+/// holds about 5 million characters, and each record takes more than 500, including its key.
 const RECORDS_MAX: usize = 10_000;
 
 /// The validated contents of an exported file, ready to pass to [`import()`].
@@ -50,19 +50,19 @@ pub enum Contents {
         address: LabAddress,
         /// The JSON for the lab's main record, which refers to the data in `chunks`.
         lab: String,
-        /// The lab's chunks, with their storage keys.
+        /// The lab's chunks, as `(storage key, value)` pairs.
         chunks: Records,
         /// The terminal output as a single JSON document, if the file has any.
         screens: Option<String>,
         /// The task or custom lesson embedded in the lab, if any.
         handout: Option<Handout>,
-        /// The attempts that were made in this lab.
+        /// The learner's recorded attempts in this lab.
         attempts: Vec<DatedAttempt>,
     },
-    /// A task or custom lesson.
+    /// A task or custom lesson that was shared as a file.
     Task(Handout),
-    /// A browser's records, from **Export everything**. Each one is checked separately during the
-    /// import, so a corrupted record doesn't affect the others.
+    /// All of the storage records from **Export everything**. Each one is validated separately
+    /// during the import, so a corrupted record doesn't affect the others.
     Everything(Records),
 }
 
@@ -198,7 +198,8 @@ fn parse_error_message(text: &str, error: &Error) -> String {
     }
 }
 
-/// Stores a file's contents. Returns the lab to open next, or `None` for a records file.
+/// Writes an imported file's contents to storage. Returns the address of the lab to open next, or
+/// `None` for an "Export everything" file.
 ///
 /// # Errors
 ///
@@ -262,8 +263,8 @@ fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageErr
     Ok(())
 }
 
-/// Returns the address of the lab in the record `text`, reading the lab's chunks from `records`.
-/// Returns `None` if the record isn't a readable lab or `key` belongs to a different lab.
+/// Parses `text` as a lab, reading its chunks from `records`, and returns the lab's address.
+/// Returns `None` if the lab is unreadable or `key` belongs to a different lab.
 fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
     let name = key.strip_prefix(LAB_PREFIX)?;
     let mut chunks = ChunkReader::new(|chunk| {
@@ -340,7 +341,7 @@ fn restore_record(
     storage.write(key, text)
 }
 
-/// Saves a record that belongs to an unreadable lab as a recovery copy, along with its chunks.
+/// Makes a recovery copy of one of an unreadable lab's records, including the record's chunks.
 fn back_up_unreadable_record(
     storage: &BrowserStorage,
     records: &Records,

@@ -2,7 +2,7 @@
 //!
 //! Every key in this table starts with `hsm-dojo.1.`, and `<name>` identifies a lesson, drill,
 //! task, exam, or sandbox. `docs/saving.md` lists the format versions. Chunks and pieces, which are
-//! keyed by a digest of their content, have no format version. Neither does `learner`.
+//! keyed by a digest of their content, aren't versioned. Neither is `learner`.
 //!
 //! | Key | Contents | Type |
 //! | --- | --- | --- |
@@ -47,14 +47,14 @@ pub const UNDO_PREFIX: &str = "hsm-dojo.1.trail.";
 /// The prefix for the chunks of a lab and its undo history.
 pub const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
 
-/// The key prefix for pieces, the records that hold a lab's older terminal output.
+/// The key prefix for "pieces," the records that hold a lab's older terminal output.
 pub const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
 
 /// The storage key for a digest that identifies the learner who owns the stored work. It's set only
 /// when a learning platform launches the app.
 pub const LEARNER_KEY: &str = "hsm-dojo.1.learner";
 
-/// The key prefix for the data reported to a learning platform. The lab's name completes the key.
+/// The key prefix for data reported to a learning platform. It's followed by the lab's name.
 pub const PLATFORM_PREFIX: &str = "hsm-dojo.1.platform.";
 
 pub const ATTEMPT_PREFIX: &str = "hsm-dojo.1.attempt.";
@@ -80,8 +80,8 @@ pub fn undo_key(address: LabAddress) -> String {
     UNDO_PREFIX.to_owned() + &address.name()
 }
 
-/// Extracts the lab's name from the key of a lab, its screens, or its undo history. Returns `None`
-/// for any other key, including a chunk's.
+/// Extracts the lab's name from the storage key for a lab, its screens, or its undo history.
+/// Returns `None` for any other key, including chunk keys.
 pub fn lab_name(key: &str) -> Option<&str> {
     [LAB_PREFIX, SCREENS_PREFIX, UNDO_PREFIX]
         .iter()

@@ -53,7 +53,7 @@ pub struct LabRecords<'a> {
     pub lab: &'a str,
     pub screens: Option<&'a str>,
     pub undo: Option<&'a str>,
-    /// The chunks that the other records refer to, with their storage keys.
+    /// The chunks that the lab's records refer to, as `(storage key, value)` pairs.
     pub chunks: &'a [(String, String)],
 }
 
@@ -171,8 +171,8 @@ fn stored_lab_file(
     Ok(records_file(&records))
 }
 
-/// Builds a lab file from a stored lab's head and screens records, reading their chunks from
-/// storage. Returns `None` if the lab or its screens can't be reassembled.
+/// Builds a lab file from a stored lab's main record (`head`) and screens record, reading their
+/// chunks from storage. Returns `None` if the lab or its screens can't be reassembled.
 pub fn assemble_lab_file(
     storage: &BrowserStorage,
     name: &str,
@@ -187,7 +187,7 @@ pub fn assemble_lab_file(
     Some(lab_file(&lab, screens.as_deref()))
 }
 
-/// Combines a lab's head and chunks into one document, or returns `None` if they're unreadable.
+/// Combines a lab's main record and chunks into one document. Returns `None` if they're unreadable.
 fn assemble_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<String> {
     let chunk_store = ChunkStore::for_lab(storage, name);
     // A lab that was saved without chunks is already one document. Check for stored chunks too,
@@ -216,7 +216,7 @@ pub fn back_up_lab(
         .map(drop)
 }
 
-/// Makes a recovery copy of a stored lab and removes the lab, so that `address` opens a new one.
+/// Moves a stored lab to a recovery copy, so that opening `address` starts a new lab.
 ///
 /// # Errors
 ///
@@ -273,8 +273,8 @@ pub fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
     Ok(())
 }
 
-/// Returns `true` for the keys that [`clear_all`] removes. The learner's ID is kept so that, if
-/// clearing fails partway, the remaining records are still attributed to the previous learner.
+/// Returns `true` if [`clear_all`] should remove `key`. The learner's ID is kept so that any
+/// records left by a partial failure are still attributed to the previous learner.
 fn is_learner_work(key: &str) -> bool {
     !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER_KEY].contains(&key)
 }

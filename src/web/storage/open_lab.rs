@@ -26,7 +26,7 @@ use crate::{
 
 /// A restored or newly created lab, with everything that the lab page needs to show and save it.
 pub struct OpenedLab {
-    /// The lab, which is already recording its attempt.
+    /// The lab, with attempt recording already started.
     pub lab: Lab,
     /// Each terminal's restored output. A terminal that isn't listed starts out empty.
     pub screens: Vec<(TerminalId, Screen)>,
@@ -38,7 +38,7 @@ pub struct OpenedLab {
     pub record: OpenedRecord,
 }
 
-/// The state of a lab's stored record at the time the lab was opened.
+/// The state of a lab's stored record when the lab was opened.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct OpenedRecord {
     /// Whether the lab may be saved. This is `false` if the lab is too large to store, or if saving
@@ -53,12 +53,12 @@ pub struct OpenedRecord {
 }
 
 thread_local! {
-    /// The lab that [`open_next`] queued for the next [`open_lab()`] call at its address.
+    /// A lab queued by [`open_next`]. The next [`open_lab()`] call for its address opens it.
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
 }
 
-/// Keeps `lab` in memory for the next [`open_lab()`] call at `address` to open. This lets the
-/// learner resume a lab from a learning platform even if it couldn't be written to storage.
+/// Queues `lab` in memory so that the next [`open_lab()`] call for `address` opens it. This lets
+/// the learner resume a lab from a learning platform even if it couldn't be written to storage.
 pub fn open_next(address: LabAddress, lab: SavedLab) {
     NEXT.set(Some((address, lab)));
 }
@@ -68,7 +68,7 @@ pub fn has_saved_state(address: LabAddress) -> bool {
     is_stored(address) || unsaved_lab(address).is_some()
 }
 
-/// Returns `true` if storage has any of the lab's records: its head, screens, or undo history.
+/// Returns `true` if storage has the lab's main record, screens, or undo history.
 pub fn is_stored(address: LabAddress) -> bool {
     let keys = [lab_key(address), screens_key(address), undo_key(address)];
     BrowserStorage::open().is_ok_and(|storage| keys.iter().any(|key| storage.read(key) != Ok(None)))
@@ -137,8 +137,8 @@ impl OpenedLab {
         }
     }
 
-    /// Opens the lab at `address` from the first source that has it: an unsaved lab in memory, the
-    /// lab passed to [`open_next`], or storage. If none does, the lab is new.
+    /// Opens the lab at `address`, trying an unsaved lab in memory first, then the lab passed to
+    /// [`open_next`], and then storage. Creates a new lab if none is found.
     pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
         let mut opened = Self::new(address, new_lab(address, lesson.clone()));
         // A task can start with output already on screen.

@@ -33,7 +33,8 @@ pub struct LessonRecord {
     pub complete: bool,
     /// The IDs of the steps that were completed in any attempt.
     pub done: BTreeSet<String>,
-    /// The most recent completed attempt. Older saved data may lack this even if `complete` is set.
+    /// A summary of the latest completed attempt. Older saves may lack it even if `complete` is
+    /// set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub result: Option<AttemptSummary>,
 }
@@ -107,7 +108,7 @@ impl SavedProgress {
         *record != before
     }
 
-    /// Returns each lesson's or drill's ID and its latest completed attempt, newest first.
+    /// Returns each lesson or drill's latest completed attempt as `(ID, summary)`, newest first.
     pub fn results(&self) -> impl Iterator<Item = (&str, &AttemptSummary)> {
         let all_results = || {
             self.lessons
@@ -185,8 +186,8 @@ pub fn add_progress(storage: &BrowserStorage, imported: SavedProgress) -> Result
     write_progress(storage, book, warning.is_some())
 }
 
-/// Writes the progress record. If `read_failed` is set and the unreadable record is still in
-/// storage, there was no room for its recovery copy, so this fails instead of overwriting it.
+/// Writes the progress record. Fails if `read_failed` is set and the unreadable record is still in
+/// storage, because that means there was no room for a recovery copy.
 fn write_progress(
     storage: &BrowserStorage,
     mut book: SavedProgress,

@@ -24,7 +24,7 @@ pub enum RecoveryReason {
     Unreadable,
     /// An import replaced the record.
     Replaced,
-    /// Two browser tabs changed the same lab, and the learner didn't keep this version.
+    /// Two browser tabs changed the same lab, and the learner chose the other version.
     Tabs,
     /// The learner reset the lab from the crash page.
     Crash,
@@ -32,7 +32,7 @@ pub enum RecoveryReason {
     Platform,
 }
 
-/// Describes a recovery copy for the list in Settings, without holding the copied data.
+/// The metadata that Settings lists for a recovery copy. It doesn't include the copied data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecoveryCopy {
     /// The copy's storage key.
@@ -77,7 +77,7 @@ impl RecoveryReason {
 }
 
 impl RecoveryCopy {
-    /// Returns a display name such as `progress.1`, which is the key without its common prefixes.
+    /// Returns the copy's key without the standard prefixes, as a display name like `progress.1`.
     pub fn title(&self) -> &str {
         let rest = self.key.strip_prefix(RECOVERY_PREFIX).unwrap_or(&self.key);
         rest.strip_prefix(RECORD_PREFIX).unwrap_or(rest)
