@@ -1,4 +1,4 @@
-//! Tests saving when a lab is open in two browser tabs, doesn't fit in storage, or is very large.
+//! Tests for saving a lab that's open in two browser tabs, too big for storage, or just very large.
 //!
 //! In each case, the app must avoid losing work and warn the learner when it can't save.
 

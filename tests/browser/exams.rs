@@ -1,4 +1,4 @@
-//! Exams from start to submission, and the attempts that a result file records.
+//! Tests for taking and submitting an exam, and for the attempts recorded in a result file.
 
 use hsm_dojo::{
     lab::RecordedInput,
@@ -36,8 +36,7 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
     page.submit("pwd").await;
     let (result, _) = download_result(&page, ID, "Ann").await;
 
-    // Reduce each attempt to its hint count, its command count, and whether inputs are missing from
-    // the start of its recording.
+    // Summarize each attempt as `(hints, commands, whether its first inputs are missing)`.
     let summarize = |entry: &hsm_dojo::results::AttemptEntry| {
         (
             entry.claim.hints,

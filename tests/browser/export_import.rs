@@ -136,7 +136,7 @@ async fn exported_lab_after(line: &str) -> String {
 async fn import_replaces_lab_that_could_not_be_saved() {
     let file = exported_lab_after("cd /").await;
 
-    // A damaged record isn't overwritten while there's no space for its recovery copy.
+    // A damaged record isn't overwritten unless there's room to make a recovery copy of it.
     local_storage().clear().unwrap();
     local_storage().set_item(LAB, "damaged").unwrap();
     let full = fail_writes_if("key.includes('aside')");

@@ -24,7 +24,7 @@ fn selected_option(page: &TestPage, dropdown: &str, address: &str) -> String {
     page.text(&(dropdown_selector(dropdown, address) + " option:checked"))
 }
 
-/// Selects the option labeled `text` in a dropdown for the HSM whose IP address is `address`.
+/// Selects the option labeled `text` in `dropdown` for the HSM at IP address `address`.
 async fn select_option(page: &TestPage, dropdown: &str, address: &str, text: &str) {
     let field = page.get(&dropdown_selector(dropdown, address));
     let options = field.query_selector_all("option").unwrap();

@@ -39,7 +39,7 @@ const WORKER_FAILED_NOTICE: &str = "This command needs HSM Dojo's cryptography m
 struct MockWorkers {
     /// Every worker that the app has started, oldest first.
     list: Array,
-    /// Callbacks for timers of one second or longer. They run only on [`Self::fire_timers`].
+    /// Intercepted timer callbacks (one second or longer). Only [`Self::fire_timers`] runs them.
     timers: Array,
     /// A `<script>` element whose `data-worker` attribute gives the app the worker's URL.
     script: Element,
@@ -116,7 +116,7 @@ impl MockWorkers {
         saved::read(&messages.shift().as_string().unwrap()).unwrap()
     }
 
-    /// Dispatches an event from the latest worker to the app.
+    /// Simulates the most recently started worker sending `event` to the app.
     fn dispatch(&self, event: &str, data: &str) {
         let body = "worker.dispatchEvent(Object.assign(new Event(event), { data }))";
         Function::new_with_args("worker, event, data", body)

@@ -31,8 +31,8 @@ fn saved_lab() -> String {
 /// [`wait_for_request`] can detect the request.
 const PENDING_RESPONSE: &str = "new Promise(() => { window.asked = true; })";
 
-/// Waits until the app calls a `fetch` mocked with [`PENDING_RESPONSE`], then clears `window.asked`
-/// so that the next request can be detected too.
+/// Waits for the app to call `fetch`, which must be mocked with [`PENDING_RESPONSE`]. Then clears
+/// `window.asked` so that the next request can be detected too.
 async fn wait_for_request() {
     let was_requested = || js_sys::eval("window.asked").unwrap().is_truthy();
     wait_until("a request", was_requested).await;

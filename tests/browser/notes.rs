@@ -1,4 +1,4 @@
-//! How the list of notices and coach notes replaces and removes its entries.
+//! Tests for when notices and coach notes are replaced or removed.
 
 use hsm_dojo::web::state::{NoteKind, Notes};
 use wasm_bindgen_test::wasm_bindgen_test;

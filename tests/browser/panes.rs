@@ -141,7 +141,7 @@ async fn current_step_is_between_result_and_introduction() {
             .map(|index| children.item(index).unwrap().class_name() + " ")
             .collect::<String>()
     };
-    // Each child without a class, such as the heading, contributes only a space to this string.
+    // The leading spaces come from children with no class, such as the heading.
     assert!(
         class_names().starts_with("   step-header current-step intro steps "),
         "{}",

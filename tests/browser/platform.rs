@@ -13,7 +13,7 @@ use crate::support::{
 
 /// JavaScript for a mock SCORM 1.2 API that stores values in `data` and logs calls in `calls`.
 ///
-/// A call fails if `fails` contains its short name (such as `Set`) or the data element that it
+/// To make a call fail, set `fails` to its short name (such as `Set`) or to the data element it
 /// accesses. If `fails` contains `throw`, every logged call throws an exception.
 const MOCK_API: &str = "
     const api = { data, calls: [], fails: '', error: '0' };
@@ -43,7 +43,7 @@ struct Launch {
 }
 
 impl Launch {
-    /// Launches the lesson for `learner`, with `data` as the platform's stored values.
+    /// Launches the lesson for `learner`. `data` holds the values already stored on the platform.
     ///
     /// `fails` selects the calls that fail, as described for [`MOCK_API`].
     async fn new(learner: &str, data: JsValue, fails: &str) -> Self {

@@ -1,5 +1,5 @@
-//! The records that the app keeps in local storage, and how it handles damaged records and full or
-//! blocked storage.
+//! Tests for the app's local storage records, including recovery from damaged records and from
+//! storage that's full or blocked.
 
 use hsm_dojo::{
     host,

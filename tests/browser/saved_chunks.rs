@@ -1,4 +1,4 @@
-//! Labs that are saved in chunks: how much each save reads and writes, and whether the chunks
+//! Tests for saving labs in chunks: how much each save reads and writes, and whether the chunks
 //! reassemble into the same lab.
 
 use hsm_dojo::{
@@ -77,8 +77,8 @@ impl HeadlessLab {
         }
     }
 
-    /// Alternates between logging in and out until `commands` commands have run in total. Each one
-    /// adds an audit record.
+    /// Alternates between logging in and out until the total command count reaches `commands`. Each
+    /// command adds an audit record.
     fn run_commands_up_to(&mut self, commands: usize) {
         while self.commands < commands {
             self.commands += 1;
@@ -144,8 +144,8 @@ async fn save_size_does_not_grow_with_session_length() {
     let mut headless = HeadlessLab::start();
     let mut written = Vec::new();
 
-    // Compare a short session with one of over 2,000 commands. Their lengths differ by a whole
-    // number of chunks, so the data that doesn't yet fill a chunk is the same size in both.
+    // Compare a short session with a long one (over 2,000 commands). Their lengths differ by a
+    // whole number of chunks, so both end with a partial chunk of the same size.
     for commands in [10, 10 + 32 * CHUNK_EVENTS] {
         headless.run_commands_up_to(commands);
         headless.save();

@@ -13,7 +13,7 @@ const LAB: &str = "hsm-dojo.1.lab.sandbox.single.linux";
 const TITLE: &str = "<b>=Monday</b>";
 const SOLUTION: [&str; 2] = ["createUser CU bob password1", "y"];
 
-/// Opens a sandbox and creates a task in it that's ready to share.
+/// Opens a sandbox and creates a ready-to-share task.
 async fn create_task() -> TestPage {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit_all(&["echo riddle", CMU, "loginHSM CO admin co12345"])
@@ -71,7 +71,7 @@ async fn task_keeps_learners_work_and_hides_authors_history() {
     assert_eq!(read_record(LAB), learners_lab);
     page.close().await;
 
-    // The exported lab includes its task, so it can be imported in a browser that lacks the task.
+    // An exported lab includes its task, so importing works even if the browser doesn't have it.
     let page = TestPage::fresh(&format!("#/lesson/{id}")).await;
     assert_eq!(page.text("h1"), "Task not found in this browser");
 

@@ -1,4 +1,4 @@
-//! The password worksheet: the links to it, its download, and keeping its contents out of storage.
+//! Tests for opening and downloading the password worksheet, whose contents must never be stored.
 
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};

@@ -5,8 +5,7 @@ use crate::{lesson::LINUX, page::Page};
 #[test]
 fn diagram_tracks_cluster_setup_and_waits_can_be_skipped() {
     let page = Page::open("#/");
-    // Use realistic delays. With short ones, the cluster could leave a state before the test sees
-    // it.
+    // Use realistic delays. With short ones, the test could miss an intermediate cluster state.
     page.put_record(
         "hsm-dojo.1.settings",
         r#"{"format":1,"chosen":[["waiting","real"]]}"#,

@@ -10,7 +10,7 @@ use crate::{
     walk_through::{self, WalkThroughTerminal},
 };
 
-/// What the app saves instead of a password.
+/// The placeholder that replaces a password in saved data.
 const MASK: &str = "********";
 
 #[test]

@@ -10,7 +10,7 @@ const OUTPUT_REGION: &str = "Terminal output";
 const PROGRESS_REGION: &str = "Lesson progress";
 const CLUSTER_REGION: &str = "Cluster state";
 
-/// The name of a live region and the text that it announced.
+/// A screen reader announcement, as `(live region name, announced text)`.
 type Announcement = (String, String);
 
 #[test]

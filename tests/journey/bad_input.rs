@@ -323,7 +323,7 @@ fn lockout_offers_undo_and_start_over() {
         "the correct password should be rejected too"
     );
 
-    // Undo twice: first the rejected correct password, then the wrong one that caused the lockout.
+    // Undo two logins: the one with the correct password, then the one that caused the lockout.
     page.click(UNDO_BUTTON);
     page.click("Undo");
     page.await_prompt(CMU_PROMPT);

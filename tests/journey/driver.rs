@@ -26,7 +26,7 @@ static MACHINE_LOCK: RwLock<()> = RwLock::new(());
 
 /// How many times to try connecting to a newly started driver before giving up.
 const CONNECT_ATTEMPTS_MAX: usize = 2_000;
-/// How many times to launch a driver or virtual display that exits during startup.
+/// The maximum number of attempts to launch a driver or virtual display that exits during startup.
 const LAUNCH_ATTEMPTS_MAX: usize = 5;
 const POLL_INTERVAL: Duration = Duration::from_millis(25);
 
@@ -55,7 +55,7 @@ pub fn isolate(command: &mut Command, directory: &Path) {
     ] {
         command.env(variable, directory);
     }
-    // A visible browser needs the real home directory, where `.Xauthority` grants display access.
+    // A headed browser needs the real home directory, where `.Xauthority` grants display access.
     if !is_headed() {
         command.env("HOME", directory);
     }
@@ -65,7 +65,7 @@ pub fn isolate(command: &mut Command, directory: &Path) {
         .env("TZ", "UTC");
 }
 
-/// Locks [`MACHINE_LOCK`] for reading so that browsers can run in parallel. Visible browsers take
+/// Locks [`MACHINE_LOCK`] for reading so that browsers can run in parallel. Headed browsers take
 /// the write lock instead, because they would compete for the display's focus and clipboard.
 fn share_machine() -> Box<dyn Any> {
     if is_headed() {
@@ -179,7 +179,7 @@ impl Browser {
         Self::open_with("normal", share_machine())
     }
 
-    /// Opens a browser once all others have closed, and keeps new ones from starting.
+    /// Waits for all other browsers to close, then opens one. No others can start until it closes.
     pub fn open_exclusive() -> Self {
         Self::open_with("normal", Box::new(lock_machine()))
     }
@@ -247,7 +247,6 @@ impl Browser {
             .expect("WebDriver command failed")
     }
 
-    /// Sleeps for one polling interval.
     pub fn pause(&self) {
         self.runtime
             .block_on(async { tokio::time::sleep(POLL_INTERVAL).await });

@@ -27,8 +27,8 @@ use crate::{
     web::state::{Action, LabHandle},
 };
 
-/// If a lab's main record is larger than this, the write is deferred to a timer so that saving
-/// doesn't delay a command's output.
+/// A lab whose main record exceeds this size is saved on a timer, so that saving doesn't delay a
+/// command's output.
 const LARGE_HEAD_BYTES: usize = 200_000;
 
 const NO_ROOM_FOR_BOTH: &str = "There isn't enough space to keep a copy of the other tab's work, \
@@ -64,8 +64,8 @@ pub struct Saver {
     chunk_writer: ChunkWriter,
     /// The lab's attempts as of the last write.
     saved_attempts: Vec<Rc<Attempt>>,
-    /// How many times the learner had chosen to keep this tab's version over another tab's, as of
-    /// the last save. Comparing this with the model's count detects a new choice.
+    /// The model's takeover count at the last save. The count goes up each time the learner chooses
+    /// this tab's version over another tab's, so a difference means there's a new choice to apply.
     takeover_count: u64,
     /// Whether the learner has been warned that saving isn't working.
     has_warned: bool,
@@ -102,7 +102,7 @@ impl Saver {
         }
     }
 
-    /// Returns the handle from the most recent call to `new` or `save`.
+    /// Returns the lab handle that was last passed to `new` or `save`.
     pub fn handle(&self) -> &LabHandle {
         &self.handle
     }
@@ -113,7 +113,7 @@ impl Saver {
     }
 
     /// Writes the attempts, the progress, and the lab. Screens, undo history, and large labs are
-    /// left for [`Saver::flush`]. Returns the actions that report any conflict or storage error.
+    /// left for [`Saver::flush`]. Returns actions that report any conflict or storage error.
     pub fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
         self.handle = handle.clone();
         let model = handle.model();
@@ -236,8 +236,8 @@ impl Saver {
         self.update_ownership(stored.as_deref())
     }
 
-    /// Gives up ownership of the lab if `stored`, the head record now in storage, differs from the
-    /// one that this tab last read or wrote.
+    /// Gives up ownership of the lab if its main record has changed since this tab last read or
+    /// wrote it. `stored` is the record that's in storage now.
     fn update_ownership(&mut self, stored: Option<&str>) -> Option<Action> {
         if stored == self.last_seen_head.as_deref() {
             return None;

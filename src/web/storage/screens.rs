@@ -1,7 +1,7 @@
 //! Stores a lab's terminal output, with passwords masked.
 //!
-//! A finished command's output never changes, so it's written once, in records called pieces that
-//! each cover 16 commands. The main record lists those pieces and holds the most recent output.
+//! A finished command's output never changes, so it's written only once. It's stored in "pieces",
+//! records of 16 commands each. The main record lists the pieces and holds the most recent output.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -134,8 +134,8 @@ pub fn save_screens(
     Ok(())
 }
 
-/// Groups a screen's output into pieces of 16 commands each. The newest piece can still change, so
-/// it stays on the screen. The others are removed and returned as `(key, JSON)` pairs.
+/// Splits a screen's output into pieces of 16 commands each. Removes the finished pieces and
+/// returns them as `(key, JSON)` pairs. The newest piece can still change, so it stays in `screen`.
 fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
     let blocks = screen.take_blocks();
     let mut pieces = blocks.chunk_by(|a, b| a.id / COMMANDS_PER_PIECE == b.id / COMMANDS_PER_PIECE);

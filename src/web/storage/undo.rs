@@ -13,8 +13,8 @@ const STEPS_MAX: usize = 12;
 /// fill storage.
 const BYTES_MAX: usize = 256_000;
 
-/// Saves as much of a lab's undo history as fits within the size limit. Returns the chunks that the
-/// record refers to.
+/// Saves as much of a lab's undo history as fits within the size limit. Returns the keys of the
+/// chunks that the saved history uses.
 ///
 /// # Errors
 ///

@@ -15,8 +15,8 @@ pub struct UnsavedLab {
     pub address: LabAddress,
     pub lab: Lab,
     pub screens: Vec<(TerminalId, Screen)>,
-    /// The lab's main record as this tab last read or wrote it. When the lab is reopened, this is
-    /// used to detect whether another tab has saved it since.
+    /// The lab's main record as this tab last read or wrote it. Used on reopening to detect whether
+    /// another tab has saved the lab in the meantime.
     pub last_seen_head: Option<String>,
 }
 

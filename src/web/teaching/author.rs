@@ -85,7 +85,7 @@ fn download_button(label: &str, file_name: &'static str, text: &'static str) -> 
     )
 }
 
-/// The open lesson as it runs on one host, such as Linux or Windows.
+/// One host's version (Linux or Windows) of the open lesson.
 #[derive(Clone)]
 struct Version {
     all: Rc<[LessonFile]>,
@@ -134,7 +134,7 @@ struct TestRun {
     failures: Vec<TestFailure>,
 }
 
-/// Controls to open, test, and share one version of the lesson.
+/// A section with controls for opening, testing, and sharing one version of the lesson.
 #[function_component]
 fn VersionSection(props: &VersionProps) -> Html {
     let version = &props.version;

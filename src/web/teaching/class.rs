@@ -41,7 +41,7 @@ const LEAD: &str = "Open the result files your learners submitted. You can selec
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct ClassResultsProps {
-    /// The HSM certificates that a replay needs, or `None` until they've been fetched.
+    /// The HSM certificates needed to replay results, or `None` until they've been fetched.
     pub certificates: Option<Rc<Certificates>>,
 }
 
@@ -102,7 +102,7 @@ pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> H
         ]);
     }
 
-    // A single result is shown in full even if it hasn't been selected.
+    // If there's only one result, show its details without waiting for it to be selected.
     let default_index = (checked.len() == 1).then_some(0);
     if let Some(index) = selected.or(default_index)
         && let Some(entry) = checked.get(index)

@@ -37,8 +37,8 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
     }
 }
 
-/// Parses a lesson file. If the lesson has both Linux and Windows versions, this returns the one
-/// that's named in the file's `host` field.
+/// Parses a lesson file. If the lesson has both Linux and Windows versions, the file's `host` field
+/// determines which is returned.
 ///
 /// # Errors
 ///
@@ -58,7 +58,7 @@ fn page_hash(page: &str) -> String {
     format!("{}/{page}", addresses::INSTRUCTORS)
 }
 
-/// Renders `content` below a link back to the overview, a title, and an introductory paragraph.
+/// Renders an instructor subpage: a link back to the overview, then `title`, `lead`, and `content`.
 fn subpage(class: &str, title: &str, lead: &str, content: Vec<Html>) -> Html {
     let back = link("", addresses::INSTRUCTORS, "For instructors");
     let mut children = vec![

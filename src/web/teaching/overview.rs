@@ -1,4 +1,4 @@
-//! The instructors' landing page, which creates exam links and leads to the other tools.
+//! The landing page for instructors, which creates exam links and links to the other tools.
 
 use yew::prelude::*;
 

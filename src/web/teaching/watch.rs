@@ -42,7 +42,7 @@ pub enum Source {
 #[derive(Clone)]
 pub struct WatchedFile {
     pub name: String,
-    /// A version of the lesson for each host (Linux or Windows), or the first error in the file.
+    /// The lesson's versions, one per host (Linux or Windows), or the first error in the file.
     pub versions: Result<Rc<[LessonFile]>, String>,
     /// Whether changes to the file are picked up automatically.
     pub auto_reloads: bool,
@@ -64,7 +64,7 @@ struct State {
     watched: Option<WatchedFile>,
     /// Incremented whenever a file is opened, which stops the polling loop for the previous file.
     generation: u64,
-    /// The lab that the author opened most recently.
+    /// The most recently opened lab. Its progress carries over when the lesson is edited.
     lab: Option<AuthorLab>,
     /// Rerenders the authoring page, if it's mounted.
     rerender: Option<Callback<()>>,
@@ -91,7 +91,7 @@ fn get_method(object: &JsValue, name: &str) -> Option<Function> {
     Reflect::get(object, &name.into()).ok()?.dyn_into().ok()
 }
 
-/// Calls and awaits a JavaScript method. Returns `None` if the method is missing or fails.
+/// Calls a JavaScript method and awaits its result. Returns `None` if it's missing or fails.
 async fn call_method(object: &JsValue, name: &str) -> Option<JsValue> {
     let result = get_method(object, name)?.call0(object).ok()?;
     JsFuture::from(Promise::resolve(&result)).await.ok()
@@ -179,8 +179,8 @@ pub fn start(source: Source) {
     });
 }
 
-/// Updates the authoring page with a newly loaded lesson file or its error. If the author has the
-/// lesson's lab open, this also switches the lab to the new version or shows the error there.
+/// Updates the authoring page after a lesson file loads or fails to load. If the lesson's lab is
+/// open, it also switches to the new version or shows the error.
 fn publish(name: &str, versions: Result<Rc<[LessonFile]>, String>, auto_reloads: bool) {
     STATE.with_borrow_mut(|state| {
         let revision = state.watched.as_ref().map_or(0, |file| file.revision + 1);

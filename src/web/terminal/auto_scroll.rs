@@ -15,7 +15,7 @@ const PAUSE_DISTANCE: i32 = 120;
 
 /// The state and callbacks that `use_auto_scroll` returns for a terminal to use in its markup.
 pub struct AutoScroll {
-    /// The reference to attach to the scrolling element.
+    /// A node ref to attach to the scrolling element.
     pub scroller: NodeRef,
     /// Whether the learner has scrolled away from the latest line.
     pub is_scrolled_up: bool,
@@ -27,8 +27,8 @@ pub struct AutoScroll {
 
 struct ScrollState {
     is_following: Cell<bool>,
-    /// The most recently recorded content and viewport heights. Browsers also fire `scroll` when
-    /// these change, so they're used to tell a resize apart from the learner scrolling up.
+    /// The last recorded content and viewport heights. Browsers also fire `scroll` on a resize, so
+    /// comparing heights shows whether the learner actually scrolled.
     heights: Cell<Heights>,
 }
 

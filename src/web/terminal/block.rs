@@ -23,8 +23,8 @@ pub struct BlockProps {
 }
 
 impl PartialEq for BlockProps {
-    /// Compares blocks by pointer, because comparing thousands of them by text would be slow. A
-    /// block that changes is always a new allocation.
+    /// Compares blocks by pointer, because comparing the text of thousands of blocks would be slow.
+    /// Changing a block always creates a new allocation.
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.block, &other.block) && self.is_last == other.is_last
     }

@@ -37,7 +37,7 @@ pub fn complete(line: &str, candidates: Vec<String>) -> Option<Completion> {
     })
 }
 
-/// Returns the longest prefix that all of `candidates` share, or `None` if the slice is empty.
+/// Returns the longest prefix shared by all `candidates`, or `None` if there are no candidates.
 fn common_prefix(candidates: &[String]) -> Option<&str> {
     let (first, rest) = candidates.split_first()?;
     let mut prefix = first.as_str();

@@ -7,7 +7,7 @@ use web_sys::HtmlInputElement;
 
 use crate::web::browser;
 
-/// A line editing command, such as the one bound to Ctrl-U.
+/// A line-editing command, such as deleting to the start of the line (Ctrl-U).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Edit {
     DeleteToStart,
@@ -66,7 +66,7 @@ pub fn split_at_selection(input: &HtmlInputElement) -> [String; 3] {
     [&units[..start], &units[start..end], &units[end..]].map(String::from_utf16_lossy)
 }
 
-/// Returns what the line would be if `text` were inserted, without changing the input.
+/// Returns the line as it would read after inserting `text`. Doesn't change the input.
 pub fn line_with_insertion(input: &HtmlInputElement, text: &str) -> String {
     let [before, _, after] = split_at_selection(input);
     before + text + &after

@@ -164,8 +164,8 @@ fn find_matches(terminal: TerminalId, query: &str) -> Option<Vec<Range>> {
     Some(matches.split_off(excess))
 }
 
-/// Creates a DOM range within a text node. `start` and `len` are in bytes of `text`, the node's
-/// value, and are converted to the UTF-16 offsets that the DOM uses.
+/// Creates a DOM range within a text node whose value is `text`. `start` and `len` are measured in
+/// bytes and converted to the DOM's UTF-16 offsets.
 fn text_range(
     document: &Document,
     node: &Node,
@@ -210,7 +210,7 @@ fn scroll_to_center(range: &Range) {
 /// Highlights every range in `matches` and gives `current` a separate style. Any previous
 /// highlights are cleared.
 fn highlight_matches(matches: &[Range], current: Option<&Range>) {
-    // This fails if the browser doesn't support highlights, which is harmless.
+    // Ignore the error if the browser doesn't support highlights.
     if set_highlight("found", matches.iter()).is_ok() {
         _ = set_highlight("found-now", current.into_iter());
     }

@@ -102,7 +102,7 @@ pub fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
     let typed = input.value();
     // A slash or colon starts a longer pager command, which ends with Enter.
     let is_single_key = typed.chars().count() == 1 && !matches!(typed.as_str(), "/" | ":");
-    // Skip this while "Show me" is typing, because it submits its own input.
+    // A "Show me" demonstration submits its own input, so don't submit while one is running.
     if is_single_key && expects_single_key(handle) && handle.model().demonstration().is_none() {
         handle.dispatch(Action::Submit(vec![take_line(input)]));
     }
@@ -144,7 +144,7 @@ fn ctrl_action(name: &str, input: &HtmlInputElement) -> Option<KeyAction> {
 fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
     let is_masked = input.type_() == "password";
     match action {
-        // Don't submit a line that "Show me" is in the middle of typing.
+        // If a "Show me" demonstration is typing, stop it instead of submitting a partial line.
         KeyAction::Submit if handle.model().demonstration().is_some() => {
             handle.dispatch(Action::StopDemonstration);
         }

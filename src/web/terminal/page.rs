@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::block::{BlockView, unstyled_lines};
 use crate::view::{PAGE_BLOCKS, Page, Screen};
 
-/// A page of scrollback is rendered as plain text once more than this many lines follow it.
+/// A scrollback page is rendered as plain text when it's more than this many lines from the bottom.
 const RECENT_LINES: usize = 500;
 
 #[derive(Clone, Properties)]

@@ -41,7 +41,7 @@ pub fn terminals(handle: &LabHandle) -> Html {
 
 #[derive(Clone, PartialEq, Properties)]
 struct TerminalPaneProps {
-    /// A handle that refers to this terminal, which isn't necessarily the visible one.
+    /// The lab handle scoped to this terminal, which isn't necessarily the visible one.
     handle: LabHandle,
     hidden: bool,
 }

@@ -24,7 +24,7 @@ use crate::{
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct PromptLineProps {
-    /// A handle that refers to this terminal, which isn't necessarily the visible one.
+    /// The lab handle scoped to this terminal, which isn't necessarily the visible one.
     pub handle: LabHandle,
     pub hidden: bool,
 }
@@ -48,7 +48,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
     let placeholder = if kind == Some(PromptKind::Key) {
         Some("Space: next page, q: quit")
     } else if screen.is_empty() && !is_masked {
-        // On an empty screen, nothing else shows the learner where to type.
+        // Show a placeholder, since an empty screen gives no other hint about where to type.
         Some("Type a command and press Enter")
     } else {
         None
@@ -164,8 +164,8 @@ fn on_input(
     })
 }
 
-/// An `<input>` can't wrap, so if the typed line doesn't fit, this shows a wrapped copy of the line
-/// with the same caret position or selection.
+/// Shows a wrapped copy of the typed line when it's too long for the `<input>`, which can't wrap.
+/// The copy mirrors the caret position or selection.
 ///
 /// The copy also appears if the line has bidirectional formatting characters, which it shows as
 /// escape codes. It never appears for a password.

@@ -1,5 +1,5 @@
-//! The toolbar above a terminal, which switches terminals, toggles the side panes, and has tools
-//! for reading output.
+//! The toolbar above a terminal, with controls for switching terminals, toggling the side panes,
+//! and reading output.
 
 use yew::prelude::*;
 
@@ -18,7 +18,7 @@ use crate::{
 /// The choices for the terminal's text size, as percentages in ascending order.
 const TEXT_SIZES: [&str; 5] = ["85", "100", "115", "135", "160"];
 
-/// Renders the toolbar.
+/// Renders a terminal's toolbar.
 ///
 /// `previous_view` remembers the `view` setting to restore when projector view is turned off. It's
 /// updated on every render outside projector view.
@@ -147,7 +147,7 @@ fn view_toggles(handle: &LabHandle, previous_view: &mut &'static str) -> [Html; 
     ]
 }
 
-/// Returns the `view` setting's value for the given lesson pane and cluster panel visibility.
+/// Returns the `view` setting that shows or hides the lesson pane and cluster panel as specified.
 const fn view_with_panes(lesson: bool, cluster: bool) -> &'static str {
     match (lesson, cluster) {
         (true, true) => "all",

@@ -1,4 +1,4 @@
-//! Captures the files that the app downloads, and supplies the files that it opens.
+//! Helpers for capturing the app's downloads and simulating file selection.
 
 use hsm_dojo::{results::ResultFile, web::browser};
 use js_sys::{Array, Promise, Reflect};

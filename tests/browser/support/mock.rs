@@ -59,7 +59,7 @@ pub fn mock_fetch(response: &str) -> Override {
 /// Permanently makes `Date.now()` jump ahead an extra 20 ms on every call.
 ///
 /// Yew yields to the browser partway through any update that takes longer than 16 ms. With this
-/// clock, every update takes that long, as it might on a slow machine.
+/// clock, every update appears to exceed that limit, as it might on a slow machine.
 pub(super) fn simulate_slow_machine() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {

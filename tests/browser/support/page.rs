@@ -1,4 +1,4 @@
-//! Mounts the app and operates it as a learner would.
+//! A test harness that mounts the app and interacts with it as a learner would.
 
 use hsm_dojo::{
     assets::Certificates,
@@ -112,8 +112,8 @@ impl TestPage {
             .unwrap_or_else(|| panic!("no element matches {selector}"))
     }
 
-    /// Counts the `h1` headings, except for the `.fallback-heading` that stands in for the title
-    /// while the lesson pane is hidden.
+    /// Counts the `h1` headings. Excludes `.fallback-heading`, which replaces the title while the
+    /// lesson pane is hidden.
     pub fn h1_count(&self) -> u32 {
         self.root
             .query_selector_all("h1:not(.fallback-heading)")
@@ -165,7 +165,7 @@ impl TestPage {
             .unwrap()
     }
 
-    /// Returns the prompt that precedes the terminal's input field.
+    /// Returns the terminal's current prompt.
     pub fn prompt(&self) -> String {
         self.input()
             .previous_sibling()
@@ -179,8 +179,8 @@ impl TestPage {
         self.text("[aria-label='Terminal output']")
     }
 
-    /// Returns the page's HTML followed by the terminal's input, for checking that some text
-    /// appears nowhere on the page.
+    /// Returns the page's HTML followed by the terminal's input. Use it to check that a string
+    /// doesn't appear anywhere on the page.
     pub fn html_and_input(&self) -> String {
         self.root.outer_html() + &self.input().value()
     }

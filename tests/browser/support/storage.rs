@@ -14,7 +14,7 @@ pub fn read_record(key: &str) -> Option<String> {
     local_storage().get_item(key).unwrap()
 }
 
-/// Returns every key and value in local storage, in the order that the browser lists them.
+/// Returns every key and value in local storage, in the browser's own order.
 pub fn all_records() -> Vec<(String, String)> {
     let storage = local_storage();
     (0..storage.length().unwrap())

@@ -5,7 +5,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::{TestPage, window};
 
-/// How long a wait lasts before it times out. This is about 10 seconds at 60 frames per second.
+/// The timeout for a wait, in animation frames (about 10 seconds at 60 frames per second).
 const TIMEOUT_FRAMES: u32 = 600;
 
 async fn next_frame() {
