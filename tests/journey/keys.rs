@@ -1,4 +1,4 @@
-//! Generating an HSM key in the web worker, then signing with it after a page reload.
+//! Tests generating an HSM key in the web worker and signing with it after a page reload.
 
 use crate::{lesson::LINUX, page::Page};
 

@@ -181,7 +181,7 @@ fn on_screen_keyboard_leaves_prompt_and_note_reachable() {
     page.wait_until_js("a coach note", "!!document.querySelector('.note.coach')");
     page.focus_terminal();
 
-    // Imitate a browser whose keyboard covers the page instead of resizing the window.
+    // Imitate a browser whose on-screen keyboard covers the page instead of resizing the window.
     let open_keyboard = "Object.defineProperty(visualViewport, 'height', { value: 400 });
         visualViewport.dispatchEvent(new Event('resize'))";
     page.execute(open_keyboard, Vec::new());
@@ -304,8 +304,8 @@ fn projector_view_shows_key_content_above_large_terminal() {
     page.await_text("CN_DELETE_USER");
 }
 
-/// Waits until an element is visible above the terminal, while the terminal fills more than 60% of
-/// the window's height.
+/// Waits until the element matching `selector` is visible above the terminal and the terminal fills
+/// more than 60% of the window's height.
 fn await_above_large_terminal(page: &Page, selector: &str) {
     let is_above = format!(
         "(part => part?.checkVisibility() && part.getBoundingClientRect().top >= 0

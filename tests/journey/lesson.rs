@@ -30,13 +30,13 @@ pub struct Lesson {
     /// The shell prompt on the client instance.
     pub instance_prompt: &'static str,
     pub cmu_command: &'static str,
-    /// What the shell prints between a program's output and the next prompt.
+    /// The whitespace that the shell prints between a program's output and the next prompt.
     pub prompt_gap: &'static str,
 }
 
 impl Lesson {
-    /// Returns the lines that activate the cluster from the client instance's shell, each paired
-    /// with the prompt that follows it.
+    /// Returns the commands and responses to type on the client instance to activate the cluster,
+    /// as `(input, next prompt)` pairs.
     pub fn activation_lines(&self) -> [(String, &'static str); 7] {
         [
             (self.cmu_command.to_owned(), CMU_PROMPT),
@@ -49,8 +49,8 @@ impl Lesson {
         ]
     }
 
-    /// Returns the lines that log in to CMU with the new password, using a hidden password prompt.
-    /// Each line is paired with the prompt that follows it.
+    /// Returns the input that logs in to CMU and then quits, as `(input, next prompt)` pairs. The
+    /// new password is entered at a hidden prompt.
     pub fn login_lines(&self) -> [(String, &'static str); 4] {
         [
             (self.cmu_command.to_owned(), CMU_PROMPT),
@@ -68,7 +68,7 @@ impl Lesson {
     }
 }
 
-/// The lesson in which the learner activates a cluster with CMU from an Amazon Linux instance.
+/// The lesson on activating a cluster with CMU from an Amazon Linux instance.
 pub const LINUX: Lesson = Lesson {
     route: "#/lesson/activate-linux",
     title: "Activate a cluster from Linux",
@@ -85,7 +85,7 @@ pub const LINUX: Lesson = Lesson {
     prompt_gap: "",
 };
 
-/// The lesson in which the learner activates a cluster with CMU from a Windows Server instance.
+/// The lesson on activating a cluster with CMU from a Windows Server instance.
 pub const WINDOWS: Lesson = Lesson {
     route: "#/lesson/activate-windows",
     title: "Activate a cluster from Windows",

@@ -11,7 +11,7 @@ use crate::driver::isolate;
 
 /// A summary of one Lighthouse run.
 pub struct Report {
-    /// Each requested category with its score, from 0 to 100.
+    /// A `(category, score)` pair for each requested category. Scores range from 0 to 100.
     pub scores: Vec<(String, f64)>,
     /// A description of each audit that didn't get a perfect score.
     pub failed_audits: Vec<String>,

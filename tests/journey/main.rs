@@ -1,9 +1,9 @@
 //! End-to-end tests that drive the web app in a real browser.
 //!
-//! The tests use the app the way a learner does. It's served from a subdirectory of a static web
-//! server, and it relies on the browser's real keyboard input, focus, clipboard, storage, and
-//! accessibility tree. Like external tools, the tests find elements by accessible name, role, and
-//! data attribute.
+//! The tests use the app the way a learner does. The app is served from a subdirectory of a static
+//! web server, and the tests exercise the browser's real keyboard input, focus, clipboard, storage,
+//! and accessibility tree. They find elements as an external tool would: by accessible name, role,
+//! and data attribute.
 //!
 //! Most tests start by opening a [`page::Page`], which owns a fresh [`driver::Browser`] and its own
 //! web server, a [`site::Site`]. Tests never sleep for a fixed time. They poll for a condition, and

@@ -1,4 +1,4 @@
-//! [`Page`], the interface through which tests operate the web app and inspect its state.
+//! [`Page`], which tests use to drive the web app and inspect its state.
 
 use std::{cell::RefCell, collections::BTreeMap, path::Path};
 
@@ -59,7 +59,7 @@ pub struct Page {
 /// A snapshot of the terminal's `<input>` element.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Deserialize)]
 pub struct TerminalInput {
-    /// `password` at a prompt that hides what's typed, and `text` otherwise.
+    /// The input's `type` attribute: `password` if the prompt hides typing, or `text` otherwise.
     pub r#type: String,
     pub value: String,
     pub focused: bool,
@@ -114,7 +114,7 @@ impl Page {
         }
     }
 
-    /// Starts a browser that doesn't wait for pages to load, and opens the blank page. Navigate
+    /// Starts a browser on a blank page. The browser doesn't wait for pages to load, so navigate
     /// with [`Page::goto_nonblocking`].
     pub fn start_nonblocking() -> Self {
         let page = Self::new(Browser::open_nonblocking());
@@ -152,9 +152,9 @@ impl Page {
         );
     }
 
-    /// Like [`Page::open`], but loads the app in a frame of the given size, which the app treats as
-    /// its window. This works in every browser, whereas only Chromium can make the window itself as
-    /// narrow as a phone.
+    /// Like [`Page::open`], but loads the app in a frame of the given size in CSS pixels, which the
+    /// app treats as its window. Use this to test phone widths in any browser, since only Chromium
+    /// can make the window itself that narrow.
     pub fn open_in_frame(route: &str, width: u32, height: u32) -> Self {
         let page = Self::start();
         page.leave();
@@ -241,8 +241,8 @@ impl Page {
             .cdp("Emulation.setDeviceMetricsOverride", metrics);
     }
 
-    /// Drags an element `distance` pixels to the right with the mouse, or to the left if `distance`
-    /// is negative.
+    /// Drags the named element `distance` pixels to the right with the mouse. A negative `distance`
+    /// drags it to the left.
     pub fn drag(&self, name: &str, distance: f64) {
         let center_of = "(({ x, y, width, height }) => [x + width / 2, y + height / 2])";
         let (x, y): (f64, f64) = self.eval(&format!(
@@ -358,7 +358,7 @@ impl Page {
         self.browser.cdp("Browser.setDownloadBehavior", behavior);
     }
 
-    /// Selects `path` in the page's file input.
+    /// Chooses the file at `path` in the page's file input.
     #[track_caller]
     pub fn choose_file(&self, path: &Path) {
         let path = path.to_str().expect("the path should be UTF-8").to_owned();
@@ -403,14 +403,14 @@ impl Page {
         value
     }
 
-    /// Polls `condition` until it returns `true`. If the wait times out, `description` says in the
-    /// panic message what the test was waiting for.
+    /// Polls `condition` until it returns `true`. `description` says what the test is waiting for,
+    /// and appears in the panic message on a timeout.
     #[track_caller]
     pub fn wait_until(&self, description: &str, mut condition: impl FnMut() -> bool) {
         self.wait_for(description, || if condition() { Some(()) } else { None });
     }
 
-    /// Polls a Boolean JavaScript expression until it's true. It can use the helpers in `page.js`.
+    /// Polls a JavaScript `expression` until it's `true`. The helpers in `page.js` are in scope.
     #[track_caller]
     pub fn wait_until_js(&self, description: &str, expression: &str) {
         self.wait_until(description, || self.eval(expression));
@@ -442,7 +442,7 @@ impl Page {
         self.eval("page.prompt()")
     }
 
-    /// Waits until the terminal shows exactly this prompt.
+    /// Waits until the terminal's prompt exactly matches `prompt`.
     #[track_caller]
     pub fn await_prompt(&self, prompt: &str) {
         self.wait_until(&format!("the prompt {prompt:?}"), || {
@@ -509,7 +509,7 @@ impl Page {
         self.press(Key::Enter);
     }
 
-    /// Enters a line and waits for the command to finish and show `prompt`.
+    /// Enters `line`, then waits until the command finishes and the terminal shows `prompt`.
     #[track_caller]
     pub fn run(&self, line: &str, prompt: &str) {
         self.await_response(line, prompt, || self.submit(line));
@@ -673,8 +673,8 @@ impl Page {
         self.click_on(&format!("page.button({})", json!(name)));
     }
 
-    /// Clicks the button called `name` in the same note, dialog, or form as the button called
-    /// `neighbor`. Use this when several buttons have the same name.
+    /// Clicks the `name` button that shares a note, dialog, or form with the `neighbor` button. Use
+    /// this when several buttons have the same name.
     #[track_caller]
     pub fn click_beside(&self, neighbor: &str, name: &str) {
         self.click_on(&format!(
@@ -750,13 +750,13 @@ impl Page {
         });
     }
 
-    /// Waits for a button or link with this accessible name.
+    /// Waits until a button or link with the accessible name `name` is visible.
     #[track_caller]
     pub fn await_button(&self, name: &str) {
         self.wait_until(&format!("the button {name:?}"), || self.has_button(name));
     }
 
-    /// Returns `true` if a button or link with this accessible name is visible.
+    /// Returns `true` if a button or link with the accessible name `name` is visible.
     pub fn has_button(&self, name: &str) -> bool {
         self.eval(&format!("page.button({}) !== null", json!(name)))
     }
@@ -780,7 +780,7 @@ impl Page {
         self.eval("page.currentSteps()")
     }
 
-    /// Waits until the app shows this cluster state, such as `ACTIVE`.
+    /// Waits until the app shows that the cluster is in `state`, such as `ACTIVE`.
     #[track_caller]
     pub fn await_cluster_state(&self, state: &str) {
         self.wait_until(&format!("the cluster to be {state}"), || {
@@ -825,7 +825,7 @@ impl Page {
         self.eval("({ ...localStorage })")
     }
 
-    /// Writes a record directly to local storage.
+    /// Writes `text` directly to local storage under `key`, bypassing the app.
     pub fn put_record(&self, key: &str, text: &str) {
         self.execute(
             "localStorage.setItem(arguments[0], arguments[1])",
@@ -927,8 +927,8 @@ impl Page {
         serde_json::from_value(value).expect("the script's result should have the requested type")
     }
 
-    /// Runs `script` as a function body in the page and returns its result. As in the browser's
-    /// developer tools, the page's Content Security Policy doesn't block it.
+    /// Runs `script` as a function body in the page and returns its result. Like code run from the
+    /// browser's developer tools, it's exempt from the page's Content Security Policy.
     #[track_caller]
     pub fn execute(&self, script: &str, arguments: Vec<Value>) -> Value {
         self.browser
@@ -958,8 +958,8 @@ fn script_returning(expression: &str) -> String {
     format!("{}\nreturn {expression};", include_str!("page.js"))
 }
 
-/// Returns `true` if a click failed because the element was covered, hidden, or replaced, any of
-/// which can be temporary.
+/// Returns `true` if a click failed for a reason that may be temporary: the element was covered,
+/// hidden, or replaced.
 fn is_retryable_click_error(error: &WebDriverError) -> bool {
     use WebDriverErrorInner::{
         ElementClickIntercepted, ElementNotInteractable, StaleElementReference,

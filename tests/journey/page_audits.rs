@@ -1,4 +1,4 @@
-//! Checks accessibility on every page in every theme with axe-core, which `make audit` installs.
+//! Uses axe-core to check every page's accessibility in every theme. `make audit` installs it.
 
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
@@ -326,8 +326,8 @@ fn phone_layout_passes_axe_in_every_theme() {
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
-/// Audits the current page in every theme. Returns each finding, prefixed with `scene`, along with
-/// the themes where it occurs.
+/// Audits the current page in every theme. Returns a map from each finding, prefixed with `scene`,
+/// to the themes it occurs in.
 ///
 /// The first theme is checked against every rule, and the rest against only [`COLOR_RULES`].
 fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static str>> {

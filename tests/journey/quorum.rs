@@ -71,8 +71,8 @@ fn two_officers_approve_new_user_in_cmu() {
     complete_quorum_workflow(&Page::open("#/sandbox?preset=quorum"));
 }
 
-/// Has two officers generate and register keys, enable quorum authentication, and approve a new
-/// user. `page` must be showing the sandbox with the `quorum` preset.
+/// Runs the full quorum workflow: two officers generate and register keys, enable quorum
+/// authentication, and approve a new user. `page` must show the sandbox with the `quorum` preset.
 pub fn complete_quorum_workflow(page: &Page) {
     page.await_prompt(LINUX.instance_prompt);
     open_cmu_terminal(page);
@@ -124,7 +124,7 @@ const CREATE_SIGN_SCRIPT: &str = "printf '%s\\n' \
         && mv new $2' \
     'done' > sign.sh";
 
-/// Part of CloudHSM CLI's JSON response when a command succeeds.
+/// A substring of CloudHSM CLI's JSON response that indicates success.
 const CLI_SUCCESS: &str = "\"error_code\": 0";
 
 #[test]

@@ -1,7 +1,8 @@
 //! Completes the lessons in which the learner writes files, reloading the page along the way.
 //!
-//! Under `make test-long`, every test reloads after each line. Otherwise, the tests reload after
-//! every eighth line, except in `quorum-first-time`, which has the widest variety of prompts.
+//! Under `make test-long`, every test reloads after each line. Other runs reload after every eighth
+//! line. The `quorum-first-time` test always reloads after each line, because that lesson has the
+//! widest variety of prompts.
 
 use hsm_dojo::lab::FIRST_TERMINAL;
 

@@ -1,7 +1,8 @@
 //! A static web server for the built app.
 //!
-//! Like a real host, it serves files from a subdirectory with content types and compression. It
-//! also logs every request, and can inject a [`Fault`] to imitate a broken server or network.
+//! Like a real host, it serves files from a subdirectory, sets content types, and compresses
+//! responses. It also logs every request, and can inject a [`Fault`] to imitate a broken server or
+//! network.
 
 use std::{
     collections::BTreeMap,
@@ -45,7 +46,7 @@ const FALLBACK_POLICY: &str = "default-src 'none'; \
 /// How often a hanging request checks whether its fault has been cleared.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// The server doesn't compress files larger than this. Only development builds have such files, and
+/// The largest file size that the server compresses. Only development builds have larger files, and
 /// compressing them takes seconds.
 const GZIP_BYTES_MAX: usize = 4_000_000;
 
@@ -64,7 +65,7 @@ pub struct LoggedRequest {
     pub status: u16,
 }
 
-/// A way for the server to mishandle a request.
+/// A server or network failure that a test can inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// Responds with this HTTP status and the server's own error page.
@@ -96,7 +97,7 @@ pub enum Fault {
     VaryStar,
 }
 
-/// The faults that can affect any single file on a first visit.
+/// The faults to try on each of the app's files during a first visit.
 pub const FILE_FAULTS: [Fault; 10] = [
     Fault::Status(404),
     Fault::Status(500),
@@ -120,7 +121,7 @@ pub struct Site {
 /// State shared by the server's threads.
 struct ServerState {
     root: Mutex<PathBuf>,
-    /// A pattern and the fault to apply to any file whose name contains that pattern.
+    /// The active fault, as `(pattern, fault)`. It affects files whose names contain the pattern.
     fault: Mutex<Option<(String, Fault)>>,
     requests: Mutex<Vec<LoggedRequest>>,
     closed: AtomicBool,
@@ -188,7 +189,7 @@ impl Site {
         *lock(&self.state.fault) = None;
     }
 
-    /// Reads the file that `url` refers to from disk. Returns `None` if there's no such file.
+    /// Returns the on-disk contents of the file at `url`, or `None` if there's no such file.
     pub fn file_text(&self, url: &str) -> Option<String> {
         let path = url.strip_prefix(&format!("http://{}", self.address))?;
         let content = fs::read(self.state.resolve(path)?).ok()?;
@@ -293,7 +294,7 @@ impl Response {
     }
 }
 
-/// The bytes to send in response to a request, which a fault may have left incomplete.
+/// A serialized HTTP response. A fault may have left it incomplete.
 struct RawResponse {
     bytes: Vec<u8>,
     closes_connection: bool,
@@ -448,8 +449,8 @@ fn declares_policy(html: &[u8]) -> bool {
         .any(|window| window == POLICY_HEADER.as_bytes())
 }
 
-/// Compresses the file at `path` with `gzip`. `content` must be that file's contents. It's the
-/// cache key, so identical files are compressed only once.
+/// Compresses the file at `path` with `gzip`. `content` must be the file's contents, and serves as
+/// the cache key so that identical files are compressed only once.
 fn gzip(path: &Path, content: Vec<u8>) -> Vec<u8> {
     let mut cache = lock(&GZIP_CACHE);
     let compressed = cache.entry(content).or_insert_with(|| {

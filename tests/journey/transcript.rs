@@ -4,7 +4,7 @@
 //! CMU's output. Tests therefore make two checks: the terminal must contain the documented lines in
 //! order, and it must exactly match a full transcript that includes the omitted output.
 
-/// The console blocks from AWS's activation page, verbatim, starting at the first command.
+/// The transcript from AWS's cluster activation guide, copied verbatim from the first command on.
 const DOCUMENTED: &str = "\
 aws-cloudhsm>listUsers
 Users on server 0(server1):
@@ -36,7 +36,7 @@ Number of users found:2
          2              AU              app_user                                 NO               0               NO
 aws-cloudhsm>quit";
 
-/// What CMU prints when it starts.
+/// CMU's startup output for a cluster with one HSM.
 pub const STARTUP_BANNER: &str = "\
 Connecting to the server(s), it may take time
 depending on the server(s) load, please wait...
@@ -48,7 +48,6 @@ E2E enabled on server 0(server1)";
 /// A line that CMU prints after the password change, but that AWS's transcript leaves out.
 const OMITTED_LINE: &str = "changePswd success on server 0(server1)";
 
-/// What CMU prints when it exits.
 pub const EXIT_MESSAGE: &str = "\ndisconnecting from servers, please wait...";
 
 pub fn documented_transcript(password: &str) -> String {
@@ -88,7 +87,7 @@ pub fn appears_in_order(documented: &str, screen: &str) -> Result<(), String> {
 }
 
 /// Asserts that two strings are equal. Unlike `assert_eq!`, it reports the first line that differs,
-/// which is easier to find in long output.
+/// so a mismatch is easy to find in long output.
 #[track_caller]
 pub fn assert_same_lines(actual: &str, expected: &str) {
     if actual == expected {

@@ -1,9 +1,9 @@
 //! Checks the recordings in `tests/suite/shell/real_shell/` against the real programs on this
 //! computer. Run it with `make oracle`.
 //!
-//! By default, it prints each difference and fails unless the case explains the difference after a
-//! `#!` marker. With `--renew`, it also updates the recordings with this computer's output and
-//! program versions. Cases with a `#!` explanation are never updated.
+//! By default, it prints each difference and fails on any that isn't explained by a `#!` note on
+//! the test case. With `--renew`, it also updates the recordings with this computer's output and
+//! program versions. Cases with a `#!` note are never updated.
 
 #![allow(
     clippy::disallowed_macros,
@@ -83,8 +83,8 @@ fn check_file(file: &Path, renew: bool) -> usize {
     failures
 }
 
-/// Returns `true` if the program is installed. Reports a version that differs from the recorded
-/// one, and records the installed version if `renew` is set.
+/// Returns `true` if the program is installed. Also reports any mismatch between the installed and
+/// recorded versions, and updates the recorded version if `renew` is set.
 fn check_program(Program { name, version }: &mut Program, renew: bool) -> bool {
     if run_in_bash(&format!("type {name}")).status != "0" {
         println!("  skipping this file because {name} isn't installed");

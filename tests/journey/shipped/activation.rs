@@ -22,7 +22,7 @@ fn windows_activation_completes_without_network_requests() {
     activate_without_reloads(&WINDOWS);
 }
 
-/// The other activation tests never reach these two prompts, so they don't cover a reload there.
+/// Covers the retry and password confirmation prompts, which no other activation test reaches.
 #[test]
 fn reload_resumes_at_retry_and_password_confirmation_prompts() {
     let page = open_lesson(&LINUX);

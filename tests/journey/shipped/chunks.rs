@@ -1,4 +1,4 @@
-//! Chunks, the parts of the app that download after the first screen appears.
+//! Tests for chunks, the parts of the app that are downloaded after the first screen appears.
 //!
 //! Input that needs a chunk waits in a queue until the chunk has loaded. If a chunk fails to load,
 //! the app reports that and offers to try again.
@@ -18,8 +18,8 @@ const REST_CHUNK: &str = "-later-rest-";
 
 const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
 
-// Download limits in KB, after compression. They catch accidents, such as a large dependency in the
-// initial download. Raise them if a feature or a simpler design needs more room.
+// Download limits in KB, after compression. They catch mistakes such as adding a large dependency
+// to the initial download. Raise them if a feature or a simpler design needs more room.
 const FIRST_PROMPT_KB_MAX: f64 = 950.0;
 const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_350.0;
 
@@ -88,8 +88,8 @@ fn download_size_stays_within_limits() {
     }
 }
 
-/// Returns the compressed size of everything downloaded so far, in KB. It excludes `other_shell`,
-/// the other operating system's chunk, which loads in the background after the lesson is ready.
+/// Returns the compressed size of everything downloaded so far, in KB. The other operating system's
+/// chunk (`other_shell`) is excluded, because it loads in the background once the lesson is ready.
 fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
     page.eval(&format!(
         "[...performance.getEntriesByType('navigation'),

@@ -1,7 +1,7 @@
 //! Tests that run in every supported browser, and so can't use Chromium's debugging protocol.
 //!
-//! They complete both activation lessons by keyboard alone and by touch. They also cover the input
-//! line, which depends on events that differ between browsers.
+//! They complete both activation lessons, once by keyboard alone and once by touch. They also cover
+//! the terminal's input field, which depends on events that differ between browsers.
 //!
 //! The `WebKitGTK` driver delivers taps as mouse clicks, so in that browser the touch tests show
 //! only that the app is usable at a phone's width.

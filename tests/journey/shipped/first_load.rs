@@ -21,7 +21,7 @@ const LOAD_OUTCOME: &str = "(() => {
         /_bg.wasm|hsm-dojo-|styles-|Couldn't load|hasn't loaded yet/.test(text)) ?? null;
 })()";
 
-// A settings record that represents data saved during an earlier visit.
+// A sample settings record, which stands in for data saved during an earlier visit.
 const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
 const SETTINGS: &str = r#"{"format":1,"chosen":[["theme","dark"]]}"#;
 
@@ -111,7 +111,7 @@ fn visit_with_each_fault(file: &str, shard: usize) {
     }
 }
 
-/// Opens the lesson as a first visit while `file` has a fault, then again without the fault.
+/// Simulates a first visit with `fault` applied to `file`, then clears the fault and visits again.
 fn visit_with_fault(page: &Page, file: &str, fault: Fault) {
     let case = format!("{file} with {fault:?}");
     page.clear_app_cache();

@@ -1,7 +1,7 @@
 //! Cryptographic jobs in the release build's web worker.
 //!
-//! The app must stay responsive while a job runs. Commands must also survive a reload, a worker
-//! that fails to download, and the loss of the network.
+//! The app must stay responsive while a job runs. Commands must also survive a page reload, a
+//! failed worker download, and a network outage.
 
 use std::fs;
 
@@ -23,8 +23,8 @@ const WORKER_MISSING: &str = "This command needs HSM Dojo's cryptography module"
 /// A command that needs the worker but finishes almost immediately.
 const GENERATE_SMALL_KEY: &str = "openssl genrsa -out quick.key 1024";
 
-/// How many times a test can try to finish without blocking the main thread for over 50 ms. A busy
-/// machine can cause such a stall by chance, but is unlikely to do so every time.
+/// The maximum number of attempts to get a run that never blocks the main thread for over 50 ms. A
+/// busy machine can cause such a stall by chance, but is unlikely to do so every time.
 const ATTEMPTS_MAX: usize = 20;
 
 /// A script that counts main-thread tasks that take longer than 50 ms.

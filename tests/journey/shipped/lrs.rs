@@ -34,7 +34,7 @@ const SECONDS_PER_DAY: f64 = 86_400.0;
 /// How often a hanging request checks whether its fault has been cleared.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// A way for the LRS to mishandle a request.
+/// A failure that a test can inject into the LRS's request handling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LrsFault {
     /// Responds with this HTTP status and an empty body.
@@ -55,16 +55,17 @@ pub struct Lrs {
 struct State {
     /// The number of the most recently launched session, starting at 1.
     latest_session: usize,
-    /// The session that the current request belongs to. This can be an earlier one, because a page
-    /// may still be sending requests just after it's closed.
+    /// The session number of the request being handled. It can be lower than `latest_session`,
+    /// because a page may still be sending requests just after it's closed.
     request_session: usize,
     /// Whether the latest session has fetched its token, which it can do only once.
     token_issued: bool,
-    /// A pattern and the fault to apply to any request whose method and URL contain that pattern.
+    /// The active fault, as `(pattern, fault)`. It affects requests whose method and URL contain
+    /// the pattern.
     fault: Option<(&'static str, LrsFault)>,
-    /// The state document in which the app saves the learner's work.
+    /// The learner's work, which the app saves as an xAPI state document.
     record: Option<String>,
-    /// Each statement with its ID, in order of arrival.
+    /// The xAPI statements received so far, as `(ID, statement)` pairs in order of arrival.
     statements: Vec<(String, Value)>,
     /// The cmi5 rules broken by individual requests so far.
     violations: Vec<String>,
@@ -114,7 +115,7 @@ impl Lrs {
         lock(&self.state)
     }
 
-    /// Starts a new session and returns the query string that launches a lesson in it (8.1).
+    /// Starts a new session and returns its launch parameters as a query string (cmi5 section 8.1).
     pub fn launch(&self) -> String {
         let mut state = self.state();
         state.latest_session += 1;
@@ -135,8 +136,8 @@ impl Lrs {
         .join("&")
     }
 
-    /// Applies `fault` to every request whose method and URL, such as `POST /token?session=1`,
-    /// contain `pattern`. This replaces any previous fault.
+    /// Applies `fault` to every request whose method and URL contain `pattern`, replacing any
+    /// previous fault. The text being matched looks like `POST /token?session=1`.
     pub fn set_fault(&self, pattern: &'static str, fault: LrsFault) {
         self.state().fault = Some((pattern, fault));
     }
@@ -359,7 +360,7 @@ impl State {
         (200, body.to_string())
     }
 
-    /// Reads or writes a state document, which is either the launch data or the app's own record.
+    /// Reads or writes an xAPI state document: either the launch data or the learner's saved work.
     fn access_document(&mut self, request: &Request) -> Response {
         let matches_launch = request.has_param("activityId", ACTIVITY)
             && request.has_param("agent", ACTOR)
@@ -560,7 +561,7 @@ impl State {
 /// `failed` share a position because a session can have only one of them.
 const VERB_ORDER: [&str; 4] = ["initialized", "completed", "passed or failed", "terminated"];
 
-/// A statement's place in its session. The derived ordering sorts by session, then by time.
+/// A statement's position in the timeline. Entries sort by session, then by timestamp.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct TimelineEntry {
     session: String,
@@ -635,7 +636,7 @@ fn duration(statement: &Value) -> f64 {
     parse_seconds(&duration["PT".len()..])
 }
 
-/// Converts hours, minutes, and seconds, such as `01:02:03.5Z` or `1H2M3S`, to seconds.
+/// Parses a time of day (`01:02:03.5Z`) or a duration (`1H2M3S`) into seconds.
 fn parse_seconds(text: &str) -> f64 {
     text.split([':', 'H', 'M', 'S', 'Z'])
         .filter_map(|field| field.parse::<f64>().ok())
@@ -657,7 +658,7 @@ fn session_of(statement: &Value) -> &Value {
     &statement["context"]["extensions"][format!("{EXTENSIONS}/sessionid")]
 }
 
-/// Returns a statement's verb without its URL prefix, such as `passed`.
+/// Returns the short name of a statement's verb, such as `passed`, without the URL prefix.
 fn verb_of(statement: &Value) -> String {
     statement["verb"]["id"]
         .as_str()

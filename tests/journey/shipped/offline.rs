@@ -20,8 +20,8 @@ pub const OFFLINE_READY: &str = "Ready to work offline.";
 /// The notification that appears once a new version has been downloaded.
 const UPDATE_AVAILABLE: &str = "An update is available.";
 
-/// A JavaScript expression that reports which version (A or B) each of three files comes from: the
-/// page, a style sheet that's renamed in each version, and an icon that keeps its name. The results
+/// A JavaScript expression that reports the version (A or B) of three files: the page, a style
+/// sheet whose name changes between versions, and an icon whose name doesn't. The three results
 /// differ if the app is mixing versions.
 const FILE_VERSIONS: &str = "Promise.all([
     document.querySelector('meta[name=build]')?.content ?? 'A',
@@ -308,8 +308,8 @@ fn open_cached_lesson() -> Page {
     page
 }
 
-/// Waits until the app is cached, then switches to the sandbox. The app offers an update there
-/// right away, whereas in a lesson it waits until the learner finishes.
+/// Opens a lesson, waits until the app is cached, then switches to the sandbox. The sandbox offers
+/// updates right away, whereas a lesson defers them until the learner finishes.
 fn open_cached_sandbox() -> Page {
     let page = open_cached_lesson();
     page.click("Sandbox");

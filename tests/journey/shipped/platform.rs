@@ -20,7 +20,7 @@ use crate::{
     site::dist_dir,
 };
 
-/// The page that acts as the SCORM platform. It's written to the unpacked package's directory.
+/// The file name of the page that acts as the SCORM platform. It's added to the unpacked package.
 const PLATFORM_PAGE: &str = "platform.html";
 
 /// Returns the path of a file under `.tools`, which `scripts/setup` installs.
@@ -92,11 +92,11 @@ struct ScormVersion {
     package: &'static str,
     /// The `scorm-again` class that implements this version.
     api_class: &'static str,
-    /// The global variable in which a lesson looks for the API.
+    /// The name of the JavaScript global that exposes the SCORM API to the lesson.
     api_global: &'static str,
     learner_element: &'static str,
     status_element: &'static str,
-    /// The data model element in which the app reports the learner's current lesson step.
+    /// The data model element that holds the learner's current lesson step.
     location_element: &'static str,
     score_element: &'static str,
     time_element: &'static str,
@@ -183,7 +183,7 @@ impl ScormVersion {
             .expect("failed to write the platform page");
     }
 
-    /// Converts a SCORM 2004 API function name to this version's name for it.
+    /// Translates a SCORM 2004 API function name to its equivalent in this SCORM version.
     fn function_name(&self, name: &str) -> String {
         if self.package != SCORM_12.package {
             name.to_owned()
@@ -329,8 +329,8 @@ impl ScormVersion {
                 page.click(CONNECT_BUTTON);
                 page.await_prompt(LINUX.instance_prompt);
                 if expects_warning {
-                    // The page always has a privacy notice that mentions the learning platform, so
-                    // the warning is the second match.
+                    // The page's privacy notice always mentions the learning platform, so a second
+                    // mention means that the warning has appeared.
                     page.wait_until(&format!("a warning about {name}"), || {
                         page.text().matches("learning platform").count() > 1
                     });
@@ -403,7 +403,7 @@ fn scorm_2004_lesson_survives_api_failures() {
     SCORM_2004.check_api_failures();
 }
 
-/// Starts a new cmi5 session and returns the relative URL that opens the lesson in it.
+/// Starts a new cmi5 session and returns the lesson's relative launch URL.
 fn new_lesson_session(lrs: &Lrs) -> String {
     format!("hsm-dojo.html?lesson=activate-linux&{}", lrs.launch())
 }
@@ -526,7 +526,7 @@ fn cmi5_saves_progress_in_next_session_after_failed_writes() {
 #[test]
 fn cmi5_lesson_survives_failed_launch_requests() {
     let package = unpack("cmi5");
-    // These match the requests for the token, the launch data, and the saved record.
+    // These patterns match the requests for the token, the launch data, and the saved work.
     for request in [
         "POST",
         "LMS.LaunchData",

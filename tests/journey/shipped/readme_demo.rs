@@ -1,5 +1,5 @@
-//! Records the README's animated demo, a cluster activation on the release build, as an animated
-//! PNG. Run `make picture` to regenerate it.
+//! Records the README's demo, an animated PNG of a cluster activation on the release build. Run
+//! `make picture` to regenerate it.
 
 use std::{cmp::Reverse, collections::HashMap, fs::File, io::Cursor, ops::Range};
 
@@ -22,7 +22,7 @@ const TYPING_DELAY_MS: u16 = 90;
 const READING_DELAY_MS: u16 = 1_200;
 const FINAL_DELAY_MS: u16 = 5_000;
 
-/// The most colors that an 8-bit indexed PNG can have.
+/// The maximum number of colors in an 8-bit indexed PNG.
 const PALETTE_SIZE: usize = 256;
 
 type Color = [u8; 3];

@@ -1,5 +1,5 @@
-//! Result files that are saved in a learner's browser, then verified by the instructor's page and
-//! by `hsm-dojo verify`.
+//! Tests downloading a result file from the learner's browser, then verifying it on the
+//! instructor's page and with `hsm-dojo verify`.
 
 use std::{
     fs,

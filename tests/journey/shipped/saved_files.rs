@@ -1,5 +1,5 @@
-//! Saved work in situations that need a real browser: exporting and importing files, conflicts
-//! between tabs, and recovering when the app fails.
+//! Saved-work tests that need a real browser: file export and import, conflicts between tabs, and
+//! recovery from app failures.
 
 use std::{fs, path::Path};
 
@@ -109,7 +109,7 @@ fn learner_resolves_conflict_between_tabs() {
 #[test]
 fn lab_that_crashes_app_can_be_reset_with_recovery_copy() {
     let page = open_cmu();
-    // Make the app crash while rendering the step list, but only as long as this lab is saved.
+    // Make rendering the step list crash the app whenever this lab is in local storage.
     page.add_init_script(&format!(
         "const make = Document.prototype.createElement;
         Document.prototype.createElement = function (tag) {{

@@ -1,5 +1,5 @@
-//! How the service worker copes with redirects, corrupt cache entries, and other scripts served in
-//! its place.
+//! Tests how the service worker handles redirects, corrupt cache entries, and a server that sends
+//! the wrong worker script.
 //!
 //! Once the server is healthy again, the app must start with its saved data and work offline.
 
@@ -13,7 +13,7 @@ use crate::{
     site::{self, Fault},
 };
 
-/// The key and value of a settings record that represents data saved during an earlier visit.
+/// A sample settings record, as `[key, value]`. It stands in for data saved on an earlier visit.
 const SETTINGS: [&str; 2] = [
     "hsm-dojo.1.settings",
     r#"{"format":1,"chosen":[["theme","dark"]]}"#,
@@ -49,8 +49,8 @@ const CHECK_FOR_UPDATE: &str = "(async () => {
     return true;
 })()";
 
-/// A test scenario that loads the app. It calls the given callback at the point where the server
-/// should start redirecting.
+/// A test scenario that loads the app, and calls its second argument when the server should start
+/// redirecting.
 type Scenario = fn(&Page, &dyn Fn());
 
 #[test]
@@ -171,7 +171,7 @@ fn corrupt_cached_script_or_style_sheet_is_repaired() {
 /// Corrupts the cached copy of each file, and checks that the next visit restores it.
 ///
 /// `make test-long` tries all of [`CORRUPTIONS`] on each file. Other runs split the list into five
-/// shards and try shard `first_shard` on the first file, the next shard on the second, and so on.
+/// shards and use one per file, starting with `first_shard`.
 fn check_cache_repair(files: &[&str], first_shard: usize) {
     let page = Page::start_nonblocking();
     reset_browser(&page);
@@ -320,8 +320,8 @@ fn await_any_text(page: &Page, texts: &[&str]) {
     });
 }
 
-/// Clears any fault, then visits the app twice. The first visit must work, and the second must be
-/// able to load from the cache.
+/// Clears any fault and asserts that the app starts with its saved settings, then that it can load
+/// again from the cache.
 #[track_caller]
 fn assert_recovers(page: &Page) {
     page.site().clear_fault();

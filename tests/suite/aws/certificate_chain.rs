@@ -53,7 +53,7 @@ impl OpensslDirectory {
         path
     }
 
-    /// Runs OpenSSL and returns its combined output and whether it succeeded.
+    /// Runs OpenSSL with the arguments in `line`. Returns `(combined output, succeeded)`.
     fn openssl(&self, line: &str) -> (String, bool) {
         let args: Vec<&str> = line.split_whitespace().collect();
         let output = real_programs::openssl(self.directory.path(), &args);
@@ -63,7 +63,7 @@ impl OpensslDirectory {
         )
     }
 
-    /// Returns what `openssl x509 -noout` prints for the certificate with the given options.
+    /// Runs `openssl x509 -noout` with `options` on the certificate `pem` and returns the output.
     fn inspect(&self, pem: &str, options: &str) -> String {
         self.put("shown.crt", pem);
         let (printed, succeeded) = self.openssl(&format!("x509 -in shown.crt -noout {options}"));
@@ -81,7 +81,7 @@ impl OpensslDirectory {
             let (printed, succeeded) = self.openssl(&format!(
                 "verify -attime {time} -CAfile chain.crt verified.crt"
             ));
-            // Only a chain error mentions the depth. Any other failure means the test is broken.
+            // Only chain errors mention a depth. Any other failure means the test is broken.
             assert!(succeeded || printed.contains("depth lookup"), "{printed}");
             succeeded
         })
@@ -158,7 +158,7 @@ fn subjects_match_real_cards() {
     );
 }
 
-/// The expected text is the subject from `docs/reference/host.md` §7.3, in OpenSSL 3.0's format.
+/// Compares the subject with `docs/reference/host.md` §7.3, converted to OpenSSL 3.0's format.
 #[test]
 fn one_line_subject_matches_the_reference() {
     let directory = OpensslDirectory::new();

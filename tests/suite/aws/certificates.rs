@@ -14,8 +14,8 @@ use crate::support::{
 
 const REFERENCE: &str = include_str!("../../../docs/reference/cluster-setup.md");
 
-/// Returns two shells, one with the software versions of 2026 and one with those of 2023. Each has
-/// a new cluster's CSR in `cluster.csr`.
+/// Returns two shells, one with 2026 software versions and one with 2023 versions. Each has a new
+/// cluster's CSR in `cluster.csr`.
 fn both_eras() -> [Shell; 2] {
     [Preset::EmptyAccount, Preset::EmptyAccount2023]
         .map(|preset| Shell::new(preset, Flavour::Linux).with_csr())

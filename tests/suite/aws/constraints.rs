@@ -48,9 +48,9 @@ const SAMPLES: [&str; 19] = [
 /// A value that breaks exactly one constraint.
 struct Case {
     value: Value,
-    /// A substring of the CLI's error, or `None` if the CLI passes the value to the service.
+    /// A substring of the expected CLI error, or `None` if the CLI passes the value to the service.
     client_error: Option<String>,
-    /// A substring of the service's error, or `None` if the service ignores the violation.
+    /// A substring of the expected service error, or `None` if the service ignores the violation.
     service_error: Option<String>,
 }
 
@@ -137,7 +137,8 @@ fn pattern_case(length: Bounds, pattern: Pattern) -> Case {
     Case::for_service(text.into(), &format!("pattern: {}", pattern.source()))
 }
 
-/// Returns one case for each constraint of `shape` and of the shapes inside it.
+/// Returns one invalid value, with its expected errors, for each constraint on `shape` and its
+/// nested shapes.
 fn cases(shape: &Shape) -> Vec<Case> {
     let mut found = vec![Case::for_client(
         json!(1.5),
@@ -228,7 +229,7 @@ fn structure_cases(members: &[Member]) -> Vec<Case> {
     found
 }
 
-/// An empty account for calling the CLI and the service without a shell.
+/// A test fixture that calls the CLI and the service on an empty AWS account, without a shell.
 struct Harness {
     account: Account,
     clock: LabTime,
@@ -333,8 +334,8 @@ fn each_constraint_is_enforced_by_the_client_or_the_service() {
             assert_eq!(status, expected_status, "{label}\n{error}");
             assert!(error.contains(expected), "{label}\n{error}");
 
-            // Repeat the request with ordinary options. Skip the wrong-type cases (a float), which
-            // only JSON input can express.
+            // Repeat the request with ordinary options. Skip the wrong-type cases, which pass a
+            // float, because only JSON input can express them.
             if !request.values().any(Value::is_f64) {
                 let (status, error) = harness.run_cli(operation, &as_options(request));
                 assert_eq!(status, expected_status, "{label}\n{error}");

@@ -10,7 +10,7 @@ use crate::support::{self, aws_shell::Shell, native::NativeEnv};
 const AUTHORIZE: &str = "aws ec2 authorize-security-group-ingress --group-id sg-1a7d3e58";
 const REVOKE: &str = "aws ec2 revoke-security-group-ingress --group-id sg-1a7d3e58";
 
-/// Lists the default security group's inbound rules, one per line, skipping the two it starts with.
+/// Lists the default security group's inbound rules, one per line, except the two initial rules.
 fn added_rules(shell: &mut Shell) -> String {
     let columns = "[IpProtocol, FromPort, ToPort, IpRanges[0].CidrIp, IpRanges[0].Description]";
     shell.ok(&format!(

@@ -17,9 +17,8 @@ const NEW_CA: &str =
 const SIGN_CSR: &str =
     "openssl x509 -req -in csr -set_serial 1 -CA ca.crt -CAkey ca.key -days 99 -out signed.crt";
 
-/// Creates a directory that contains a CA, a state file named `start` with an uninitialized
-/// cluster, and that cluster's CSR. `key_spec` is the argument to `openssl req -newkey` for the CA
-/// key.
+/// Creates a directory with a CA, an uninitialized cluster (in the state file `start`), and the
+/// cluster's CSR. `key_spec` is passed to `openssl req -newkey` to generate the CA key.
 fn with_ca(key_spec: &str) -> NativeEnv {
     real_programs::require("openssl");
     let native = NativeEnv::new();
@@ -119,7 +118,7 @@ fn unusable_trust_anchor_is_explained() {
     );
 }
 
-/// Returns midnight UTC `offset` days from today, in the date format of `openssl ca`.
+/// Returns the date `offset` days from today, at midnight UTC, formatted for `openssl ca`.
 fn days_from_today(offset: i64) -> String {
     let date = time::OffsetDateTime::UNIX_EPOCH
         + std::time::UNIX_EPOCH.elapsed().unwrap()

@@ -72,7 +72,7 @@ fn key_state(shell: &mut Shell) -> String {
     )
 }
 
-/// Counts the keys that KMS has created on each HSM.
+/// Returns the number of KMS-created keys on each HSM.
 fn backing_keys(shell: &Shell) -> Vec<usize> {
     let nodes = shell.0.lab.world().cluster.nodes().iter();
     nodes

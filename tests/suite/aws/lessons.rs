@@ -1,4 +1,4 @@
-//! Plays the lessons about cluster setup and repair against the simulated service.
+//! Runs the cluster setup and repair lessons against the simulated service.
 
 use crate::support::{self, Terminal, aws_shell::Shell};
 

@@ -7,7 +7,8 @@ use crate::support::aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, Shell};
 
 pub(super) const REFERENCE: &str = include_str!("../../../docs/reference/cluster-setup.md");
 
-/// Returns the command and output of each code block in `section` that starts with a shell prompt.
+/// Returns the shell examples in `section` of the reference, as `(command, output)` pairs. An
+/// example is a code block that starts with a shell prompt.
 fn examples(section: &str) -> Vec<(&'static str, &'static str)> {
     let (_, rest) = REFERENCE.split_once(&format!("# {section} ")).unwrap();
     let text = rest.split("\n#").next().unwrap();
@@ -37,8 +38,8 @@ fn masked(text: &str) -> String {
     text
 }
 
-/// Runs a reference example with the lab's cluster ID substituted, and asserts that the masked
-/// output matches.
+/// Runs an example from the reference against the lab's cluster. Asserts that the output matches
+/// once variable values, such as IDs, are masked.
 #[track_caller]
 fn replay(shell: &mut Shell, (command, expected): (&str, &str)) {
     let command = command.replace("cluster-igklspoyj5v", "{cluster}");

@@ -6,7 +6,7 @@ use crate::support::aws_shell::Shell;
 
 const AWS: &str = "aws cloudhsmv2";
 
-/// Returns the states of the backups, oldest first.
+/// Returns each backup's state, oldest backup first, separated by spaces.
 fn states(shell: &mut Shell) -> String {
     let query = "--sort-ascending --query 'Backups[].BackupState' --output text";
     shell

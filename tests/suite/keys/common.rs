@@ -1,4 +1,4 @@
-//! CloudHSM CLI command lines and error messages that several test modules use.
+//! CloudHSM CLI commands and error messages shared by several test modules.
 
 use serde_json::Value;
 

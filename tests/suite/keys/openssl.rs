@@ -15,8 +15,8 @@ use crate::support::{aws_shell::Shell, real_programs, run_job};
 
 const SIGN_AND_VERIFY: &str = "--public-attributes verify=true --private-attributes sign=true";
 
-/// A lab running CloudHSM CLI, and a temporary directory for the real OpenSSL. Each has an
-/// identical file named `data` to sign and verify.
+/// A lab running CloudHSM CLI, paired with a temporary directory for the real OpenSSL. Both have
+/// the same `data` file to sign and verify.
 struct Fixture {
     shell: Shell,
     directory: TempDir,
@@ -62,7 +62,7 @@ impl Fixture {
         self.put("pub", &self.shell.read_file("pub"));
     }
 
-    /// Generates a private key with OpenSSL, saves it in a file named `own`, and imports its public
+    /// Generates a key pair with OpenSSL, saves the private key as `own`, and imports the public
     /// key into the HSM.
     fn import(&mut self, label: &str, algorithm: &str, class: &str) {
         self.openssl(&format!("genpkey -out own -algorithm {algorithm}"));
@@ -205,7 +205,7 @@ fn rsa_signatures_interoperate() {
 
 const DER_INTEGER: u8 = 0x02;
 const DER_SEQUENCE: u8 = 0x30;
-/// The first byte of a long-form DER length. It means that the length is in the next byte.
+/// The DER long-form length prefix for a length that fits in one byte.
 const DER_LONG_LENGTH: u8 = 0x81;
 
 /// Converts an ECDSA signature from the HSM's format, `r` followed by `s`, to DER.
@@ -292,8 +292,8 @@ fn signatures_interoperate_on_every_curve() {
     );
 }
 
-/// Many systems have an OpenSSL without Ed25519ph or ML-DSA, so this test uses signatures recorded
-/// with a newer version. It also has the HSMs verify their own signatures.
+/// Uses signatures recorded with a recent OpenSSL, because many systems have a version without
+/// Ed25519ph or ML-DSA. Also checks that the HSMs can verify their own signatures.
 #[test]
 fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
     let mut fixture = Fixture::new();
@@ -437,7 +437,7 @@ fn wrapped_keys_interoperate() {
         &wrapped_kek,
     );
 
-    // An AES key's check value is the first three bytes of an encrypted block of zeros.
+    // An AES key's check value is the first three bytes of the ciphertext for an all-zero block.
     let encrypted_zeros = fixture.openssl(&format!(
         "enc -aes-192-ecb -K {} -in zeros",
         to_hex(&PAYLOAD)
@@ -450,8 +450,8 @@ fn wrapped_keys_interoperate() {
     check_gcm_wrapping(&mut fixture, &check_value);
 }
 
-/// Passes `PAYLOAD` between the HSM and OpenSSL using the AES key wrap and RSA mechanisms. Each AES
-/// mechanism leaves a copy of the key in the HSM, labeled with the mechanism's name.
+/// Exchanges the `PAYLOAD` key between the HSM and OpenSSL, wrapped with the AES key wrap and RSA
+/// mechanisms. Each AES mechanism leaves a copy in the HSM, labeled with the mechanism's name.
 fn check_secret_key_wrapping(fixture: &mut Fixture, check_value: &str) {
     let unpadded = aes_wrap_command(&KEK, false);
     let padded = aes_wrap_command(&KEK, true);
