@@ -1,5 +1,5 @@
-//! Tests restrictions on the `derive` attribute, mechanisms that FIPS mode no longer allows, and
-//! key reference files.
+//! Tests for `derive` attribute restrictions, mechanisms that FIPS mode no longer allows, and the
+//! warning about key reference files.
 
 use hsm_dojo::{
     clock::LabTime,

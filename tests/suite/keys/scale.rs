@@ -1,4 +1,4 @@
-//! Tests listing and saving clusters that have many keys.
+//! Tests that listing keys and saving the lab still work when the cluster has many keys.
 
 use std::{collections::BTreeMap, fs, rc::Rc};
 

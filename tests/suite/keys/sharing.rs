@@ -1,4 +1,4 @@
-//! Tests sharing keys with other users, and keys that require quorum approval.
+//! Tests for key sharing and for keys that require quorum approval.
 
 use hsm_dojo::{
     host::{Flavour, Preset},
@@ -97,7 +97,7 @@ fn signing_key_walkthrough_in_the_manual_works() {
 }
 
 /// Generates a quorum token for the key named `label` and has `users` approve it. `service` is
-/// `usage` or `management`. The token is saved in a file that's also named `label`.
+/// `usage` or `management`. `label` is also used as the token's file name.
 fn approve_token(shell: &mut Shell, service: &str, label: &str, users: &[&str]) {
     shell.data(&format!(
         "quorum token-sign generate --service key-{service} --token {label} \

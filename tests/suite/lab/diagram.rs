@@ -40,8 +40,8 @@ fn are_disjoint(a: Area, b: Area) -> bool {
     a.x + a.width <= b.x || b.x + b.width <= a.x || a.y + a.height <= b.y || b.y + b.height <= a.y
 }
 
-/// Asserts that no cards or labels overlap, that everything is within bounds, and that each HSM's
-/// card starts with a distinct label.
+/// Asserts that no cards or labels overlap, that everything is within bounds, and that no two HSM
+/// cards have the same first label.
 fn assert_valid_layout(lab: &Lab, wide: bool) {
     let count = lab.world().cluster.nodes().len();
     let diagram = view::diagram(lab, wide);
@@ -63,7 +63,7 @@ fn assert_valid_layout(lab: &Lab, wide: bool) {
             assert!(are_disjoint(card.area, other.area), "{index} of {count}");
         }
 
-        // Labels need vertical space between them, except that the user count can share a line.
+        // Labels must be spaced apart vertically, but the user count can share a line with one.
         let mut lines: Vec<_> = card
             .labels
             .iter()

@@ -1,5 +1,5 @@
-//! Tests that undo snapshots are copy-on-write. Reading copies no HSMs, and a change copies only
-//! the HSMs that it affects.
+//! Tests that undo snapshots are copy-on-write. A read-only command doesn't clone any HSMs, and a
+//! change clones only the HSMs it affects.
 
 use hsm_dojo::{
     cloud::{Cluster, Fault, Faults},

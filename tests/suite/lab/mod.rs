@@ -1,5 +1,4 @@
-//! Tests for the interface that front ends use: sending input to a lab, undoing and saving it, and
-//! getting the data to display.
+//! Tests for the lab API that front ends use: input, undo, saving, and the data behind each view.
 
 mod deprecated;
 mod diagram;

@@ -200,8 +200,8 @@ impl Mutation {
     }
 }
 
-/// Generates a plausible line for [`entries::lines`], which treats a leading control character as a
-/// key press, a fault, or input for a second terminal.
+/// Generates a plausible input line for the [`entries::lines`] fuzz target. A leading control
+/// character encodes a key press, a fault, or input for a second terminal.
 fn line() -> impl Strategy<Value = String> {
     let word = prop_oneof![
         6 => prop::sample::select(vec![
@@ -253,7 +253,7 @@ fn line() -> impl Strategy<Value = String> {
     })
 }
 
-/// Generates any kind of input. Passwords that must never be saved start with `Sesame`.
+/// Generates a random `Input`. Passwords that must never be saved start with `Sesame`.
 fn input() -> impl Strategy<Value = Input> {
     let command = prop_oneof![
         Just("listUsers"),

@@ -52,8 +52,8 @@ const LINES: [&str; 20] = [
     "^lock CO",
 ];
 
-/// Types `line`, with two extra shortcuts: `^undo` undoes a command, and `^lock <type>` locks out
-/// `admin` by logging in with a wrong password six times.
+/// Types `line` and supports two extra shortcuts. `^undo` undoes a command, and `^lock <type>`
+/// locks out `admin` by logging in with a wrong password six times.
 fn play(terminal: &mut Terminal, line: &str) {
     if line == "^undo" {
         terminal.apply(Input::Undo);

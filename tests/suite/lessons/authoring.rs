@@ -255,8 +255,8 @@ fn errors_and_failed_tests_name_the_line_and_field() {
         let (status, printed) =
             run_lesson_command(&TEMPLATE.replacen(from, to, 1), &["check", "x.toml"]);
 
-        // An empty `at` means that the error is on a line that the case inserts, directly after the
-        // template's first `[[changes]]` table.
+        // If `at` is empty, the error is on a line that isn't in the template. The case inserts it
+        // directly after the first `[[changes]]` table.
         let line = if at.is_empty() {
             template_line("user = { type") + 1
         } else {

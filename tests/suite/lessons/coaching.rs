@@ -8,7 +8,7 @@ use hsm_dojo::{
 use super::common::step_state;
 use crate::support::{self, CMU_START_COMMANDS, Terminal};
 
-/// Types `lines` and returns the IDs of the coach notes that the last one triggered.
+/// Types `lines` and returns the IDs of the coach notes triggered by the last line.
 fn notes_after(terminal: &mut Terminal, lines: &[&str]) -> Vec<String> {
     let (last, earlier) = lines.split_last().unwrap();
     terminal.play(earlier);
@@ -76,7 +76,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
             terminal.play(&["^connect"]);
             let mut notes = notes_after(&mut terminal, lines);
 
-            // Keep only the notes about mistakes, which are the ones that have a takeaway.
+            // Keep only the notes about mistakes. Other notes have no takeaway.
             let loaded = terminal.lab.lesson().unwrap();
             notes.retain(|id| loaded.note(id).unwrap().takeaway.is_some());
             if notes != [expected] {

@@ -8,7 +8,7 @@ use hsm_dojo::{
 
 use crate::support::{self, Terminal};
 
-/// How many lines from the bottom of the screen a failure report includes.
+/// How many trailing screen lines to include in a failure report.
 const SCREEN_TAIL_LINES: usize = 8;
 
 /// Returns the IDs of the lessons to test: all of them, or only the one in `HSM_DOJO_LESSON`.
@@ -74,7 +74,7 @@ pub fn current_situation(terminal: &Terminal) -> Option<String> {
     Some(situation.id.clone())
 }
 
-/// Returns `true` if the learner is stuck in a state that the lesson has no recovery steps for.
+/// Returns `true` if the learner is stuck in a situation that has no recovery steps.
 pub fn is_dead_end(terminal: &Terminal) -> bool {
     terminal
         .lab

@@ -1,5 +1,5 @@
-//! Tests for generated drills. Each drill must start out broken, and its solution, its hints, and
-//! **Show me** must each be able to repair it.
+//! Tests for generated drills. Each drill must start out broken and be repairable in three ways: by
+//! running its solution, by following its hints, and by using **Show me**.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +22,7 @@ const LEVELS: [Option<Level>; 4] = [
     Some(Level::Hard),
 ];
 
-/// A drill has one general hint, plus this many for each problem that isn't fixed yet.
+/// The number of hints for each unfixed problem. A drill also has one general hint.
 const HINTS_PER_PROBLEM: usize = 3;
 
 fn drill_id(number: u32) -> DrillId {
@@ -32,7 +32,7 @@ fn drill_id(number: u32) -> DrillId {
     }
 }
 
-/// Starts the CMU drill with this number, which also picks its level from `LEVELS`.
+/// Starts CMU drill `number`. The number also determines the drill's level (see `LEVELS`).
 fn start_drill(number: u32) -> Terminal {
     Terminal::lesson(&drill_id(number).to_string())
 }
@@ -125,7 +125,7 @@ fn drills_start_unsolved_and_their_solutions_work() {
 
 #[test]
 fn partial_solutions_do_not_solve_a_drill() {
-    // The solution's other lines, such as those that quit and restart CMU, don't repair anything.
+    // Only these commands repair anything. The rest of a solution is setup, such as restarting CMU.
     const REPAIR_COMMANDS: [&str; 4] = ["sudo", "syncUser", "changePswd", "deleteUser"];
 
     for number in 0..effort::slow_cases(60, 100) {
@@ -225,8 +225,8 @@ fn commands_in_the_hints_solve_a_drill() {
                 continue;
             };
 
-            // The hints don't include setup. Quit CMU before a shell command and restart it
-            // afterward, and log in before a CMU command.
+            // The hints omit setup steps, so add them here. A shell command requires quitting and
+            // restarting CMU, and a CMU command requires logging in.
             let mut lines: Vec<&str> = listing.lines().collect();
             if lines[0].starts_with("sudo") {
                 lines.insert(0, "quit");
@@ -626,8 +626,8 @@ fn commands_in_the_hints_solve_a_quorum_drill() {
             }
         }
 
-        // Following the hints repairs the cluster but doesn't retry the blocked operation, so take
-        // those lines from the end of the solution.
+        // The hints repair the cluster but don't retry the blocked operation. The solution's last
+        // four lines do that.
         let solution = repair_solution(&terminal);
         terminal.attempt(&solution[solution.len() - 4..]);
         assert_solved_cleanly(&terminal, number);

@@ -1,4 +1,4 @@
-//! Tests for lesson files that cover both Linux and Windows with overrides, `only`, and variables.
+//! Tests for lesson files that use overrides, `only`, and variables to support Linux and Windows.
 
 use std::{fs, process::Command};
 

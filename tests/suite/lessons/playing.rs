@@ -29,8 +29,8 @@ fn no_step_is_complete_at_the_start() {
     }
 }
 
-/// Returns the cluster's state at the end of a lesson. Lessons that cover only part of cluster
-/// setup end before it's `ACTIVE`.
+/// Returns the expected cluster state at the end of lesson `id`. Lessons that cover only part of
+/// cluster setup end before the cluster is `ACTIVE`.
 fn final_cluster_state(id: &str) -> &'static str {
     match id
         .trim_end_matches("-windows")
@@ -96,8 +96,8 @@ fn solutions_never_trigger_a_situation() {
     }
 }
 
-/// Calls `run_group` on each lesson to run one kind of test that `hsm-dojo lesson check` runs, and
-/// asserts that none fail. This includes the notes and situations imported from `shared.toml`.
+/// Runs one group of `hsm-dojo lesson check` tests on each lesson by calling `run_group`, and
+/// asserts that they pass. Notes and situations imported from `shared.toml` are tested too.
 fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
     let mut failures = Failures::default();
     for id in selected_ids() {

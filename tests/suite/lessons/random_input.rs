@@ -29,7 +29,7 @@ const RESTART_ODDS: usize = 40;
 /// On each move, a random walk has a 1 in `SOLVE_ODDS` chance of solving the current step.
 const SOLVE_ODDS: usize = 3;
 
-/// How many of the most recent lines a failure report includes.
+/// How many of the most recently typed lines to include in a failure report.
 const REPORTED_LINES: usize = 12;
 
 /// How many times to try **Show me** in each lesson when `HSM_DOJO_TEST_EFFORT` is `full`.
@@ -111,8 +111,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
     let mut terminal = terminal_at_start(authored);
     let mut history: Vec<String> = Vec::new();
 
-    // A quick run normally does less work, but here it makes as many moves as a full run. Mutation
-    // testing uses quick runs, and few other tests cover as much code as this one.
+    // Unlike elsewhere, a quick run does as much work here as a full run. Mutation testing uses
+    // quick runs, and few other tests cover as much code as this one.
     for _ in 0..effort::select(500, 150, 500) {
         if random.below(RESTART_ODDS) == 0 {
             let step = &random.choose(steps).id;
@@ -126,8 +126,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
             _ => random.choose(&plausible).clone(),
         };
 
-        // A coach note has to be accurate only at the moment it appears, and a later line could
-        // change the state. Type a solution one line at a time and check after each line.
+        // A coach note only has to be accurate when it appears, and a later line could change the
+        // state. So type solutions one line at a time and check the claims after each line.
         let solved_step = choice
             .strip_prefix('^')
             .and_then(|id| steps.iter().find(|step| step.id == id));
@@ -176,8 +176,8 @@ fn plausible_lines(authored: &LoadedLesson) -> Vec<String> {
         .collect()
 }
 
-/// The conditions that a lesson's text assumes (its `states` fields). Each is paired with the ID of
-/// its step, situation, or coach note.
+/// The conditions that a lesson's text assumes are true, from its `states` fields. Each is paired
+/// with the ID of the step, situation, or coach note that it belongs to.
 struct Claims {
     steps: Vec<(String, Goal)>,
     situations: Vec<(String, Goal)>,

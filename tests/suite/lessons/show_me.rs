@@ -16,7 +16,7 @@ use crate::support::{Terminal, effort};
 /// test scripts would take up most of the suite's running time.
 const MAX_STARTING_POINTS: usize = 60;
 
-/// Returns a lesson's test scripts, each paired with the step that it starts at.
+/// Returns a lesson's test scripts as `(starting step ID, script)` pairs.
 fn starting_points(authored: &LoadedLesson) -> Vec<(&str, &Vec<String>)> {
     let mut points = Vec::new();
     for (step, tests) in step_tests(authored) {

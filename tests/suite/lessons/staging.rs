@@ -42,7 +42,7 @@ fn apply(server: Option<&str>, what: WorldChange, world: &mut World) -> bool {
     staging::apply(&initial_change(server, what), world).is_ok()
 }
 
-/// Returns the `three-hsms` preset after one change, which must succeed.
+/// Applies one change to the `three-hsms` preset and returns the world. Panics if the change fails.
 #[track_caller]
 fn three_hsms_with(server: Option<&str>, what: WorldChange) -> World {
     let mut world = three_hsms();
@@ -544,8 +544,8 @@ fn loader_explains_invalid_changes() {
     }
 }
 
-/// The web app displays a new lab before it has downloaded the emulated programs. Starting a lesson
-/// therefore must not run a program, unless one of the lesson's changes has `typed` lines.
+/// The web app shows a new lab before the emulated programs have downloaded, so starting a lesson
+/// must not run a program unless one of the lesson's changes has `typed` lines.
 #[test]
 #[expect(deprecated, reason = "the method is still part of the stable API")]
 fn lesson_without_typed_lines_starts_without_running_a_program() {

@@ -4,7 +4,7 @@ use hsm_dojo::course::{self, WorldChange};
 
 use crate::support::{course_file, load_authored};
 
-/// The keys in a lesson file whose values are displayed to the learner as prose.
+/// The lesson file keys that hold learner-facing prose.
 const PROSE_KEYS: [&str; 5] = ["text", "because", "teaches", "title", "summary"];
 
 /// Returns a lesson file's lines with their line numbers, skipping comments and IDs.
@@ -114,8 +114,8 @@ fn steps_that_say_to_log_out_require_a_logout() {
     }
 }
 
-/// A step hides a view that would give away its answer. If an earlier step showed that view, the
-/// learner would have seen the answer already.
+/// Steps hide views that would give away the answer. That's pointless if the learner has already
+/// seen the view in an earlier step.
 #[test]
 fn views_are_never_concealed_after_being_visible() {
     for entry in course::catalog() {

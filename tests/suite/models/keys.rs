@@ -1,5 +1,5 @@
-//! A property test for keys. CloudHSM CLI, CMU, and KMU run side by side on one to three HSMs, and
-//! any command can fail on one of the HSMs.
+//! A model-based property test for key management. CloudHSM CLI, CMU, and KMU share a cluster of
+//! one to three HSMs, and any command can fail on one of the HSMs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -78,7 +78,8 @@ struct Step {
     /// Whether to use CloudHSM CLI if it supports the action.
     prefers_cli: bool,
     user: usize,
-    /// Picks the key to act on. It wraps around to an assigned handle or the next unused one.
+    /// Selects the target key. The value is taken modulo the number of candidate handles, which are
+    /// all handles generated so far plus the next unused one.
     key: usize,
     fault: Option<StepFault>,
 }
@@ -270,7 +271,7 @@ impl Model {
         }
     }
 
-    /// Copies each key from the first HSM that has it to those that don't, unless it was deleted.
+    /// Copies each undeleted key from the first HSM that has it to every HSM that's missing it.
     fn synchronize(&mut self) {
         let mut all_keys = BTreeMap::new();
         for (handle, key) in self.hsms.iter().flatten() {
@@ -424,8 +425,8 @@ fn run(hsm_count: usize, checks_availability: bool, steps: &[Step]) -> TestCaseR
             world
                 .cluster
                 .set_fault(ADDRESSES[fault.hsm], Fault::Healthy);
-            // Restart the tool so that it reconnects to the HSM. KMU doesn't need this, because its
-            // daemon reconnects by itself as long as it stayed connected to another HSM.
+            // Restart the tool so that it reconnects to the HSM. KMU's daemon reconnects by itself,
+            // provided that it still has a connection to another HSM.
             if fault.is_unreachable && (kind != ToolKind::Kmu || hsm_count == 1) {
                 *tool = start(kind, world);
             }

@@ -12,8 +12,8 @@ use crate::support::{
     native::{CMU_CONFIG_PATH, NativeEnv, run},
 };
 
-/// A text record's field names, in order, each paired with the tabs that follow it. The last two
-/// fields appear only in records about a user.
+/// The field names in a text audit record, in order, each paired with its trailing tabs. The last
+/// two fields appear only in records about a user.
 const FIELDS: [(&str, &str); 9] = [
     ("Sequence No", "\t\t"),
     ("Reboot counter", "\t\t"),
@@ -108,7 +108,7 @@ fn parse_hex(text: &str) -> u64 {
     u64::from_str_radix(digits, 16).unwrap()
 }
 
-/// Asserts that the text and JSON forms of the record at `index` in an HSM's log agree.
+/// Asserts that record `index` in `hsm`'s audit log is the same in text and JSON form.
 fn assert_same_record(hsm: &Hsm, index: u64, fields: &BTreeMap<&str, &str>, object: &Value) {
     assert_eq!(parse_hex(fields["Sequence No"]), index);
     assert_eq!(object["sequence"].as_u64(), Some(index));

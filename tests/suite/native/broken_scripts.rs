@@ -20,7 +20,7 @@ const SETUP: &str = "export AWS=$PWD/bin/aws CMU=$PWD/bin/cloudhsm_mgmt_util \
     printf 'name,role,password\\r\\nalice,crypto-user,password1\\r\\nbob,admin,password2' \
     >users.csv";
 
-/// Interpreter errors, which mean that a script failed for a reason other than the intended one.
+/// Bash and Python error messages that mean a script failed for an unintended reason.
 const INTERPRETER_ERRORS: [&str; 4] = [
     "SyntaxError",
     "NameError",

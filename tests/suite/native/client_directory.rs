@@ -1,5 +1,5 @@
-//! Tests an installation's `etc` directory, whose real files are shared by scripts, the HSM tools,
-//! and the emulated shell.
+//! Tests an installation's `etc` directory. Scripts, the HSM tools, and the emulated shell all
+//! share its files on disk.
 
 use std::fs;
 
@@ -164,7 +164,7 @@ fn copied_installation_is_independent() {
          grep 10.7.7.7 b/etc/cloudhsm-cli.cfg",
     );
 
-    // A copy of just the state file isn't connected to the original's `etc` directory.
+    // Copying only the state file doesn't link the copy to the original's `etc` directory.
     native
         .bash_ok("cp a/w.json a/copy.json; hsm-dojo configure-cli --state a/copy.json -a 10.7.7.7");
     native.bash_ok("a/bin/cloudhsm-cli user list");

@@ -123,8 +123,8 @@ fn interactive_activation_matches_the_aws_guide() {
 #[test]
 fn handles_ctrl_c_and_ctrl_d_at_every_prompt() {
     let activate = ["cluster", "activate"];
-    // Each case lists the arguments, the lines to type first, the text that Ctrl-C echoes, the
-    // prompt that follows Ctrl-D (empty if the tool exits), and the exit status after Ctrl-D.
+    // Each case lists the arguments, the lines to type first, what Ctrl-C echoes, the prompt after
+    // Ctrl-D (empty if the tool exits), and the exit status after Ctrl-D.
     for (args, lines, echo, next_prompt, status) in [
         (&["interactive"][..], &[][..], "^C", "", 0),
         (&["interactive"], &["cluster activate"], "", PROMPT, 0),

@@ -1,4 +1,4 @@
-//! Tests clusters that trust a custom CA (`--trust-anchor`), and the errors for other certificates.
+//! Tests clusters with a custom CA (`--trust-anchor`), including errors for a wrong certificate.
 
 use super::helpers::assert_status;
 use crate::support::{

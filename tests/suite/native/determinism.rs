@@ -1,4 +1,4 @@
-//! Tests that the same seed and input always produce the same bytes.
+//! Tests that the same seed and input always produce byte-identical output.
 
 use std::{fs, process::Command};
 

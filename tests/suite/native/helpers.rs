@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::support::native::{NativeEnv, RunOutput, run};
 
-/// The exit status of a command that used an unsimulated feature.
+/// The exit status when a command uses a feature that HSM Dojo doesn't simulate.
 pub const EXIT_NOT_SIMULATED: i32 = 69;
 
 /// A valid CloudHSM CLI command that HSM Dojo doesn't simulate.

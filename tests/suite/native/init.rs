@@ -1,4 +1,5 @@
-//! Tests creating a state file, and rejecting options that conflict with an existing one.
+//! Tests state file creation, and checks that options that conflict with an existing state file are
+//! rejected.
 
 use std::{ffi::OsStr, fs, os::unix::ffi::OsStrExt};
 

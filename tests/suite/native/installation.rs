@@ -1,4 +1,4 @@
-//! Tests `hsm-dojo install` and how the installed tools, which are symlinks, find their settings.
+//! Tests `hsm-dojo install`, including how the symlinked tools find their settings.
 
 use std::{fs, os::unix::fs::symlink, rc::Rc};
 

@@ -274,7 +274,7 @@ fn tool_keeps_working_when_its_file_changes_format() {
     process.send("", "AWS Secret Access Key [None]: ");
 }
 
-/// Asserts that a command reported a corrupted state file, and that the users are still readable.
+/// Asserts that a command reported a corrupted state file and that users can still be listed.
 #[track_caller]
 fn assert_reports_damage(native: &NativeEnv, result: &RunOutput) {
     assert_status(result, 1);

@@ -1,8 +1,8 @@
 //! Tests that run the `hsm-dojo` command as a real process.
 //!
-//! Each test works in its own temporary directory, a
-//! [`NativeEnv`](crate::support::native::NativeEnv), which is deleted when it's dropped. Keep it
-//! alive for as long as any process is using it.
+//! Each test gets its own temporary directory from
+//! [`NativeEnv`](crate::support::native::NativeEnv). Dropping that value deletes the directory, so
+//! keep it alive while any process is using the directory.
 
 mod audit;
 mod broken_scripts;

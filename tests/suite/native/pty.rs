@@ -522,7 +522,7 @@ fn messages_wrap_between_words_at_the_terminal_width() {
             wrapped += &wait_for(&mut terminal, "\x1b[?2004h");
         }
 
-        // Lines of a code listing aren't wrapped, so that they can be copied and run.
+        // Code listings aren't wrapped, so that they can be copied and run.
         let is_listing = |line: &str| line.starts_with("hsm-dojo:     ");
         for line in wrapped.lines() {
             assert!(line.starts_with("hsm-dojo:"), "{wrapped}");

@@ -1,4 +1,4 @@
-//! Tests delays that take real time, which `--real-time` and `HSM_DOJO_SPEED` enable.
+//! Tests real-time delays, which are enabled by `--real-time` and `HSM_DOJO_SPEED`.
 //!
 //! No test measures elapsed time. Each sets the speed so high that delays end immediately, or so
 //! low that they effectively never end.

@@ -22,7 +22,7 @@ fn repo_root() -> &'static Path {
 
 struct Interpreter {
     extension: &'static str,
-    /// The program, followed by the arguments that go before the script's path.
+    /// The interpreter program, followed by any arguments that precede the script's path.
     command: &'static [&'static str],
     /// The software that must be installed. Each name is passed to [`real_programs::require`].
     dependencies: &'static [&'static str],
@@ -47,7 +47,7 @@ const INTERPRETERS: [Interpreter; 3] = [
     },
 ];
 
-/// A temporary directory where scripts share a state file, which is created from `preset`.
+/// A temporary directory with one state file, created from `preset`, that all scripts share.
 struct SharedWorld {
     native: NativeEnv,
     preset: &'static str,

@@ -1,4 +1,4 @@
-//! Tests several commands and processes that use the same state file.
+//! Tests for sharing one state file among multiple commands and processes.
 
 use std::{
     fs,
@@ -330,7 +330,7 @@ fn every_command_accepts_a_lab_as_its_state_file() {
         steps.stderr
     );
 
-    // Unlike a shared world, a state file that holds a lesson stays locked while its shell runs.
+    // Unlike a shared world's state file, a lesson's state file stays locked while its shell runs.
     let mut shell = native.dojo(&["--state", "lab"]);
     let mut child = shell
         .stdin(Stdio::piped())

@@ -1,4 +1,4 @@
-//! Tests what a state file may contain, and how `hsm-dojo` handles one that's invalid or missing.
+//! Tests for state file contents and for how `hsm-dojo` handles an invalid or missing state file.
 
 use std::{
     fs,

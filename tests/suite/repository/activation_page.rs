@@ -57,8 +57,8 @@ const START_COMMANDS: &[(&str, &str)] = &[
 const LINUX_TEST: &str = "the_activation_page_on_linux";
 const WINDOWS_TEST: &str = "the_activation_page_on_windows";
 
-/// The only lines that CMU may print in addition to those on the activation page. They appear in
-/// other public transcripts (`docs/reference/cmu.md` §1.2).
+/// Lines that aren't on the activation page but that CMU is allowed to print, because other public
+/// transcripts show them (`docs/reference/cmu.md` §1.2).
 const ATTESTED_ELSEWHERE: &[&str] = &["changePswd success on server 0(server1)"];
 
 #[test]

@@ -13,10 +13,10 @@ fn comment_text(line: &str) -> Option<&str> {
     Some(text.trim_start_matches(['/', '!']).trim())
 }
 
-/// Returns each comment in `source` with the number of its first line.
+/// Returns the comments in `source` as `(starting line number, text)` pairs.
 ///
-/// Consecutive comment lines are joined so that a citation can wrap. A comment that follows code on
-/// the same line stands alone.
+/// Consecutive comment lines are joined so that a citation can wrap. A trailing comment on a line
+/// of code is never joined to another.
 fn comments(source: &str) -> Vec<(usize, String)> {
     let mut comments: Vec<(usize, String)> = Vec::new();
     let mut in_comment = false;
@@ -61,7 +61,8 @@ enum Section<'a> {
     Row(&'a str, &'a str),
 }
 
-/// Finds the citations in a comment. A list of sections produces one citation for each.
+/// Finds the citations in `comment`. A citation that lists several sections is split into one
+/// `Citation` per section.
 fn citations(comment: &str) -> Vec<Citation<'_>> {
     let mut citations = Vec::new();
     for rest in comment.split(REFERENCE).skip(1) {
@@ -165,8 +166,8 @@ fn leading_row_id(text: &str) -> Option<&str> {
 #[derive(Default)]
 struct Outline {
     headings: Vec<String>,
-    /// Each section's list item numbers and the first cells of its table rows. The key is the
-    /// section's number, or its heading if it has no number.
+    /// The citable row IDs in each section: list item numbers and the first cell of each table row.
+    /// Keyed by section number, or by heading if the section is unnumbered.
     rows: BTreeMap<String, Vec<String>>,
 }
 

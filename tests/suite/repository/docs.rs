@@ -62,7 +62,7 @@ fn has_anchor(page: &Path, anchor: &str) -> bool {
         .any(|line| line.to_lowercase().replace(' ', "-").ends_with(&heading))
 }
 
-/// Returns `true` if the loader accepts `fact` with every field except `omitted`.
+/// Returns `true` if the lesson loader accepts `fact` when only its `omitted` field is left out.
 fn loads_without(fact: &FactKind, omitted: &str) -> bool {
     let valid_value = |field: &str| match (fact.name, field) {
         ("road", "is") => "cluster",
@@ -84,7 +84,7 @@ fn loads_without(fact: &FactKind, omitted: &str) -> bool {
     Fact::parse(fact.name, &fields).is_ok()
 }
 
-/// Formats the Fields cell that `docs/lesson-format.md` should have for a fact or event.
+/// Formats the expected "Fields" table cell for a fact or event in `docs/lesson-format.md`.
 fn fields_cell(fields: &[&str], is_marked_optional: impl Fn(&str) -> bool) -> String {
     if fields.is_empty() {
         return "None".to_owned();

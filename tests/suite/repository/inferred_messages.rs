@@ -9,8 +9,8 @@ use super::helpers::{files_under, read, root};
 /// generic.
 const MIN_DUPLICATE_LEN: usize = 12;
 
-/// Returns the contents of every file in `src` and `crates`, concatenated, without `inferred.rs`,
-/// comments, or inline unit tests.
+/// Concatenates every file in `src` and `crates` except `inferred.rs`, with comments and inline
+/// unit tests stripped out.
 fn code_outside_inferred_rs() -> String {
     let mut code = String::new();
     for directory in ["src", "crates"] {
@@ -54,7 +54,7 @@ fn no_inferred_message_is_duplicated_elsewhere() {
         .replacen("(\"Connection refused.\", context)", "", 1)
         // The AWS CLI has the same message, but there it comes from Python and isn't inferred.
         .replacen("argument --{}: expected one argument", "", 1)
-        // cmd has an unrelated message that starts like one of CloudHSM CLI's.
+        // Windows `cmd` has an unrelated message that starts the same way as a CloudHSM CLI one.
         .replacen("Environment variable {prefix} not defined", "", 1)
         // These KMU and AWS API messages overlap with inferred ones but have public sources.
         .replace("(-e) is missing or invalid", "")

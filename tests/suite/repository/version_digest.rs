@@ -23,7 +23,7 @@ fn every_included_file_is_part_of_the_digest() {
         }
     }
 
-    // Unit tests include sample files, which aren't compiled into the simulator.
+    // Ignore the sample files that unit tests embed. They aren't compiled into the simulator.
     included.retain(|path| !path.starts_with(root.join("tests")));
     assert!(
         included.iter().any(|path| path.ends_with("prelude.jq")),

@@ -10,7 +10,7 @@ use proptest::test_runner::TestRunner;
 
 use crate::support::{self, learner::Learner};
 
-/// Exercises that run quickly because they don't generate RSA keys. Each key takes about a second.
+/// Exercises that run quickly because they avoid RSA key generation (about a second per key).
 const FAST_EXERCISES: [&str; 10] = [
     "activate-linux",
     "activate-windows",
@@ -43,8 +43,8 @@ fn plausible_lines(id: &str) -> Vec<String> {
         .collect()
 }
 
-/// Simulates learners who act at random and passes each one's result to `check`, until the results
-/// contain at least `min_attempts` attempts in total.
+/// Simulates learners who act at random and passes each learner's result to `check`. Stops once the
+/// learners have made at least `min_attempts` attempts in total.
 pub fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, ResultFile)) {
     let lines = FAST_EXERCISES.map(plausible_lines);
     let mut random = TestRunner::deterministic();

@@ -8,7 +8,7 @@ use hsm_dojo::{
 
 use crate::support::learner::{DATE, Learner, verdict};
 
-/// Returns the learner's latest attempt with the given start and end times, written as `HH:MM`.
+/// Returns the learner's latest attempt with its times set to `start` and `end` (both `HH:MM`).
 fn attempt_between(learner: &Learner, start: &str, end: &str) -> DatedAttempt {
     let timestamp = |time| format!("2026-12-26T{time}:00.000Z");
     DatedAttempt {

@@ -1,5 +1,5 @@
-//! Tests for result files and their verification, class reports, and learning platform (SCORM and
-//! cmi5) integration.
+//! Tests for result files, result verification, class reports, and integration with learning
+//! platforms (SCORM and cmi5).
 
 mod class;
 mod common;

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 use crate::support::real_programs;
 
-/// A stand-in for the single-file web app, with only the parts that the script looks at.
+/// A minimal stand-in for the single-file web app, with only the parts that `scripts/scorm` reads.
 const PAGE: &str = "<!doctype html><html lang=en>\
     <meta content=\"default-src 'none'; connect-src 'none'\"><title>ü</title>";
 

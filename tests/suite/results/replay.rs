@@ -142,7 +142,7 @@ fn passwords_in_any_syntax_are_replayed_without_being_stored() {
 
 #[test]
 fn unrecorded_input_is_reported_as_not_replayed() {
-    // The lab was opened without its earlier recording.
+    // Simulate reopening the lab without the recording of its earlier input.
     let mut learner = two_attempts();
     learner.lab.resume_recording(Vec::new());
     let Verdict::NotReplayed(reason) = verdict(&learner.result("Ann").write()) else {
@@ -153,7 +153,7 @@ fn unrecorded_input_is_reported_as_not_replayed() {
         "{reason}"
     );
 
-    // The recording exceeded its size limit.
+    // Make the recording exceed its size limit.
     let mut learner = Learner::start("activate-linux", 1, None);
     for _ in 0..100 {
         learner.play(&[&format!("# {}", "x".repeat(4_000))]);

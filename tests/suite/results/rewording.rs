@@ -1,5 +1,5 @@
-//! Checks that rewording a lesson doesn't invalidate results, including those saved before results
-//! had step and note IDs.
+//! Checks that rewording a lesson doesn't invalidate result files, including older files that have
+//! no step or note IDs.
 
 use std::rc::Rc;
 
@@ -149,8 +149,8 @@ fn completion_and_counts_are_still_compared_without_ids() {
             verdict(&saved::write(&forged)),
             Verdict::Edited(format!("attempt 1, {field}"))
         );
-        // With a recomputed checksum, only replay reveals the edit. An earlier version could have
-        // simulated the lesson differently, so the mismatch isn't reported as a forgery.
+        // Once the checksum is recomputed, only replay can detect the edit. It isn't reported as a
+        // forgery, because an earlier version might have simulated the lesson differently.
         assert!(
             matches!(
                 verdict(&results::with_checksum(forged)),

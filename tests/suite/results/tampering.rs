@@ -90,7 +90,7 @@ fn verification_locates_each_random_edit() {
                     );
                     located += 1;
                 }
-                // If the edit makes the file unreadable, the parse error must say where it is.
+                // If the edit makes the file unparsable, the error must name the edited field.
                 Err(error) => {
                     let segments: Vec<_> = path.split('/').skip(1).take(3).collect();
                     assert!(error.contains(&segments.join(".")), "{path}: {error}");

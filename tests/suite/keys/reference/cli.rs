@@ -20,7 +20,7 @@ use crate::{
 
 const GENERATE_AES: &str = "key generate-symmetric aes --key-length-bytes";
 
-/// A command from the reference and the output that's published for it.
+/// An example command from the reference, with its published output.
 struct Example {
     line: String,
     output: String,
@@ -61,7 +61,7 @@ fn help_matches_the_reference() {
         assert_eq!(shell.run(&format!("{command} --help")), output, "{line}");
     }
 
-    // The reference has only excerpts of the help for these commands.
+    // For these commands, the reference quotes only part of the help text.
     let blocks = blocks(&reference("cloudhsm-cli-keys"));
     for (line, excerpt_start) in [
         (
@@ -87,8 +87,8 @@ fn help_matches_the_reference() {
     }
 }
 
-/// Masks the values that vary between runs. A random field, such as a signature, becomes its
-/// length, and a certificate body becomes `...`.
+/// Masks the values that vary between runs. A random field, such as a signature, is replaced with
+/// its length, and a certificate body with `...`.
 fn masked(text: &str) -> String {
     let members =
         "key-reference|_reference|check-value|modulus|ec-point|iv|signature|wrapped_key_data";
@@ -245,7 +245,7 @@ fn replay_keys(examples: &mut PendingExamples) {
         ],
     );
 
-    // Each mechanism's wrapped key must have the same length as its example in §4.12 of the
+    // For each mechanism, the wrapped key must be the same length as the example in §4.12 of the
     // reference.
     let table_row =
         Regex::new(r"(?m)^\| `([a-z0-9-]*aes-[a-z0-9-]+)` \|.*\| `([A-Za-z0-9+/=]{32,})`").unwrap();

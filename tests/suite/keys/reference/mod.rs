@@ -1,5 +1,5 @@
-//! Runs the key examples from the reference in each tool and compares the output. Only values that
-//! vary between runs are masked: handles, key material, signatures, and certificates.
+//! Replays each tool's key command examples from `docs/reference` and compares the output. Only
+//! values that vary between runs are masked: handles, key material, signatures, and certificates.
 
 mod cli;
 mod cmu;
@@ -7,7 +7,7 @@ mod kmu;
 
 use std::fs;
 
-/// Reads a file in `docs/reference`, given its name without the extension.
+/// Reads `docs/reference/{name}.md`.
 fn reference(name: &str) -> String {
     fs::read_to_string(format!(
         "{}/docs/reference/{name}.md",

@@ -208,7 +208,7 @@ impl Model {
         error_message(outcome.expect_err("the default password should be rejected"))
     }
 
-    /// Logs in to one HSM, chosen round-robin, and then to the others if that succeeds.
+    /// Logs in to one HSM, chosen round-robin. If that succeeds, logs in to the rest.
     fn log_in(&mut self, (user_type, name): UserArgs, password: usize) -> Summary {
         let mut servers = self.cli_servers();
         if servers
@@ -252,8 +252,8 @@ impl Model {
         copies != 0 && copies != servers.len()
     }
 
-    /// Sends a read-only request to every connected HSM, ignoring lost sessions as long as one
-    /// connection remains. `command` is the name that faults match, as in `Operation::Read`.
+    /// Sends a read-only request to every connected HSM. Lost sessions are ignored as long as one
+    /// connection remains. `command` is the command name that a fault can target.
     fn read(&mut self, command: &'static str) -> Outcome {
         for outcome in self.broadcast(&Operation::Read(command)) {
             if outcome != Err(HsmError::SessionLost) {
@@ -318,7 +318,7 @@ impl Model {
     }
 }
 
-/// Returns what `user list` shows for a value that the HSMs may disagree about.
+/// Returns a `user list` field: `value` if the HSMs agree on it, or `inconsistent` if they don't.
 fn cell(value: &str, is_consistent: bool) -> String {
     if is_consistent {
         value.to_owned()

@@ -23,7 +23,7 @@ pub struct Model {
     /// What CMU should report for the current step: `success` or an error message for each server.
     pub cmu_results: Vec<String>,
     pub is_cli_running: bool,
-    /// How many logins CloudHSM CLI has attempted, which determines the HSM that it tries first.
+    /// CloudHSM CLI's login attempts so far. The count determines which HSM it tries first.
     pub cli_login_count: usize,
 }
 
@@ -47,8 +47,8 @@ impl Model {
         model
     }
 
-    /// Exits a tool and closes its sessions. Where a user is still logged in, a reachable HSM logs
-    /// `opcode`, and an unreachable one logs `CN_APP_FINALIZE`.
+    /// Exits a tool and closes its sessions. For each session that's still logged in, the HSM logs
+    /// `opcode`, or `CN_APP_FINALIZE` if the HSM is unreachable.
     pub fn exit(&mut self, client: usize, opcode: &'static str) {
         if client == CLI_CLIENT {
             self.is_cli_running = false;

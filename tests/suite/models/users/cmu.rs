@@ -177,14 +177,14 @@ impl Command {
     }
 }
 
-/// What a CMU process is waiting for.
+/// The state of a CMU process: either it has exited, or it's waiting at one of its prompts.
 #[derive(Clone, Debug)]
 pub enum CmuState {
     Exited,
     /// At the command prompt.
     Ready,
     Confirming(Command),
-    /// Asking what to do about a command that failed on `server`.
+    /// At the prompt that asks how to proceed after `command` failed on `server`.
     Failed {
         command: Command,
         server: usize,
@@ -220,8 +220,8 @@ impl Model {
         }
     }
 
-    /// Makes a random command more likely to succeed, by pointing it at an existing user or by
-    /// replacing it with the login or `server` command that has to come first.
+    /// Makes a random command more likely to succeed, either by targeting an existing user or by
+    /// substituting a prerequisite command (`loginHSM` or `server`).
     ///
     /// `roll` is a random number from 0 to 99 that picks the user. A roll below 30 leaves the
     /// command unchanged, so that invalid commands are still tested.
@@ -353,8 +353,8 @@ impl Model {
     }
 
     /// Runs a command on each target server, starting at `first_server`. A command that modifies
-    /// users stops at the first failure and prompts for what to do. `deleted` holds the users that
-    /// it deleted before an earlier prompt, in case of a rollback.
+    /// users stops at the first failure and asks how to proceed. `deleted` holds the users that the
+    /// command has already deleted, so that a rollback can restore them.
     fn run(
         &mut self,
         client: usize,

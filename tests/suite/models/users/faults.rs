@@ -10,13 +10,13 @@ pub struct FaultModel {
     kind: FaultKind,
     /// The CMU command that triggers the fault, or `None` if any operation does.
     pub command: Option<&'static str>,
-    /// The user that the command must affect, or `None` for any user.
+    /// Limits the fault to commands that affect this user. `None` matches any user.
     pub user: Option<&'static str>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum FaultKind {
-    /// Clears all other faults.
+    /// Not a real fault. Setting it clears all of the HSM's faults.
     Healthy,
     Slow,
     Unreachable,
@@ -105,7 +105,7 @@ pub fn any_fault() -> impl Strategy<Value = FaultModel> {
     })
 }
 
-/// The expected faults of one HSM, in the same order as the simulator's list.
+/// The faults that one HSM is expected to have, in the same order as in the simulator.
 #[derive(Clone, Debug, Default)]
 pub struct FaultList(Vec<FaultModel>);
 
@@ -137,9 +137,9 @@ impl FaultList {
         Some(kind)
     }
 
-    /// Adds a fault, or clears the list for `Healthy`. `Slow` and `Unreachable` go first and
-    /// replace each other. Any other fault is appended, unless the list already has the same fault
-    /// (ignoring the repeat count), in which case it replaces that one.
+    /// Adds a fault, or clears the list if it's `Healthy`. `Slow` and `Unreachable` are mutually
+    /// exclusive and go at the front. Any other fault replaces an identical one (ignoring the
+    /// repeat count), or is appended if there isn't one.
     pub fn set(&mut self, fault: FaultModel) {
         let is_replaced = |other: &FaultModel| match (other.kind, fault.kind) {
             (

@@ -46,9 +46,9 @@ pub enum Operation<'a> {
     Delete(UserType, &'a str),
     /// Re-creates a deleted user when CMU rolls back `deleteUser`.
     Restore(User),
-    /// Reads the user with this ID from the source HSM of `syncUser`.
+    /// The first half of `syncUser`, which reads the user with this ID from the source HSM.
     Extract(u32),
-    /// Adds a user to the destination HSM of `syncUser`.
+    /// The second half of `syncUser`, which adds the user to the destination HSM.
     Insert(User),
     /// A read-only request. The string names the CMU command, such as `listUsers`, so that a fault
     /// can target it. It's empty if the request doesn't correspond to a command.
@@ -69,7 +69,7 @@ impl Operation<'_> {
         }
     }
 
-    /// Returns the opcode in the audit log, or `None` if the operation isn't logged.
+    /// Returns the operation's audit log opcode, or `None` if it isn't logged.
     fn opcode(&self) -> Option<&'static str> {
         let create_opcode = |user_type| {
             if user_type == UserType::Cu {
@@ -95,17 +95,17 @@ impl Operation<'_> {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Session {
     Closed,
-    /// Open, with no user logged in.
+    /// An open session with no user logged in.
     Anonymous,
-    /// Open, with the ID of the user who is logged in.
+    /// An open session, logged in as the user with this ID.
     LoggedIn(u32),
 }
 
 #[derive(Clone, Debug)]
 pub struct HsmModel {
-    /// Sorted by ID.
+    /// The HSM's users, sorted by ID.
     pub users: Vec<User>,
-    /// The highest user ID so far, including those of deleted users.
+    /// The highest user ID ever assigned, even if that user has since been deleted.
     highest_id: u32,
     pub faults: FaultList,
     /// Each client's session, indexed by client number.
@@ -142,7 +142,7 @@ impl HsmModel {
         }
     }
 
-    /// Performs an operation, subject to the HSM's faults.
+    /// Performs `operation` for `client`, unless a fault interferes.
     pub fn perform(&mut self, client: usize, operation: &Operation) -> Result<(), HsmError> {
         if self.sessions[client] == Session::Closed || self.faults.is_unreachable() {
             return Err(HsmError::SessionLost);

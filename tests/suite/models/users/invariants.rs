@@ -1,4 +1,4 @@
-//! Conditions that must be true after every step, whatever the input.
+//! Invariants that must hold after every step, regardless of the input.
 
 use hsm_dojo::{cloud::ClusterState, host::World, hsm::UserType};
 

@@ -66,7 +66,7 @@ const NAMES: [&str; 11] = [
     "abcdefghijklmnopqrstuvwxyz012345",
 ];
 
-/// One random action. A step for a tool that has exited restarts the tool instead.
+/// One random action in a test run. If the target tool has exited, the step restarts it instead.
 #[derive(Clone, Debug)]
 enum Step {
     /// Enters `command` if CMU is at its command prompt, and `answer` otherwise.
@@ -74,7 +74,8 @@ enum Step {
         client: usize,
         command: Command,
         answer: &'static str,
-        /// The random number for [`Model::make_plausible`].
+        /// A random number from 0 to 99 that controls how `command` is adjusted to make it more
+        /// likely to succeed. See [`Model::make_plausible`].
         roll: usize,
     },
     Cli(cli::Command),
@@ -377,7 +378,7 @@ proptest! {
     }
 }
 
-/// Enters the lines in CMU, then confirms the command and ignores any failures.
+/// Enters `lines` in CMU, then answers its prompts to confirm the command and ignore any failures.
 fn run_to_completion(cmu: &mut StandaloneTool, world: &mut World, lines: &[String]) {
     for line in lines {
         cmu.enter(world, line);

@@ -11,10 +11,10 @@ use hsm_dojo::{
 use super::{SCORM_2004, complete_lesson, record_for, report};
 use crate::support::Terminal;
 
-/// The context extension that holds the session ID.
+/// The key of the xAPI context extension that holds the cmi5 session ID.
 const SESSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";
 
-/// The most request body data, in bytes, that a browser will send while a page is closing.
+/// The maximum total size, in bytes, of the request bodies a browser will send as a page closes.
 const CLOSING_BUDGET: usize = 65_536;
 
 fn launch() -> Launch {

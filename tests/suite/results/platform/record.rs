@@ -10,12 +10,13 @@ use hsm_dojo::{
 use super::{SCORM_12, SCORM_2004, STEPS, complete_lesson, record_for, report};
 use crate::support::{self, Terminal};
 
-/// A record in the first release's format, with placeholder text instead of a lab. Never edit it.
+/// A progress record in the first release's format, with placeholder text instead of a saved lab.
+/// Never edit it.
 const FIRST_RELEASE: &str = "\
     TVo7DsAgCN17il7AueexxsEEpamfxcsLgtGRAQjvMRDe66c1yKcfIU4kH+7Qgirm\
     PJT/smRLSfWFEDOGqZFoCnzGxbpNQA753yLIFAQdL9D1nmgLFi6XvcG+Aw==";
 
-/// Returns the record as it would come back from the platform.
+/// Encodes and decodes `record`, as if it were stored on the platform and read back.
 fn round_trip(record: &Record) -> Record {
     let (stored, _) = platform::read(&platform::write(record, "", 64_000)).unwrap();
     stored
@@ -202,7 +203,7 @@ fn new_enrollment_discards_earlier_progress() {
         "progress that never reached the platform should be kept"
     );
 
-    // If a record that was once stored on the platform is gone, the learner has been re-enrolled.
+    // If the platform no longer has a record that it once stored, the learner has been re-enrolled.
     local.mark_stored();
     assert_eq!(
         Record::reconcile(Some(local.clone()), None, 9),
