@@ -1,5 +1,5 @@
-//! Tests chunked saves, which split a lab into a main record (the head) and separate chunks. Checks
-//! how much each save writes and that nothing is lost.
+//! Tests for chunked saves, which split a lab into a main record (the head) and separate chunks.
+//! They check how much each save writes and that nothing is lost.
 
 use std::{cell::Cell, collections::BTreeMap, rc::Rc};
 
@@ -34,8 +34,7 @@ impl Store {
         self.write(parts)
     }
 
-    /// Stores any chunks that aren't stored yet. Returns the head and the number of bytes written,
-    /// which includes the head's length.
+    /// Stores any new chunks. Returns the head and the total bytes written, including the head.
     fn write(&mut self, parts: ChunkedSave) -> (String, usize) {
         let mut bytes = parts.head.len();
         for key in parts.chunks {
@@ -58,7 +57,8 @@ impl Store {
     }
 }
 
-/// Starts CMU and runs `commands` alternating logins and logouts, each adding an audit record.
+/// Starts CMU and alternates between logging in and out, for a total of `commands` commands. Each
+/// one adds an audit record.
 fn cmu_after_commands(commands: usize) -> Terminal {
     let mut terminal = Terminal::cmu(Preset::Activation);
     log_in_and_out(&mut terminal, commands);
@@ -90,7 +90,7 @@ fn small_lab_is_saved_as_a_single_document() {
     assert!(!is_chunked(&lab.save()));
 }
 
-/// The cost of saving again after one more command.
+/// The size of an incremental save made after one extra command.
 struct IncrementalSave {
     lab: Lab,
     lab_bytes: usize,
@@ -119,8 +119,8 @@ fn measure_incremental_save(commands: usize) -> IncrementalSave {
 
 #[test]
 fn incremental_save_size_does_not_grow_with_the_log() {
-    // Choose the counts so that both labs have a full undo history and the same number of audit
-    // records that aren't in a chunk yet.
+    // With these counts, both labs have a full undo history and the same number of audit records
+    // not yet in a chunk.
     let short = measure_incremental_save(100);
     let long = measure_incremental_save(100 + 30 * CHUNK_EVENTS);
     assert_eq!(

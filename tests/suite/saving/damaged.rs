@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// Returns the values to try in place of `value`. There are always at least eight.
+/// Returns at least eight values to try in place of `value`.
 fn replacements_for(value: &Value) -> Vec<Value> {
     let mut replacements = vec![
         Value::Null,
@@ -77,8 +77,8 @@ fn collect_pointers(tree: &Value, prefix: &str, found: &mut Vec<String>) {
 
 /// Changes each value in the JSON `text` in turn and asserts that `open` never panics.
 ///
-/// A normal run tries only every seventh change. Each value has at least eight possible changes, so
-/// every value is still covered, and the kind of change varies from one value to the next.
+/// A normal run tries only every seventh change. That still covers every value, because each has at
+/// least eight possible changes, and it varies the kind of change from one value to the next.
 fn assert_survives(text: &str, open: fn(&[u8])) {
     assert_subtree_survives(text, "", effort::stride(97, 1), open);
 }
@@ -143,7 +143,7 @@ fn modified_lab_with_a_running_command_is_rejected_or_usable() {
     assert_lab_survives(&save_during_delete_user(Fault::Slow, &["server 0"]));
 }
 
-/// Saves a lab while CMU is in the middle of `deleteUser`, waiting for an answer or a slow HSM.
+/// Returns a lab saved partway through `deleteUser`, while CMU waits for input or a slow HSM.
 fn save_during_delete_user(fault: Fault, setup_lines: &[&str]) -> String {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["loginHSM CO admin co12345"]);

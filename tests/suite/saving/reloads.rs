@@ -1,5 +1,5 @@
-//! Tests that whatever a learner writes on a machine survives saving and reloading. Earlier
-//! versions masked some of that text, so a lab saved by one of them shows a notice.
+//! Tests that text a learner writes on an emulated machine survives a save and reload. Earlier
+//! versions masked some of that text as passwords, so loading one of their labs shows a notice.
 
 use std::fs;
 

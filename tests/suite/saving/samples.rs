@@ -379,7 +379,7 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
                 Some(new) => find_lost_value(value, new, &format!("{path}/{name}")),
                 // The current format stores the user with each program instead of in this field.
                 None if name == "program_user" => None,
-                // The current format replaces this flag with the `-2fa` path, omitted if unused.
+                // The current format stores an optional `-2fa` path instead of this flag.
                 None if name == "two_factor" && *value == Value::Bool(false) => None,
                 None => Some(format!("{path}/{name} is missing")),
             })
@@ -419,8 +419,8 @@ fn find_lost_cmu_value(old: &Value, new: &Value, path: &str) -> Option<String> {
     Some(format!("{path}: {missing} is missing"))
 }
 
-/// Returns the server and user for each deletion that a running `deleteUser` has made so far.
-/// `name` is the field that lists them, which differs between the old and new formats.
+/// Returns the `(server, user)` pairs that an in-progress `deleteUser` has deleted so far. They're
+/// read from the field `name`, which differs between the old and new formats.
 fn deleted_users<'a>(state: &'a Value, name: &str) -> Vec<(&'a Value, Option<&'a Value>)> {
     let Some(entries) = find_field(state, name).and_then(Value::as_array) else {
         return Vec::new();
@@ -471,8 +471,8 @@ fn waiting_for(lab: &Lab, terminal: TerminalId) -> Option<Waiting> {
     lab.session(terminal)?.waiting(lab.world())
 }
 
-/// Serves standalone CMU's file requests, as a front end would, until it has none left. Reads use
-/// the client instance's files, and writes always succeed.
+/// Serves all of standalone CMU's file requests, as a front end would. Reads come from the client
+/// instance's files, and writes always succeed.
 fn serve_file_requests(terminal: &mut Terminal) {
     while let Some(Waiting::File(request)) = waiting_for(&terminal.lab, FIRST_TERMINAL) {
         let response = match request {
@@ -524,8 +524,8 @@ fn saved_labs_can_be_resumed() {
     }
 }
 
-/// Strips the `running-` prefix from a record's name. A lab that's in the middle of a command has
-/// two records: `<name>` in the older format, and `running-<name>` in the newer, task-based one.
+/// Strips the `running-` prefix from a record's name. A lab saved mid-command has two records:
+/// `<name>` in the older format and `running-<name>` in the newer, task-based one.
 fn base_name(name: &str) -> &str {
     name.strip_prefix("running-").unwrap_or(name)
 }

@@ -14,8 +14,7 @@ use crate::support::Terminal;
 
 const LINES: &str = include_str!("secrets.txt");
 
-/// Returns a terminal that's waiting at the prompt named by `place`, which is a section heading in
-/// `secrets.txt`.
+/// Returns a terminal waiting at the prompt for `place`, a section heading in `secrets.txt`.
 fn terminal_at(place: &str) -> Terminal {
     let sandbox = |flavour| Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1));
     let mut terminal = match place {

@@ -43,7 +43,7 @@ pub fn cmd(line: &str) -> String {
         .to_owned()
 }
 
-/// Enters `lines` in order and returns the output of only the last one, up to the next prompt.
+/// Enters `lines` in order and returns the last one's output, up to the next prompt.
 pub fn last_output(terminal: &mut Terminal, lines: &[&str]) -> String {
     let (last, setup) = lines.split_last().unwrap();
     terminal.play(setup);

@@ -15,7 +15,7 @@ use crate::support::{CMU_START_COMMANDS, Terminal, effort, load_lab};
 /// How many ticks a command can run for before the test sends Ctrl-C.
 const MAX_TICKS: usize = 12;
 
-/// The fragments that random Bash lines are built from. Duplicates are picked more often.
+/// Fragments for building random Bash lines. Repeating an entry makes it more likely to be picked.
 const LINUX_WORDS: &[&str] = &[
     "Harbour-Lamp9",
     "--password",
@@ -138,7 +138,7 @@ const LINUX_WORDS: &[&str] = &[
     "file",
 ];
 
-/// The fragments that random cmd and PowerShell lines are built from.
+/// Fragments for building random cmd and PowerShell lines.
 const WINDOWS_WORDS: &[&str] = &[
     "Harbour-Lamp9",
     "set PASSWORD=Kiyomizu7",

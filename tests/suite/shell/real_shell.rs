@@ -1,9 +1,9 @@
 //! Checks that Bash commands on the client instance produce the same output, errors, and exit
 //! status as the real programs.
 //!
-//! The expected results are recorded in `real_shell/`, in the format that [`record`] describes, and
-//! each file there gets its own test. These tests don't start any real programs. `tests/oracle`
-//! does that to check and update the recordings.
+//! The expected results are recorded in `real_shell/` (see [`record`] for the format), and each
+//! file there gets its own test. These tests never start the real programs. `tests/oracle` runs
+//! them to check and update the recordings.
 
 use std::{collections::BTreeSet, fs};
 

@@ -1,6 +1,6 @@
-//! Tests programs whose output depends on the client instance's users, packages, services, editors,
-//! or disk, and so can't be recorded on a developer's machine (`docs/reference/host.md` §4, 5, 8
-//! and 10).
+//! Tests for programs whose output depends on the client instance's users, packages, services,
+//! editors, or disk (`docs/reference/host.md` §4, 5, 8 and 10). That output can't be recorded on a
+//! developer's machine.
 
 use hsm_dojo::{
     clock::LabTime,

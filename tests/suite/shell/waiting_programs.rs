@@ -1,5 +1,5 @@
-//! Tests programs that read the keyboard, sleep, or run until they're interrupted, including how
-//! they handle a reload and Ctrl-C.
+//! Tests for programs that read keyboard input, sleep, or run until interrupted, including how they
+//! handle a reload and Ctrl-C.
 
 use hsm_dojo::{
     clock::LabTime,
@@ -141,7 +141,7 @@ fn tail_follows_a_file_until_ctrl_c() {
 }
 
 /// Applies `input`, then up to `max_ticks` ticks without advancing the clock. Returns the output
-/// and, if the program is still waiting, the time when it asked to be woken.
+/// and, if the program is still waiting, its requested wake-up time.
 fn run(lab: &mut Lab, mut input: Input, max_ticks: usize) -> (String, Option<LabTime>) {
     let mut output = String::new();
     let mut due = None;

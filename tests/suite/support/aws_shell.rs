@@ -96,8 +96,8 @@ impl Shell {
     /// Returns the error in the form `ExceptionName: message`.
     #[track_caller]
     pub fn aws_error(&mut self, line: &str) -> String {
-        // Every request, even a rejected one, first completes pending state transitions whose delay
-        // has elapsed. Do the same to the expected account so that those don't count as changes.
+        // Every request, even a rejected one, first applies any state transitions that are due.
+        // Apply them to the expected account too, so that they don't count as changes.
         let world = self.0.lab.world();
         let mut before = world.account().cloned();
         if let Some(account) = &mut before {
@@ -177,7 +177,7 @@ impl Shell {
         shell
     }
 
-    /// Creates a cluster and completes its setup up to the `INITIALIZED` state.
+    /// Creates and initializes a cluster, then waits until it's `INITIALIZED`.
     pub fn initialized(self) -> Self {
         let mut shell = self.with_csr();
         shell.ok(CREATE_CA_AND_SIGN);

@@ -28,7 +28,7 @@ fn effort() -> Effort {
     }
 }
 
-/// Returns how many cases to try: `all` of them, except in a quick run.
+/// Returns the number of cases to try: `all`, or a fraction of it in a quick run.
 pub fn cases(all: u32) -> u32 {
     slow_cases(all, all)
 }
@@ -65,7 +65,7 @@ pub fn stride(quick: usize, usual: usize) -> usize {
     select(quick, usual, 1)
 }
 
-/// Returns the argument that matches the current effort level.
+/// Returns `quick`, `usual`, or `full`, depending on `HSM_DOJO_TEST_EFFORT`.
 pub fn select<T>(quick: T, usual: T, full: T) -> T {
     match effort() {
         Effort::Quick => quick,
@@ -74,7 +74,7 @@ pub fn select<T>(quick: T, usual: T, full: T) -> T {
     }
 }
 
-/// Divides `cases` among several similar tests and returns the ones for the test at `index`. In a
+/// Splits `cases` across `test_count` similar tests and returns the share for test `index`. In a
 /// full run, every test gets every case.
 #[allow(
     dead_code,

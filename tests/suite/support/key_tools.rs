@@ -32,7 +32,7 @@ pub fn login_command(user: &str) -> String {
 }
 
 impl Shell {
-    /// Opens a preset, starts CloudHSM CLI, and logs in as `user`.
+    /// Opens a lab with `preset`, starts CloudHSM CLI, and logs in as `user`.
     pub fn cli(preset: Preset, user: &str) -> Self {
         let mut shell = Self::new(preset, Flavour::Linux);
         shell.start_cli(user);

@@ -18,7 +18,7 @@ use hsm_dojo::{
     saved,
 };
 
-/// Returns the lesson that `start` names, or `None` for a sandbox.
+/// Returns the lesson specified in `start`, or `None` for a sandbox.
 ///
 /// The lesson's source file takes precedence over the compiled-in copy, so that an author can edit
 /// it and rerun the tests without recompiling.
@@ -62,13 +62,13 @@ pub fn course_file(id: &str) -> Option<String> {
     .ok()
 }
 
-/// Creates a lab along with its lesson, ready to run jobs.
+/// Creates a lab with its lesson loaded and cryptographic jobs enabled.
 pub(super) fn new_lab(start: Start) -> Lab {
     let lesson = lesson_for(&start);
     with_crypto(Lab::new(start, lesson))
 }
 
-/// Opens a saved lab along with its lesson, ready to run jobs.
+/// Opens a saved lab with its lesson loaded and cryptographic jobs enabled.
 pub fn load_lab(text: &str) -> Result<Lab, LoadError> {
     let saved = SavedLab::read(text)?;
     let lesson = lesson_for(saved.start());

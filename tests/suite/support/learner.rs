@@ -1,4 +1,4 @@
-//! Plays and records attempts the way the web app does.
+//! Simulates a learner in the web app, recording lesson attempts the same way the app does.
 
 use std::rc::Rc;
 
@@ -36,8 +36,8 @@ const INTERRUPT_MICROS: u64 = 1_000;
 /// The maximum number of inputs to send for one line, including ticks and job results.
 const MAX_TURNS: usize = 1_000;
 
-/// A simulated learner in the web app. Time passes before each input, and job results arrive as
-/// inputs.
+/// A simulated learner in the web app. The clock advances before each input, and the results of
+/// cryptographic jobs arrive as separate inputs.
 pub struct Learner {
     pub lab: Lab,
     /// A deterministic source of pauses and random actions.
@@ -79,7 +79,7 @@ impl ScriptDriver for Learner {
 }
 
 impl Learner {
-    /// Starts recording attempts in `lab`.
+    /// Creates a learner for `lab` and starts recording attempts.
     pub fn new(mut lab: Lab) -> Self {
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.run_jobs_with(None);
@@ -91,7 +91,7 @@ impl Learner {
         }
     }
 
-    /// Starts the built-in lesson or drill `id`. If `exam` is set, it's a time limit in minutes.
+    /// Starts the built-in lesson or drill `id`. `exam` is an optional time limit in minutes.
     pub fn start(id: &str, seed: u64, exam: Option<u32>) -> Self {
         let start = Start {
             exam,

@@ -35,7 +35,7 @@ pub struct NativeEnv {
 pub struct RunOutput {
     pub stdout: String,
     pub stderr: String,
-    /// `None` if a signal killed the process.
+    /// The exit code, or `None` if a signal killed the process.
     pub status: Option<i32>,
 }
 
@@ -68,8 +68,8 @@ impl NativeEnv {
         self.path(name)
     }
 
-    /// Returns a command that runs in the directory with a fixed seed and no inherited environment
-    /// variables.
+    /// Builds a command that runs in the temporary directory, with a fixed seed and no inherited
+    /// environment variables.
     pub fn command(&self, program: impl AsRef<Path>, args: &[&str]) -> Command {
         let mut command = Command::new(program.as_ref());
         command
@@ -113,8 +113,8 @@ impl NativeEnv {
         run.stdout
     }
 
-    /// Creates a directory with the state file `w.json` and its tools installed in `bin`. The
-    /// `options` are passed to `hsm-dojo init`.
+    /// Creates a test directory with the state file `w.json` and installs the simulated tools in
+    /// `bin`. Passes `options` to `hsm-dojo init`.
     pub fn installed(options: &str) -> Self {
         let native = Self::new();
         native.bash_ok(&format!(
@@ -219,7 +219,7 @@ impl PipedProcess {
         self.read_until(prompt)
     }
 
-    /// Reads through the next `prompt` and returns the output before it.
+    /// Reads up to and including the next `prompt`, and returns the output before it.
     pub fn read_until(&mut self, prompt: &str) -> String {
         let mut output = Vec::new();
         let mut byte = [0];
@@ -249,8 +249,8 @@ impl PipedProcess {
     }
 }
 
-/// Returns the code listing from a lesson's introduction that contains `start`, from that text to
-/// the end of the listing.
+/// Finds the code block containing `start` in a lesson's introduction and returns it from `start`
+/// onward.
 pub fn lesson_listing(lesson: &str, start: &str) -> String {
     let text = course::built_in(lesson).unwrap().text;
     let listing = text.0.iter().find_map(|block| match block {

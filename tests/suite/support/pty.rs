@@ -82,7 +82,7 @@ impl PtyTerminal {
         Self::in_directory(Rc::new(NativeEnv::new()), program, args)
     }
 
-    /// Starts a program in a directory that other terminals can share.
+    /// Starts `program` in `native`'s directory, which other terminals can share.
     pub fn in_directory(native: Rc<NativeEnv>, program: &str, args: &[&str]) -> Self {
         Self::spawn_script(SCRIPT, native, program, args)
     }

@@ -8,8 +8,8 @@ use std::{
     process::{Command, Output},
 };
 
-/// The real programs that tests depend on. Each entry has the name that `scripts/setup` uses and a
-/// command that succeeds if the program is installed.
+/// The real programs that tests depend on. Each entry pairs the program's name in `scripts/setup`
+/// with a command that succeeds if it's installed.
 const DEPENDENCIES: [(&str, &[&str]); 5] = [
     ("expect", &["expect", "-nN", "-c", "exit"]),
     ("jq", &["jq", "--version"]),
@@ -31,7 +31,7 @@ pub fn require(name: &str) {
     );
 }
 
-/// Returns a command that has only the environment variables from [`set_environment`].
+/// Builds a command for `name`, with only the environment variables from [`set_environment`].
 pub fn program(name: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(name);
     set_environment(command.env_clear());

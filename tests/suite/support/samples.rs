@@ -1,4 +1,4 @@
-//! Looks up samples of data that earlier releases saved.
+//! Looks up samples of data saved by earlier releases.
 
 /// Data saved by earlier releases, one sample per line. Each line starts with the sample's kind,
 /// such as `lab`. A line that starts with `name` labels the sample below it.

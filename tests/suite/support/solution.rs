@@ -10,7 +10,7 @@ use hsm_dojo::{
 /// One line of a solution, with its placeholders filled in.
 pub struct SolutionLine {
     pub terminal: TerminalId,
-    /// The prompt at which the line is typed.
+    /// The prompt shown before the line is typed.
     pub prompt_before: String,
     pub line: String,
     /// The prompt that appears once the line has been processed.

@@ -19,7 +19,7 @@ pub struct StandaloneTool {
     /// The output since the last call to [`Self::take_printed`], including prompts.
     pub printed: String,
     pub events: Vec<ToolEvent>,
-    /// `None` while the tool is running.
+    /// The tool's exit status, or `None` while it's still running.
     pub exit_status: Option<i32>,
 }
 

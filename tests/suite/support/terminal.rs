@@ -18,13 +18,13 @@ use crate::support::labs::new_lab;
 /// The command lines that start CMU on Linux and on Windows, in that order.
 pub const CMU_START_COMMANDS: [&str; 2] = script::START_CMU;
 
-/// How many times a program can yield without advancing the clock before it's sent Ctrl-C.
+/// How many times a program can yield without advancing the clock before the test sends Ctrl-C.
 const MAX_BUSY_TURNS: usize = 20;
 
 /// How many times a program can be woken after one input before the test fails.
 const MAX_WAKEUPS: usize = 1_000;
 
-/// A lab together with everything that its first terminal has displayed.
+/// A test driver that types into a lab's first terminal and records everything it displays.
 #[derive(Clone)]
 pub struct Terminal {
     pub lab: Lab,
@@ -46,7 +46,7 @@ impl Terminal {
         Self::from_lab(new_lab(start))
     }
 
-    /// Attaches to an existing lab. If a program is busy, it runs until its next prompt.
+    /// Attaches to an existing lab and runs any busy program until its next prompt.
     pub fn from_lab(lab: Lab) -> Self {
         let mut terminal = Self {
             lab,
@@ -61,7 +61,7 @@ impl Terminal {
         terminal
     }
 
-    /// Opens a preset as a Linux sandbox.
+    /// Opens a Linux sandbox with `preset`.
     pub fn sandbox(preset: Preset) -> Self {
         Self::new(Start::sandbox(preset, Flavour::Linux, 1))
     }
@@ -103,7 +103,7 @@ impl Terminal {
         terminal
     }
 
-    /// Opens a preset as a Linux sandbox and starts CMU, leaving only its prompt on the screen.
+    /// Opens a Linux sandbox with `preset` and starts CMU, leaving only its prompt on the screen.
     pub fn cmu(preset: Preset) -> Self {
         let mut terminal = Self::sandbox(preset);
         terminal.start_cmu(Flavour::Linux);
@@ -128,8 +128,8 @@ impl Terminal {
         script::run(self, lines).unwrap();
     }
 
-    /// Runs script lines. If the current step waits for the learner to say that it's done, this
-    /// also sends `Input::Check`.
+    /// Runs script lines, then sends `Input::Check` if the current step needs the learner to
+    /// confirm that it's done.
     pub fn attempt(&mut self, lines: &[impl AsRef<str>]) {
         script::attempt(self, lines).unwrap();
     }
@@ -175,7 +175,7 @@ impl Terminal {
             };
 
             // Key generation runs many jobs without advancing the clock. Don't count those turns,
-            // or it would be interrupted like an endless loop.
+            // or it would be mistaken for an endless loop and interrupted.
             let session = self.lab.session(FIRST_TERMINAL);
             let waiting = session.and_then(|session| session.waiting(self.lab.world()));
             if wake_at <= self.lab.world().clock && !matches!(waiting, Some(Waiting::Job(_))) {
@@ -192,7 +192,7 @@ impl Terminal {
         panic!("the program never returned to a prompt");
     }
 
-    /// Records effects and returns the time at which the lab wants to be woken, if any.
+    /// Records `effects` and returns the lab's requested wake-up time, if any.
     fn record_effects(&mut self, effects: Vec<Effect>) -> Option<LabTime> {
         let mut wake_at = None;
         for effect in effects {
@@ -265,7 +265,7 @@ impl ScriptDriver for Terminal {
     }
 
     fn jump_before(&mut self, step: &str) -> bool {
-        // The cached state is valid only for a built-in lesson in which nothing has happened yet.
+        // The cached state is valid only for a built-in lesson that's still in its initial state.
         let lesson = self.lab.lesson().unwrap();
         let id = lesson.id.clone();
         let is_at_start = self.lab.custom_lesson().is_none()

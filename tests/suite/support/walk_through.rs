@@ -1,17 +1,17 @@
-//! Types the walk-throughs in `docs/reference/host.md` §15 and 16 and checks their output. The
-//! journey tests use this file to do the same in a browser.
+//! Replays the walk-throughs in `docs/reference/host.md` §15 and 16 and checks their output. The
+//! journey tests also use this file to replay them in a browser.
 //!
 //! Where the reference has a note in parentheses instead of output, only the next prompt is
 //! checked.
 
-/// The number of commands in the Linux walk-through whose output is checked.
+/// How many commands in the Linux walk-through have their output checked.
 pub const LINUX_CHECKED_COMMANDS: usize = 19;
 
 /// The example cluster ID in `host.md`. Before a command is typed, this ID is replaced with the one
 /// that the lab generated.
 const REFERENCE_CLUSTER_ID: &str = "cluster-igklspoyj5v";
 
-/// A terminal that a walk-through can be typed into.
+/// A terminal that can replay a walk-through, either in-process or in a browser.
 pub trait WalkThroughTerminal {
     /// Returns the current prompt, including its trailing space.
     fn prompt(&self) -> String;
@@ -67,8 +67,8 @@ pub fn play(transcript: &str, terminal: &mut impl WalkThroughTerminal) -> usize 
             }
         }
 
-        // If the transcript shows no output, expect none, unless a note stands in for the output or
-        // the transcript ends here.
+        // A command with no output in the transcript must print nothing, unless the transcript has
+        // a note in place of the output or ends here.
         let is_documented = !expected.is_empty() || (!has_note && lines.peek().is_some());
         if next_prompt == "> " || !is_documented {
             continue;

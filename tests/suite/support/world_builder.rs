@@ -1,4 +1,4 @@
-//! Builds worlds with a specific set of HSMs, users, and files, for tests that no preset fits.
+//! Builds worlds with specific HSMs, users, and files, for cases that the presets don't cover.
 
 use hsm_dojo::{
     cloud::{Cluster, Node},
@@ -11,10 +11,10 @@ use hsm_dojo::{
 
 #[derive(Clone)]
 pub struct TestUser<'a> {
-    /// The type as CMU spells it, such as `CO`.
+    /// The user type as CMU spells it, such as `CO`.
     pub user_type: &'a str,
     pub name: &'a str,
-    /// `None` for the appliance user, whose password customers don't know.
+    /// The user's password, or `None` for the appliance user, whose password customers don't know.
     pub password: Option<&'a str>,
     /// Whether the user has registered a public key for quorum authentication.
     pub quorum_key: bool,
@@ -62,7 +62,7 @@ impl WorldBuilder {
         }
     }
 
-    /// Starts from a preset whose HSMs have the given IP addresses.
+    /// Starts from `preset`, using `addresses` as the HSMs' IP addresses.
     pub fn with_addresses(preset: Preset, flavour: Flavour, addresses: &[&str]) -> Self {
         let start = Start::sandbox(preset, flavour, 1);
         let addresses: Vec<String> = addresses
@@ -88,8 +88,8 @@ impl WorldBuilder {
 
     /// Replaces the HSM at `address` with a new one that has exactly these users.
     ///
-    /// The first user is the officer that the HSM is initialized with. The appliance user, if
-    /// present, must be second.
+    /// The first user becomes the HSM's initial officer. The appliance user, if present, must be
+    /// second.
     pub fn users(mut self, address: &str, users: &[TestUser]) -> Self {
         let cluster = &self.world.cluster;
         assert!(

@@ -36,7 +36,7 @@ const TOKEN: &str = "/home/ec2-user/token";
 const SIGNATURE: &str = "/home/ec2-user/signature";
 const PUBLIC_KEY: &str = "/home/ec2-user/officer.pub";
 
-/// The line to type to select each CMU mode: nothing for global mode, and `server 0` for server
+/// The input that selects each CMU mode: an empty line for global mode and `server 0` for server
 /// mode.
 const MODES: [&str; 2] = ["", "server 0"];
 
@@ -72,7 +72,7 @@ fn cmu_on_three_hsms() -> (World, StandaloneTool) {
 }
 
 /// Commands that can't succeed without an existing token or key. The `quorum` and `keys` tests
-/// cover their successful use.
+/// cover the success cases.
 const NEED_TOKEN_OR_KEY: [&str; 8] = [
     "getToken",
     "approveToken",
@@ -169,8 +169,8 @@ fn invalid_arguments(kind: ParamKind, syntax: &str) -> Vec<String> {
         .collect()
 }
 
-/// Builds a command line with valid arguments, except that `replacement` overrides the argument at
-/// the given parameter index.
+/// Builds a command line with valid arguments. `replacement` is an optional `(parameter index,
+/// argument)` pair that overrides one of them.
 fn command_line(command: &CmuCommand, replacement: Option<(usize, &str)>) -> String {
     let mut words = vec![command.name.to_owned()];
     for (index, param) in command.params.iter().enumerate() {
@@ -432,8 +432,8 @@ fn prompts_accept_only_valid_answers() {
     }
 }
 
-/// Returns every kind of fault. The flag is `true` if the faulty HSM still ends up performing the
-/// command when the user answers any failure prompt with Ignore.
+/// Returns every kind of fault, each with a flag that's `true` if the faulty HSM still performs the
+/// command. The flag assumes that the user chooses Ignore at any failure prompt.
 fn all_faults() -> Vec<(Fault, bool)> {
     let fails = |times| Fault::fails(times, HsmError::InvalidInput);
     vec![
@@ -466,7 +466,7 @@ fn line_with_password_prompt(command: &CmuCommand) -> String {
 #[derive(Clone, Copy, Debug)]
 struct ScheduledFault<'a> {
     fault: &'a Fault,
-    /// An index into [`ADDRESSES`].
+    /// The faulty HSM's index in [`ADDRESSES`].
     hsm: usize,
     /// How many lines of the command are typed before the fault starts.
     step: usize,

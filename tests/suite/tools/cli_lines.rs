@@ -71,8 +71,8 @@ fn subcommands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'stat
     found
 }
 
-/// Returns the code blocks in `cloudhsm-cli.md` that contain a usage line, searching between the
-/// headings that start with `section` and `next`. Prompt lines and trailing whitespace are removed.
+/// Returns the usage blocks in `cloudhsm-cli.md` (code blocks with a usage line), without prompt
+/// lines or trailing whitespace. Searches between the headings starting with `section` and `next`.
 fn published_usage_blocks(section: &str, next: &str) -> Vec<String> {
     let path = format!(
         "{}/docs/reference/cloudhsm-cli.md",

@@ -168,8 +168,8 @@ fn slow_hsm_delays_the_response() {
 
 #[test]
 fn failed_logins_are_spread_across_hsms() {
-    // Each failed login counts against only one HSM, and the HSMs take turns. An HSM locks the user
-    // after six failures, so a cluster of three allows 18.
+    // Failed logins rotate among the HSMs, and each one counts against only one HSM. An HSM locks
+    // the user out after six failures, so a three-HSM cluster allows 18.
     for (preset, tries) in [(Preset::Single, 6), (Preset::ThreeHsms, 18)] {
         let mut cli = Cli::new(preset);
         for attempt in 1..=tries {
@@ -323,7 +323,7 @@ fn single_command_mode_logs_in_with_environment_variables() {
         "hsm-info doesn't need a login: {info}"
     );
 
-    // `sudo` doesn't pass the variables through.
+    // `sudo` doesn't pass on the role and PIN environment variables.
     let (output, created) = run_single_command(&[role, pin], &format!("sudo {create}"));
     assert_eq!(output, cli_error("User is not logged in"));
     assert!(!created);

@@ -25,7 +25,7 @@ fn remove_anchor(terminal: &mut Terminal) {
 }
 
 /// Starts CMU on three HSMs without the trust anchor, which leaves it in limited mode (connected,
-/// but without end-to-end encryption). Then restores the file from another terminal.
+/// but without end-to-end encryption). Then restores the trust anchor from another terminal.
 fn cmu_in_limited_mode() -> Terminal {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.play(&["cp /opt/cloudhsm/etc/customerCA.crt ."]);

@@ -1,6 +1,6 @@
-//! Tests each CMU error's message, its audit records, and the reason ID that lessons receive.
+//! Tests the message, audit records, and reason ID (reported to lessons) for each CMU error.
 //!
-//! The cases come from `docs/reference/errors.md` §1, 2 and 4, for the commands that are simulated.
+//! The cases come from `docs/reference/errors.md` §1, 2 and 4, and cover only simulated commands.
 
 use std::fs;
 
@@ -19,7 +19,8 @@ use crate::{
     tools::helpers::enter_lines,
 };
 
-/// Two HSMs that share one officer and two crypto users. The first has a second officer, `carol`.
+/// Builds two HSMs with the same officer and two crypto users. The first HSM also has a second
+/// officer, `carol`.
 fn two_hsms() -> World {
     two_hsms_builder().world()
 }
@@ -60,7 +61,7 @@ fn without_certificate() -> World {
         .world()
 }
 
-/// One HSM that already has the maximum number of users.
+/// Builds a world with one HSM that already has the maximum number of users.
 fn full_hsm() -> World {
     WorldBuilder::with_addresses(Preset::Big, Flavour::Linux, &["10.0.1.10"]).world()
 }
@@ -684,7 +685,7 @@ fn every_rejection_is_printed_reported_and_audited() {
     }
 }
 
-/// The ID, message, and response code of errors that these tests trigger by injecting a fault. The
+/// Errors that these tests trigger by injecting a fault, as `(ID, message, response code)`. The
 /// messages come from `docs/reference/errors.md` §1, 2 or 4.
 const FAULT_ERRORS: &[(&str, &str, u16)] = &[
     (
@@ -729,7 +730,7 @@ const FAULT_ERRORS: &[(&str, &str, u16)] = &[
 #[test]
 fn every_documented_error_can_be_injected_as_a_fault() {
     let reference = fs::read_to_string("docs/reference/errors.md").unwrap();
-    // For errors that `FAULT_ERRORS` doesn't list, only the response code is checked.
+    // Check only the response code for errors that aren't in `FAULT_ERRORS`.
     let code_only = HsmError::INTRINSIC
         .iter()
         .filter(|error| error.code().is_some())

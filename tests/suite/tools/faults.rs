@@ -348,8 +348,8 @@ fn login_elsewhere_resets_failures_and_logout_tolerates_a_missing_user() {
     let user = hsm.user(UserType::Cu, "example_user");
     assert_eq!(user.map(User::login_failures), Some(0));
 
-    // Simulate a hand-edited state file in which the simulated other machine (`Client::ELSEWHERE`)
-    // has two sessions and its logged-in user has been deleted.
+    // Mimic a hand-edited state file in which another machine (`Client::ELSEWHERE`) has two
+    // sessions and its logged-in user has been deleted.
     let at = world.clock;
     let log_out = |hsm: &mut Hsm| {
         hsm.remove_user(UserType::Cu, "example_user");

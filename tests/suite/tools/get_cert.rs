@@ -53,8 +53,8 @@ fn saved_certificates_match_the_hsm() {
     }
 }
 
-/// Saves the manufacturer's root certificate, which comes from [`Certificates`] rather than from a
-/// file on an emulated machine.
+/// A `getCert` command that saves the manufacturer's root certificate, which comes from
+/// [`Certificates`] rather than from a file on an emulated machine.
 const GET_ROOT_CERT: &str = "getCert root.crt 1";
 
 /// Runs a `getCert` command. Returns `true` if it saved the certificate, or `false` if a notice
@@ -138,8 +138,8 @@ fn certificates_survive_undo_redo_and_reset() {
     terminal.play(&["server 0"]);
     assert!(try_get_cert(&mut terminal, GET_ROOT_CERT));
 
-    // The built-in certificates aren't saved, so a lab that's opened without them must still have
-    // the same world and produce the same saved text.
+    // The built-in certificates aren't part of the save, so reopening the lab without them must
+    // give the same world and the same saved text.
     let reopened = SavedLab::read(&saved).unwrap().open(None);
     assert_eq!(reopened.save(), saved);
     assert_eq!(reopened.world(), &world);

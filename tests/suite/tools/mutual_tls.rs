@@ -9,7 +9,7 @@ use crate::support::{
 };
 
 /// Shell commands that create three CAs (`ca`, `other`, and `third`) and a client certificate,
-/// `me.crt`, signed by the first.
+/// `me.crt`, signed by `ca`.
 pub const CREATE_CERTIFICATES: [&str; 3] = [
     "new='openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'",
     "for n in ca other third; do $new -x509 -days 365 -subj /CN=$n \

@@ -199,7 +199,7 @@ fn quorum_session_matches_the_published_output() {
     });
 }
 
-/// Returns when the first HSM's newest token was issued, to within a second.
+/// Returns the issue time of the newest token on the first HSM, accurate to within a second.
 fn token_issue_time(world: &World) -> LabTime {
     let token = world.cluster.nodes()[0]
         .hsm()

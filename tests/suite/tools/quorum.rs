@@ -63,7 +63,7 @@ fn register_key(terminal: &mut Terminal, officer: usize) -> String {
     )
 }
 
-/// Logs in as officers 1 through `officers` in turn and registers each one's quorum key.
+/// Logs in as each officer from 1 through `officers` and registers that officer's quorum key.
 fn register_keys(terminal: &mut Terminal, officers: usize) {
     for officer in 1..=officers {
         terminal.play(&[format!("loginHSM CO officer{officer} password{officer}")]);
@@ -74,8 +74,8 @@ fn register_keys(terminal: &mut Terminal, officers: usize) {
     }
 }
 
-/// Has `officers` sign `officer1.token`, runs `approveToken` with their signatures, and returns the
-/// screen.
+/// Signs `officer1.token` as each of `officers`, runs `approveToken` with the signatures, and
+/// returns the screen.
 fn approve(terminal: &mut Terminal, officers: &[usize]) -> String {
     let token = read_home_file(terminal, "officer1.token");
     let mut text = "Multi Token File Path = officer1.token;\nToken File Path = ;\n\n".to_owned();
@@ -358,7 +358,7 @@ fn approval_count(terminal: &Terminal) -> usize {
 /// `approveToken`. Returns the first line of its output and the number of approvals on the HSMs.
 fn approve_after(change: impl FnOnce(&mut Terminal)) -> (String, usize) {
     let mut terminal = with_token();
-    // Call `approve` only for the files that it writes: the signatures and an `approval.txt` for
+    // These `approve` calls are only here to write the signature files and an `approval.txt` for
     // officer 2. The HSMs reject both attempts, so no approvals are recorded.
     approve(&mut terminal, &[1, 3]);
     approve(&mut terminal, &[2]);

@@ -1,7 +1,6 @@
 //! RSA keys and signatures for the quorum and two-factor authentication tests.
 //!
-//! Each officer is identified by a number that seeds their key, so the same number always produces
-//! the same key.
+//! Each officer's key is seeded from the officer's number, so it's the same in every test.
 
 use hsm_dojo::{
     bytes::Bytes,

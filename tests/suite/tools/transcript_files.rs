@@ -1,4 +1,4 @@
-//! Replays each file in `tests/transcripts` and compares the tool's output with the file.
+//! Replays each transcript in `tests/transcripts` and checks that the tool's output matches.
 //!
 //! A transcript is a copy of the screen, and whatever follows a prompt is typed as input. The first
 //! line cites the reference. Other lines that start with `#` are directives:
@@ -28,12 +28,12 @@ use crate::support::{
     world_builder::{TestUser, WorldBuilder},
 };
 
-/// The client that the `elsewhere` directive logs in from.
+/// The client ID used for logins made by the `elsewhere` directive.
 const ELSEWHERE: Client = Client(77);
 
 struct Transcript {
     name: String,
-    /// The first line, which cites the reference.
+    /// The transcript's first line, which cites its source in the reference docs.
     title: String,
     lines: Vec<String>,
 }
@@ -162,7 +162,7 @@ impl Player {
         }
     }
 
-    /// Runs a shell command if it starts CMU or CloudHSM CLI, and ignores it otherwise.
+    /// Runs the shell command `line` only if it starts CMU or CloudHSM CLI.
     fn start_tool(&mut self, line: &str) {
         let typed = line.trim_start_matches("$ ");
         let typed = typed
@@ -180,8 +180,8 @@ impl Player {
         }
     }
 
-    /// If the transcript line starts with the current prompt, types the rest of it. `last` marks
-    /// the transcript's final line, where a prompt with nothing after it is left unanswered.
+    /// If `line` starts with the current prompt, types the rest of it. `last` is `true` for the
+    /// transcript's final line, where a bare prompt is left unanswered.
     fn type_if_prompted(&mut self, line: &str, last: bool) {
         let prompt = self.terminal.prompt();
         if prompt.is_empty() {
@@ -203,7 +203,7 @@ impl Player {
         self.terminal.play(&[&typed]);
     }
 
-    /// Handles `fault: <IP address> <fault>`.
+    /// Handles the `fault: <IP address> <fault>` directive, which injects a fault into an HSM.
     fn set_fault(&mut self, value: &str) {
         let (address, fault) = value.split_once(' ').unwrap();
         let fault = Fault::parse(fault).expect(value);
@@ -300,7 +300,7 @@ impl Player {
 }
 
 /// Parses an `hsm` directive, such as `10.0.0.1 PCO admin co12345 key, AU app_user`, into an IP
-/// address and users. `key` gives the user a quorum key.
+/// address and users. A trailing `key` gives that user a quorum key.
 fn parse_hsm(text: &str) -> (&str, Vec<TestUser<'_>>) {
     let (address, users) = text.split_once(' ').unwrap();
     let users = users

@@ -1,8 +1,8 @@
 //! Tests CMU's exact output against the AWS activation page and the transcripts in the reference.
 //!
 //! `repository/activation_page.rs` searches this file's source for every line of the activation
-//! page. It depends on the names of the two activation tests, the `activation` function, and the
-//! constants that they use.
+//! page. That check relies on the names of the two activation tests, the `activation` function, and
+//! the constants they use.
 
 use hsm_dojo::{
     host::{Flavour, Preset},
@@ -58,7 +58,8 @@ fn cmu_screen(preset: Preset, lines: &[&str]) -> String {
     terminal.screen
 }
 
-/// Returns the expected screen for [`ACTIVATION_INPUT`], beginning with the command `start`.
+/// Returns the expected screen after launching CMU with the command `start` and typing
+/// [`ACTIVATION_INPUT`].
 fn activation(start: &str) -> String {
     format!(
         "{start}\n{STARTUP}\
@@ -549,8 +550,7 @@ fn startup_rejects_bad_arguments_and_config_files() {
 
 /// Drives a standalone CMU until it prompts or exits, and returns the accumulated `effects`.
 ///
-/// A request for the file `name` is answered with `text`. Other files come from the client
-/// instance.
+/// Serves `text` when CMU requests the file `name`. Other files come from the client instance.
 fn run_until_idle<'a>(
     lab: &mut Lab,
     terminal: TerminalId,

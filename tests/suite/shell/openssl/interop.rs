@@ -14,7 +14,8 @@ use tempfile::TempDir;
 use super::{exit_status, transcript};
 use crate::support::{Terminal, real_programs};
 
-/// A lab for the emulated OpenSSL and a temporary directory for the real one.
+/// A test fixture that runs the emulated OpenSSL in a lab and the real one in a temporary
+/// directory.
 struct Interop {
     terminal: Terminal,
     directory: TempDir,
@@ -275,8 +276,8 @@ fn check_unusable_keys(interop: &mut Interop) {
         "{output}"
     );
 
-    // Decryption would take too long with this many key derivation iterations, so the simulator
-    // rejects the key.
+    // The simulator rejects this key because its key derivation has so many iterations that
+    // decryption would take too long.
     assert!(
         interop
             .run_real("pkcs8 -topk8 -iter 200000 -passout pass:kiyomizu -in old.key -out slow.key")

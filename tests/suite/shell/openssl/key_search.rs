@@ -9,11 +9,11 @@ use hsm_dojo::{
 use rsa::{BoxedUint, pkcs8::DecodePrivateKey, traits::PrivateKeyParts};
 use serde_json::{Value, json};
 
-/// The result of one job in a search.
+/// The result of one job in an RSA prime search.
 enum Step {
-    /// The state that the next job starts from.
+    /// The search isn't finished. Holds the starting state for the next job.
     Continue(Value),
-    /// The primes of the finished key.
+    /// The search is finished. Holds the key's primes.
     Found(Vec<BoxedUint>),
 }
 
@@ -43,8 +43,8 @@ fn run_step(search: &Value) -> Step {
     }
 }
 
-/// Runs a search until it finds a key. Returns how many jobs stopped partway through a run of
-/// candidates and left the next job to resume it, along with the key's primes.
+/// Runs `search` until it finds a key. Returns the number of jobs that stopped partway through a
+/// sequence of prime candidates, followed by the key's primes.
 fn run_to_completion(mut search: Value) -> (usize, Vec<BoxedUint>) {
     let mut resumed_jobs = 0;
     loop {

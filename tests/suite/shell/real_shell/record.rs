@@ -36,8 +36,8 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// Returns a copy with the shell's name, line numbers, and quotation mark style normalized in
-    /// error messages. Those details vary by version and by how Bash was started.
+    /// Returns a copy with normalized error messages. The shell's name, line numbers, and quote
+    /// style vary by version and by how Bash was started.
     pub fn normalized(&self) -> Self {
         Self {
             output: self
@@ -181,8 +181,8 @@ fn control_picture(c: char) -> char {
     char::from_u32(CONTROL_PICTURES + u32::from(c)).unwrap_or(c)
 }
 
-/// Replaces control characters with visible symbols. Does the same for a trailing space, which an
-/// editor might otherwise strip.
+/// Replaces control characters and a trailing space with visible symbols. An editor might otherwise
+/// strip the space.
 fn escape(line: &str) -> String {
     let line: String = line
         .chars()
@@ -193,7 +193,7 @@ fn escape(line: &str) -> String {
         .unwrap_or(line)
 }
 
-/// Reverses [`escape`].
+/// Converts the visible symbols from [`escape`] back to control characters and spaces.
 fn unescape(line: &str) -> String {
     line.chars()
         .map(|c| {

@@ -1,5 +1,5 @@
-//! Tests that input is either processed in full or rejected with an error that names the limit. It
-//! must never be truncated.
+//! Tests that input is never truncated. It must be either processed in full or rejected with an
+//! error that states the size limit.
 
 use std::{
     io::Write,
@@ -17,8 +17,8 @@ const MIB: usize = 1 << 20;
 const LOGIN: &str = "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1";
 const SIGNING_ATTRIBUTES: &str = "--public-attributes verify=true --private-attributes sign=true";
 
-/// Sets up a FIPS cluster with its tools installed, plus a file named `large` that's one byte over
-/// the limit for files that are read into memory.
+/// Sets up a FIPS cluster with its tools installed, plus a file named `large` that's one byte too
+/// big for the tools to read into memory.
 fn cluster_with_large_file() -> NativeEnv {
     let native = NativeEnv::installed("--preset active-cluster");
     native.write_file("large", vec![b'x'; MIB + 1]);
@@ -29,8 +29,7 @@ fn run_cli(native: &NativeEnv, arguments: &str) -> RunOutput {
     native.bash(&format!("{LOGIN}; cloudhsm-cli {arguments}"))
 }
 
-/// Generates a key pair whose keys are labeled `private` and `public`, and exports the public key
-/// to `public.pem`.
+/// Generates a key pair labeled `private` and `public`, and exports the public key to `public.pem`.
 fn generate_key_pair(native: &NativeEnv, algorithm: &str) {
     native.bash_ok(&format!(
         "{LOGIN}

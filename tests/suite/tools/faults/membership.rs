@@ -1,4 +1,4 @@
-//! Tests adding HSMs to a cluster and removing them.
+//! Tests adding and removing a cluster's HSMs.
 
 use std::collections::BTreeSet;
 
