@@ -20,7 +20,7 @@ const RESET_QUERY: &str = "?aside";
 
 /// The session storage key that holds the route of the lab that crashed.
 ///
-/// Any site could link to a URL with [`RESET_QUERY`], so the app resets a lab only if the crash
+/// Any site could link to a URL with `RESET_QUERY`, so the app resets a lab only if the crash
 /// page stored its route here first.
 const OFFERED_RESET_KEY: &str = "hsm-dojo.offered";
 
@@ -119,7 +119,7 @@ fn offer_reset(document: &Document, page: &Element) -> Option<()> {
 
 /// Resets a lab, keeping a recovery copy, if the learner followed the crash page's reset link.
 ///
-/// Returns `None` if the URL doesn't request a reset, or if [`RESET_QUERY`] couldn't be removed
+/// Returns `None` if the URL doesn't request a reset, or if `RESET_QUERY` couldn't be removed
 /// from the URL afterward.
 pub fn reset_lab_if_requested() -> Option<()> {
     let window = web_sys::window()?;

@@ -9,11 +9,12 @@
 //!
 //! Processes that share a state file coordinate through a lock file next to it. For each change, a
 //! process takes the lock, loads the world, drops the sessions of processes that have exited,
-//! applies the change, saves, and unlocks. It doesn't hold the lock while it waits or accesses a
-//! real file. A lab includes its terminal, so a lab's file stays locked until the shell exits.
+//! applies the change, saves, and unlocks. It releases the lock while it waits or accesses
+//! a file on behalf of a tool. A lab includes its terminal, so a lab's file stays locked until the
+//! shell exits.
 //!
 //! A process that can hold HSM sessions also keeps its own lock file locked, so that other
-//! processes can tell when it has exited (see [`lock_file`](super::lock_file)).
+//! processes can tell when it has exited (see `lock_file`).
 //!
 //! # Durability
 //!

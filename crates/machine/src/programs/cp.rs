@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "\
     bdHlLPsSTuxZ attributes-only backup context dereference link no-dereference no-preserve \
     no-target-directory one-file-system parents reflink remove-destination sparse \

@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "\
     aAbBcCdDeEFgGiIjJkKlmMnNpPqQrRtTuUvwxyYzZ# cacert cert compressed connect-timeout cookie data \
     data-binary data-raw form get head include insecure key max-time noproxy proxy retry tlsv1.2 \

@@ -21,7 +21,7 @@ const EXIT_ERROR: i32 = 2;
 
 const DEFAULT_CONTEXT_LINES: usize = 3;
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "\
     BcdeEFlnNprStTxXyZ context ed exclude exclude-from expand-tabs ignore-blank-lines \
     ignore-matching-lines label minimal new-file normal recursive show-c-function side-by-side \

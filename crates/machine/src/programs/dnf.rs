@@ -17,7 +17,7 @@ use crate::{
     system::packages::{Package, preinstalled_packages},
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "cCdeRvx allowerasing disablerepo enablerepo nogpgcheck";
 
 /// A `dnf` transaction that's waiting for the user's confirmation.

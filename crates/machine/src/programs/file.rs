@@ -11,7 +11,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "cCeFfhiklLmnNprsvzZ0 mime";
 
 const USAGE: &str = "\

@@ -7,7 +7,7 @@ use crate::{
     support::options::{flag, parse},
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "clsw count seconds si wide";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -13,7 +13,7 @@ use crate::{
     support::options::{flag, parse, value},
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "\
     abcDFgkmMNopqStU all boot disk-usage dmesg list-boots output priority since until user utc \
     vacuum-size vacuum-time";

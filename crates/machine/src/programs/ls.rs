@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "\
     bBcDfgGHiIkLmnNopqQsTuUvwxXZ author block-size context dereference escape file-type format \
     full-time group-directories-first hide ignore ignore-backups indicator-style inode literal \

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "\
     6UCceGgmhdoxipslktuV listen udp ssl exec sh-exec keep-open idle-timeout source send-only \
     recv-only proxy help version";

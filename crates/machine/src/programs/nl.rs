@@ -10,7 +10,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str =
     "dfhlp footer-numbering header-numbering join-blank-lines no-renumber section-delimiter";
 

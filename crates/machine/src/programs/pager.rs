@@ -25,7 +25,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "abBcCdDfgGhjJkKLoOpPstTuUVwWxyz";
 
 const SCREEN_ROWS: usize = 24;

@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "LPvz relative-to relative-base verbose zero";
 
 /// The `realpath` program if `IS_REALPATH` is true, and `readlink` otherwise. Only `realpath`

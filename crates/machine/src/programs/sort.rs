@@ -43,7 +43,7 @@ const OPTIONS: &[Opt] = &[
     value('t', "field-separator"),
 ];
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "\
     gimMRSTz batch-size buffer-size debug files0-from general-numeric-sort ignore-nonprinting \
     month-sort parallel random-sort random-source sort temporary-directory zero-terminated";

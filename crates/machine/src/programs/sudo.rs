@@ -14,7 +14,7 @@ use crate::{
     support::options::{Options, flag, parse_before_command, value},
 };
 
-/// Real options that aren't simulated, in the format that [`parse_before_command`] expects.
+/// The real program's options that aren't simulated. See [`parse_before_command`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "AbCeghKlpPrtTUV group list";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -11,7 +11,7 @@ use crate::{
     system::services::Service,
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "HMnoprs state failed";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

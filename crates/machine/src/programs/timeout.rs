@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse_before_command`] expects.
+/// The real program's options that aren't simulated. See [`parse_before_command`] for the format.
 const UNSUPPORTED_OPTIONS: &str = " foreground preserve-status";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -12,7 +12,7 @@ use crate::{
     },
 };
 
-/// Real options that aren't simulated, in the format that [`parse`] expects.
+/// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "dhrt date no-dereference reference time";
 
 const WRITE_PERMISSION: u16 = 0o2;

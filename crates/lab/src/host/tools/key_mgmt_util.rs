@@ -1,4 +1,4 @@
-//! Runs key_mgmt_util (KMU) as a program on an emulated machine and tells it whether the client
+//! Runs `key_mgmt_util` (KMU) as a program on an emulated machine and tells it whether the client
 //! daemon is running and connected.
 
 use std::ops::Range;
