@@ -152,7 +152,8 @@ pub enum Stage {
     OneHsm,
     /// Creates a custom key store with the password `password1`.
     KeyStore,
-    /// Tries to connect the custom key store.
+    /// Calls `ConnectCustomKeyStore`. The connection can still fail, so the key store might not end
+    /// up connected.
     KeyStoreConnected,
 }
 

@@ -82,8 +82,8 @@ pub enum PanelChange {
     ToggleAuditFailedOnly,
     /// Turns automatic scrolling to new audit records on or off.
     ToggleAuditFollow,
-    /// Selects the tool whose commands are listed in the Commands tab. The fields are the tool and
-    /// the program that's currently running.
+    /// Selects the tool shown in the Commands tab, as `(tool, running program)`. The selection
+    /// applies only while that program is running.
     CommandsTool(&'static str, &'static str),
     /// Shows a machine's files and closes the open file.
     FilesMachine(MachineId),

@@ -80,7 +80,7 @@ fn input_to_an_unknown_terminal_is_ignored() {
 #[test]
 fn quit_and_interrupt_log_different_audit_events() {
     // The expected events come from `docs/reference/hsm-model.md` §10.6 and
-    // `docs/reference/README.md`, "Words and checks".
+    // `docs/reference/README.md`, "Output and rules".
     let opcodes = |lines: &[&str]| {
         let mut terminal = Terminal::cmu(Preset::Activation);
         terminal.play(lines);

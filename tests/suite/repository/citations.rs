@@ -336,8 +336,8 @@ fn parses_each_citation_form() {
             ],
         ),
         (
-            "(`docs/reference/README.md`, \"Words and checks\"); \"x\"",
-            vec![Some(Section::Heading("Words and checks"))],
+            "(`docs/reference/README.md`, \"Output and rules\"); \"x\"",
+            vec![Some(Section::Heading("Output and rules"))],
         ),
         ("nothing of `cmu.md` 6", vec![]),
     ] {
@@ -350,7 +350,7 @@ fn outline_contains_sections_rows_and_headings() {
     let outline = Outline::parse(
         "# X\n## 1. Lines\n| # | Text |\n|---|---|\n| 17 | a |\n2. b\n\
          ## 4. Ids\n| `user-busy` | b |\n```\n# 9\n```\n\
-         ### 4.2 `more` `[T]`\n## Words and checks\n",
+         ### 4.2 `more` `[T]`\n## Output and rules\n",
     );
     for section in ["1", "1.17", "1.2", "4", "4.2"] {
         assert!(outline.contains(Section::Number(section)), "{section}");
@@ -360,7 +360,7 @@ fn outline_contains_sections_rows_and_headings() {
     }
     assert!(outline.contains(Section::Row("4", "user-busy")));
     assert!(!outline.contains(Section::Row("1", "user-busy")));
-    assert!(outline.contains(Section::Heading("Words and checks")));
+    assert!(outline.contains(Section::Heading("Output and rules")));
     assert!(!outline.contains(Section::Heading("Words")));
 }
 

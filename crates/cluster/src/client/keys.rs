@@ -74,7 +74,8 @@ impl KeySpec {
         }
     }
 
-    /// Generates the key material from `seed`, or returns `None` if a job doesn't produce a key.
+    /// Generates key material from `seed` by running cryptographic jobs. Returns `None` if a job's
+    /// recorded output isn't a key.
     ///
     /// The search for RSA primes can take several jobs. The calling program must keep running them
     /// until the search finishes, and record only the last job's output in `replay`.

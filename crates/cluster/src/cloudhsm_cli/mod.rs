@@ -70,7 +70,7 @@ pub const PROGRAM: &str = "cloudhsm-cli";
 /// The prompt in interactive mode (`docs/reference/cloudhsm-cli.md` §3.1).
 const PROMPT: &str = "aws-cloudhsm > ";
 
-/// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
+/// The exit status after Ctrl-C (`docs/reference/README.md`, "Output and rules").
 const INTERRUPTED: i32 = 130;
 
 /// The external state that the tool can access while it handles an event.

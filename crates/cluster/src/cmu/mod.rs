@@ -48,7 +48,7 @@ use crate::{
 /// The program name that identifies CMU in events.
 pub const PROGRAM: &str = "cloudhsm_mgmt_util";
 
-/// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
+/// The exit status after Ctrl-C (`docs/reference/README.md`, "Output and rules").
 const INTERRUPTED: i32 = 130;
 
 /// The external state that CMU can access while it handles an event.
@@ -220,7 +220,7 @@ impl Cmu {
         }
     }
 
-    /// Handles Ctrl-D or the end of piped input (`docs/reference/README.md`, "Words and checks").
+    /// Handles Ctrl-D or the end of piped input (`docs/reference/README.md`, "Output and rules").
     fn handle_end_of_input(&mut self, context: &mut Context) -> Outcome {
         match self.take_state() {
             State::Ready => self.quit(context),

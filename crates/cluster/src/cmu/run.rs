@@ -44,7 +44,7 @@ impl Cmu {
     }
 
     /// Runs CMU's up-front checks on `request`, before any server is contacted
-    /// (`docs/reference/README.md`, "Words and checks").
+    /// (`docs/reference/README.md`, "Output and rules").
     fn check(&self, request: &Request, context: &Context) -> Result<(), CommandError> {
         let command = request.command;
         if command.availability == Availability::RejectedInGlobalMode && self.server_mode.is_none()
@@ -318,7 +318,7 @@ impl Cmu {
     }
 
     /// Restores the users that `deleteUser` has deleted so far. This prints nothing unless it fails
-    /// (`docs/reference/README.md`, "Words and checks").
+    /// (`docs/reference/README.md`, "Output and rules").
     fn roll_back(&mut self, request: &Request, collected: Vec<Collected>, context: &mut Context) {
         for Collected {
             server: index,

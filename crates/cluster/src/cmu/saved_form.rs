@@ -56,7 +56,7 @@ enum SavedState {
         task: Task,
         waits_for: WaitsFor,
     },
-    /// Legacy: at a hidden password prompt.
+    /// Waiting for a password that isn't echoed. Only earlier releases saved this state.
     Hidden {
         request: Request,
         entries: Vec<Secret>,

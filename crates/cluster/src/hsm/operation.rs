@@ -124,7 +124,7 @@ impl Operation<'_> {
     }
 }
 
-/// Why a session was closed (`docs/reference/README.md`, "Words and checks").
+/// Why a session was closed (`docs/reference/README.md`, "Output and rules").
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CloseReason {
     /// The tool closed the session normally.

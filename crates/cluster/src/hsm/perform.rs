@@ -65,7 +65,7 @@ impl Hsm {
 
         let response = match (operation, &outcome) {
             // A bad second factor is counted and logged like a wrong password
-            // (`docs/reference/README.md`, "Words and checks").
+            // (`docs/reference/README.md`, "Output and rules").
             (
                 Operation::Login {
                     user_type, name, ..

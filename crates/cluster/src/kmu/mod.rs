@@ -44,7 +44,7 @@ pub const PROGRAM: &str = "key_mgmt_util";
 /// The exit status when KMU can't connect to the client daemon (`docs/reference/kmu.md` §3).
 const NO_DAEMON: i32 = 255;
 
-/// The exit status after Ctrl-C (`docs/reference/README.md`, "Words and checks").
+/// The exit status after Ctrl-C (`docs/reference/README.md`, "Output and rules").
 const INTERRUPTED: i32 = 130;
 
 /// The external state that KMU needs in order to handle an event.

@@ -1,4 +1,5 @@
-//! Chooses the input that **Show me** types to complete a step, given the lab's current state.
+//! Implements the **Show me** button, which completes a step by typing commands that suit the lab's
+//! current state.
 
 use dojo_base::program::InputKind;
 

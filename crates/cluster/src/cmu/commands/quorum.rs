@@ -417,7 +417,7 @@ fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> R
 }
 
 /// Returns the first line of `setMValue`'s output, or an empty string in server mode
-/// (`docs/reference/README.md`, "Words and checks").
+/// (`docs/reference/README.md`, "Output and rules").
 fn set_m_value_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
         String::new()

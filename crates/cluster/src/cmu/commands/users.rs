@@ -97,7 +97,7 @@ pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
 };
 
 /// Returns the first line of `createUser`'s output, or an empty string in server mode
-/// (`docs/reference/README.md`, "Words and checks").
+/// (`docs/reference/README.md`, "Output and rules").
 fn create_user_header(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode {
         String::new()

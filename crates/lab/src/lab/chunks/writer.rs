@@ -302,7 +302,8 @@ impl Numbered for Key {
     }
 }
 
-/// A cache of user or key pages, searchable by chunk key and by contents.
+/// A cache of pages, which are batches of users or HSM keys that are each saved as one chunk. A
+/// page can be looked up by its [`ChunkKey`] or by its contents.
 #[derive(Debug)]
 struct Pages<T> {
     by_key: BTreeMap<ChunkKey, Rc<[Rc<T>]>>,
