@@ -452,7 +452,7 @@ fn report_memory(page: &Page, label: &str) {
     );
 }
 
-/// How long the app took to respond to one line, in milliseconds.
+/// How long the app took to respond to one line of input, in milliseconds.
 #[derive(serde::Deserialize)]
 struct Timing {
     /// The time spent handling the Enter key.

@@ -1,5 +1,5 @@
-//! Benchmarks the simulator natively, through the same interface that the front ends use. See
-//! `docs/benchmarks.md` for the results.
+//! Benchmarks a native build of the simulator, through the same interface that the front ends use.
+//! See `docs/benchmarks.md` for the results.
 //!
 //! CMU should run at least 100,000 commands per second on one HSM, and its time per row of output
 //! shouldn't grow with the number of rows.

@@ -1,4 +1,4 @@
-//! Collects a program's output, front-end requests, and reported events.
+//! Collects a program's output, its requests to the front end, and the events it reports.
 //!
 //! A program receives a [`Console`] with each event it handles. It prints the same way whether its
 //! output goes to a terminal, a pipe, or a file.
@@ -32,14 +32,15 @@ pub enum Effect {
     /// Shows a message from the simulator itself, set apart from program output.
     Notice(String),
     /// Shows a notice that a command didn't run because it uses a feature that isn't simulated.
+    /// Holds the notice's text.
     NotSimulated(String),
     /// Clears the screen.
     Clear,
     /// Shows a prompt and waits for the learner's input.
     Prompt(Prompt),
-    /// Asks the front end to send a tick at the given time, so the running program can continue.
+    /// Asks the front end to wake the running program at this simulated time by sending a tick.
     WakeAt(LabTime),
-    /// Reads a file for a tool running outside the emulated shell. The path is as the user typed
+    /// Reads a file for a tool running outside the emulated shell. Holds the path as the user typed
     /// it. The front end sends the contents back as an input.
     ReadFile(String),
     /// Hashes a file for a tool running outside the emulated shell. Works like
@@ -62,14 +63,15 @@ pub enum Effect {
     RunJob(Job),
     /// Signals that the program's code hasn't been downloaded yet. The web app first tries each
     /// input on a throwaway copy of the lab, and only that copy produces this effect. The app then
-    /// holds the input until the code has loaded.
+    /// delays the input until the code has loaded.
     AwaitCode,
     /// Opens a file in the front end's editor. The front end replies with the saved text, or with a
     /// failure if the learner quit without saving.
     Edit(EditRequest),
     /// Signals that the learner's progress through the lesson has changed.
     Progress,
-    /// Shows a coach note from the current lesson, given the note's ID.
+    /// Shows a coach note, which is a lesson's response to something the learner did. Holds the
+    /// note's ID in the current lesson.
     Coach(String),
     /// Signals that the terminal's top-level program exited with the given status.
     Exit(i32),
@@ -98,14 +100,14 @@ pub struct Prompt {
 /// How the front end reads and echoes the input at a [`Prompt`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PromptKind {
-    /// A command, which starts a new block on the screen and is added to the history.
+    /// Reads a command, which starts a new block on the screen and is added to the history.
     Command,
-    /// An answer to a question from the running command.
+    /// Reads and echoes the answer to a question from the running command.
     Answer,
-    /// An answer that isn't echoed, such as a password.
+    /// Reads an answer, such as a password, without echoing it.
     Hidden,
-    /// A single keypress that takes effect without Enter, as in a pager. The exceptions are `/` and
-    /// `:`, which start a line that ends with Enter. The prompt is erased once it's answered.
+    /// Reads a single keypress without waiting for Enter, as a pager does. The exceptions are `/`
+    /// and `:`, which start a line that ends with Enter. The prompt is erased once it's answered.
     Key,
 }
 

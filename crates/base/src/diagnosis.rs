@@ -24,7 +24,7 @@ pub enum Expected {
     PrivateKey,
     /// A JSON document.
     Json,
-    /// UTF-8 text with no particular format. Only the encoding is checked.
+    /// UTF-8 text with no particular format. Only the file's encoding is checked.
     Text,
     /// Raw bytes, such as a signature.
     Binary,

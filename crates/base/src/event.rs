@@ -27,7 +27,7 @@ pub enum ToolEvent {
     ProgramStarted { program: &'static str },
     /// An HSM tool exited.
     ProgramEnded { program: &'static str, status: i32 },
-    /// A program exited after running with a file, pipe, or here-document as its standard input.
+    /// A program that had a file, pipe, or here-document as its standard input has exited.
     ScriptEnded { program: &'static str },
     /// Programs wrote to standard output. `text` is everything they printed in response to a single
     /// input.
@@ -40,7 +40,8 @@ pub enum ToolEvent {
     DocumentEndMissed,
     /// `openssl` wrote a key.
     KeyWritten,
-    /// `openssl` printed the public key from its input file. `of` names the `openssl` subcommand.
+    /// `openssl` printed the public key from its input file. `of` is the subcommand that printed
+    /// it.
     PublicKeyShown { of: String },
     /// `diff` or `cmp` found that two public key files are identical.
     PublicKeysEqual,
@@ -66,7 +67,7 @@ pub enum ToolEvent {
     /// A command failed.
     #[strum(serialize = "command-refused")]
     CommandRejected(Rejection),
-    /// A login failed because the user is locked out. `new` is set if this attempt caused the
+    /// A login failed because the user is locked out. `new` is `true` if this attempt caused the
     /// lockout.
     LockedOut {
         user_type: String,
@@ -92,7 +93,8 @@ pub enum ToolEvent {
     HsmInfoShown,
     /// CMU saved a certificate. `kind` is the numeric certificate type passed to `getCert`.
     CertificateSaved { kind: u32 },
-    /// A tool printed a service's quorum minimum value (the M in M of N) for one HSM.
+    /// A tool printed the number of approvals (the M value) that a quorum service requires on one
+    /// HSM.
     MValueShown { service: u16, address: String },
     /// A tool listed the quorum tokens on one HSM.
     TokensListed {
@@ -106,7 +108,7 @@ pub enum ToolEvent {
         program: &'static str,
         verbose: bool,
     },
-    /// A tool changed something on an HSM.
+    /// A tool changed something on an HSM. Holds `(what changed, who changed it and where)`.
     Changed(HsmChange, EventOrigin),
 }
 
@@ -126,7 +128,7 @@ pub enum HsmChange {
         user_type: String,
         user: String,
     },
-    /// CMU rolled back a deletion.
+    /// CMU restored a user by rolling back the user's deletion.
     UserRestored {
         user: String,
     },
@@ -181,7 +183,7 @@ pub struct EventKey {
     pub class: &'static str,
 }
 
-/// Which tool and user made an [`HsmChange`], and on which HSM.
+/// The tool and user that made an [`HsmChange`], and the HSM that was changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EventOrigin {
     /// The tool that made the change.

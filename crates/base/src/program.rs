@@ -30,12 +30,13 @@ pub enum Event {
     EndOfInput,
     /// The user pressed Ctrl-C.
     Interrupt,
-    /// The program can resume after [`Waiting::Time`] or [`Waiting::Turn`].
+    /// The program's sleep ([`Waiting::Time`]) or yield ([`Waiting::Turn`]) is over, so it can
+    /// resume.
     Time,
-    /// All of the program's child processes have exited. The value is the last child's exit status.
+    /// All of the program's child processes have exited. Holds the last child's exit status.
     ChildrenExited(i32),
-    /// A [`FileRequest`] finished. On success, the value is the file's contents or digest, or empty
-    /// for a write.
+    /// A [`FileRequest`] finished. On success, holds the file's contents for a read, its digest for
+    /// a hash request, or no bytes for a write.
     File(Result<Vec<u8>, FileFailure>),
     /// The [`Job`] that the program was waiting for finished with this output.
     Job(JobOutput),
@@ -93,7 +94,7 @@ pub enum FileRequest {
     },
 }
 
-/// The error for a failed [`FileRequest`], such as when the file is missing or access is denied.
+/// A [`FileRequest`] failed, for example because the file is missing or access was denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileFailure;
 
@@ -111,23 +112,23 @@ pub enum Outcome {
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum InputKind {
-    /// A new command.
+    /// A prompt for a new command.
     #[default]
     Command,
-    /// The next line of a command that spans several lines.
+    /// A prompt for the next line of a multiline command.
     #[strum(serialize = "rest")]
     #[serde(rename = "rest")]
     Continuation,
-    /// A password, which isn't echoed.
+    /// A prompt for a password, which isn't echoed.
     Hidden,
-    /// A yes-or-no confirmation before a command continues.
+    /// A yes-or-no prompt to confirm that a command should continue.
     Confirm,
-    /// A choice between retrying, ignoring, and aborting after a failure.
+    /// A prompt to retry, ignore, or abort after a failure.
     Retry,
-    /// A choice between retrying, rolling back, and ignoring after a failure.
+    /// A prompt to retry, roll back, or ignore after a failure.
     Rollback,
     /// SSH's prompt to trust an unknown host key.
     HostKey,
-    /// A response to a prompt that doesn't have a more specific `InputKind`.
+    /// Any prompt that doesn't have a more specific `InputKind`.
     Answer,
 }

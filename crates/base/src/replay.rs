@@ -1,9 +1,9 @@
 //! Lets a command wait for input without being written as a state machine.
 //!
-//! The command is an ordinary function. When it needs a line, a file, or a job, it calls a method
-//! of [`Replay`] and uses `?` to return early with a [`Need`]. Its program waits, records the
-//! response, and calls the function again from the start. This time, the `Replay` returns the
-//! recorded response and the function gets further.
+//! The command is an ordinary function. When it needs a line, a file, or a cryptographic job's
+//! output, it calls a [`Replay`] method and uses `?` to return early with a [`Need`]. The program
+//! that runs the command waits for the response, records it, and calls the function again from the
+//! start. This time, the `Replay` returns the recorded response and the function gets further.
 //!
 //! Only the responses have to be saved. The catch is that code before a request runs more than
 //! once, so a command must make its requests before it changes anything. If an earlier step can't
@@ -67,8 +67,8 @@ impl From<Need> for Waiting {
 /// Why a command returned early.
 #[derive(Debug, PartialEq)]
 pub enum Stop<E, N = Need> {
-    /// The command is waiting for input, such as a line, a file, or a job's result. Call it again
-    /// when that arrives.
+    /// The command needs a line, a file, or a cryptographic job's output. Holds the request. Call
+    /// the command again once the response arrives.
     Waiting(N),
     /// The command ended with this error or exit status.
     Ended(E),
@@ -89,14 +89,14 @@ impl<E> From<Need> for Stop<E> {
 pub enum RecordedResponse<T = NoExtra, B = Bytes> {
     /// The line that was entered at a prompt.
     Line(String),
-    /// The result of a file request: the contents for a read, empty for a write, or `None` if the
-    /// request failed.
+    /// The result of a file request. Holds the file's contents for a read, no bytes for a write, or
+    /// `None` if the request failed.
     File(Option<B>),
     /// The digest of a file, or `None` if the file couldn't be read.
     Digest(Option<Bytes>),
     /// The output of a completed cryptographic job.
     Job(JobOutput),
-    /// A program-specific value.
+    /// An extra kind of response that the program defines for itself.
     #[serde(untagged)]
     Other(T),
 }
@@ -118,10 +118,11 @@ impl<T, B: AsRef<[u8]>> RecordedResponse<T, B> {
     }
 }
 
-/// Feeds a command its recorded responses, in order, during one run of the command.
+/// Supplies previously recorded responses, in order, to a command that's being rerun from the
+/// start. Each run uses a new `Replay`.
 pub struct Replay<'a, R> {
     responses: slice::Iter<'a, R>,
-    /// Values that the command recorded during this run.
+    /// New values from this run, which the program must append to its saved responses.
     recorded: Vec<R>,
 }
 

@@ -65,20 +65,20 @@ pub enum OpenSsl {
 /// A release of Client SDK 5.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ClientSdk {
-    /// Version 5.8.0, which can be installed alongside Client SDK 3.
+    /// Client SDK 5.8.0, which can be installed alongside Client SDK 3.
     V5_8,
-    /// Version 5.17.2, which the 2026 era uses.
+    /// Client SDK 5.17.2, which is used in labs set in 2026.
     V5_17,
 }
 
 /// A release of the AWS CLI.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AwsCli {
-    /// Version 2.11, which was current in May 2023.
+    /// AWS CLI 2.11, which was current in May 2023.
     V2_11,
-    /// Version 2.33, which comes with Amazon Linux 2023.
+    /// AWS CLI 2.33, which comes with Amazon Linux 2023.
     V2_33,
-    /// Version 2.36, which is installed on Windows machines in the 2026 era.
+    /// AWS CLI 2.36, which is installed on Windows machines in labs set in 2026.
     V2_36,
 }
 

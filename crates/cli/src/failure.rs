@@ -13,7 +13,7 @@ const BROKEN_PIPE: u8 = 141;
 /// A fatal error. [`run`](crate::run) prints it and exits with its [`status`](Self::status).
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// An argument or environment variable is invalid. The message explains what's expected.
+    /// An argument or environment variable is invalid. Holds a message explaining what's expected.
     Usage(String),
     /// The state file can't be read, locked, or saved, or it doesn't match the options.
     State(FileError),
@@ -24,10 +24,10 @@ pub(crate) enum Failure {
         reason: String,
     },
     /// A command isn't simulated and `--strict` is set, or `hsm-dojo` was invoked through a link
-    /// named after an unsupported tool.
+    /// named after an unsupported tool. Holds the error message.
     NotSimulated(String),
-    /// Input was rejected, for example because it's over a size limit. The message names the input
-    /// and the cause.
+    /// Input was rejected, for example because it's over a size limit. Holds a message that names
+    /// the input and the cause.
     Input(String),
     /// Signal handling for the terminal couldn't be set up.
     Terminal(io::Error),

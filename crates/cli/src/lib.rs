@@ -8,7 +8,8 @@
 //! - `commands` has the subcommands that run once and exit.
 //! - `interactive` has the input loops for the shell and the standalone tools.
 //! - `terminal` reads input and prints output.
-//! - `world` finds the world that a command works on and keeps it in sync with its state file.
+//! - `world` finds the simulated environment that a command works on and keeps it in sync with its
+//!   state file.
 //!
 //! This crate is only a front end: it passes input to the lab and carries out the effects. The
 //! simulator's rules and the tools' output live in other crates. HSM Dojo's own messages go to
@@ -167,7 +168,8 @@ enum Invocation {
     Dojo,
     /// The program was invoked through a link named after this simulated tool.
     Tool(Tool),
-    /// The program was invoked through a link with an unrecognized name, such as `pkpspeed`.
+    /// The program was invoked through a link with an unrecognized name, such as `pkpspeed`. Holds
+    /// that name.
     Unsupported(String),
 }
 

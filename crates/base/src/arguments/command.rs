@@ -70,11 +70,12 @@ pub struct Opt {
 pub enum Value {
     /// The option is a flag and takes no value.
     None,
-    /// The option takes exactly one value.
+    /// The option takes exactly one value. Holds the value's placeholder in help text.
     One(&'static str),
-    /// The option takes at least one value.
+    /// The option takes at least one value. Holds the values' placeholder in help text.
     OneOrMore(&'static str),
-    /// The option takes any number of values and can be repeated.
+    /// The option takes any number of values and can be repeated. Holds the values' placeholder in
+    /// help text.
     ZeroOrMore(&'static str),
 }
 

@@ -1,4 +1,4 @@
-//! Command-line parsing for simulating tools that are built with clap.
+//! Command-line parsing for simulated tools whose real counterparts are built with clap.
 //!
 //! Each tool describes its commands and options in a static table of [`CommandSpec`]s. [`parse()`]
 //! turns the table into a clap command, so help and error messages come from clap itself.

@@ -1,4 +1,5 @@
-//! Cryptographic jobs and their results.
+//! Jobs, which are cryptographic computations that a program asks the front end to run, and their
+//! results.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +12,7 @@ use crate::{bytes::Bytes, saved::embedded};
 pub enum Job {
     /// Runs the next step of RSA key generation. Steps are short so that Ctrl-C works promptly.
     Search(RsaKeySearch),
-    /// Generates an EC key from a seed. The curve is P-256 for a 32-byte seed or P-384 for a
+    /// Generates an EC key from this seed. The curve is P-256 for a 32-byte seed or P-384 for a
     /// 48-byte seed.
     NewEcKey(Bytes),
     /// Parses a key file, decrypting it if necessary.
@@ -99,7 +100,7 @@ pub enum JobOutput {
         /// The modulus of an RSA key. Empty for an EC key.
         modulus: Bytes,
     },
-    /// A new EC key, a converted key file, or a signature.
+    /// The bytes that a job produced: a new EC key, a converted key file, or a signature.
     #[serde(rename = "made")]
     Data(Bytes),
     /// The outcome of a signature check by [`Job::Verify`] or [`Job::VerifyBytes`].
@@ -133,7 +134,7 @@ impl JobOutput {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum KeyKind {
-    /// RSA, with the modulus size in bits.
+    /// An RSA key. Holds the modulus size in bits.
     Rsa(u32),
     /// ECDSA on the P-256 curve.
     P256,
@@ -176,7 +177,7 @@ pub enum KeyFormat {
     /// Like [`Self::Protected`], but derives the encryption key with HMAC-SHA-1, as
     /// `genpkey -aes256` does in OpenSSL 1.0.2.
     ProtectedWithSha1(Encryption),
-    /// Only the public key, even if the input is a private key.
+    /// A public key file. If the input is a private key, only its public half is written.
     Public {
         /// Whether to write PEM instead of DER.
         pem: bool,

@@ -97,17 +97,19 @@ pub enum Hash {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Scheme {
-    /// ECDSA. The signature is the concatenation of `r` and `s`.
+    /// ECDSA with the given hash function. The signature is the concatenation of `r` and `s`.
     Ecdsa(Hash),
-    /// RSA with PKCS #1 v1.5 padding. Prehashed data must be a `DigestInfo` structure.
+    /// RSA with PKCS #1 v1.5 padding and the given hash function. Prehashed data must be a
+    /// `DigestInfo` structure.
     RsaPkcs(Hash),
-    /// RSA with PSS padding. The second field is the salt length in bytes.
+    /// RSA with PSS padding. Holds `(hash function, salt length in bytes)`.
     RsaPss(Hash, usize),
     /// Pure Ed25519, which signs the whole message.
     Ed25519,
     /// Prehashed Ed25519, which signs the message's SHA-512 digest.
     Ed25519ph,
-    /// ML-DSA. Prehashed data must be the FIPS 204 message representative (`mu`).
+    /// The ML-DSA signature scheme. Prehashed data must be the FIPS 204 message representative
+    /// (`mu`).
     MlDsa,
 }
 
@@ -172,10 +174,10 @@ pub enum Wrapping {
     ZeroPad,
     /// RSA encryption with PKCS #1 v1.5 padding.
     RsaPkcs,
-    /// RSA encryption with OAEP padding.
+    /// RSA encryption with OAEP padding. Holds the OAEP hash function.
     RsaOaep(Hash),
     /// RSA-AES key wrap. The output is a temporary AES key encrypted with RSA-OAEP, followed by the
-    /// payload wrapped with that AES key (RFC 5649).
+    /// payload wrapped with that AES key (RFC 5649). Holds the OAEP hash function.
     RsaAes(Hash),
 }
 
@@ -202,8 +204,10 @@ pub enum KeyFile {
     /// A standard `PUBLIC KEY` file.
     Public,
     /// A PKCS #8 `PRIVATE KEY` file that contains the key's handle in place of its secret values.
+    /// Holds the handle.
     Reference(u32),
-    /// A `CLOUDHSM KEY REFERENCE` file that contains the key's handle and public key.
+    /// A `CLOUDHSM KEY REFERENCE` file that contains the key's handle and public key. Holds the
+    /// handle.
     #[serde(rename = "own-reference")]
     CloudHsmReference(u32),
 }
@@ -215,9 +219,9 @@ pub enum Task {
     /// Generates a key, given `(algorithm, length, seed)`. The length is in bytes and applies only
     /// to secret keys. RSA keys need a [`RsaKeySearch`](super::RsaKeySearch) instead.
     Generate(Algorithm, usize, Bytes),
-    /// Parses the bytes of a key that's being imported.
+    /// Parses a key that's being imported, given `(format, key bytes)`.
     Read(ImportFormat, Bytes),
-    /// Encodes a key as a PEM file that doesn't contain its secret.
+    /// Encodes a key as a PEM file without its secret values, given `(key, kind of file)`.
     Write(KeyMaterial, KeyFile),
     /// Creates a signature, given `(key, message, seed)`.
     Sign(KeyMaterial, Message, Bytes),
@@ -235,7 +239,7 @@ pub enum Task {
 pub enum TaskOutput {
     /// The key that was generated, parsed, or unwrapped.
     Key(KeyMaterial),
-    /// A signature, a wrapped key, or the contents of a key file.
+    /// The bytes that an operation produced: a signature, a wrapped key, or a key file's contents.
     #[serde(rename = "made")]
     Data(Bytes),
     /// The outcome of a signature check: `true` if the signature is valid.

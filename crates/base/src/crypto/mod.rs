@@ -1,4 +1,4 @@
-//! Descriptions of cryptographic work, such as generating keys, signing, and verifying.
+//! Types that describe cryptographic work to be done, such as generating a key or signing data.
 //!
 //! A [`Job`] is a plain value that includes any random seed it needs, so the same job always
 //! produces the same [`JobOutput`]. A program waits for a job the same way it waits for a file.

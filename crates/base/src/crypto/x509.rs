@@ -1,5 +1,5 @@
-//! X.509 certificates and certificate signing requests (CSRs) as plain data, and the jobs that
-//! parse, sign, and verify them.
+//! Plain data types for X.509 certificates and certificate signing requests (CSRs), plus the
+//! cryptographic jobs that parse, sign, and verify them.
 
 use serde::{Deserialize, Serialize};
 
@@ -46,7 +46,8 @@ pub enum Task {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TaskOutput {
-    /// The certificates or CSRs that were parsed or signed. The list is empty if any is malformed.
+    /// The certificates or CSRs that were parsed or signed. The list is empty if any of them is
+    /// malformed.
     Read(Vec<Certificate>),
     /// The chain built by [`Task::Check`], including any verification errors.
     Checked(Chain),
@@ -173,9 +174,9 @@ pub enum Extension {
         /// The maximum number of intermediate CAs below this one, or `None` for no limit.
         path_length: Option<u8>,
     },
-    /// The key usage extension, as a bit mask in the order of [`KEY_USAGES`].
+    /// The key usage extension. Holds a bit mask in which bit `n` is entry `n` of [`KEY_USAGES`].
     KeyUsage(u16),
-    /// Any other extension, identified by its OID. It can be parsed but not written.
+    /// An unrecognized extension, which can be parsed but not written. Holds its OID.
     Other(String),
 }
 

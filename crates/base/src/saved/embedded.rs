@@ -1,4 +1,4 @@
-//! A serde adapter for a value that's saved as a string containing its JSON. Use it with
+//! A serde adapter that saves a value as JSON nested inside a string. Use it with
 //! `#[serde(with = "...")]`.
 
 use serde::{

@@ -1,9 +1,9 @@
 //! Writes saved state as JSON and reads it back from untrusted text.
 //!
-//! A record can come from browser storage or a file, and it might have been edited by hand. Reading
-//! therefore checks its size first, then its depth and syntax, and only then its types. Reading
-//! never modifies the record, and an error gives the path to the invalid value. If a field appears
-//! twice, the last value wins.
+//! A record (one saved JSON document) can come from browser storage or a file, and it might have
+//! been edited by hand. Reading therefore checks its size first, then its depth and syntax, and
+//! only then its types. Reading never modifies the record, and an error gives the path to the
+//! invalid value. If a field appears twice, the last value wins.
 //!
 //! # When to change a format version
 //!
@@ -40,9 +40,9 @@ pub enum Error {
     TooLarge,
     /// The document is nested more than 127 levels deep.
     TooDeep,
-    /// The text isn't valid JSON. The message includes the line and column of the syntax error.
+    /// The text isn't valid JSON. Holds a message with the syntax error's line and column.
     NotJson(String),
-    /// The JSON doesn't match the requested type. The message includes the path to the bad value.
+    /// The JSON doesn't match the requested type. Holds a message with the path to the bad value.
     Unexpected(String),
 }
 

@@ -26,9 +26,9 @@ pub(crate) enum Action {
     List {
         json: bool,
     },
-    /// Print the completion script for this shell, or the man page if the value is `None`.
+    /// Print the completion script for the given shell, or the man page if the shell is `None`.
     Generate(Option<Shell>),
-    /// Run a simulated tool with these arguments.
+    /// Run a simulated tool. Holds `(tool, simulator options, the tool's own arguments)`.
     Tool(Tool, WorldOptions, Vec<OsString>),
     Command(Subcommand, CommandArgs),
     Shell(ShellOptions),
@@ -37,7 +37,7 @@ pub(crate) enum Action {
 /// The subject of a help page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Topic {
-    /// A one-screen summary of the commands and the most common options.
+    /// The overview page, a one-screen summary of the commands and the most common options.
     Overview,
     Command(Subcommand),
     Tool(Tool),
@@ -140,8 +140,8 @@ pub(crate) enum Value {
     /// One of a fixed set of values. Holds the placeholder shown in the help and a function that
     /// lists the allowed values.
     Choice(&'static str, fn() -> Vec<&'static str>),
-    /// Like `Choice`, but the value is optional and defaults to the first entry in the list. If
-    /// given, it must be written as `--name=value`.
+    /// An optional value from a fixed set. Holds the placeholder shown in the help and a function
+    /// that lists the allowed values, default first. A value must be written as `--name=value`.
     OptionalChoice(&'static str, fn() -> Vec<&'static str>),
 }
 
@@ -336,7 +336,8 @@ pub(crate) struct WorldOptions {
     pub real_time: bool,
 }
 
-/// A [`Subcommand`]'s parsed arguments. Fields for options it doesn't accept keep their defaults.
+/// A [`Subcommand`]'s parsed arguments. If the subcommand doesn't accept an option, that option's
+/// field keeps its default.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct CommandArgs {
     pub world_options: WorldOptions,

@@ -20,11 +20,11 @@ use crate::{
     world::{lookup, target::Target},
 };
 
-/// One line of `--json` output. Fields that don't apply to a record are omitted.
+/// One audit log record, as a line of `--json` output. Fields that don't apply are omitted.
 #[derive(Serialize)]
 struct Record {
     hsm: String,
-    /// Unix time in microseconds.
+    /// The record's timestamp, in microseconds since the Unix epoch.
     usecs: u64,
     sequence: u64,
     reboot_counter: u32,

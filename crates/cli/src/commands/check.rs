@@ -1,4 +1,5 @@
-//! `hsm-dojo check`: tests whether a saved world meets conditions such as `user admin on all`.
+//! `hsm-dojo check`: tests whether a saved world (simulated environment) meets conditions such as
+//! `user admin on all`.
 //!
 //! Each condition is parsed into the same [`Fact`] type that lesson goals use.
 
@@ -116,10 +117,11 @@ const EXIT_FAILED: i32 = 1;
 type Fields = Vec<(String, String)>;
 
 struct Condition {
-    /// The condition is met if any of these facts is true. There can be several because a fact
-    /// names a single user type, while a condition such as `user bob` allows any type.
+    /// The alternative facts, any one of which satisfies the condition. There can be several
+    /// because a fact names one user type, while a condition such as `user bob` allows any type.
     facts: Vec<Fact>,
-    /// The `NAME=VALUE` pairs of a `key` condition. Unlike in a lesson, values can contain spaces.
+    /// The `NAME=VALUE` pairs in a `key` condition. These values can contain spaces, unlike the
+    /// ones in a lesson's key conditions.
     key_conditions: Vec<String>,
     is_negated: bool,
 }

@@ -103,7 +103,7 @@ fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
     }
 }
 
-/// One line of `--json` output, which describes an HSM.
+/// An HSM and its faults, as one line of `--json` output.
 #[derive(Serialize)]
 struct Row<'a> {
     address: &'a str,
@@ -114,7 +114,8 @@ struct Row<'a> {
     elsewhere: Option<OtherLogin<'a>>,
 }
 
-/// A user that `hsm-dojo fault ADDRESS login TYPE NAME` logged in from another simulated session.
+/// A user who is logged in from another simulated session. `hsm-dojo fault ADDRESS login TYPE NAME`
+/// creates this login.
 #[derive(Serialize)]
 struct OtherLogin<'a> {
     #[serde(rename = "type")]

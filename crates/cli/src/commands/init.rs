@@ -1,5 +1,6 @@
-//! `hsm-dojo init`, which creates a state file, and `hsm-dojo install`, which creates the links and
-//! configuration directory that let scripts run the simulated tools against that file.
+//! The `hsm-dojo init` and `hsm-dojo install` subcommands. `init` creates a state file. `install`
+//! creates links and a configuration directory so that scripts can run the simulated tools against
+//! that file.
 
 use std::path::PathBuf;
 

@@ -1,5 +1,5 @@
-//! `hsm-dojo lesson`: tests custom lessons or prints the lesson template, the lesson schema, or a
-//! drill's answer key.
+//! `hsm-dojo lesson`: tests custom lessons. It can also print the lesson template, the lesson
+//! schema, or a drill's answer key.
 
 use std::{path::Path, rc::Rc};
 

@@ -16,7 +16,7 @@ use crate::{
     world::{lookup, target::Target},
 };
 
-/// One line of output, which describes a user on one HSM. The field names are the JSON keys.
+/// A user on one HSM, as one line of output. The field names are the JSON keys.
 #[derive(Serialize)]
 struct Row<'a> {
     address: &'a str,

@@ -1,4 +1,5 @@
-//! `hsm-dojo verify`: replays result files to confirm their reported outcomes.
+//! `hsm-dojo verify`: reruns the input recorded in each result file to confirm the outcome that the
+//! file reports.
 
 use std::path::Path;
 

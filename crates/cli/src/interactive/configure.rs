@@ -1,7 +1,7 @@
 //! Runs `configure` or `configure-cli` as a standalone tool.
 //!
-//! These tools write the client's configuration files in the lab. If the world has a real
-//! configuration directory, the changes are copied there too.
+//! These tools write the client's configuration files inside the simulation. If the simulated
+//! environment has a configuration directory on the real disk, the changes are copied there too.
 
 use std::thread;
 

@@ -183,7 +183,8 @@ enum Storage<'a> {
         fixed_clock: bool,
         strict: bool,
     },
-    /// Only the world is saved, so other processes can share it. The shell session isn't saved.
+    /// Only the world (the simulated environment) is saved, so other processes can share it. The
+    /// shell session isn't saved.
     World(Box<WorldHandle>),
 }
 

@@ -1,7 +1,7 @@
 //! Runs CMU, CloudHSM CLI, KMU, or the AWS CLI as a standalone tool.
 //!
 //! There's no emulated shell, so scripts can drive the tool just like the real program. Separate
-//! processes share a world if they use the same state file.
+//! processes share a simulated environment if they use the same state file.
 
 use std::{fs::File, rc::Rc, time::Duration};
 

@@ -45,9 +45,9 @@ pub(crate) enum Key {
     End,
     PageUp,
     PageDown,
-    /// Up or Ctrl-P.
+    /// The Up arrow or Ctrl-P, which recalls the previous history entry.
     HistoryPrevious,
-    /// Down or Ctrl-N.
+    /// The Down arrow or Ctrl-N, which recalls the next history entry.
     HistoryNext,
     CutToStart,
     CutToEnd,

@@ -1,4 +1,4 @@
-//! The help pages that aren't about a single command.
+//! Help pages on general topics, as opposed to individual commands.
 
 use super::{
     SUMMARY, option_table,

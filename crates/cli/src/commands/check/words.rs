@@ -1,4 +1,5 @@
-//! Splits a condition into words. A quoted value can contain spaces, commas, and other quotes.
+//! Splits an `hsm-dojo check` condition into words. A quoted value can contain spaces, commas, and
+//! other quotes.
 
 const QUOTES: [char; 2] = ['"', '\''];
 
