@@ -70,11 +70,11 @@ const SIGNALS: [i32; 6] = [SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGCONT];
 /// The result of waiting for input.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum KeyboardInput {
-    /// A line without its line ending.
+    /// A line of input, without its line ending.
     Line(String),
-    /// Ctrl-D, or the end of a pipe.
+    /// The user pressed Ctrl-D, or piped input ended.
     EndOfInput,
-    /// Ctrl-C, or `SIGINT` from another source.
+    /// The user pressed Ctrl-C, or `SIGINT` arrived from another source.
     Interrupt,
     /// A signal such as `SIGTERM` arrived, and the program should exit with this status.
     Terminated(i32),

@@ -31,7 +31,7 @@ const MIN_PROSE_WIDTH: usize = 20;
 /// The width to assume if there's no terminal or its size is unknown.
 const DEFAULT_WIDTH: usize = 80;
 
-/// What a program is waiting for once its effects have been printed.
+/// What a simulated program is waiting for after its output has been printed.
 pub(crate) enum Waiting {
     /// The program is waiting for an answer to this prompt. The prompt hasn't been printed yet.
     Prompt(Prompt),

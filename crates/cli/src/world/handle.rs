@@ -1,4 +1,4 @@
-//! Updates a world that several processes can share through a state file.
+//! Updates a world (the simulated cluster and machines) that processes share through a state file.
 //!
 //! Each update locks the file, loads the world, changes it, saves it, and unlocks the file. The
 //! lock is never held while the process waits for input.
@@ -17,8 +17,8 @@ use super::{
 };
 use crate::failure::Failure;
 
-/// Keeps a lab's world in sync with a state file. Without a state file, updates only affect the lab
-/// in memory.
+/// Keeps a lab's world (its simulated cluster and machines) in sync with a state file. Without a
+/// state file, updates only affect the lab in memory.
 #[derive(Debug)]
 pub(crate) struct WorldHandle {
     file: Option<StateFile>,

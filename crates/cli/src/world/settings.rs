@@ -22,8 +22,8 @@ use crate::{
     failure::Failure,
 };
 
-/// The resolved settings for one run: which state file to use, and how to create a world if there
-/// isn't one yet.
+/// The resolved settings for one run: which state file to use, and how to create a world (the
+/// simulated cluster and machines) if there isn't one yet.
 #[derive(Debug)]
 pub(crate) struct Settings {
     /// The path of the state file, or `None` to keep the world in memory.
@@ -45,8 +45,8 @@ pub(crate) struct Settings {
 }
 
 /// The settings that the user explicitly requested through options or environment variables. An
-/// existing world must match them. An installation's settings aren't included, since they apply
-/// only to a new world.
+/// existing world (the saved cluster and machines) must match them. An installation's settings
+/// aren't included, since they apply only to a new world.
 #[derive(Clone, Copy, Debug, Default)]
 struct Requested {
     preset: Option<Preset>,

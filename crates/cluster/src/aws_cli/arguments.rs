@@ -28,10 +28,10 @@ pub(super) enum Command {
     Operation(&'static Operation, Options),
 }
 
-/// What the simulator does with a global option.
+/// How much of a global option the simulator supports.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Support {
-    /// The option is either implemented or irrelevant to a simulated request, like a timeout.
+    /// The option is accepted, because it's either implemented or irrelevant (such as a timeout).
     Accepted,
     /// The option is accepted only with one of these values.
     OneOf(&'static [&'static str]),

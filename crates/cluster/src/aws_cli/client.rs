@@ -18,7 +18,7 @@ use crate::service::{
 /// The maximum length of one label in a DNS host name.
 const HOST_LABEL_MAX: usize = 63;
 
-/// Sends one command's requests. There can be several if the response is paginated.
+/// Sends a command's API requests. A command makes several requests if the response is paginated.
 pub(super) struct Client {
     operation: &'static Operation,
     region: String,
@@ -27,7 +27,8 @@ pub(super) struct Client {
     before: Option<Before>,
 }
 
-/// A snapshot of the clock and remote access, which [`Client::finish`] uses to detect side effects.
+/// The simulated time before a command's first request, and whether the security groups allowed SSH
+/// or Remote Desktop then. [`Client::finish`] uses this to detect side effects.
 struct Before {
     clock: LabTime,
     allowed_remote_access: bool,

@@ -43,7 +43,7 @@ To see help text, you can run:
 /// Why an `aws` command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
-    /// The command line is malformed. The message is printed with the usage text.
+    /// The command line is malformed. Holds the message to print with the usage text.
     Usage(String),
     /// An argument's value isn't one of the valid choices.
     Choice {
@@ -53,19 +53,19 @@ pub(super) enum Failure {
     },
     /// The operation doesn't recognize these arguments as either options or option values.
     Unknown(Vec<String>),
-    /// An option's value is invalid. The message is printed without the usage text.
+    /// An option's value is invalid. Holds the message, which is printed without the usage text.
     Value(String),
     NoRegion,
     NoCredentials,
     /// The service returned an error. The string is the API operation name, such as `CreateHsm`.
     Service(String, ApiError),
-    /// A general error, such as an unknown profile or an unreachable endpoint.
+    /// A general error, such as an unknown profile or an unreachable endpoint. Holds the message.
     Other(String),
     /// The command needs a feature that isn't simulated. The string names the feature as a noun
     /// phrase, for use in the notice.
     NotSimulated(String),
-    /// The `--query` expression needs something that isn't simulated. Unlike with `NotSimulated`,
-    /// the operation has already run.
+    /// The operation ran, but its `--query` expression needs a feature that isn't simulated. The
+    /// string names the feature.
     NotSimulatedInQuery(String),
 }
 

@@ -93,7 +93,8 @@ pub struct Exit {
     pub is_paged: bool,
 }
 
-/// A running `aws` command. It can be serialized while it waits for a line, a file, or a job.
+/// A running `aws` command. It can be serialized while it waits for a line of input, a file, or a
+/// cryptographic job.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct AwsCli {
     arguments: Vec<String>,

@@ -1,4 +1,4 @@
-//! Derives an operation's options from its row in the operation table and parses them
+//! Derives an AWS API operation's command-line options from the operation table, and parses them
 //! (`docs/reference/cluster-setup.md` §11.2).
 
 use super::{
@@ -10,7 +10,7 @@ use super::{
 };
 use crate::service::table::{Member, Operation, Service, Shape, kebab_case};
 
-/// The options that follow an operation, in command-line order.
+/// The options given after the operation name, in command-line order.
 pub(super) type Options = Vec<Parsed<Meaning>>;
 
 /// What an option does, such as setting a request member or controlling pagination.

@@ -32,7 +32,7 @@ pub(super) struct Query {
 
 #[derive(Debug, PartialEq, Eq)]
 enum Error {
-    /// The Python library raises an exception with this message.
+    /// An error that Python's `jmespath` library also raises. Holds the exception's message.
     Raised(String),
     /// The Python library supports the expression, but the simulator doesn't. The string names the
     /// missing feature as a noun phrase, for use in the notice.

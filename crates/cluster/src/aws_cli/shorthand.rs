@@ -15,7 +15,7 @@ pub(super) enum Error<E> {
     /// The text is malformed. The string is the error message to print.
     Syntax(String),
     TooDeep,
-    /// A file named after `@=` couldn't be loaded.
+    /// The file in a `Key@=file://path` pair couldn't be loaded. Holds the loader's error.
     Load(E),
 }
 
@@ -92,8 +92,8 @@ enum Problem<E> {
 enum Place {
     /// The value follows `=` or is inside brackets. It may be empty and may contain `=`.
     First,
-    /// The value follows a comma in a list without brackets, like `b` in `Values=a,b`. If the
-    /// parser reaches an `=`, the text was actually the next key.
+    /// The value follows a comma in a list without brackets, like `b` in `Values=a,b`. If an `=`
+    /// comes next, the text is the next key rather than a value.
     Later,
 }
 

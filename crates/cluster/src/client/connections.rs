@@ -9,7 +9,7 @@ use crate::{
     hsm::{CloseReason, Hsm, HsmError, Operation, Reply, TrustVerdict},
 };
 
-/// An error from [`Connections::open`].
+/// Why [`Connections::open`] couldn't connect to an HSM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OpenError {
     /// The HSM is unreachable, or its security group blocks the port.

@@ -34,14 +34,14 @@ pub enum DaemonState {
 /// An operation's per-HSM results, as `(node ID, result)` pairs sorted by node ID.
 pub type NodeResults = Vec<(u32, Result<(), HsmError>)>;
 
-/// An error from a [`DaemonClient`].
+/// Why a [`DaemonClient`] (Client SDK 3) request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DaemonError {
     /// The daemon has stopped or can no longer reach any HSM.
     NotConnected,
     /// The request was rejected, and there are no per-HSM results.
     Rejected(HsmError),
-    /// The operation failed. The results show what each HSM returned.
+    /// The operation failed. Holds the overall error and each HSM's result.
     Failed(HsmError, NodeResults),
 }
 

@@ -4,7 +4,7 @@ use dojo_base::replay::Stop;
 
 use crate::hsm::HsmError;
 
-/// An error from a [`ClusterClient`](super::ClusterClient).
+/// Why a [`ClusterClient`](super::ClusterClient) key operation or quorum approval failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientError {
     /// The session is unusable, or an HSM rejected a preliminary step, such as a key lookup.
@@ -24,7 +24,8 @@ pub enum ClientError {
         /// The quorum's M value, which is the minimum number of approvals.
         required: u32,
     },
-    /// The signer isn't authorized, signed the wrong data, or used a spent token.
+    /// A quorum approval is invalid: the signer isn't authorized, signed the wrong data, or used a
+    /// spent token.
     InvalidApproval(HsmError),
 }
 

@@ -1,9 +1,9 @@
 //! Signing, verifying, wrapping, and unwrapping
 //! (`docs/reference/cloudhsm-cli-keys.md` §4.12, 4.13 and 5).
 //!
-//! Each computation runs as a job, and the calling command reruns from the start when the job
-//! finishes. To keep the HSM from seeing an operation twice, the result is computed first. The
-//! operation is then sent to the HSM in a separate call to [`ClusterClient::authorize`].
+//! Each computation runs as a cryptographic job, and the calling command reruns from the start when
+//! the job finishes. To keep the HSM from seeing an operation twice, the result is computed first.
+//! The operation is then sent to the HSM in a separate call to [`ClusterClient::authorize`].
 
 use dojo_base::{
     bytes::Bytes,

@@ -25,7 +25,7 @@ const RSA_EXPONENTS: RangeInclusive<u32> = 65_537..=0x7fff_ffff;
 /// An operation's per-server results, as `(server index, result)` pairs.
 pub type ServerResults = Vec<(usize, Result<(), HsmError>)>;
 
-/// Every copy of one key in the cluster, each with the index of its server. Never empty.
+/// Every copy of one key in the cluster, as `(server index, key)` pairs. Never empty.
 #[derive(Clone, Debug)]
 pub struct FoundKey(Vec<(usize, Rc<Key>)>);
 
@@ -217,7 +217,7 @@ pub fn assign_key_handles(keys: &mut [Key], cluster: &Cluster) {
     }
 }
 
-/// An [`HsmChange`] variant that takes a key, such as `HsmChange::KeyDeleted`, used as a function.
+/// A constructor for a key-related [`HsmChange`], such as `HsmChange::KeyDeleted`.
 type KeyChangeKind = fn(EventKey) -> HsmChange;
 
 /// Returns the event to report if a key operation succeeds on `hsm`, or `None` if it has no event.

@@ -44,7 +44,7 @@ pub struct ClusterClient<'a> {
     pub console: &'a mut Console,
 }
 
-/// An error from [`ClusterClient::connect`].
+/// Why [`ClusterClient::connect`] couldn't connect to the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConnectError {
     /// None of the configured HSMs responds.
@@ -70,7 +70,7 @@ pub struct Login<'a> {
     pub factors: &'a SecondFactors,
 }
 
-/// An error from [`ClusterClient::log_in`].
+/// Why [`ClusterClient::log_in`] failed.
 ///
 /// The simulator identifies a missing second factor or a lockout so that lessons can react to it.
 /// A real client sees both as an ordinary [`HsmError::LoginFailure`].

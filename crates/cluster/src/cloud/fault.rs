@@ -19,18 +19,18 @@ use crate::hsm::{HsmError, KeyOperation, Operation};
 pub enum Fault {
     /// No fault. Setting this clears all of an HSM's faults.
     Healthy,
-    /// Every response is delayed by a few seconds.
+    /// The HSM delays every response by a few seconds.
     Slow,
     /// The HSM doesn't respond at all, although its sessions stay open.
     Unreachable,
-    /// The connection drops during the next matching operation.
+    /// The connection drops during the next operation that matches `trigger`.
     Drops {
         /// Whether the HSM performs the operation before the drop. The client can't tell.
         done: bool,
         /// Selects the operation that causes the drop.
         trigger: Trigger,
     },
-    /// The HSM rejects the next few matching operations.
+    /// The HSM rejects the next `times` operations that match `trigger`.
     Fails {
         /// How many more operations to reject.
         times: u32,
@@ -41,13 +41,13 @@ pub enum Fault {
     },
 }
 
-/// Selects the operations that a scheduled fault applies to.
+/// Selects which upcoming operations set off a `Fault::Drops` or `Fault::Fails` fault.
 ///
 /// The default trigger matches every operation. A trigger with a command matches only operations
 /// that the HSM would otherwise accept, so that a learner's mistake doesn't use up the fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Trigger {
-    /// One of [`COMMANDS`], or `None` to match any command.
+    /// The command name to match, from [`COMMANDS`], or `None` to match any command.
     command: Option<&'static str>,
     /// The target user's name, stored in lowercase because user names are case-insensitive.
     user: Option<String>,

@@ -21,7 +21,8 @@ const SLOW_MICROS: u64 = 4_000_000;
 /// shorter than a real client's timeout, which is several minutes.
 pub(super) const TIMEOUT_MICROS: u64 = 3_000_000;
 
-/// An HSM's active faults: at most one persistent fault, followed by any number of scheduled ones.
+/// An HSM's active faults: at most one persistent fault (slow or unreachable), followed by any
+/// number of faults that are scheduled for upcoming operations.
 ///
 /// The list is empty for a healthy HSM. It's saved as text that [`Fault::parse_list`] accepts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -186,7 +187,7 @@ impl fmt::Display for Faults {
 enum Delivery {
     /// The HSM handles the request normally.
     Delivered,
-    /// A scheduled fault makes the HSM reject the request.
+    /// A simulated fault makes the HSM reject the request with this error.
     Rejected(HsmError),
     /// No response arrives, but the session stays open.
     TimedOut,

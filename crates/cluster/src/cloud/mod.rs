@@ -89,7 +89,7 @@ pub struct Node {
     pub availability_zone: String,
     #[serde(default, rename = "fault", skip_serializing_if = "Faults::is_healthy")]
     faults: Faults,
-    /// The HSM is copy-on-write, so undo snapshots share it until it changes.
+    /// The HSM's state. It's copy-on-write, so undo snapshots share it until it changes.
     #[serde(rename = "device")]
     hsm: Rc<Hsm>,
 }
@@ -154,7 +154,7 @@ pub struct Cluster {
     /// The signed cluster certificate in PEM format, if the owner supplied one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     certificate: Option<String>,
-    /// The ports that the cluster's security group blocks the client instance from reaching.
+    /// The ports on which the cluster's security group blocks traffic from the client instance.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     closed_ports: Vec<u16>,
     /// The handles of keys that were deleted from only some HSMs. Synchronization skips them.

@@ -500,7 +500,7 @@ impl CloudhsmCli {
     }
 }
 
-/// One HSM's view of a user, before it's merged into a `user list` row.
+/// One HSM's copy of a user, before all the copies are merged into a `user list` row.
 struct UserCopy {
     rank: u8,
     username: String,

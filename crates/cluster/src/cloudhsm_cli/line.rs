@@ -119,7 +119,8 @@ fn is_separator(c: char) -> bool {
     [' ', '\t', '\n'].contains(&c)
 }
 
-/// Tracks the current subcommand and any option awaiting a value as a line is read word by word.
+/// The parser's state partway through a line: the current subcommand and any option that still
+/// needs a value.
 #[derive(Default)]
 struct Position {
     /// The command and subcommands named so far.

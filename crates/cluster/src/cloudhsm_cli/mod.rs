@@ -153,8 +153,8 @@ enum State {
         #[serde(rename = "then")]
         pending: Option<Request>,
     },
-    /// Waiting during startup for a file that the configuration refers to, such as a client
-    /// certificate, or for a job that validates one.
+    /// Waiting during startup for a file named in the configuration, such as a client certificate,
+    /// or for a cryptographic job that validates the file.
     Starting {
         #[serde(rename = "then")]
         pending: Option<Request>,
@@ -175,8 +175,8 @@ enum State {
     },
     /// Waiting until `due`, when the slowest HSM responds.
     Working { request: Request, due: LabTime },
-    /// A command is waiting for a line of input, a file, or a job's result. When that arrives, it's
-    /// added to `recorded` and the command is replayed.
+    /// A command is waiting for a line of input, a file, or a cryptographic job's result. When that
+    /// arrives, it's added to `recorded` and the command reruns from the start.
     Replaying {
         request: Request,
         #[serde(rename = "given")]

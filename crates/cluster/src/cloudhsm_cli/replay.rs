@@ -1,7 +1,7 @@
 //! Helpers for commands that need a file or must avoid repeating a side effect.
 //!
-//! A command reruns from the beginning each time it receives a line, file, or job result that it
-//! was waiting for. See [`dojo_base::replay`] for how that works.
+//! A command reruns from the beginning each time it receives a line, a file, or a cryptographic
+//! job's result. See [`dojo_base::replay`] for how that works.
 
 use dojo_base::{
     bytes::Bytes,
@@ -18,19 +18,20 @@ use crate::{
 
 pub(super) type Replay<'a> = replay::Replay<'a, Recorded>;
 
-/// An input or result, recorded so that it can be reused when the command is replayed.
+/// An input or result that's saved so the command can reuse it when it reruns from the start.
 pub(super) type Recorded = replay::RecordedResponse<Memo>;
 
-/// The token or challenge record from each HSM, paired with that HSM's server index.
+/// The raw quorum token or two-factor challenge from each HSM, as `(server index, bytes)` pairs.
 pub(super) type ServerRecords = Vec<(usize, Vec<u8>)>;
 
 /// The saved result of a step that must run only once per command.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) enum Memo {
-    /// The records that [`once_records`] fetched, as `(server index, bytes)` pairs.
+    /// The quorum tokens or two-factor challenges that [`once_records`] fetched, as
+    /// `(server index, bytes)` pairs.
     #[serde(rename = "kept")]
     Records(Vec<(usize, Bytes)>),
-    /// The string returned by a step that ran through [`once`].
+    /// A step's string result, which [`once`] saves so that the step isn't repeated.
     #[serde(rename = "noted")]
     Text(String),
 }

@@ -28,83 +28,83 @@ pub(super) const PASSWORD_LENGTH: RangeInclusive<usize> = 8..=32;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Action {
-    /// `cluster activate`.
+    /// The `cluster activate` command.
     Activate,
-    /// `cluster hsm-info`.
+    /// The `cluster hsm-info` command.
     HsmInfo,
-    /// `login`.
+    /// The `login` command.
     Login,
-    /// `logout`.
+    /// The `logout` command.
     Logout,
-    /// `user list`.
+    /// The `user list` command.
     ListUsers,
-    /// `user create`.
+    /// The `user create` command.
     CreateUser,
-    /// `user change-password`.
+    /// The `user change-password` command.
     ChangePassword,
-    /// `user delete`.
+    /// The `user delete` command.
     DeleteUser,
-    /// `user replicate`.
+    /// The `user replicate` command.
     ReplicateUser,
-    /// `login ... mfa-token-sign`.
+    /// The `login ... mfa-token-sign` command, which logs in with a second factor.
     #[serde(rename = "login-with-factor")]
     LoginWithMfa,
-    /// `user change-mfa token-sign`.
+    /// The `user change-mfa token-sign` command.
     #[serde(rename = "change-factor")]
     ChangeMfa,
-    /// `user change-quorum token-sign register`.
+    /// The `user change-quorum token-sign register` command.
     RegisterKey,
-    /// `quorum token-sign generate`.
+    /// The `quorum token-sign generate` command.
     GenerateToken,
-    /// `quorum token-sign list`.
+    /// The `quorum token-sign list` command.
     ListTokens,
-    /// `quorum token-sign list-quorum-values`.
+    /// The `quorum token-sign list-quorum-values` command.
     ListQuorumValues,
-    /// `quorum token-sign set-quorum-value`.
+    /// The `quorum token-sign set-quorum-value` command.
     SetQuorumValue,
-    /// `quorum token-sign list-timeouts`.
+    /// The `quorum token-sign list-timeouts` command.
     ListTimeouts,
-    /// `quorum token-sign delete`.
+    /// The `quorum token-sign delete` command.
     DeleteTokens,
-    /// `key list`.
+    /// The `key list` command.
     ListKeys,
-    /// `key generate-symmetric`.
+    /// The `key generate-symmetric` command.
     GenerateSecret,
-    /// `key generate-asymmetric-pair`.
+    /// The `key generate-asymmetric-pair` command.
     GeneratePair,
-    /// `key delete`.
+    /// The `key delete` command.
     DeleteKey,
-    /// `key share`.
+    /// The `key share` command.
     ShareKey,
-    /// `key unshare`.
+    /// The `key unshare` command.
     UnshareKey,
-    /// `key set-attribute`.
+    /// The `key set-attribute` command.
     SetAttribute,
-    /// `key generate-file`.
+    /// The `key generate-file` command.
     GenerateFile,
-    /// `key import`.
+    /// The `key import` command.
     ImportKey,
-    /// `key wrap`.
+    /// The `key wrap` command.
     Wrap,
-    /// `key unwrap`.
+    /// The `key unwrap` command.
     Unwrap,
-    /// `key replicate`.
+    /// The `key replicate` command.
     ReplicateKey,
-    /// `crypto sign`.
+    /// The `crypto sign` command.
     Sign,
-    /// `crypto verify`.
+    /// The `crypto verify` command.
     Verify,
-    /// `cluster mtls register-trust-anchor`.
+    /// The `cluster mtls register-trust-anchor` command.
     RegisterAnchor,
-    /// `cluster mtls deregister-trust-anchor`.
+    /// The `cluster mtls deregister-trust-anchor` command.
     DeregisterAnchor,
-    /// `cluster mtls list-trust-anchors`.
+    /// The `cluster mtls list-trust-anchors` command.
     ListAnchors,
-    /// `cluster mtls get-enforcement`.
+    /// The `cluster mtls get-enforcement` command.
     GetEnforcement,
-    /// `cluster mtls set-enforcement`.
+    /// The `cluster mtls set-enforcement` command.
     SetEnforcement,
-    /// `quit`.
+    /// The `quit` command.
     Quit,
 }
 
@@ -223,9 +223,9 @@ impl Action {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Role {
-    /// Manages users. CMU calls this role a crypto officer (CO).
+    /// The role that manages users. CMU calls it a crypto officer (CO).
     Admin,
-    /// Owns and uses keys. CMU abbreviates this role as CU.
+    /// The role that owns and uses keys. CMU abbreviates it as CU.
     CryptoUser,
 }
 

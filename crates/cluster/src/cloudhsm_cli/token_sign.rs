@@ -43,7 +43,7 @@ struct TokenFile {
 
 #[derive(Serialize, Deserialize)]
 struct UnsignedToken {
-    /// The Base64-encoded challenge records that were hashed to produce `unsigned`. Empty for MFA.
+    /// The raw token data from the HSMs, in Base64. `unsigned` is its digest. Empty for MFA.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     approval_data: String,
     /// The Base64-encoded digest for the user to sign.
@@ -73,8 +73,8 @@ struct Signature {
     signature: String,
 }
 
-/// Identifies a row of key quorum tokens in `quorum token-sign list`. Rows are sorted by these
-/// fields, in order.
+/// The fields that `quorum token-sign list` uses to group key quorum tokens into rows. Rows are
+/// sorted by these fields, in order.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct KeyTokenGroup {
     username: String,

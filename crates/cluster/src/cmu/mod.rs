@@ -3,8 +3,8 @@
 //!
 //! [`Cmu`] is a state machine between a terminal and a cluster's HSMs. The caller passes each event
 //! to [`Cmu::handle`], then calls [`Cmu::waiting`] to find out whether CMU needs a line, a file, a
-//! timer, or a job next. Each of those states can be saved, so it's safe to interrupt, reload, or
-//! undo in the middle of a command.
+//! timer, or a cryptographic job next. Each of those states can be saved, so it's safe to
+//! interrupt, reload, or undo in the middle of a command.
 //!
 //! Every command is a [`CmuCommand`] in [`COMMANDS`], which defines its parameters, its prompts,
 //! and what it does on each server. In global mode, a command runs on every configured server in
@@ -83,13 +83,14 @@ enum State {
     New,
     /// Waiting for the contents of the configuration file.
     Configuring { path: String },
-    /// Connecting to server `next`. The attempt succeeds or fails at `due`.
+    /// Connecting to the server at index `next`. The attempt succeeds or fails at `due`.
     Connecting { next: usize, due: LabTime },
-    /// Waiting during startup for the trust anchor file needed to encrypt server `next`'s session.
+    /// Waiting during startup for the trust anchor file, which is needed to encrypt the session on
+    /// the server at index `next`.
     Encrypting { next: usize },
-    /// At the main prompt.
+    /// Waiting for a command at the main prompt.
     Ready,
-    /// In the middle of a command.
+    /// A command is in progress, and is suspended until the input in `waits_for` arrives.
     Running { task: Task, waits_for: WaitsFor },
 }
 

@@ -42,8 +42,9 @@ enum SavedState {
         next: usize,
         due: LabTime,
     },
-    /// Waiting for server `next`'s trust anchor file. `starting` is `true` during startup. Earlier
-    /// releases also used this state for `enable_e2e`, with `starting` set to `false`.
+    /// Waiting for the trust anchor file for the server at index `next`. `starting` is `true`
+    /// during startup. Earlier releases also used this state for `enable_e2e`, with `starting` set
+    /// to `false`.
     Encrypting {
         next: usize,
         #[serde(default = "default_starting")]
@@ -61,18 +62,18 @@ enum SavedState {
         request: Request,
         entries: Vec<Secret>,
     },
-    /// Legacy: at the y/n prompt that follows CMU's caution message.
+    /// Waiting for a y/n answer after CMU's CAUTION box. Only earlier releases saved this state.
     Confirm {
         request: Request,
     },
-    /// Legacy: at the prompt that follows a failure on a server.
+    /// Waiting at the retry prompt after `server` failed. Only earlier releases saved this state.
     Retry {
         request: Request,
         server: usize,
         #[serde(default)]
         removed: Vec<Removed>,
     },
-    /// Legacy: waiting out a server's latency.
+    /// Waiting until `due` for a slow server to respond. Only earlier releases saved this state.
     Working {
         request: Request,
         server: usize,
@@ -81,7 +82,7 @@ enum SavedState {
         #[serde(default)]
         progress: Progress,
     },
-    /// Legacy: waiting for `getCert` to write its file.
+    /// Waiting for `getCert` to write its file. Only earlier releases saved this state.
     Saving {
         path: String,
         text: Bytes,
@@ -89,7 +90,8 @@ enum SavedState {
     },
 }
 
-/// A legacy record of a user that `deleteUser` removed from `server`, kept for `rollBack`.
+/// A user that `deleteUser` removed from `server`, kept for `rollBack`. Only earlier releases saved
+/// this form.
 #[derive(Deserialize)]
 struct Removed {
     server: usize,

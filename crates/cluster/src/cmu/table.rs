@@ -22,7 +22,7 @@ pub struct CmuCommand {
     /// The password prompts to show when the user passes `-hpswd` instead of a password. If there
     /// are two, the user must enter the same password at both.
     pub hidden_prompts: &'static [&'static str],
-    /// Checks arguments or reads input files before the CAUTION box is shown.
+    /// Checks arguments or reads input files before CMU shows its CAUTION warning box.
     pub(super) prepare: StageFn,
     /// The text to print before the CAUTION box, either a blank line or nothing
     /// (`docs/reference/cmu.md` §6.2). `None` if the command doesn't show the box.
@@ -48,9 +48,10 @@ impl Eq for CmuCommand {}
 pub(super) enum Availability {
     /// Available in both global mode (all servers) and server mode (one selected server).
     Everywhere,
-    /// Server mode only. In global mode, the command prints an error saying so.
+    /// The command works only in server mode. In global mode, it prints an error saying so.
     RejectedInGlobalMode,
-    /// Server mode only. In global mode, it's an unknown command (`docs/reference/cmu.md` §9.4).
+    /// The command works only in server mode. In global mode, CMU treats it as an unknown command
+    /// (`docs/reference/cmu.md` §9.4).
     UnknownInGlobalMode,
 }
 
@@ -119,10 +120,10 @@ impl ParamKind {
 /// Whether a command runs once or once per server.
 #[derive(Debug)]
 pub(super) enum Run {
-    /// Runs once rather than looping over the servers. It can still contact them, as `syncUser`
-    /// does.
+    /// The command calls this function once instead of looping over the servers. The function can
+    /// still contact them, as `syncUser` does.
     Once(StageFn),
-    /// Runs on each target server in turn.
+    /// The command runs these stages, visiting each target server in turn.
     Servers(ServerStages),
 }
 
@@ -153,11 +154,11 @@ pub(super) struct ServerStages {
 /// The prompt that a command shows after it fails on a server (`docs/reference/cmu.md` §6.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FailurePrompt {
-    /// No prompt. The command continues with the next server.
+    /// CMU doesn't prompt after a failure. The command continues with the next server.
     None,
-    /// Offers to retry, ignore the failure, or abort the command.
+    /// A prompt that offers to retry, ignore the failure, or abort the command.
     RetryIgnoreAbort,
-    /// Offers to retry, roll back the changes on earlier servers, or ignore the failure.
+    /// A prompt that offers to retry, roll back changes on earlier servers, or ignore the failure.
     RetryRollBackIgnore,
 }
 

@@ -65,17 +65,17 @@ pub(super) struct Task {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Stage {
-    /// Prompts for the password if the command line has `-hpswd`.
+    /// The stage that prompts for the password if the command line has `-hpswd`.
     Password,
-    /// Runs checks that don't need a server, such as reading input files. This comes before the
-    /// CAUTION box.
+    /// The stage for checks that don't need a server, such as reading input files. It comes before
+    /// the CAUTION box.
     Prepare,
-    /// Runs after the CAUTION box and the header line, but before the first server. A
+    /// The stage after the CAUTION box and the header line, but before the first server. A
     /// [`Run::Once`] command does its work here.
     Before,
-    /// Runs on the server with this index, after any simulated network delay.
+    /// The stage that runs on the server with this index, after any simulated network delay.
     Server(usize),
-    /// Runs after the last server.
+    /// The final stage, which runs after the command has visited every target server.
     After,
 }
 
@@ -83,18 +83,18 @@ pub(super) enum Stage {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum WaitsFor {
-    /// The user's answer to the confirmation prompt that follows the CAUTION box.
+    /// Waiting for an answer to the confirmation prompt that follows the CAUTION box.
     Confirm,
-    /// The user's choice of how to proceed after a failure on a server, such as retry or ignore.
+    /// Waiting for the user to choose what to do after a server fails, such as retry or ignore.
     Failure,
-    /// A slow server's response, which arrives at `due`.
+    /// Waiting for a slow server's response, which arrives at `due`.
     Latency { due: LabTime },
-    /// A line of input at a command-specific prompt. If `hidden` is set, the line isn't echoed and
-    /// is stored as a [`Secret`].
+    /// Waiting for a line of input at a command-specific prompt. If `hidden` is set, the line isn't
+    /// echoed and is stored as a [`Secret`].
     Line { prompt: String, hidden: bool },
-    /// The contents of the file at `path`, which the command has asked to read.
+    /// Waiting for the contents of the file at `path`.
     Read { path: String },
-    /// The result of writing `bytes` to a file.
+    /// Waiting for `bytes` to be written to the file at `path`.
     Write { path: String, bytes: Bytes },
     /// A cryptographic job to run. The command continues with its output.
     Job(Box<Job>),
@@ -118,16 +118,18 @@ impl From<Need> for WaitsFor {
     }
 }
 
-/// A line, file, or other input to a command, recorded so that the command can be replayed.
+/// A line, file, or other input that's saved so a command's stage can rerun from the start.
 pub(super) type TaskInput = replay::RecordedResponse<Recorded, Bytes>;
 
-/// The CMU-specific values that a task records, in addition to lines, files, and job results.
+/// A CMU-specific value that a running command saves for when its stage reruns. Lines, files, and
+/// cryptographic job results are saved in their own `RecordedResponse` variants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Recorded {
     /// A password entered at a prompt that doesn't echo input.
     Secret(Secret),
-    /// The result of a step that must not be repeated on replay, such as an HSM's response.
+    /// The result of a step that must not be repeated when the stage reruns, such as an HSM's
+    /// response.
     #[serde(rename = "kept")]
     Cached(Bytes),
 }
@@ -225,7 +227,8 @@ pub(super) enum Next {
     Done,
     /// The command failed on this server and has already printed the error.
     Failed,
-    /// Suspend the command at a prompt, or until a file, job, or server is ready.
+    /// Suspend the command until a prompt is answered or a file, cryptographic job, or server is
+    /// ready.
     Wait(WaitsFor),
     /// Skip all remaining stages. The command has already printed the reason.
     Stop,

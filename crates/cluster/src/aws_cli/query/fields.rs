@@ -18,8 +18,8 @@ const BUDGET: usize = 200_000;
 struct Origin<'a> {
     /// The location of this part, as a path of member names from the root of the response.
     path: &'a [&'a str],
-    /// The keys that enclosing multi-select hashes have wrapped this part in, innermost first. For
-    /// example, `{a: {b: @}}` gives `["b", "a"]`.
+    /// The object keys that this part is now nested under because of multi-select hashes, innermost
+    /// first. For example, `{a: {b: @}}` gives `["b", "a"]`.
     keys: Vec<&'a str>,
 }
 

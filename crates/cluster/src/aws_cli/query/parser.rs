@@ -11,14 +11,14 @@ use super::{
     python,
 };
 
-/// An expression, which maps an input value to a result.
+/// A node in a JMESPath syntax tree. Evaluating it maps an input value to a result.
 #[derive(Debug)]
 pub(super) enum Node {
     Current,
     Literal(Value),
     Field(String),
     Index(i64),
-    /// `[start:stop:step]`, where each part is optional.
+    /// A list slice, `[start:stop:step]`. Each part is optional.
     Slice([Option<i64>; 3]),
     /// `[]`, which flattens one level of nested lists.
     Flatten,
@@ -36,10 +36,11 @@ pub(super) enum Node {
     Or(Vec<Node>),
     And(Vec<Node>),
     Not(Box<Node>),
-    /// Compares from left to right: `a == b == c` compares the result of `a == b` with `c`.
+    /// A chain of comparisons. Holds the first operand, then `(operator, operand)` pairs. It's
+    /// evaluated from left to right, so `a == b == c` means `(a == b) == c`.
     Compare(Box<Node>, Vec<(Comparison, Node)>),
     Call(String, Vec<Node>),
-    /// `&expression`, for functions such as `sort_by`.
+    /// An `&expression` argument, which is passed unevaluated to a function such as `sort_by`.
     Reference(Box<Node>),
 }
 

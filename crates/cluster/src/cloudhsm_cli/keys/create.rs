@@ -32,8 +32,7 @@ use crate::{
 /// The size limit for a generic secret key (`docs/reference/cloudhsm-cli-keys.md` §4.3).
 const MAX_GENERIC_SECRET_BYTES: usize = 800;
 
-/// The option prefix and JSON response field for a generated key: either a secret key or one half
-/// of a key pair.
+/// Describes one key that a generate command creates: either a secret key or half of a key pair.
 struct GeneratedKey {
     class: Class,
     /// The prefix of the options that apply to this key, such as `public-` in `--public-label`.

@@ -2,8 +2,9 @@
 //! options and files, call the [`ClusterClient`](crate::client::ClusterClient), and format its
 //! results.
 //!
-//! A command reruns from the beginning whenever an awaited file or job result arrives. To make that
-//! safe, it records which key it selected and doesn't change the HSMs until its final step.
+//! A command reruns from the beginning whenever it receives a file or a cryptographic job's result.
+//! To make that safe, it records which key it selected and doesn't change the HSMs until its final
+//! step.
 
 pub mod attributes;
 mod create;

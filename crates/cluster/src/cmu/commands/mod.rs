@@ -1,6 +1,6 @@
 //! CMU's commands, grouped by subject.
 //!
-//! Each submodule defines one or more [`CmuCommand`]s along with their stage functions, and
+//! Each submodule defines one or more [`CmuCommand`]s and the functions that implement them, and
 //! [`table::COMMANDS`] lists them all. This module contains their shared parameters and helpers,
 //! and prints the errors for lines that aren't valid commands.
 

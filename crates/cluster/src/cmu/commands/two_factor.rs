@@ -23,8 +23,8 @@ use crate::{
     hsm::{Operation, Proof, Reply},
 };
 
-/// The authentication data file, after the user has added signatures. Missing fields are treated as
-/// empty.
+/// The `-2fa` authentication data file, after the user has added signatures. Missing fields are
+/// treated as empty.
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 struct Authdata {
