@@ -1,7 +1,7 @@
 //! Former names of public items, kept so that existing programs still compile.
 //!
-//! Each submodule is re-exported from its items' original module. For example, `crate::client`
-//! re-exports `deprecated::client`.
+//! Each submodule is re-exported by the module that originally defined its items. For example,
+//! `crate::client` re-exports `deprecated::client`.
 
 use crate::{cloud::Cluster, hsm::Hsm};
 

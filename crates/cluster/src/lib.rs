@@ -7,8 +7,8 @@
 //! - [`cloud`] groups HSMs into a cluster and gives each one an IP address and simulated faults.
 //! - [`service`] is the AWS account and the API that creates and manages clusters.
 //! - [`client`] manages the sessions and key operations that the HSM tools have in common.
-//! - [`cmu`], [`kmu`], [`cloudhsm_cli`], and [`aws_cli`] are the tools. They request files instead
-//!   of opening them, so they can run on either an emulated machine or a real one.
+//! - [`cmu`], [`kmu`], [`cloudhsm_cli`], and [`aws_cli`] are the tools. They ask the caller for
+//!   files instead of opening them, so they can run on either an emulated machine or a real one.
 //!
 //! Messages that several tools share are in [`hsm_text`] and [`key_text`], and messages that no
 //! public source confirms are in [`inferred`]. The crate does no I/O and doesn't depend on the

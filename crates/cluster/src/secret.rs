@@ -5,7 +5,8 @@
 //! the same secret. The hash is fast and the salt is saved with the lab, so anyone with the saved
 //! state can still crack a guessable password.
 //!
-//! When input is recorded, each password is replaced with a [`stand_in`] that can be replayed.
+//! When input is recorded, each password is replaced with a [`stand_in`], a word that encodes its
+//! digest. Replaying that word produces the same secret.
 
 use std::{fmt, ops::Range};
 

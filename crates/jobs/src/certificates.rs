@@ -48,8 +48,8 @@ struct Signed {
     signature: BitString,
 }
 
-/// The `TBSCertificate` of a new certificate. It's defined here because the `x509-cert` builder
-/// can't write version 1 certificates.
+/// The signed part of a new certificate (`TBSCertificate`). It's defined here because the
+/// `x509-cert` builder can't write version 1 certificates.
 #[derive(Sequence)]
 struct Body {
     #[asn1(context_specific = "0", optional = "true")]
@@ -64,7 +64,7 @@ struct Body {
     extensions: Option<Vec<ext::Extension>>,
 }
 
-/// Fields parsed from a certificate or CSR body. The two formats encode them differently.
+/// The parsed body of a certificate or CSR. It hides the differences between the two encodings.
 struct BodyFields {
     version: u8,
     subject: Name,

@@ -1,5 +1,5 @@
-//! CMU messages whose wording is confirmed by a public source. Unconfirmed messages are in
-//! [`crate::inferred`].
+//! CloudHSM Management Utility (CMU) messages whose wording is confirmed by a public source.
+//! Unconfirmed messages are in [`crate::inferred`].
 
 use dojo_base::clock::LabTime;
 

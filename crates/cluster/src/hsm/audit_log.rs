@@ -14,7 +14,7 @@ use super::{AuditEvent, Hsm};
 /// fail to load.
 pub const CHUNK_EVENTS: usize = 64;
 
-/// An immutable run of [`CHUNK_EVENTS`] consecutive audit events.
+/// An immutable batch of [`CHUNK_EVENTS`] consecutive audit events, shared by clones of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditChunk(Vec<AuditEvent>);
 
@@ -41,7 +41,7 @@ impl AuditChunk {
 #[serde(from = "Vec<AuditEvent>")]
 pub struct AuditLog {
     sealed: Vec<Rc<AuditChunk>>,
-    /// The newest events. They're sealed into a chunk once their count reaches [`CHUNK_EVENTS`].
+    /// The newest events. When there are [`CHUNK_EVENTS`] of them, they move to `sealed`.
     tail: Vec<AuditEvent>,
 }
 

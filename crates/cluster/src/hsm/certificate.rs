@@ -19,7 +19,8 @@ use crate::assets;
 const PEM_BEGIN: &str = "-----BEGIN CERTIFICATE-----";
 const PEM_END: &str = "-----END CERTIFICATE-----";
 
-/// The physical card that hosts an HSM. No two HSMs in a cluster share a card.
+/// The physical card that hosts an HSM, as an index into `SERIAL_NUMBERS`. No two HSMs in a cluster
+/// share a card.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Card(u8);
 
@@ -92,15 +93,16 @@ impl Card {
 /// One of the certificates that `getCert` can retrieve (`docs/reference/cmu.md` §9.22).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CertificateKind {
-    /// The manufacturer's root certificate (type 1).
+    /// The manufacturer's root certificate (`getCert` type 1).
     ManufacturerRoot,
-    /// The certificate that the manufacturer issued for the card (type 2).
+    /// The certificate that the manufacturer issued for the HSM's hardware (`getCert` type 2).
     ManufacturerHardware,
-    /// The owner's root certificate, which is the trust anchor (type 4).
+    /// The cluster owner's root certificate, which is the trust anchor (`getCert` type 4).
     CustomerRoot,
-    /// The cluster certificate that the owner signed (type 8).
+    /// The cluster certificate, signed by the cluster's owner (`getCert` type 8).
     Cluster,
-    /// The HSM's certificate, issued by its card and chaining to the manufacturer's root (type 16).
+    /// The HSM's certificate, which is issued by its hardware card and chains to the manufacturer's
+    /// root (`getCert` type 16).
     ClusterByManufacturer,
 }
 
@@ -122,11 +124,12 @@ impl CertificateKind {
 /// (`docs/reference/lifecycle.md` §10.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TrustVerdict {
-    /// The file contains the owner's certificate.
+    /// The client's certificate file matches the HSM owner's certificate.
     Trusted,
-    /// The file contains a different certificate, or the HSM has no owner yet.
+    /// The client's certificate file doesn't match the HSM owner's certificate, or the HSM has no
+    /// owner yet.
     Untrusted,
-    /// The file doesn't contain a well-formed PEM certificate.
+    /// The client's certificate file doesn't contain a well-formed PEM certificate.
     NotACertificate,
 }
 

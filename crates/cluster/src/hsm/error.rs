@@ -21,7 +21,7 @@ pub enum HsmError {
     PasswordLength,
     /// A user with the same name and type already exists.
     UserExists,
-    /// The name isn't 1 to 31 letters, digits, or underscores (`docs/reference/cmu.md` §7.3).
+    /// The user name isn't 1 to 31 letters, digits, or underscores (`docs/reference/cmu.md` §7.3).
     BadUserName,
     /// The HSM already has [`USERS_MAX`](super::USERS_MAX) users.
     TooManyUsers,
@@ -31,7 +31,7 @@ pub enum HsmError {
     NotEncrypted,
     /// The session isn't open, or the connection to the HSM was lost.
     SessionLost,
-    /// The user is missing or uninitialized, as reported by older firmware
+    /// The error that older firmware returns for a missing or uninitialized user
     /// (`docs/reference/errors.md` §2).
     UserNotInitialized,
     /// No key has the given handle (`docs/reference/errors.md` §2).
@@ -41,7 +41,7 @@ pub enum HsmError {
     PolicyViolation,
     /// The key belongs to another user (`docs/reference/errors.md` §2).
     KeyAccessDenied,
-    /// The user's type isn't allowed to log in with the current tool
+    /// This type of user isn't allowed to log in with the current tool
     /// (`docs/reference/errors.md` §2).
     UserTypeDenied,
     /// The operation lacks the required quorum approval (`docs/reference/errors.md` §1.3 and 1.4).
@@ -54,7 +54,7 @@ pub enum HsmError {
     BadAuthenticationData,
     /// The key attribute is unknown, or its value is invalid.
     BadAttribute,
-    /// The key attribute can't be changed, or can't be changed to this value.
+    /// The key attribute is read-only, or can't be set to the requested value.
     AttributeReadOnly,
     /// The key handle or trust anchor being added already exists on the HSM.
     ObjectExists,
@@ -70,7 +70,7 @@ pub enum HsmError {
     TwoFactorEnabled,
     /// The HSM doesn't support the given quorum service.
     BadService,
-    /// A token was requested for a service that doesn't require quorum approval.
+    /// A quorum token was requested for a service that doesn't require approval.
     QuorumNotEnabled,
     /// The HSM already has [`TOKENS_MAX`](super::TOKENS_MAX) quorum tokens, and none has expired.
     TooManyTokens,

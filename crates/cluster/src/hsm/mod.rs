@@ -157,24 +157,24 @@ impl Default for Policy {
 pub struct Hsm {
     id: String,
     policy: Policy,
-    /// The users, sorted by ID. The list and each user are shared copy-on-write with undo
-    /// snapshots.
+    /// The users, sorted by ID. Undo snapshots share both the list and its users (copy-on-write).
     users: Rc<Vec<Rc<User>>>,
     sessions: Vec<Session>,
     next_session: u32,
     reboot_counter: u32,
     log: AuditLog,
-    /// The highest user ID assigned as of the most recent deletion, or 0 if no user has been
-    /// deleted. New users get higher IDs, so a deleted user's ID is never reused.
+    /// The highest user ID ever assigned, updated only when a user is deleted (0 until then). New
+    /// users get higher IDs, so a deleted user's ID is never reused.
     #[serde(default)]
     last_user: u32,
     #[serde(default)]
     card: Card,
-    /// Whether the HSM is still unowned. An unowned HSM has only the manufacturer's certificates
-    /// and doesn't trust any owner certificate.
+    /// Whether the HSM has no owner yet. Until it has one, it holds only the manufacturer's
+    /// certificates and doesn't trust any owner certificate.
     #[serde(default)]
     unclaimed: bool,
-    /// The SHA-256 digest of the owner's DER certificate, or `None` for the built-in one.
+    /// The SHA-256 digest of the owner's certificate in DER form, or `None` if the owner uses the
+    /// simulator's built-in certificate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     owner: Option<Bytes>,
     #[serde(default)]
@@ -189,7 +189,7 @@ pub struct Hsm {
     /// The keys, sorted by handle. They're shared copy-on-write with undo snapshots and other HSMs.
     #[serde(default, skip_serializing_if = "KeyList::is_empty")]
     keys: KeyList,
-    /// The highest key handle ever used, including by keys that have been deleted.
+    /// The highest key handle ever assigned, even if that key has since been deleted.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     last_key: u32,
     #[serde(default, skip_serializing_if = "saved::is_default")]

@@ -1,8 +1,8 @@
 //! Mutual TLS, which lets an HSM require client certificates from CAs that it trusts
 //! (`docs/reference/cloudhsm-cli-keys.md` §6).
 //!
-//! The simulator doesn't log these operations, because there are no published examples of their
-//! audit events.
+//! The simulator doesn't log mutual TLS operations, because there are no published examples of
+//! their audit events.
 
 use std::rc::Rc;
 
@@ -34,15 +34,16 @@ pub struct MutualTls {
 /// An operation that uses or configures mutual TLS.
 #[derive(Clone, Copy, Debug)]
 pub enum MtlsOperation<'a> {
-    /// Presents a client certificate, identified by its issuer's PEM text. A client sends this
-    /// before it encrypts the session.
+    /// Presents a client certificate. Holds the issuing CA's certificate in PEM format. A client
+    /// sends this before it encrypts the session.
     Present(&'a str),
     /// Registers a trust anchor under the requested reference number, or under a free one if that
     /// number is taken.
     Register(&'a TrustAnchor),
     /// Removes the trust anchor with this reference number.
     Deregister(u32),
-    /// Turns enforcement on or off. Turning it on closes sessions that have no client certificate.
+    /// Sets whether the HSM requires client certificates. Passing `true` closes any session that
+    /// doesn't have one.
     Enforce(bool),
 }
 

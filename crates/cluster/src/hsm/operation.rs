@@ -25,8 +25,8 @@ pub enum Operation<'a> {
     Logout,
     /// Sets a user's password. Only an officer can change another user's password.
     ChangePassword {
-        /// The target user's current type. Changing the precrypto officer's (PRECO's) password
-        /// turns that user into a CO.
+        /// The target user's current type. The precrypto officer (PRECO) becomes a CO when its
+        /// password is changed.
         user_type: UserType,
         /// The target user's name, which is case-insensitive.
         name: &'a str,
@@ -55,7 +55,7 @@ pub enum Operation<'a> {
         /// The target user's name, which is case-insensitive.
         name: &'a str,
     },
-    /// Restores a deleted user when CMU rolls back the command (`docs/reference/cmu.md` §6.4).
+    /// Restores a deleted user when CMU rolls back the deletion (`docs/reference/cmu.md` §6.4).
     RestoreUser(&'a User),
     /// Exports a user as a masked object (an encrypted copy), which `syncUser` sends to another HSM
     /// (`docs/reference/cmu.md` §9.20).
@@ -70,10 +70,10 @@ pub enum Operation<'a> {
     Challenge,
     /// Registers a user's public key for quorum approvals (`docs/reference/cmu.md` §9.23).
     RegisterQuorumKey {
-        /// The registering user's type, which must match the logged-in user's.
+        /// The type of the user who's registering the key. It must match the logged-in user's type.
         user_type: UserType,
-        /// The registering user's name. It must be the logged-in user, because users can only
-        /// register their own keys.
+        /// The name of the user who's registering the key. It must match the logged-in user's name,
+        /// because users can only register their own keys.
         name: &'a str,
         /// The key to register, with its signature over the registration token.
         proof: &'a Proof,
@@ -90,15 +90,15 @@ pub enum Operation<'a> {
         /// The service that the token is for. Once approved, the token authorizes one operation.
         service: Service,
     },
-    /// Submits approvals for one of this session's tokens.
+    /// Submits signed approvals for a quorum token that this session requested.
     ApproveToken {
-        /// The token's binary records (one per HSM), concatenated. Each approver signs the digest
-        /// of these bytes.
+        /// The token's binary data from each HSM, concatenated. Each approver signs the digest of
+        /// these bytes.
         records: &'a [u8],
         /// One signature from each approver.
         approvals: &'a [Approval],
     },
-    /// Deletes the quorum tokens in the given scope. Requires an officer.
+    /// Deletes the quorum tokens in the given scope. An officer must be logged in.
     DeleteTokens(TokenScope),
     /// Creates, uses, changes, or deletes a key.
     Key(KeyOperation<'a>),
@@ -141,9 +141,9 @@ pub enum CloseReason {
 pub enum Reply {
     /// The operation succeeded and has no data to return.
     Done,
-    /// An extracted user, which only HSMs in the same cluster can unwrap.
+    /// A user exported by `ExtractUser`. Only HSMs in the same cluster can import it.
     MaskedUser(MaskedUser),
-    /// An extracted key, ready to be inserted into another HSM.
+    /// A key exported by `KeyOperation::Extract`, ready to be imported into another HSM.
     MaskedKey(MaskedKey),
     /// A newly issued quorum token, which has no approvals yet.
     Token(Token),

@@ -1,7 +1,7 @@
 //! Signature verification results, for quorum and two-factor authentication.
 //!
-//! Cryptography runs in jobs, outside the HSM model. A tool verifies a signature with
-//! [`Proof::job`] and passes the outcome to the HSM as a [`Proof`].
+//! Cryptography runs in separate steps (jobs), outside the HSM model. A tool verifies a signature
+//! with [`Proof::job`] and passes the outcome to the HSM as a [`Proof`].
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{

@@ -31,15 +31,15 @@ const M_VALUES: std::ops::RangeInclusive<u32> = QUORUM_MIN..=8;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Service {
-    /// Covers creating users, deleting users, and changing another user's password.
+    /// The quorum service for creating users, deleting users, and changing another user's password.
     Users,
-    /// Covers changing the number of approvals that a service requires.
+    /// The quorum service for changing M values (the number of approvals that a service requires).
     Quorum,
-    /// Covers changing the mutual TLS settings. Only `hsm2m.medium` has this service.
+    /// The quorum service for changing mutual TLS settings. It exists only on `hsm2m.medium`.
     Cluster,
-    /// Covers signing with a particular key.
+    /// The quorum service for signing with a particular key.
     KeyUsage,
-    /// Covers wrapping, unwrapping, sharing, or changing the attributes of a particular key.
+    /// The quorum service for wrapping, unwrapping, sharing, or modifying a particular key.
     KeyManagement,
 }
 
@@ -189,11 +189,11 @@ pub struct Approval {
 /// Selects the quorum tokens to delete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenScope {
-    /// The token with this ID.
+    /// Selects only the quorum token with this ID.
     One(u32),
-    /// The tokens that the logged-in user requested.
+    /// Selects the quorum tokens that the logged-in user requested.
     Own,
-    /// Every token on the HSM, no matter who requested it.
+    /// Selects every quorum token on the HSM, no matter who requested it.
     All,
 }
 

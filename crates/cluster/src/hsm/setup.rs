@@ -1,8 +1,8 @@
 //! Changes that the simulator makes to an HSM directly: setting up a lesson, restoring a backup,
 //! and simulating a login from another machine.
 //!
-//! Simulated logins are logged like any others, so that the audit log stays consistent with the
-//! HSM's state. Lesson setup isn't logged.
+//! Simulated logins appear in the audit log like any other login, so that the log stays consistent
+//! with the HSM's state. Lesson setup isn't logged.
 
 use dojo_base::clock::LabTime;
 

@@ -65,7 +65,7 @@ pub struct User {
 /// A public key that a user registered for quorum approvals or two-factor authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicKey {
-    /// The key file's exact contents, or `None` if the key was saved without its contents.
+    /// The key file's exact contents, or `None` if the saved state only records that a key exists.
     pem: Option<String>,
 }
 

@@ -1,13 +1,13 @@
 //! The Key Management Utility (KMU), `key_mgmt_util`, as described in `docs/reference/kmu.md`.
 //!
-//! [`Kmu`] is a state machine between a terminal and the client daemon, which connects to every HSM
-//! in a cluster. The caller passes each event to [`Kmu::handle`], then calls [`Kmu::waiting`] to
-//! find out what KMU needs next.
+//! [`Kmu`] is a state machine that sits between a terminal and the client daemon, which connects to
+//! every HSM in a cluster. The caller passes each event to [`Kmu::handle`], then calls
+//! [`Kmu::waiting`] to find out what KMU needs next.
 //!
 //! [`table`] defines the commands and parses command lines. Each command is a function that calls a
 //! [`DaemonClient`](crate::client::DaemonClient) and returns the text to print. If a command needs
-//! user input, a file, or a job's result, it returns early and is [replayed](dojo_base::replay)
-//! once that arrives.
+//! user input, a file, or a cryptographic job's result, it returns early and is
+//! [rerun](dojo_base::replay) from the start once that arrives.
 
 mod generate;
 mod keys;
@@ -83,15 +83,15 @@ enum State {
     /// Waiting for [`Event::Started`].
     #[default]
     New,
-    /// At the main prompt.
+    /// Waiting for a command at the main prompt.
     Ready,
-    /// At the hidden password prompt of `loginHSM -hpswd`.
+    /// Waiting for the password that `loginHSM -hpswd` prompts for. Holds the login command.
     #[serde(rename = "asking")]
     PasswordPrompt(Request),
     /// Simulating latency. The command runs at `due`, when the slowest HSM would have responded.
     Working { request: Request, due: LabTime },
-    /// A command is waiting for a line of input, a file, or a job's result. When that arrives, the
-    /// command is replayed from the start.
+    /// A command is waiting for a line of input, a file, or a cryptographic job's result. When that
+    /// arrives, the command is rerun from the start.
     Replaying {
         request: Request,
         /// The input that the command has received so far.

@@ -315,8 +315,8 @@ pub(super) enum Parsed {
     Request(Request),
     /// Text to print without running anything, such as the help for `-h`.
     Text(String),
-    /// An unknown command or a usage error. `reason` identifies the error in the reported event,
-    /// and `text` is the message to print.
+    /// An unknown command or a usage error. `text` is the message to print, and `reason` is the
+    /// error's identifier in the event that KMU reports.
     Invalid {
         reason: &'static str,
         text: String,
@@ -417,7 +417,7 @@ pub(super) fn split_login(words: &[String]) -> (&[String], &[String]) {
 pub fn passwords(line: &str) -> Vec<Range<usize>> {
     const NON_SECRET_FLAGS: [&str; 3] = ["-u", "-s", "-2fa"];
 
-    /// The role of the previous word, which determines whether the next is part of a password.
+    /// What the previous word was. This determines whether the current word is part of a password.
     enum Previous {
         PasswordFlag,
         Password,

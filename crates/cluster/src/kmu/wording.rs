@@ -1,8 +1,8 @@
 //! Formats KMU's output (`docs/reference/kmu.md` §5, 6 and 8).
 //!
-//! Most messages start with a blank line and end with a newline, so they can be concatenated. A
-//! `function` parameter is the name of the library call that KMU reports, without its `Cfm3`
-//! prefix.
+//! Most messages start with a blank line and end with a newline, so they can be concatenated.
+//! Parameters named `function` hold the name of the library call that KMU reports, without its
+//! `Cfm3` prefix.
 
 use dojo_base::replay::Stop;
 
@@ -29,7 +29,7 @@ pub const HELP: &str = include_str!("help.txt");
 /// The result from one HSM, or the overall result of a command.
 pub type Status = Result<(), HsmError>;
 
-/// An HSM's node ID and its result.
+/// One HSM's result for a command, as `(node ID, result)`.
 pub type NodeStatus = (u32, Status);
 
 #[derive(Debug)]

@@ -60,7 +60,8 @@ pub struct Account {
     /// How many resource IDs have been generated. Each new ID is derived from this counter.
     #[serde(rename = "named")]
     pub(super) ids_issued: u32,
-    /// The index of the first [`Identity`] to try when a new cluster needs an unused one.
+    /// The index at which to start searching for an unused [`Identity`] (a pregenerated CSR and
+    /// certificates) for the next cluster.
     pub(super) next_identity: usize,
 }
 
@@ -88,7 +89,8 @@ pub struct ClusterRecord {
     pub(super) retention_days: u16,
     pub(super) tags: Tags,
     pub(super) source_backup: Option<String>,
-    /// The index of the first HSM's [`Identity`], once that HSM is ready.
+    /// The index of the pregenerated [`Identity`] (CSR and certificates) assigned to the cluster's
+    /// first HSM, or `None` until that HSM is ready.
     pub(super) identity: Option<usize>,
     /// Whether the automatic post-activation backup is done. Also `true` if none is needed.
     pub is_backed_up: bool,
@@ -105,8 +107,8 @@ pub struct PendingHsm {
     pub address: String,
     /// Why tools can't connect to the HSM.
     pub phase: HsmPhase,
-    /// A snapshot of an existing HSM, used to restore this one. `None` if the cluster is
-    /// uninitialized or the HSM is being deleted.
+    /// The snapshot of an existing HSM that this one will be restored from. `None` if the cluster
+    /// is uninitialized or this HSM is being deleted.
     pub(super) source: Option<Hsm>,
 }
 
@@ -114,14 +116,14 @@ pub struct PendingHsm {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum HsmPhase {
-    /// The HSM is being created and will be ready at this time.
+    /// The HSM is being created. Holds the time when it will be ready.
     Creating(LabTime),
     /// The HSM is ready, but its cluster hasn't been initialized.
     #[serde(rename = "unclaimed")]
     Uninitialized,
     /// The HSM couldn't be created and has to be deleted.
     Degraded,
-    /// The HSM is being deleted and will be gone at this time.
+    /// The HSM is being deleted. Holds the time when the deletion will finish.
     Deleting(LabTime),
 }
 
@@ -147,10 +149,10 @@ pub struct Backup {
     pub(super) hsm_type: String,
     pub(super) mode: String,
     pub(super) created: LabTime,
-    /// For a copy from another Region: the time of the copy, the source Region, and the source
-    /// backup's ID.
+    /// `(copy time, source Region, source backup ID)` if this backup was copied from another
+    /// Region.
     pub(super) copied: Option<(LabTime, String, String)>,
-    /// When the backup will be ready. `None` once it is.
+    /// When the backup will be ready, or `None` if it's already ready.
     pub(super) due: Option<LabTime>,
     /// When the backup will be permanently removed, if it's pending deletion.
     #[serde(rename = "ends")]

@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 use super::{Account, ClusterRecord, network::REGION, progress::POLL_STEP_MICROS};
 use crate::{inferred, inferred::fill, secret::Salt};
 
-/// A request's members (parameters), keyed by API name, such as `ClusterId`.
+/// An API request's parameters, keyed by their names in the API, such as `ClusterId`.
 pub type Request = Map<String, Value>;
 
 /// An error response from an AWS service.
@@ -41,7 +41,8 @@ impl ApiError {
     }
 }
 
-/// Why an operation returned without a response: it either failed or is waiting for a job.
+/// Why an API operation returned without a response: it either failed or is waiting for a
+/// cryptographic job.
 pub type Stop = replay::Stop<ApiError>;
 
 pub(super) type ApiResult = Result<Value, Stop>;

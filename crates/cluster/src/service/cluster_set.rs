@@ -8,8 +8,8 @@ use std::{
 use super::Account;
 use crate::cloud::Cluster;
 
-/// All of a lab's clusters. Dereferences to the selected cluster, which is the one used by lessons
-/// and the diagram.
+/// All of a lab's clusters. Dereferences to the selected cluster, which lessons and the web app's
+/// diagram use.
 ///
 /// The clusters belong to an [`Account`]. A lab that starts with a ready-made cluster has no
 /// account until the learner first uses `aws`. Until then, the cluster is stored on its own.

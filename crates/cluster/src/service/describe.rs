@@ -1,5 +1,5 @@
-//! Converts clusters, HSMs, and backups to JSON for API responses. Members appear in the same order
-//! as in the service model (`docs/reference/cluster-setup.md` §3.3).
+//! Converts clusters, HSMs, and backups to JSON for API responses. Fields appear in the same order
+//! as in AWS's service model (`docs/reference/cluster-setup.md` §3.3).
 
 use dojo_base::clock::{Era, LabTime};
 use serde_json::{Map, Value, json};

@@ -1,4 +1,4 @@
-//! Backup contents, which can be saved separately from the account.
+//! The contents of a backup (a cluster image), which can be saved separately from the account.
 
 use dojo_base::saved::Lazy;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

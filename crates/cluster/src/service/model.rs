@@ -20,10 +20,10 @@ pub struct Member {
     pub missing_feature: Option<&'static str>,
 }
 
-/// The type of a value, with its constraints.
+/// The type of a value in an API request, along with the constraints that it must satisfy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// Free-form text, optionally limited by length or by a pattern.
+    /// A string, optionally constrained by length or by a pattern.
     String {
         /// The allowed number of characters.
         length: Bounds,
@@ -36,7 +36,7 @@ pub enum Shape {
     Enum(&'static [&'static str]),
     /// An integer within these bounds.
     Integer(Bounds),
-    /// A JSON Boolean. It has no constraints.
+    /// A JSON `true` or `false` value.
     Boolean,
     /// Binary data, encoded as a Base64 string.
     Blob,
@@ -69,12 +69,12 @@ pub struct Bounds {
     pub max: Option<i64>,
 }
 
-/// A constraint on the characters of a string.
+/// A pattern that a string in an API request must match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pattern {
     /// A regular expression that's implicitly anchored at both ends.
     Regex(&'static str),
-    /// The characters allowed in a CloudHSM tag. This is a special case because the service model's
+    /// Matches the characters allowed in a CloudHSM tag. This is a special case because AWS's
     /// regular expression uses Unicode categories, which `regex_lite` doesn't support.
     Tag,
 }

@@ -11,12 +11,13 @@ use super::operation::Operation;
 const INSTANCE: &str = "Reservations.Instances";
 const INTERFACE: &str = "Reservations.Instances.NetworkInterfaces";
 
-/// Fields that are missing from one structure in an operation's response.
+/// Fields that AWS returns but the simulator omits from one object in an operation's response.
 struct Omission {
     operation: &'static str,
-    /// The earliest era in which AWS returns these fields.
+    /// The earliest simulated year in which AWS returns these fields.
     since: Era,
-    /// The dot-separated path to the structure. It's empty for the top level of the response.
+    /// The dot-separated path to the object that would contain the fields. It's empty for the top
+    /// level of the response.
     parent: &'static str,
     fields: &'static [&'static str],
 }

@@ -12,7 +12,7 @@ use super::{
     validation,
 };
 
-/// An AWS service that has simulated operations.
+/// An AWS service whose API is at least partly simulated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Service {
     /// The AWS CloudHSM API, which manages clusters, HSMs, and backups.

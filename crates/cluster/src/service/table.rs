@@ -1,5 +1,5 @@
-//! The table of simulated operations, with their members and constraints as defined in the public
-//! service models (`docs/reference/cluster-setup.md` §11.1).
+//! The table of simulated API operations, with their parameters and constraints as defined in AWS's
+//! public service models (`docs/reference/cluster-setup.md` §11.1).
 //!
 //! The table is client-independent. Each client, such as the AWS CLI, derives its options and
 //! validation from it.

@@ -31,20 +31,20 @@ pub struct Violation {
 /// One segment of the path to a value nested in a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// A member of a structure.
+    /// A member (field) of a structure. Holds the member's name.
     Member(&'static str),
-    /// A list item, by zero-based index.
+    /// An item in a list. Holds the item's zero-based index.
     Item(usize),
-    /// The map key itself, as opposed to its value.
+    /// A key in a map. Used when the key itself is being checked, not its value.
     Key(String),
-    /// The map value stored under this key.
+    /// A value in a map. Holds the value's key.
     Entry(String),
 }
 
 /// A validation rule defined by the service model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Constraint {
-    /// The structure must have this member.
+    /// The structure must include the member (field) with this name.
     Required(&'static str),
     /// The structure may only have the members in `known`.
     KnownMembers {
@@ -55,9 +55,9 @@ pub enum Constraint {
     },
     /// The value's JSON type must match this shape.
     Type(Shape),
-    /// The string or list must be at least this long.
+    /// The string or list must have at least this many characters or items.
     MinLength(i64),
-    /// The string, list, or map must be no longer than this.
+    /// The string, list, or map must have at most this many characters, items, or entries.
     MaxLength(i64),
     /// The integer must be at least this value.
     MinValue(i64),

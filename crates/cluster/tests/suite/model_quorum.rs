@@ -35,14 +35,14 @@ type KeyId = u8;
 /// An action to take in one session.
 #[derive(Clone, Debug)]
 enum Step {
-    /// Logs in, optionally with a key as the second factor.
+    /// Logs in as the given officer, using the key (if any) as the second factor.
     Login(Officer, Option<KeyId>),
     Logout,
     Reopen,
     RegisterQuorumKey(Officer, KeyId, SignatureVerdict),
     SetMValue(Service, u32),
     GetToken(Service),
-    /// Submits approvals for the most recent token in `token_session`.
+    /// Submits approvals for the latest quorum token of the session at index `token_session`.
     Approve {
         token_session: usize,
         approvers: Vec<(Officer, KeyId)>,

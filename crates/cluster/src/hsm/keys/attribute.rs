@@ -8,7 +8,7 @@ use super::{Class, Key, Lifetime};
 
 /// A Boolean key attribute.
 ///
-/// Each variant's position is its bit number in saved keys, so add new variants at the end.
+/// A variant's position determines which bit stores it in saved keys, so add new ones at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flag {
     /// The key can be used to encrypt data.
@@ -23,7 +23,7 @@ pub enum Flag {
     Sign,
     /// The key can be used to verify signatures.
     Verify,
-    /// Other keys can be derived from the key.
+    /// The key can be used to derive other keys.
     Derive,
     /// The key can be exported from the HSM in wrapped form.
     Extractable,
@@ -121,7 +121,7 @@ pub enum Attribute {
 /// The value of a key attribute, before a tool formats it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AttributeValue<'a> {
-    /// The value of a [`Flag`] or of [`Attribute::Token`].
+    /// A Boolean value, used for each [`Flag`] and for [`Attribute::Token`].
     Bool(bool),
     /// A size, such as the key length or modulus size.
     Number(usize),
@@ -131,20 +131,20 @@ pub enum AttributeValue<'a> {
     Bytes(&'a [u8]),
     /// The key's class (secret, public, or private), returned for [`Attribute::Class`].
     Class(Class),
-    /// The key's algorithm, which provides its key type, curve, or parameter set.
+    /// The key's algorithm, returned for the key type, curve, and parameter set attributes.
     Algorithm(Algorithm),
 }
 
 /// A requested change to one key attribute.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// Sets or clears a Boolean attribute.
+    /// Sets or clears a Boolean attribute. Holds `(attribute, new value)`.
     Flag(Flag, bool),
-    /// Replaces the label, which is limited to [`LABEL_MAX`](super::LABEL_MAX) bytes.
+    /// Sets the key's label, which is limited to [`LABEL_MAX`](super::LABEL_MAX) bytes.
     Label(String),
     /// Replaces the key's ID attribute. Only the `hsm2m.medium` HSM type allows this.
     Id(Bytes),
-    /// Converts a session key to a token key.
+    /// Converts a temporary session key to a persistent token key.
     Persist,
     /// An attempt to change a read-only attribute. The HSM always rejects it.
     ReadOnly,

@@ -1,4 +1,4 @@
-//! A key stored on an HSM, including who can use it and how long it lasts.
+//! The `Key` type, and the types that describe a key's class, lifetime, and quorum requirements.
 
 use std::rc::Rc;
 
@@ -59,8 +59,8 @@ pub struct KeyQuorum {
 
 /// A key stored on an HSM.
 ///
-/// Users are identified by name, because the same user can have a different ID on each HSM. That
-/// keeps the key identical on every HSM in a cluster, so they can all share one copy in memory.
+/// A key refers to users by name, because a user can have a different ID on each HSM. As a result,
+/// the key is identical on every HSM in a cluster, and the HSMs can share one copy in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Key {
     /// The key's numeric identifier. It's the same on every HSM in the cluster.

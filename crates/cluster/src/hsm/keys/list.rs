@@ -1,4 +1,4 @@
-//! An HSM's key list, which is parsed on first use.
+//! An HSM's key list. When it's loaded from saved state, it isn't parsed until a key is needed.
 
 use std::rc::Rc;
 
@@ -19,7 +19,7 @@ pub struct KeyList {
     stored_counts: Option<KeyCounts>,
 }
 
-/// A summary of a stored [`KeyList`] that's available without parsing the list.
+/// The number of keys in a saved [`KeyList`], which is available without parsing the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyCounts {
     /// The number of keys, including both token keys and session keys.

@@ -1,9 +1,9 @@
 //! Key storage and access control on one HSM (`docs/reference/hsm-model.md` §6,
 //! `docs/reference/cloudhsm-cli-keys.md` §9).
 //!
-//! The HSM model does no cryptography. A tool runs a job to compute key material or a signature,
-//! then sends a [`KeyOperation`] for the HSM to authorize. If the HSM rejects it, the job's result
-//! is never shown.
+//! The HSM model does no cryptography. A tool computes key material or a signature in a separate
+//! step (a job), then sends a [`KeyOperation`] for the HSM to authorize. If the HSM rejects the
+//! operation, the job's result is never shown.
 //!
 //! A [`Key`] has the same handle on every HSM in a cluster. Each HSM keeps its keys in a
 //! [`KeyList`], which is parsed on first use.

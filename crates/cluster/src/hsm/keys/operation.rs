@@ -5,19 +5,20 @@ use std::rc::Rc;
 use super::{Change, Flag, Key};
 use crate::hsm::Service;
 
-/// An operation on keys. Each `u32` is a key handle.
+/// A request to create, use, or manage a key. Keys are identified by their `u32` handles.
 #[derive(Clone, Copy, Debug)]
 pub enum KeyOperation<'a> {
-    /// Stores a new key or key pair. For a pair, the public key comes first.
+    /// Stores a new key or key pair. Holds `(keys, origin)`. In a pair, the public key comes first.
     Create(&'a [Key], Source),
-    /// Exports a token key as a masked object (a copy encrypted for transfer to another HSM).
+    /// Exports the token key with this handle as a masked object (a copy encrypted for transfer to
+    /// another HSM).
     Extract(u32),
     /// Imports a key that was extracted from another HSM.
     Insert(&'a MaskedKey),
-    /// Deletes a key. The user must own it, and it must be destroyable.
+    /// Deletes the key with this handle. The user must own the key, and it must be destroyable.
     Delete(u32),
-    /// Deletes a new key that couldn't be copied to enough HSMs. Unlike `Delete`, this works even
-    /// if the key isn't destroyable.
+    /// Deletes a new key that couldn't be copied to enough HSMs. Holds the key's handle. Unlike
+    /// `Delete`, this works even if the key isn't destroyable.
     Discard(u32),
     /// Shares a key with another crypto user, or unshares it.
     Share {
@@ -28,11 +29,11 @@ pub enum KeyOperation<'a> {
         /// `true` to share the key, or `false` to unshare it.
         is_shared: bool,
     },
-    /// Changes one attribute. Only an officer can change `trusted`, and only the owner can change
-    /// the others.
+    /// Changes one of a key's attributes. Holds `(key handle, change)`. Only an officer can change
+    /// `trusted`, and only the key's owner can change other attributes.
     Change(u32, &'a Change),
-    /// Authorizes using a key to sign ([`Flag::Sign`]) or verify ([`Flag::Verify`]). This isn't
-    /// recorded in the audit log.
+    /// Authorizes signing or verifying with a key. Holds the key's handle and either [`Flag::Sign`]
+    /// or [`Flag::Verify`]. This isn't recorded in the audit log.
     Use(u32, Flag),
     /// Authorizes wrapping a key, which encrypts it with another key for export.
     Wrap {
@@ -41,10 +42,11 @@ pub enum KeyOperation<'a> {
         /// The handle of the key used to encrypt `payload`.
         wrapping_key: u32,
     },
-    /// Requests a quorum token for using or managing a key.
+    /// Requests a quorum token for using or managing a key. Holds `(key handle, quorum service)`.
     GetToken(u32, Service),
-    /// Discards this HSM's approved quorum token for a key. It's sent after another HSM performs
-    /// the operation, so that the approval can't be reused. It isn't recorded in the audit log.
+    /// Discards this HSM's approved quorum token for a key. Holds `(key handle, quorum service)`.
+    /// A client sends this after another HSM performs the approved operation, so that the approval
+    /// can't be reused. It isn't recorded in the audit log.
     SpendToken(u32, Service),
 }
 
@@ -53,9 +55,9 @@ pub enum KeyOperation<'a> {
 pub enum Source {
     /// The key was generated on the HSM.
     Generated,
-    /// A public key imported from a file.
+    /// The key is a public key that was imported from a file.
     Imported,
-    /// The key was unwrapped using the key with this handle.
+    /// The key was unwrapped into the HSM. Holds the unwrapping key's handle.
     Unwrapped(u32),
 }
 

@@ -1,7 +1,7 @@
 //! Filtering for EC2's `Describe*` operations (`docs/reference/cluster-setup.md` §11.5).
 //!
-//! Every filter in the service model is listed here, but a filter is simulated only if the
-//! simulated response includes the attribute it matches against.
+//! This module lists every filter in AWS's service model, but simulates only those that test an
+//! attribute included in the simulated response.
 
 use serde_json::Value;
 
@@ -301,7 +301,7 @@ impl Filters {
 /// The part of a resource that a filter tests.
 enum Attribute<'a> {
     Path(&'static str),
-    /// The value of the tag with this key.
+    /// A tag's value. Holds the tag's key.
     Tag(&'a str),
 }
 

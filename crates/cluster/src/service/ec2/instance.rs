@@ -1,4 +1,4 @@
-//! The client instance, as `DescribeInstances` reports it.
+//! Describes the lab's EC2 client instance for the `DescribeInstances` response.
 
 use serde_json::{Value, json};
 

@@ -82,12 +82,12 @@ fn incomplete_request(what: &str, advice: &str) -> Stop {
 
 /// The parts of an EC2 `Describe*` operation that vary by resource type.
 struct Listing {
-    /// The ways to select resources by ID or name, as `(request member, response member)` pairs
-    /// such as `("VpcIds", "VpcId")`. The first pair's values must be unique across Regions.
+    /// The request parameters that select resources by ID or name, as `(parameter, response field)`
+    /// pairs such as `("VpcIds", "VpcId")`. The first pair's field must be unique across Regions.
     selectors: &'static [(&'static str, &'static str)],
     /// The error code for an unknown ID or name.
     not_found_code: &'static str,
-    /// The term for the ID or name in the "not found" message, such as "subnet ID".
+    /// What the "not found" message calls the ID or name, such as "subnet ID".
     noun: &'static str,
     filters: Filters,
     /// Whether this resource type typically exists in every Region of a real account, as

@@ -53,7 +53,7 @@ pub(super) struct KmsKey {
 enum KeyState {
     Enabled,
     Disabled,
-    /// The key will be deleted at this time.
+    /// The key is scheduled for deletion. Holds the time when it will be deleted.
     PendingDeletion(LabTime),
 }
 

@@ -37,7 +37,7 @@ pub struct KeyStore {
     /// How many keys have ever been created in the key store. Key IDs are derived from this.
     #[serde(rename = "keys")]
     keys_created: u32,
-    /// The store's keys. After an older save is loaded, this is `None` until
+    /// The key store's KMS keys. In state saved by an earlier release, this is `None` until
     /// [`Account::settle_key_stores`] rebuilds the list from `keys_created`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     kms_keys: Option<Vec<KmsKey>>,
