@@ -1,4 +1,5 @@
-//! RSA key generation, split into short jobs that each test a few candidate primes.
+//! Generates RSA keys in short steps. Each step is a separate job that tests a few candidate
+//! primes.
 
 use std::num::NonZeroU32;
 

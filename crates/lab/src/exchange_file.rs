@@ -1,4 +1,5 @@
-//! Decoding and validation for the files that people exchange: results, tasks, and lessons.
+//! Decodes and validates the files that instructors and learners exchange: results, tasks, and
+//! lessons.
 
 use dojo_base::saved::{self, Error, Value};
 

@@ -1,4 +1,4 @@
-//! Event patterns, which let a goal check what has happened. Also defines the list of valid events.
+//! Defines the valid events, and the patterns that a goal uses to check whether one has happened.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +11,7 @@ use crate::FACTS;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stream {
-    /// Events that programs report as the learner uses them.
+    /// Events that programs report in response to the learner's input.
     Keyboard,
     /// Records in an HSM's audit log.
     AuditLog,

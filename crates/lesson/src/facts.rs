@@ -15,7 +15,8 @@ use crate::{
     parse_value,
 };
 
-/// The state that facts are evaluated against. The simulator implements this for a lab.
+/// Evaluates facts, which are conditions on the current state. The simulator implements this for a
+/// lab.
 pub trait FactSource {
     /// Returns `true` if `fact` is currently true.
     fn is_true(&self, fact: &Fact) -> bool;
@@ -27,8 +28,9 @@ pub trait FactSource {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fact {
-    /// The cluster is in the given state, such as `ACTIVE`. This is a string because the loader
-    /// accepts any text. With an enum, a saved lesson with an unrecognized state wouldn't load.
+    /// The cluster is in the given state, such as `ACTIVE`. The state is a string because the
+    /// loader accepts any text, and an enum would stop a saved lesson with an unrecognized state
+    /// from loading.
     ClusterState(String),
     /// Cluster setup has reached this milestone.
     #[serde(rename = "road")]
@@ -43,7 +45,8 @@ pub enum Fact {
         /// The HSMs on which the user must exist.
         on: Quantifier,
     },
-    /// The HSMs have only the listed users, apart from the appliance user.
+    /// The HSMs have no users other than the appliance user and those listed. Holds the allowed
+    /// usernames.
     NoOtherUsers(Vec<String>),
     /// A user is locked out after too many failed login attempts.
     LockedOut {
@@ -70,7 +73,7 @@ pub enum Fact {
         /// The HSMs that must have that many officers.
         on: Quantifier,
     },
-    /// A crypto officer is logged in, from this terminal or any other session.
+    /// A crypto officer is logged in to the given HSMs, from this terminal or any other session.
     OfficerLoggedIn(Quantifier),
     /// The cluster's HSMs have the same users.
     #[serde(rename = "servers-agree")]
@@ -88,7 +91,7 @@ pub enum Fact {
     /// The cluster's issuing certificate is installed on the client instance.
     #[serde(rename = "certificate-right")]
     CertificateInstalled,
-    /// The file at this path on the client instance is the cluster's issuing certificate.
+    /// A file on the client instance contains the cluster's issuing certificate. Holds its path.
     TrustAnchor(String),
     /// A file on the client instance has been copied to a directory on the same machine.
     Copied {
@@ -98,7 +101,7 @@ pub enum Fact {
         #[serde(rename = "folder")]
         directory: String,
     },
-    /// The client instance has a nonempty file with the given text on every line.
+    /// The client instance has a nonempty file in which every line contains the given text.
     LinesSaved(String),
     /// A file on the client instance contains the given text.
     FileWith {
@@ -106,7 +109,8 @@ pub enum Fact {
         name: Option<String>,
         /// The text to search for. An empty string matches any contents.
         text: String,
-        /// Another file in the home directory. If set, the `name` file must be at least as recent.
+        /// The name of another file in the home directory. If set, the file being searched must not
+        /// be older than that one.
         #[serde(rename = "newer")]
         not_older_than: Option<String>,
     },
@@ -122,7 +126,7 @@ pub enum Fact {
         #[serde(rename = "at")]
         address: String,
     },
-    /// The HSM tool in this terminal is connected to the cluster's HSMs.
+    /// The HSM tool in this terminal is connected to the given HSMs.
     Connected(Quantifier),
     /// An HSM has a particular server number in CMU.
     ServerNumber {
@@ -135,8 +139,8 @@ pub enum Fact {
     /// CMU is offering to roll back a failed command, and doing so would restore a deleted user.
     #[serde(rename = "restorable")]
     CanRestoreUser,
-    /// The named program is running in the terminal's foreground. PowerShell matches both `shell`
-    /// and `powershell`.
+    /// The named program is running in the terminal's foreground. Both `shell` and `powershell`
+    /// match PowerShell.
     TopProgram(String),
     /// The terminal is on the given machine: the learner's local computer or the client instance.
     OnMachine(Place),
@@ -147,9 +151,9 @@ pub enum Fact {
     AtPrompt(PromptName),
     /// CMU is running in the terminal and is in the given mode.
     Mode(CmuMode),
-    /// The HSM tool in this terminal is logged in to every connected HSM. Any user counts.
+    /// The HSM tool in this terminal is logged in to every connected HSM, as any user.
     LoggedIn,
-    /// The HSM tool in this terminal is logged in as a crypto officer.
+    /// The HSM tool in this terminal is logged in to the given HSMs as a crypto officer.
     #[serde(rename = "officer-here")]
     LoggedInAsOfficer(Quantifier),
     /// A user is logged in from somewhere other than this terminal.
@@ -212,7 +216,7 @@ pub enum Fact {
     },
     /// On every HSM, enough officers have registered keys to meet each service's quorum.
     EnoughApprovers,
-    /// The learner hasn't used any command or option that HSM Dojo doesn't simulate.
+    /// HSM Dojo simulates every command and option that the learner has used.
     AllSimulated,
     /// A `.pub` file on the client instance contains a private key.
     PrivateKeyAsPublic,
@@ -238,11 +242,11 @@ pub enum Fact {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Quantifier {
-    /// Every HSM in the cluster. This is never met if there are no HSMs.
+    /// The fact must be true on every HSM in the cluster. This is never met if there are no HSMs.
     Everywhere,
-    /// At least one HSM.
+    /// The fact must be true on at least one HSM.
     Somewhere,
-    /// The HSM with this IP address.
+    /// The fact must be true on one specific HSM. Holds its IP address.
     At(String),
 }
 

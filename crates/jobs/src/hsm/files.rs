@@ -1,4 +1,4 @@
-//! Output files for `key generate-file`. They never contain secret key material
+//! Builds the files that `key generate-file` writes. They never contain secret key material
 //! (`docs/reference/cloudhsm-cli-keys.md` §4.10).
 
 use der::{

@@ -26,7 +26,7 @@ pub struct TaskCriterion {
     pub values: Vec<String>,
 }
 
-/// A form field's label and its allowed values. An empty list allows any text.
+/// A form field in the task editor, as `(label, allowed values)`. An empty list allows any text.
 type Field = (&'static str, &'static [&'static str]);
 
 /// A kind of goal condition, along with its form fields in the task editor.
@@ -38,7 +38,8 @@ pub struct CriterionKind {
     pub sentence: &'static str,
     /// Each form field's label and allowed values. An empty list allows any text.
     pub fields: &'static [Field],
-    /// Validates the values and builds the goal. The caller must pass one value per field.
+    /// Builds the goal from the form's values after validating them. The caller must pass one value
+    /// per field.
     goal: fn(&[String]) -> Result<Goal, String>,
 }
 

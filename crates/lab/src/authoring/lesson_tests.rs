@@ -67,7 +67,8 @@ impl fmt::Display for TestFailure {
 /// lab states. Call [`LessonTests::run_all`] to run the rest.
 pub struct LessonTests<'a> {
     loaded: &'a LessonFile,
-    /// The lab at the start of each step, up to the first step whose solution fails.
+    /// A snapshot of the lab at the start of each step. The list ends at the first step whose
+    /// solution fails.
     checkpoints: Vec<TestLab>,
     /// The failures so far, in the order they occurred.
     pub failures: Vec<TestFailure>,
@@ -347,7 +348,8 @@ struct TestLab {
     screen: String,
     /// The IDs of the coach notes that have appeared.
     notes: Vec<String>,
-    /// Set when a program requests a job that can't be run. All clones share the flag.
+    /// Set when a program requests a cryptographic job that can't be run. All clones share the
+    /// flag.
     skipped_job: Rc<Cell<bool>>,
 }
 

@@ -1,4 +1,5 @@
-//! Suggests a task's goal by comparing its starting state with a copy that the instructor solved.
+//! Suggests goal conditions for a task by comparing the lab before and after the instructor solves
+//! it.
 
 use dojo_cluster::{
     hsm::{Service, User, UserType},

@@ -1,7 +1,7 @@
 //! Validates the parts of a custom lesson that the loader can't check, such as IP addresses.
 //!
-//! Without these checks, a typo would silently produce a goal that can never be met or a change
-//! that never happens. Each error is a message for the lesson's author.
+//! Without these checks, a typo would silently produce a goal that can never be met or a scripted
+//! change that's never applied. Error messages are written for the lesson's author.
 
 use dojo_cluster::{
     cloud::Fault,

@@ -9,11 +9,12 @@ use super::{Lesson, Scene, Step, placeholders};
 /// prevents an endless loop if recovering from one situation leads to another.
 const MAX_RECOVERIES: usize = 8;
 
-/// Produces the input that completes a step, one line at a time.
+/// Produces the lines that **Show me** types to complete a step, one at a time.
 #[derive(Clone, Debug)]
 pub struct Guide {
     step_id: String,
-    /// The script being typed: either a recovery script or the step's solution.
+    /// The script being typed: either the step's solution or a recovery script, which gets the lab
+    /// back to a state where the solution works.
     lines: Vec<String>,
     /// The index in `lines` of the next line to type.
     position: usize,

@@ -1,7 +1,7 @@
 //! Tracks which hints the learner has seen for a step, and which one comes next.
 //!
-//! If the learner is in a situation where the usual solution won't work, the first hint explains
-//! that. The step's own hints follow, from a gentle nudge to the exact command.
+//! If the lab is in a state where the usual solution won't work (a *situation*), the first hint
+//! explains that. The step's own hints follow, from a gentle nudge to the exact command.
 
 use super::{Document, Lesson, Scene, Situation, Step};
 
@@ -43,16 +43,17 @@ pub struct HintLadder {
     /// The index in [`Step::hints`] at which to start looking for the next hint. Earlier hints have
     /// been revealed, or were skipped because they didn't apply.
     next_index: usize,
-    /// The ID of the most recently explained situation.
+    /// The ID of the last situation that a hint explained. A situation is a state in which the
+    /// step's solution won't work.
     situation: Option<String>,
 }
 
 /// A hint that a [`HintLadder`] can reveal.
 #[derive(Clone, Copy, Debug)]
 pub enum Hint<'a> {
-    /// An explanation of the situation that the learner is in, and how to recover from it.
+    /// A hint that explains why the step's solution won't work right now, and how to recover.
     Situation(&'a Situation),
-    /// One of the step's own hints.
+    /// A regular hint from the step's list of hints.
     Step {
         /// The hint's index in the full [`Step::hints`] list, including hints that don't apply.
         index: usize,

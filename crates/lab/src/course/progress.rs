@@ -13,7 +13,7 @@ use super::{Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
 pub struct Progress {
     done: BTreeSet<String>,
     skipped: BTreeSet<String>,
-    /// The IDs of steps that were completed while an earlier step was current.
+    /// The IDs of steps that the learner completed before reaching them.
     #[serde(rename = "ahead", default, skip_serializing_if = "BTreeSet::is_empty")]
     done_early: BTreeSet<String>,
     /// The event patterns matched so far for each incomplete step, keyed by step ID. The values are
@@ -61,7 +61,7 @@ impl StepState {
     }
 }
 
-/// The source of an input, which determines whether it counts as an attempt at the current step.
+/// Where an input came from. This determines whether it counts as an attempt at the current step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InputSource {
     /// The learner typed the input.
@@ -74,7 +74,7 @@ pub enum InputSource {
     Other,
 }
 
-/// The effect that one input had on a lesson.
+/// How one input affected the lesson, such as which steps it completed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Observation {
     /// The IDs of the steps that the input completed.

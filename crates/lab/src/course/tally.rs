@@ -15,21 +15,21 @@ pub struct Tally(BTreeMap<String, usize>);
 pub enum Counter<'a> {
     /// Elapsed simulated time, in milliseconds.
     Millis,
-    /// Commands that the learner entered, not counting those typed by **Show me**.
+    /// How many commands the learner entered, not counting those typed by **Show me**.
     Commands,
     /// How many times the learner asked for a hint.
     Hints,
     /// How many times the learner chose **I'm done** before the step's goal was met.
     FailedChecks,
-    /// Commands that the learner rolled back with undo.
+    /// How many commands the learner undid.
     Undone,
     /// How many times the learner entered a passphrase that isn't in the lesson's solutions.
     CustomPassphrases,
-    /// Lines that **Show me** typed for the step with this ID.
+    /// How many lines **Show me** typed for one step. Holds the step's ID.
     ShowMeLines(&'a str),
-    /// How many times the coach note with this ID was triggered.
+    /// How many times a coach note was triggered. Holds the note's ID.
     Note(&'a str),
-    /// Nonzero once the lesson is complete, which freezes all of the totals.
+    /// A flag that's nonzero once the lesson is complete. After that, none of the totals change.
     Completed,
 }
 

@@ -27,7 +27,7 @@ pub enum NodeChange {
         /// The name of an existing user. No password is needed.
         name: String,
     },
-    /// Logs out the user who is logged in from another session.
+    /// Ends the simulated login from another session.
     LogOut,
     /// Removes the HSM from the cluster.
     Remove,

@@ -1,5 +1,5 @@
-//! Plugs CloudHSM into the generic machines. This module registers the tools, services, and
-//! packages, and implements [`dojo_machine::World`] for the lab's [`World`].
+//! Adds CloudHSM support to the general-purpose machine emulator. This module registers the tools,
+//! services, and packages, and implements [`dojo_machine::World`] for the lab's [`World`].
 
 use dojo_base::{clock::LabTime, saved::Value};
 use dojo_cluster::{

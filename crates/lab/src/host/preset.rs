@@ -1,4 +1,4 @@
-//! The predefined worlds that a lab can start from (`docs/reference/README.md`, "Presets").
+//! The predefined environments that a lab can start from (`docs/reference/README.md`, "Presets").
 
 use dojo_base::clock::{Era, LabTime};
 use dojo_cluster::{
@@ -57,7 +57,7 @@ pub enum Preset {
     ActiveCluster,
 }
 
-/// A user's type, name, and password.
+/// A user to create, as `(type, name, password)`.
 type UserSpec = (UserType, &'static str, &'static str);
 
 struct ClusterSpec {

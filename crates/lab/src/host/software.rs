@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Software {
-    /// Client SDK 3, with CMU.
+    /// Only Client SDK 3 is installed. It includes CMU.
     Sdk3,
-    /// Client SDK 5, with CloudHSM CLI.
+    /// Only Client SDK 5 is installed. It includes CloudHSM CLI.
     Sdk5,
-    /// Client SDK 3 and Client SDK 5 side by side.
+    /// Client SDK 3 and Client SDK 5 are installed side by side.
     #[default]
     Both,
     /// No client software, for lessons in which the learner installs it.

@@ -29,7 +29,7 @@ const KNOWN_NAMES: [&str; 2] = ["cloudhsmv2", "asn1parse"];
 pub struct UnsupportedCalls {
     /// The first [`SUMMARIES_MAX`] distinct calls, oldest first.
     listed: Vec<UnsupportedCall>,
-    /// How many calls didn't fit in the list.
+    /// How many calls were left out because `listed` was full.
     unlisted: u32,
 }
 

@@ -1,4 +1,4 @@
-//! The environment that all of a lab's terminals share.
+//! The simulated environment (machines, AWS account, and clock) that a lab's terminals share.
 
 use std::rc::Rc;
 

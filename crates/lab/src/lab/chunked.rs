@@ -1,5 +1,5 @@
-//! Chunked saving, which splits a lab into a *head* that's rewritten on every save and
-//! [chunks](super::chunks) that are written once.
+//! Saves a lab in parts: a main document (the *head*) that's rewritten on every save, and
+//! [chunks](super::chunks) that are written only once.
 //!
 //! The head holds only references to audit logs, keys, and backups, so it stays small as they grow.
 //! A lab that has no chunks is saved exactly as [`Lab::save`] writes it.
@@ -29,7 +29,7 @@ use super::{
 };
 use crate::{course::Tally, exchange_file::PROGRAM, host::World};
 
-/// The saved form of a head, the part of a lab that isn't stored in chunks.
+/// A saved lab's main document (its head), which holds everything that isn't stored in chunks.
 ///
 /// `T` is either a single state or an undo history. `sealed`, `keys`, and `accounts` have one entry
 /// per state. `O` is the custom lesson or task. It's generic so that a reader can skip parsing it.
@@ -54,7 +54,7 @@ struct Head<S, T, O = Rc<CustomLesson>> {
     accounts: Vec<Option<AccountChunks>>,
     #[serde(rename = "own", skip_serializing_if = "Option::is_none")]
     custom_lesson: Option<O>,
-    /// The text of every chunk. Present only in a bundle.
+    /// The text of every chunk. Present only in a bundle, which is a head with its chunks embedded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     chunks: Option<BTreeMap<ChunkKey, String>>,
 }
@@ -97,7 +97,8 @@ impl<S, T> Head<S, T> {
     }
 }
 
-/// References to the audit logs, keys, and backups moved into chunks, with one entry per state.
+/// References to the chunks that hold a lab's audit logs, keys, and backups. Each list has one
+/// entry per saved state.
 #[derive(Default)]
 struct Detached {
     sealed: Vec<Vec<Option<ChunkKey>>>,
@@ -217,8 +218,8 @@ fn ensure_same_length(expected: usize, actual: usize) -> Result<(), LoadError> {
     }
 }
 
-/// A lab or undo history saved as a head and chunks. Store the head along with each chunk's text,
-/// which you can get from [`ChunkWriter::text`].
+/// A lab or undo history saved as a main document (the head) and separate chunks. Store the head
+/// along with each chunk's text, which you can get from [`ChunkWriter::text`].
 pub struct ChunkedSave {
     /// The JSON for everything that isn't in a chunk.
     pub head: String,

@@ -1,4 +1,4 @@
-//! Custom lessons and tasks, which aren't in the catalog and are saved with their labs instead.
+//! Custom lessons and tasks. They aren't in the catalog, so each saved lab embeds its own copy.
 //!
 //! A custom lesson can come from anywhere, so it's validated when it's loaded. Its ID is a digest
 //! of its contents, so an edited lesson counts as a new one, with its own lab and results.

@@ -20,7 +20,7 @@ pub const LINE_MAX: usize = 4095;
 /// different command than the learner intended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineError {
-    /// The line exceeds [`LINE_MAX`]. The value is its length in characters.
+    /// The line exceeds [`LINE_MAX`]. Holds the line's length in characters.
     TooLong(usize),
     /// The line contains a NUL character, which isn't valid in arguments, paths, or passwords.
     Nul,
@@ -71,10 +71,11 @@ pub enum Input {
     EndOfInput,
     /// The time requested by an [`Effect::WakeAt`](super::Effect::WakeAt) has arrived.
     Tick,
-    /// Skips ahead to this lab time, to avoid waiting for an AWS operation to finish. The skipped
-    /// time isn't added to the learner's elapsed time.
+    /// Advances the lab's clock to the given time, to avoid waiting for an AWS operation to finish.
+    /// The skipped time isn't added to the learner's elapsed time.
     WaitUntil(LabTime),
-    /// The learner chose **Connect**, which logs in to the client instance without a command.
+    /// The learner chose **Connect**, which logs them in to the client instance without their
+    /// having to type a command.
     Connect,
     /// Skips the optional lesson step with this ID.
     Skip(String),
@@ -91,8 +92,8 @@ pub enum Input {
     /// The result of a file operation that the lab requested. The bytes are the file's contents for
     /// a read, its hash for a digest request, and empty for a write.
     File(Result<Vec<u8>, FileFailure>),
-    /// Delivers the output of a cryptographic job that the front end ran. It's ignored unless the
-    /// terminal's program is still waiting for that job.
+    /// Delivers the output of a cryptographic job that the front end ran. Holds `(job, output)`.
+    /// It's ignored unless the terminal's program is still waiting for that job.
     Job(Job, JobOutput),
     /// Simulates a change to one HSM: a failure, a recovery, its removal, or a login or logout from
     /// another session.
@@ -113,14 +114,14 @@ pub enum Input {
     /// Opens a new terminal with a shell. The shell runs on the client instance, except in a lesson
     /// whose first terminal is still on the laptop.
     OpenTerminal,
-    /// Closes a terminal other than the first. Its HSM sessions end as if the programs running in
-    /// it had been killed.
+    /// Closes the terminal, unless it's the first one. Its HSM sessions end as if its programs had
+    /// been killed.
     CloseTerminal,
-    /// Stores the unsaved text in the terminal's editor, so that it's saved with the lab. The file
-    /// doesn't change.
+    /// Stores a draft of the text in the terminal's editor, so that it's saved with the lab. The
+    /// file being edited doesn't change.
     Draft(String),
-    /// Replaces the world, for example with changes that another process made to a state file. New
-    /// audit events aren't attributed to the learner, and the input isn't recorded in an attempt.
+    /// Replaces the simulated environment, for example after another process changes a state file.
+    /// New audit events aren't attributed to the learner, and this input isn't recorded for replay.
     ReplaceWorld(Box<World>),
 }
 

@@ -1,4 +1,4 @@
-//! `Lab` methods for querying a lesson's steps and hints and updating progress after each input.
+//! `Lab` methods that query a lesson's steps and hints, and update progress after each input.
 
 use dojo_base::{
     console::{Console, Effect, PromptKind},

@@ -65,7 +65,7 @@ const RUN_JOB: Option<fn(&Job) -> JobOutput> = Some(dojo_jobs::run);
 #[cfg(target_arch = "wasm32")]
 const RUN_JOB: Option<fn(&Job) -> JobOutput> = None;
 
-/// A running simulation: a world, its terminals, the lesson progress, and the undo history.
+/// A running simulation, including its environment, terminals, lesson progress, and undo history.
 #[derive(Clone, Debug)]
 pub struct Lab {
     start: Start,

@@ -37,8 +37,8 @@ pub struct Attempt {
     pub outcome: Outcome,
 }
 
-/// A summary of an attempt's progress. When a saved lab is reopened, it resumes recording the
-/// attempt whose outcome matches its own.
+/// A summary of an attempt's progress. When a saved lab is reopened, this identifies which recorded
+/// attempt to continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outcome {
     /// The lab time when this summary was taken.
@@ -96,7 +96,7 @@ pub enum RecordedInput {
     AddHsm,
     Undo,
     Redo,
-    /// The terminal was opened on the given machine.
+    /// The terminal was opened. Holds the machine that its shell runs on.
     Open(MachineId),
     /// The terminal was closed.
     Close,

@@ -1,4 +1,4 @@
-//! Saving a lab and its undo history as JSON, and validating them when they're loaded.
+//! Saves a lab and its undo history as JSON, and validates them on load.
 
 use std::{fmt, rc::Rc};
 
@@ -31,7 +31,8 @@ pub(super) const CHUNKED_FORMAT: u32 = 2;
 /// bundles, which embed all of a lab's chunks in its main document.
 pub(super) const BACKUPS_FORMAT: u32 = 3;
 
-/// The saved form of a lab without chunks. `T` is either one state or an undo history.
+/// A lab saved as a single document, with no separate chunks. `T` is either one state or an undo
+/// history.
 #[derive(Serialize, Deserialize)]
 struct Saved<S, T> {
     program: String,
@@ -50,7 +51,7 @@ struct Saved<S, T> {
 #[derive(Deserialize)]
 pub(super) struct SavedHeader {
     pub program: String,
-    /// The file type. Only files that aren't labs have one, such as `hsm-dojo` state files.
+    /// The file type. It's absent for labs and set for other files, such as `hsm-dojo` state files.
     #[serde(default)]
     kind: Option<String>,
     pub format: u32,
@@ -67,9 +68,9 @@ pub enum LoadError {
     Unreadable(saved::Error),
     /// The text is valid JSON, but it isn't an HSM Dojo lab.
     NotALab,
-    /// The text is only the main document (the head) of a lab whose chunks are stored separately.
+    /// The lab was saved in separate parts, and the text holds only its main document (the head).
     MissingChunks,
-    /// The lab was saved by a newer release. Contains its format version.
+    /// The lab was saved by a newer release. Holds the file's format version.
     NewerFormat(u32),
     /// The lab is corrupted. The string describes the problem.
     Corrupted(String),

@@ -1,4 +1,4 @@
-//! Applies a lesson's or drill's scripted changes to a preset world.
+//! Applies a lesson's or drill's scripted changes to the environment that its preset creates.
 //!
 //! Most changes are applied directly and leave no audit events. Scripted commands and logins from
 //! other clients are logged as usual.
@@ -72,24 +72,25 @@ pub(super) fn clear_step_faults(
 pub enum StagingError {
     /// The change targets every HSM, but the cluster has none.
     NoHsms,
-    /// The cluster has no HSM at this IP address.
+    /// The cluster has no HSM at the requested IP address. Holds the address.
     NoHsmAt(String),
-    /// This string isn't a valid fault description.
+    /// A fault description couldn't be parsed or applied. Holds the description.
     InvalidFault(String),
-    /// This string isn't a valid user type.
+    /// A user type wasn't recognized. Holds the unrecognized text.
     InvalidUserType(String),
-    /// The change refers to a user who doesn't exist.
+    /// The change refers to a user who doesn't exist. Holds `(user type, name)`.
     NoSuchUser(UserType, String),
-    /// The user with this name exists but can't log in.
+    /// The user exists but can't log in. Holds the user's name.
     LoginRejected(String),
-    /// This string isn't a valid key description.
+    /// A key description is invalid. Holds the description.
     InvalidKey(String),
     /// An HSM rejected the key because its owner doesn't exist or the HSM is full. Contains the key
     /// description.
     KeyRejected(String),
-    /// A prerequisite of this cluster setup stage is missing.
+    /// A cluster setup stage couldn't be completed because a prerequisite is missing. Holds the
+    /// stage.
     Stage(Stage),
-    /// The file at this path couldn't be written.
+    /// A file couldn't be written. Holds its path.
     File(String),
 }
 

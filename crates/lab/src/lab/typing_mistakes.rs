@@ -1,4 +1,4 @@
-//! Detects mistakes that programs don't report, such as typing a password where it's echoed.
+//! Detects mistakes that programs don't report, such as typing a password at a prompt that echoes.
 
 use dojo_base::{event::ToolEvent, program::InputKind, text::find_placeholder};
 use dojo_cluster::{cloudhsm_cli, cmu};

@@ -25,8 +25,8 @@ pub(super) struct Snapshot {
     number: u64,
     label: String,
     pub state: Rc<State>,
-    /// The tally to restore when undoing or redoing a reset, which switches to a different attempt.
-    /// Other snapshots have `None`, because undo doesn't roll back the tally within an attempt.
+    /// The attempt statistics to restore when undoing or redoing a reset, which switches attempts.
+    /// Other snapshots have `None`, because undo doesn't roll back statistics within an attempt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     tally: Option<Tally>,
 }

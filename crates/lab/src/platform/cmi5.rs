@@ -12,7 +12,7 @@ use super::{Interaction, Report, report::duration};
 /// The context extension that contains the session ID (cmi5 section 9.6.3.1).
 const SESSION_ID_EXTENSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";
 
-/// The query parameters that the platform adds to the launch URL (cmi5 section 8.1).
+/// The query parameters that the LMS adds to the launch URL (cmi5 section 8.1).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Launch {
     /// The base URL for xAPI requests, which always ends with a slash.
@@ -53,10 +53,10 @@ impl Launch {
     }
 }
 
-/// The session settings from the platform's `LMS.LaunchData` document (cmi5 section 10).
+/// The session settings from the `LMS.LaunchData` document (cmi5 section 10).
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaunchData {
-    /// The template that every statement's context must be based on.
+    /// The LMS's template for the `context` object. Every xAPI statement must use it.
     context: Value,
     session: String,
     mastery: Value,
@@ -121,7 +121,7 @@ impl LaunchData {
     }
 }
 
-/// The action that a statement reports (cmi5 section 9.3).
+/// The action that an xAPI statement reports (cmi5 section 9.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verb {
     /// The learner opened the lesson. This must be the session's first statement.
@@ -235,7 +235,7 @@ impl Statement {
     }
 }
 
-/// Issues the timestamps for one session.
+/// Generates the timestamps for one session's xAPI statements.
 ///
 /// Timestamps define the order of statements (cmi5 section 9.3), so they must strictly increase,
 /// even if two are issued in the same millisecond or the computer's clock is set back.

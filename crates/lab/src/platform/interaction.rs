@@ -1,4 +1,4 @@
-//! The details that a platform receives along with the score: mistakes and drill outcomes.
+//! The mistakes and drill outcomes that are reported to the LMS along with the score.
 
 use crate::{
     course::{Counter, Lesson},
@@ -13,7 +13,7 @@ const MAX_TEXT_CHARS: usize = 250;
 
 const ELLIPSIS: &str = "...";
 
-/// A mistake or a completed drill, which is reported to the platform once per enrollment.
+/// A mistake or a completed drill. Each is reported to the LMS once per enrollment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Interaction {
     /// Either `mistake-` followed by a coach note's ID, or a drill ID such as `drill-easy-4711`.

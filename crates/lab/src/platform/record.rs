@@ -1,4 +1,5 @@
-//! The state that a platform stores for a lesson: the learner's progress, plus the lab if it fits.
+//! The state that the LMS stores for a lesson: the learner's progress, plus the saved lab if it
+//! fits.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,25 +18,26 @@ const FORMAT: u32 = 1;
 /// A learner's best progress in a lesson across all attempts. Undoing or starting over never
 /// reduces it.
 ///
-/// The browser and the platform each keep a copy, and [`Record::reconcile`] combines the two.
+/// The browser and the LMS each keep a copy, and [`Record::reconcile`] combines the two.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     format: u32,
-    /// Distinguishes one enrollment from the next. When a platform resets a learner, it discards
-    /// their record, and the replacement gets a different number.
+    /// A number that identifies the learner's enrollment. When the LMS resets their progress, it
+    /// discards this record, and the replacement gets a different number.
     #[serde(rename = "enrolment")]
     enrollment: u64,
-    /// Incremented on each learner action. Of two copies, the one with the higher value is newer.
+    /// Incremented on each learner action, so the copy with the higher revision is newer.
     revision: u64,
     /// The IDs of the completed steps. The value is `true` if the learner has ever completed the
     /// step without **Show me**.
     steps: BTreeMap<String, bool>,
     /// The best score as a percentage, or `None` until every required step is complete.
     score: Option<u8>,
-    /// The keys of the statements and interactions that must not be sent again.
+    /// Identifies the xAPI statements and interactions that the LMS has already accepted, so that
+    /// they aren't sent again.
     #[serde(rename = "told")]
     sent: BTreeSet<String>,
-    /// Whether the platform has ever stored this record.
+    /// Whether the LMS has ever stored this record.
     #[serde(rename = "is_known")]
     is_stored: bool,
     /// How many times the learner has finished the lesson.
@@ -188,14 +190,15 @@ fn percent_of_required_steps(lab: &Lab, predicate: impl Fn(&str) -> bool) -> u8 
     (matching * 100 / total.max(1)) as u8
 }
 
-/// Which saved lab to resume when the browser and the platform may each have one.
+/// Which saved lab to resume, since the browser and the LMS can each have one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ResumeFrom {
-    /// The browser's lab is at least as recent as the platform's.
+    /// Resume the browser's lab, which is at least as recent as any in the LMS.
     Browser,
-    /// The platform's lab is more recent, or the browser's belongs to another enrollment.
+    /// Resume the lab stored in the LMS, because it's more recent or the browser's lab belongs to
+    /// another enrollment.
     Platform,
-    /// The platform reset the learner's progress, so the lesson starts over.
+    /// Start the lesson over, because the LMS reset the learner's progress.
     Neither,
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{Interaction, Record, Standard, write};
 use crate::lab::Lab;
 
-/// Everything that a platform needs to know about a lesson at one point in time.
+/// A snapshot of the learner's progress in a lesson, ready to send to the LMS.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
     /// The percentage of required steps that are complete.

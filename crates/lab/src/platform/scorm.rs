@@ -1,22 +1,23 @@
-//! Maps a report to the API and data model elements of each SCORM edition.
+//! Maps a progress report to the API calls and data model elements of each SCORM version.
 
 use super::{
     Edition, Interaction, Report,
     report::{duration, fraction},
 };
 
-/// A data model element that's read from the platform. [`Edition::element`] returns its name.
+/// A SCORM data model element that's read from the LMS. [`Edition::element`] returns its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Element {
-    /// The learner's ID on the platform.
+    /// The learner's ID in the LMS.
     Learner,
-    /// The suspend data, which contains the encoded [`Record`](super::Record).
+    /// SCORM's suspend data, which holds the learner's progress as an encoded
+    /// [`Record`](super::Record).
     Record,
     /// The launch mode: `normal`, `browse`, or `review`. Only `normal` counts for credit.
     Mode,
     /// The passing score, which [`Edition::parse_mastery`] parses.
     Mastery,
-    /// The number of interactions that the platform has stored.
+    /// How many interactions (reported mistakes and drill outcomes) the LMS has stored.
     Interactions,
 }
 

@@ -3,7 +3,7 @@
 /// The protocol that a lesson package uses to communicate with its learning platform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standard {
-    /// SCORM, where the lesson calls a JavaScript API that the platform provides.
+    /// SCORM, in which the lesson calls a JavaScript API that the LMS provides. Holds the version.
     Scorm(Edition),
     /// The cmi5 standard, where the lesson sends xAPI statements over HTTP.
     Cmi5,

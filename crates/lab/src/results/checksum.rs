@@ -1,4 +1,4 @@
-//! The checksum that reveals whether, and where, a result file was edited.
+//! A checksum that detects edits to a result file and locates the first one.
 //!
 //! The file is divided into sections, such as one field or one input. The checksum consists of a
 //! digest of all the sections together, plus a short digest of each one to locate a change.
@@ -19,7 +19,7 @@ const CHECKSUM_FIELD: &str = "seal";
 /// The length of each section's digest, in hex digits.
 const SECTION_DIGITS: usize = 6;
 
-/// A section's human-readable name and its canonical JSON.
+/// A separately hashed part of a result file, as `(human-readable name, canonical JSON)`.
 type Section = (String, String);
 
 /// Adds or replaces the checksum in a result's JSON and returns the file's contents.

@@ -11,7 +11,8 @@ use crate::{
     view,
 };
 
-/// The outcome that a result file reports for one attempt. Verification checks it against a replay.
+/// The outcome that a result file reports for one attempt. It's verified by replaying the attempt's
+/// recorded inputs.
 ///
 /// The time and counts stop increasing once the lesson is complete.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

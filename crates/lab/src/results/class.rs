@@ -1,4 +1,4 @@
-//! Combines a class's results into a table of learners and exercises, with their common mistakes.
+//! Combines a class's results into a table of learners by exercise, and lists common mistakes.
 
 use std::cmp::Reverse;
 
@@ -6,7 +6,7 @@ use dojo_base::text::escape_control;
 
 use super::{AttemptEntry, ResultFile, Verdict, remarks};
 
-/// A result file and its verification verdict.
+/// A result file and the outcome of verifying it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CheckedResult {
     /// The file's name, which identifies it in reports and remarks.

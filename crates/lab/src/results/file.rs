@@ -1,4 +1,4 @@
-//! The result file format, which contains all of one learner's attempts at one exercise.
+//! The result file format. Each file holds all of one learner's attempts at one exercise.
 
 use std::rc::Rc;
 

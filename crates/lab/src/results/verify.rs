@@ -1,4 +1,5 @@
-//! Verifies a result by replaying its attempts and comparing the outcomes with its claims.
+//! Verifies a result file by replaying each attempt's inputs and comparing the actual outcome with
+//! the reported one.
 
 use std::{fmt, rc::Rc};
 
@@ -30,7 +31,7 @@ const MAX_REPLAY_COST: usize = 30_000;
 /// counts toward [`MAX_REPLAY_COST`].
 const ATTEMPT_START_COST: usize = 50;
 
-/// The services that a front end provides during a replay.
+/// The services that a front end provides while an attempt's recorded inputs are replayed.
 #[allow(
     async_fn_in_trait,
     reason = "replays run on one thread, so the futures needn't be `Send`"
@@ -51,17 +52,17 @@ pub trait ReplayRunner {
 /// The outcome of verifying a result file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The replay confirms the graded attempt and doesn't contradict the other attempts. If the
-    /// graded attempt is incomplete, the list describes the unmet goals in its current step.
+    /// Replaying the inputs confirms the graded attempt and doesn't contradict the others. If the
+    /// graded attempt is incomplete, this holds descriptions of its current step's unmet goals.
     Verified(Vec<String>),
     /// The file doesn't match its checksum. Contains the location of the first change.
     Edited(String),
-    /// The replay contradicts a claim. Contains a description of the mismatch.
+    /// Replaying the inputs contradicts what the file reports. Holds a description of the mismatch.
     Failed(String),
-    /// The replay doesn't match, possibly because a different version of HSM Dojo recorded the
-    /// result. Contains that version.
+    /// Replaying the inputs gives a different outcome, possibly because another version of HSM Dojo
+    /// recorded them. Holds that version.
     OtherVersion(String),
-    /// The replay couldn't be completed. Contains the reason.
+    /// The recorded inputs couldn't be replayed to the end. Holds the reason.
     NotReplayed(String),
 }
 
@@ -233,7 +234,7 @@ fn replay_cost(result: &ResultFile) -> usize {
 }
 
 enum ReplayError {
-    /// The replay contradicts the attempt. Contains the location and a description.
+    /// The replay doesn't match the recorded attempt. Holds a message that says where and how.
     Mismatch(String),
     /// The replay couldn't finish. Contains the reason, written to follow a subject such as
     /// "attempt 2".

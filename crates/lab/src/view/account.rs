@@ -1,4 +1,5 @@
-//! The contents of the AWS account diagram: the network, and the progress of cluster setup.
+//! Builds the AWS account diagram, which shows the network and how far cluster setup has
+//! progressed.
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{

@@ -132,7 +132,7 @@ impl Card {
     }
 }
 
-/// The arrangement and size of the HSM cards, which get more compact as the cluster grows.
+/// The arrangement and size of the boxes that represent HSMs. They shrink as the cluster grows.
 struct Layout {
     columns: usize,
     card_height: usize,

@@ -22,7 +22,8 @@ const USAGES: [(Flag, &str); 7] = [
     (Flag::Derive, "derive"),
 ];
 
-/// One row in the key table. If the key's copies differ between HSMs, the row describes the first.
+/// One row in the key table. If the key differs between HSMs, the row describes the first HSM's
+/// copy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyRow<'a> {
     /// The key as it's stored on the first HSM that has it.

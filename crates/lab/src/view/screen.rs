@@ -32,14 +32,14 @@ pub const PAGE_BLOCKS: u64 = 64;
 /// new one. Starting a block after a long one also trims the scrollback.
 const LONG_BLOCK_LINES: usize = 200;
 
-/// Consecutive blocks that are shared and rendered as a unit, so that a long scrollback doesn't
-/// slow down updates.
+/// A batch of consecutive scrollback blocks (commands with their output). Each page is shared and
+/// rendered as a unit, so that a long scrollback doesn't slow down updates.
 pub type Page = Vec<Rc<Block>>;
 
 /// A terminal's output and current prompt. The last line of output may be unfinished.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Screen {
-    /// The scrollback, oldest first. No page is ever empty.
+    /// The scrollback in batches of blocks, oldest first. No batch is ever empty.
     #[serde(rename = "blocks", with = "saved_pages")]
     pages: Rc<Vec<Rc<Page>>>,
     next_id: u64,

@@ -43,7 +43,7 @@ const EASY_KINDS: &[ProblemKind] = &[
     ProblemKind::Leftover,
 ];
 
-/// A [`Problem`] whose details haven't been chosen yet.
+/// The kind of a [`Problem`], without details such as which HSM or user it affects.
 #[derive(Clone, Copy)]
 enum ProblemKind {
     Missing,
@@ -122,7 +122,7 @@ pub(super) struct CmuDrill {
     admin: User,
     /// A second crypto officer, who can log in to every HSM even if `admin`'s password is wrong.
     officer: User,
-    /// The crypto users on the handoff sheet.
+    /// The crypto users that the cluster should have, as listed on the learner's handoff sheet.
     users: Vec<User>,
     /// The drill's problems, in the order they were picked. Each is of a different kind.
     problems: Vec<Problem>,

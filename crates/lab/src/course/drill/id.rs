@@ -12,15 +12,15 @@ const RANDOM_DRILLS: u64 = 100_000;
 // existing drills.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// One problem, which shows up in the output of `listUsers`.
+    /// A drill with one problem, which is visible in the `listUsers` output.
     Easy,
-    /// Two problems of any kind.
+    /// A drill with two problems of any kind.
     Medium,
-    /// Three or four problems of any kind.
+    /// A drill with three or four problems of any kind.
     Hard,
-    /// Users differ between HSMs, and the learner repairs them with CloudHSM CLI.
+    /// A drill in which the learner uses CloudHSM CLI to repair users that differ between HSMs.
     Coverage,
-    /// The learner finds out why the HSMs reject a colleague's quorum approval.
+    /// A drill in which the learner finds out why the HSMs reject a colleague's quorum approval.
     Quorum,
 }
 

@@ -1,8 +1,9 @@
 //! Drills: generated exercises in which the learner diagnoses and repairs a broken cluster.
 //!
-//! A drill starts from a template, a built-in lesson that supplies the text, situations, and coach
-//! notes. The generator picks the problems, then fills in everything that depends on them: the
-//! handoff sheet that lists the expected users, the goal, the solution, and the specific hints.
+//! A drill starts from a template, a built-in lesson that supplies the text, coach notes, and
+//! situations (states that the learner has to recover from). The generator picks the problems, then
+//! fills in everything that depends on them: the handoff sheet that lists the expected users, the
+//! goal, the solution, and the specific hints.
 //!
 //! A [`DrillId`] consists of a [`Level`] and a number, which together seed the generator. Both
 //! appear in the lesson ID (`drill-easy-4711`), so a link opens the same drill for everyone, and a

@@ -14,7 +14,8 @@ const REPAIR_STEP: &str = "repair";
 /// drills have different problems, so they omit these situations.
 const SAMPLE_PREFIX: &str = "sample-";
 
-/// The generated parts of a drill, which replace the corresponding parts of its template.
+/// Supplies a drill's generated content, which replaces the corresponding parts of its template
+/// lesson.
 pub(super) trait Drill {
     /// Returns the world changes that create the drill's users and introduce its problems.
     fn changes(&self) -> Vec<Change>;

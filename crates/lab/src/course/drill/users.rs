@@ -1,4 +1,4 @@
-//! The HSM users that appear in drills, and the facts that goals check about them.
+//! The HSM users that appear in drills, and the goal conditions that apply to them.
 
 use dojo_lesson::{Fact, Quantifier, UserKind, UserState};
 
@@ -14,7 +14,7 @@ pub(super) const LEFTOVER_NAMES: [&str; 4] = ["intern", "test", "old_app", "tmp_
 /// The state of a user who has been locked out by too many failed logins.
 pub(super) const LOCKED_OUT: UserState = UserState::FailedLogins(6);
 
-/// An HSM user that a drill creates or lists on its handoff sheet.
+/// An HSM user that a drill creates, or lists as an expected user on the learner's handoff sheet.
 #[derive(Clone)]
 pub(super) struct User {
     pub user_type: UserKind,

@@ -22,8 +22,8 @@ pub use event::MatchableEvent;
 /// The mask for a file's group and other permission bits.
 const GROUP_AND_OTHER_BITS: u16 = 0o077;
 
-/// A read-only view of the world and one terminal, used to evaluate a lesson's facts and
-/// placeholders.
+/// A read-only view of the simulated environment and one terminal. It's used to evaluate a lesson's
+/// facts (conditions on the current state) and expand its placeholders.
 pub struct Scene<'a> {
     /// The simulated cluster, AWS account, and machines.
     pub world: &'a World,

@@ -1,5 +1,6 @@
-//! The AWS account in a [`World`]. This module checks cluster setup milestones for lessons,
-//! completes setup stages in advance, and finishes pending AWS operations as time passes.
+//! Manages the AWS account in a [`World`]. This module checks cluster setup milestones for lessons,
+//! completes setup stages before a lesson starts, and finishes pending AWS operations as time
+//! passes.
 
 mod facts;
 mod placeholders;

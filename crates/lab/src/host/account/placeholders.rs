@@ -1,4 +1,4 @@
-//! Resolves the lesson text placeholders whose values come from the cluster or its AWS account.
+//! Resolves placeholders in lesson text that refer to the cluster or its AWS account.
 
 use crate::host::{World, keys};
 

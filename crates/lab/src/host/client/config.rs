@@ -1,4 +1,4 @@
-//! Generates the client's configuration files as `configure` writes them
+//! Generates the client's configuration files in the same format as the `configure` tool
 //! (`docs/reference/host.md` §3).
 
 use dojo_base::saved;

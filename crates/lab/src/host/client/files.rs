@@ -1,4 +1,4 @@
-//! Reads, generates, and changes the CloudHSM client's files on a machine.
+//! Reads, generates, and updates the CloudHSM client's files on an emulated machine.
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{

@@ -1,4 +1,4 @@
-//! Keys in lessons and presets: matching keys against conditions, and creating sample keys.
+//! Checks HSM keys against a lesson's conditions, and creates sample keys for lessons and presets.
 
 mod presets;
 mod staging;

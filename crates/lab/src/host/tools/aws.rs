@@ -24,8 +24,8 @@ use super::{lab_world, lab_world_mut};
 #[serde(transparent)]
 pub struct Aws {
     cli: AwsCli,
-    /// The calling script's real environment variables, used when `aws` runs without an emulated
-    /// shell. They're never saved.
+    /// The real environment variables of the script that ran `aws`. They're used only when there's
+    /// no emulated shell, and they're never saved.
     #[serde(skip)]
     caller_variables: Vec<(String, String)>,
 }

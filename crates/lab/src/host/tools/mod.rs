@@ -60,7 +60,7 @@ pub static DEFERRED_TOOL_CODE: &[ProgramCode] = &[
     ProgramCode::of::<aws::Aws>(AWS_ON_WINDOWS.id),
 ];
 
-/// A program that can run on its own, without a shell, the way a script would start it.
+/// A tool that a script can run directly, without an emulated shell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tool {
     /// CloudHSM Management Utility, `cloudhsm_mgmt_util`.

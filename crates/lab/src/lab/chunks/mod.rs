@@ -49,7 +49,8 @@ pub use crate::deprecated::lab_chunks::*;
 /// How many bytes of a chunk's SHA-256 digest make up its [`ChunkKey`].
 const KEY_BYTES: usize = 16;
 
-/// Identifies a chunk by a truncated SHA-256 digest of its text, in hex.
+/// Identifies a chunk (a separately stored part of a saved lab) by a truncated SHA-256 digest of
+/// its text, in hex.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ChunkKey(String);
@@ -106,7 +107,7 @@ impl HsmChunks {
     }
 }
 
-/// References to the backups and pending HSMs that were detached from an account.
+/// References to the chunks that hold an AWS account's backups and pending HSMs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountChunks {
     /// The initial contents of each HSM that's still being created.
@@ -170,7 +171,7 @@ struct BackupListChunk<D> {
     details: D,
 }
 
-/// A parsed audit log chunk, with the key of the previous chunk.
+/// A parsed chunk of an audit log, linked to the chunk before it.
 #[derive(Clone, Debug)]
 struct LinkedLogChunk {
     previous: Option<ChunkKey>,

@@ -1,4 +1,4 @@
-//! Reassembles a world from its chunks.
+//! Reassembles a saved lab's audit logs, users, keys, and backups from separately stored chunks.
 
 use std::{collections::BTreeMap, rc::Rc};
 
@@ -16,8 +16,8 @@ use super::{
 };
 use crate::lab::LoadError;
 
-/// Loads chunked data by `ChunkKey`. An implementation may defer parsing HSM keys and backups until
-/// they're used.
+/// Loads the separately stored parts (chunks) of a saved lab by `ChunkKey`. An implementation may
+/// defer parsing HSM keys and backups until they're used.
 ///
 /// Every method fails if a chunk that it reads is missing or corrupted.
 pub trait ChunkSource {

@@ -19,7 +19,8 @@ use super::{
 };
 use crate::lab::LoadError;
 
-/// Turns data into chunks and caches them, so that unchanged data isn't serialized or hashed again.
+/// Splits a lab's large data into chunks for saving. It caches the chunks so that unchanged data
+/// isn't serialized or hashed again.
 #[derive(Debug, Default)]
 pub struct ChunkWriter {
     logs: BTreeMap<ChunkKey, LinkedLogChunk>,
@@ -285,7 +286,7 @@ impl ChunkWriter {
     }
 }
 
-/// A user or a key. Both are saved in pages, ordered by their ID or handle.
+/// A user or an HSM key. Both are saved in batches (pages), ordered by user ID or key handle.
 trait Numbered: Eq {
     fn number(&self) -> u32;
 }
@@ -307,8 +308,8 @@ impl Numbered for Key {
 #[derive(Debug)]
 struct Pages<T> {
     by_key: BTreeMap<ChunkKey, Rc<[Rc<T>]>>,
-    /// Chunk keys indexed by a page's first ID or handle and its length. This narrows the search
-    /// for an identical page.
+    /// Maps `(first ID or handle, page length)` to the chunk keys of matching pages. This narrows
+    /// the search for an identical page.
     by_shape: BTreeMap<(u32, usize), Vec<ChunkKey>>,
 }
 
