@@ -15,7 +15,7 @@ pub enum Goal {
     AnyOf(Vec<Goal>),
     /// Met if no subgoal is met.
     NoneOf(Vec<Goal>),
-    /// Met while the fact is true.
+    /// A goal that's met while this fact about the simulator's current state is true.
     #[serde(rename = "holds")]
     Fact(Fact),
     /// Met if a matching event has happened.

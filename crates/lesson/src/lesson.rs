@@ -75,9 +75,9 @@ pub struct Change {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorldChange {
-    /// Sets one or more simulated faults on the HSM, separated by `; `. Examples include `slow`,
-    /// `drops done`, and `fails createUser bob 1 user-exists`. Use `healthy` to clear all faults.
-    /// See `Fault::parse` in `dojo_cluster` for the syntax.
+    /// Sets simulated faults on the HSM. Holds one or more faults separated by `; `, such as
+    /// `slow`, `drops done`, or `fails createUser bob 1 user-exists`. Use `healthy` to clear all
+    /// faults. See `Fault::parse` in `dojo_cluster` for the syntax.
     #[serde(rename = "has-fault")]
     SetFault(String),
     /// Creates, changes, or deletes a user on the HSM.
@@ -113,14 +113,14 @@ pub enum WorldChange {
     /// The lines run 20 seconds apart in simulated time.
     #[serde(rename = "was-typed")]
     RunLines(Vec<String>),
-    /// Completes these stages of cluster setup, in order.
+    /// Completes the given stages of cluster setup for the learner, in order.
     #[serde(rename = "road")]
     CompleteSetup(Vec<Stage>),
     /// Creates a key on the HSMs.
     ///
-    /// The syntax is `MATERIAL LABEL OWNER`, followed by any of CloudHSM CLI's attributes,
-    /// `shared=NAME`, or `quorum=2`. The material is `aes-1` through `aes-3`, `secret-1`, `rsa-1`,
-    /// `ec-1`, or `ec-2`. For a key pair, the public key is labeled `LABEL-public`.
+    /// The string has the form `MATERIAL LABEL OWNER`, followed by any of CloudHSM CLI's
+    /// attributes, `shared=NAME`, or `quorum=2`. The material is `aes-1` through `aes-3`,
+    /// `secret-1`, `rsa-1`, `ec-1`, or `ec-2`. A key pair's public key is labeled `LABEL-public`.
     #[serde(rename = "has-key")]
     CreateKey(String),
 }
@@ -183,7 +183,8 @@ pub struct ConditionalText {
     pub text: Document,
 }
 
-/// A state in which the current step's solution won't work, along with a way to recover.
+/// A state the learner can get into where the current step's solution won't work, along with how to
+/// recover from it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Situation {
     /// An identifier that's unique among the lesson's situations.

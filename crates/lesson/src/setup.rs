@@ -1,5 +1,5 @@
-//! Cluster setup (called `road` in lesson files). Goals check setup milestones, and a lesson can
-//! have the simulator complete setup stages for the learner.
+//! The milestones and stages of cluster setup (called `road` in lesson files). A goal can check for
+//! a milestone, and a lesson can have the simulator complete stages for the learner.
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, VariantNames};
@@ -30,7 +30,8 @@ pub enum Milestone {
     RequestSaved,
     /// The cluster's current CSR is saved as `<cluster ID>_ClusterCsr.csr`.
     RequestInPlace,
-    /// The HSM certificate and both hardware certificates are in the learner's home directory.
+    /// The HSM certificate and the AWS and manufacturer hardware certificates are saved in the
+    /// learner's home directory.
     IdentitySaved,
     /// The learner's home directory contains a private key.
     KeySaved,
@@ -55,9 +56,9 @@ pub enum Milestone {
     AvailabilityChecked,
     /// The account has a custom key store.
     KeyStore,
-    /// The newest key store is `CONNECTED`.
+    /// The account's newest custom key store is `CONNECTED`.
     KeyStoreConnected,
-    /// The newest key store is `FAILED`.
+    /// The account's newest custom key store is `FAILED`.
     KeyStoreFailed,
 }
 
@@ -129,7 +130,7 @@ pub enum Stage {
     Hsm,
     /// Creates an HSM that ends up `DEGRADED`.
     FailedHsm,
-    /// Deletes the first HSM and creates another.
+    /// Deletes the cluster's first HSM and creates a replacement.
     ReplacedHsm,
     /// Saves the current CSR in the learner's home directory.
     Request,
@@ -148,7 +149,7 @@ pub enum Stage {
     Configured,
     /// Attaches the cluster's security group to the client instance.
     Ports,
-    /// Deletes the second HSM of an active cluster.
+    /// Deletes an active cluster's second HSM and reconfigures the tools on the client instance.
     OneHsm,
     /// Creates a custom key store with the password `password1`.
     KeyStore,
@@ -167,7 +168,7 @@ pub enum Stage {
 pub enum CertificateProblem {
     /// No issuing certificate is installed.
     Missing,
-    /// The installed certificate belongs to another CA.
+    /// The installed issuing certificate is from the wrong CA.
     Foreign,
     /// No issuing certificate is installed, and the copy in the home directory is named
     /// `customerRootCA.crt`, as in AWS's current guide, instead of `customerCA.crt`.

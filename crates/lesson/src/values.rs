@@ -26,7 +26,7 @@ pub enum UserKind {
     Au,
 }
 
-/// What has to match for HSMs to count as in sync.
+/// The user data that must match across HSMs for them to count as in sync.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
@@ -74,11 +74,11 @@ pub enum Place {
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum CmuMode {
-    /// Commands go to every HSM.
+    /// CMU's global mode, in which commands go to every HSM.
     Global,
-    /// Commands go only to the HSM selected with the `server` command.
+    /// CMU's server mode, in which commands go only to the HSM selected with `server`.
     Server,
-    /// Commands are sent without end-to-end encryption.
+    /// The mode in which CMU sends commands without end-to-end encryption.
     Limited,
 }
 
@@ -99,7 +99,7 @@ pub enum PromptName {
     Retry,
     /// A prompt to retry, roll back, or ignore after a failure.
     Rollback,
-    /// Any other prompt from a command. The input is echoed.
+    /// A command's prompt for echoed input, when no more specific variant applies.
     Answer,
     /// SSH's prompt to trust an unknown host key.
     HostKey,

@@ -19,7 +19,7 @@ const CONCEALABLE_VIEWS: [&str; 3] = ["users", "audit", "picture"];
 
 type StepIds<'a> = BTreeSet<&'a str>;
 
-/// A coach note or situation, along with the file that defines it.
+/// A coach note or a situation (a state the learner must recover from), along with its source file.
 struct Entry<'a, T> {
     source: &'a Source<'a>,
     raw: &'a T,
@@ -31,8 +31,8 @@ struct Entries<'a> {
     notes: Vec<Entry<'a, RawNote>>,
 }
 
-/// The facts that a lesson's text assumes, taken from its `states` fields. Each is paired with the
-/// ID of its step, situation, or note.
+/// The facts that a lesson's text assumes are true, from the `states` fields in the lesson file.
+/// Each entry is `(ID of the step, situation, or note, assumed facts)`.
 #[derive(Default)]
 struct Assumptions {
     steps: Vec<(String, Goal)>,

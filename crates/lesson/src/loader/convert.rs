@@ -1,4 +1,4 @@
-//! Converts the changes and goals in a lesson file to their compiled forms.
+//! Converts a lesson file's goals and environment changes to their compiled forms.
 //!
 //! The errors here are plain messages. The caller adds the field name and line number.
 

@@ -1,5 +1,5 @@
-//! Per-host overrides, which let one file describe a lesson for both Linux and Windows. They
-//! require version 2 of the lesson format.
+//! Overrides for each host (operating system), which let one file describe a lesson for both Linux
+//! and Windows. They require version 2 of the lesson format.
 //!
 //! [`resolve`] turns such a file into a single-host lesson with no overrides. It works on the
 //! parsed TOML tree, so every value keeps its position in the file for error messages. A file can
@@ -30,7 +30,7 @@ pub(super) const FIXED_FIELDS: [&str; 4] = ["format", "host", "vars", "only"];
 /// could expand to gigabytes.
 const EXPANSION_MAX: usize = 500_000;
 
-/// The byte range of a problem in the lesson file, and a message that describes it.
+/// A problem in the lesson file, as `(byte range, message)`.
 pub(super) type Error = (Range<usize>, String);
 
 /// Lists the hosts (operating systems) that `lesson` supports, starting with the one in its `host`
@@ -151,7 +151,7 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
     ))
 }
 
-/// The variables in the lesson's `vars` table, resolved for one host.
+/// The variables in the lesson's `vars` table, resolved for one host (Linux or Windows).
 struct Variables {
     host: &'static str,
     /// Each variable's value, or `None` if it isn't defined for this host. An undefined variable is

@@ -1,7 +1,7 @@
 //! The default messages that tell a learner which part of a goal isn't met.
 //!
-//! They're used when the author doesn't write a `because` field. Each message is the exact negation
-//! of its condition, so it's accurate whenever the condition isn't met.
+//! They're used when the author omits the `because` field. Each message is the exact negation of
+//! its condition, so it's accurate whenever the condition isn't met.
 
 use crate::{
     CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName, Quantifier,

@@ -85,7 +85,7 @@ pub(super) struct RawLesson {
     pub routes: Vec<Spanned<RawRoute>>,
 }
 
-/// Just the `format` field, which can be read from a file of any format version.
+/// A lesson file with only its `format` field parsed, which works for any format version.
 #[derive(Deserialize)]
 pub(super) struct RawFormat {
     pub format: Option<Spanned<u32>>,

@@ -7,7 +7,7 @@ use toml::de::{DeTable, Deserializer};
 
 use super::LessonError;
 
-/// The name and text of a TOML file: either a lesson or the definitions that lessons share.
+/// The name and text of a TOML file that contains a lesson or definitions shared between lessons.
 pub(super) struct Source<'a> {
     /// The file name shown in error messages.
     pub file: &'a str,

@@ -17,8 +17,8 @@ pub enum Contents {
     Directory,
     /// A regular file. Clones share the bytes.
     Bytes(Rc<[u8]>),
-    /// An unmodified built-in file, stored as its asset name and text. Only the name is saved, and
-    /// [`Files::attach_assets`](super::Files::attach_assets) restores the text.
+    /// An unmodified file that's built into the simulator. Holds `(asset name, text)`. Only the
+    /// name is saved, and [`Files::attach_assets`](super::Files::attach_assets) restores the text.
     Asset(String, #[serde(skip)] &'static str),
     /// A placeholder for an executable or another binary file. Reading it returns only a short ELF
     /// header.

@@ -97,8 +97,8 @@ pub enum FileError {
 pub enum CopyError {
     /// The source couldn't be read.
     Source(FileError),
-    /// The destination couldn't be written. If the copy was into a directory, the path includes
-    /// the file name.
+    /// The destination couldn't be written. Holds `(destination path, error)`. When copying into a
+    /// directory, the path includes the file name.
     Target(Path, FileError),
 }
 

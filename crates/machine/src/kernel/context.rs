@@ -76,7 +76,7 @@ pub struct ProgramContext<'a> {
     pub(crate) streams: Streams,
     /// All of the session's pipes, not only this program's.
     pub(crate) pipes: Pipes,
-    /// The pipes that still have a writer and may receive more data.
+    /// The pipes that still have a writer, so more data might arrive.
     pub(crate) pipes_with_writers: Vec<PipeId>,
     /// The environment variables that were set explicitly. [`ProgramContext::variable`] also
     /// includes the operating system's defaults.

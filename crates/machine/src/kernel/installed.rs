@@ -1,5 +1,5 @@
-//! Command lookup by name: installed programs, shell built-ins, and the commands that a real
-//! machine has but the simulator doesn't (`docs/reference/host.md` §4, 5 and 14.4).
+//! Looks up commands by name. This covers installed programs, shell built-ins, and real commands
+//! that aren't simulated (`docs/reference/host.md` §4, 5 and 14.4).
 
 use crate::{
     Extension,
@@ -14,10 +14,11 @@ enum Lookup {
         /// The primary name, followed by any aliases.
         names: &'static [&'static str],
         flavour: Flavour,
-        /// Whether this is a cmd built-in, which isn't recognized if its name is quoted.
+        /// Whether this is a `cmd.exe` built-in. cmd doesn't recognize those by a quoted name.
         built_in: bool,
     },
-    /// The program is found by path, as an executable file whose `Contents::Program` has this name.
+    /// The program is an executable file that's found by path. Holds the name in that file's
+    /// `Contents::Program`.
     File(&'static str),
 }
 
@@ -28,7 +29,7 @@ pub struct InstalledProgram {
     /// The stable ID that's used to save the program and look up its code.
     pub id: &'static str,
     lookup: Lookup,
-    /// Restricts the program to one machine. `None` means it's available on both.
+    /// The only machine that has the program, or `None` if both the laptop and the instance do.
     machine: Option<MachineId>,
     tab_completes: bool,
 }

@@ -20,15 +20,16 @@ pub(super) const STATUS_NOT_FOUND: i32 = 127;
 /// Why a command couldn't be started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LaunchError {
-    /// No program has this name.
+    /// No program matches the command name.
     NotFound,
-    /// The path doesn't lead to a file that the user can execute.
+    /// The command's path doesn't refer to a file that the user can execute. Holds the reason.
     File(FileError),
     /// The file is neither a program nor a text script.
     InvalidFormat,
     /// A real machine could run the command, but it isn't simulated.
     Unsupported,
-    /// The program is available only on the laptop.
+    /// The program is installed only on the other machine, such as a laptop program that was run on
+    /// the instance.
     OtherMachine,
 }
 

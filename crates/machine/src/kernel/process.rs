@@ -139,7 +139,7 @@ impl Processes {
 
 /// The saved form of a [`Process`], without its program.
 ///
-/// These records aren't saved if the processes form a simple stack, meaning that each one was
+/// A session doesn't save these if its processes form a simple stack, where each process was
 /// started by the previous one and every stream is connected to the terminal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedProcess {

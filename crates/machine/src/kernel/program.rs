@@ -111,7 +111,8 @@ pub enum Program {
     /// A shell. It has its own variant because the session needs its working directory, variables,
     /// and streams.
     Shell(Shell),
-    /// Any other program. The state is `None` until the program's code has loaded.
+    /// A program other than a shell. Holds `(registry entry, state)`. The state is `None` until the
+    /// program's code has loaded.
     Other(&'static InstalledProgram, Option<Box<dyn State>>),
 }
 

@@ -18,7 +18,7 @@ use crate::World;
 /// The exit status of a program that was stopped with Ctrl-C (128 + `SIGINT`).
 pub const INTERRUPTED: i32 = 130;
 
-/// The read-only context passed to a program when it's queried between events.
+/// The read-only context that a program receives when the session queries it between events.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
     /// The state that all terminals share. A program from an extension can downcast it to the

@@ -17,10 +17,10 @@ pub type PipeId = u32;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Source {
-    /// The terminal, which supplies one line at a time.
+    /// Input comes from the terminal, one line at a time.
     #[default]
     Terminal,
-    /// A pipe. Redirecting input from a file creates a prefilled pipe with no writer.
+    /// Input comes from a pipe. Input redirected from a file uses a prefilled pipe with no writer.
     Pipe(PipeId),
 }
 
@@ -34,7 +34,7 @@ pub enum Sink {
     #[serde(rename = "errors")]
     Stderr,
     Pipe(PipeId),
-    /// A file on the machine. Each write appends to it.
+    /// Output is appended to the file at this path.
     File(Path),
     /// The null device, which discards everything.
     #[serde(rename = "nothing")]
@@ -120,7 +120,7 @@ pub struct Pipes {
     #[serde(rename = "last")]
     last_id: PipeId,
     open: BTreeMap<PipeId, Pipe>,
-    /// Maps each random pipe (an endless source like `/dev/urandom`) to its refill count.
+    /// How many times each endless pipe of random bytes (like `/dev/urandom`) has been refilled.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     random: BTreeMap<PipeId, u32>,
 }

@@ -12,7 +12,7 @@ use crate::{
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cut {
-    /// What the positions in `ranges` count: `b` for bytes, `c` for characters, or `f` for fields.
+    /// The unit for positions in `ranges`: `b` for bytes, `c` for characters, or `f` for fields.
     unit: char,
     /// The selected positions, as sorted, inclusive, 1-based ranges.
     ranges: Vec<(usize, usize)>,

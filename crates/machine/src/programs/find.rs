@@ -45,7 +45,7 @@ struct File {
     #[serde(rename = "written")]
     path: String,
     depth: usize,
-    /// Whether the file is nonexistent or inaccessible to the user.
+    /// Whether the file doesn't exist or the user can't access it.
     is_missing: bool,
     /// The error to report if the file couldn't be found or the directory couldn't be listed.
     #[serde(rename = "complaint")]
@@ -72,12 +72,12 @@ enum Predicate {
     Empty,
     MinDepth(usize),
     Always,
-    /// The `-print` or `-print0` action. The value is the terminator to print after each path.
+    /// The `-print` or `-print0` action. Holds the terminator to print after each path.
     Print(char),
-    /// `-exec command ;`, which runs the command for each file.
+    /// The `-exec command ;` action, which runs a command for each file. Holds the command's words.
     Exec(Vec<String>),
-    /// `-exec command {} +`, which runs the command once at the end, on all the matching files. The
-    /// value is the index of the command's first word in the expression.
+    /// The `-exec command {} +` action, which runs a command once at the end, on all the matching
+    /// files. Holds the index of the command's first word in the expression.
     ExecBatch(usize),
     Not(Box<Predicate>),
     /// Operands joined by `-a`. They're stored as a flat list because a deep tree of pairs could
@@ -89,7 +89,7 @@ enum Predicate {
 enum ParseError {
     /// The expression is malformed. The string is GNU `find`'s error message.
     Invalid(String),
-    /// The expression uses a feature that isn't simulated.
+    /// The expression uses a feature that isn't simulated. Holds a description of the feature.
     Unsupported(String),
 }
 

@@ -49,12 +49,12 @@ pub struct Grep {
     is_silent: bool,
     #[serde(rename = "is_text")]
     treats_binary_as_text: bool,
-    /// The number of context lines to print before and after each selected line.
+    /// The number of context lines to print around each selected line, as `(before, after)`.
     context: (usize, usize),
     /// The maximum number of lines to select from each file (`-m`).
     #[serde(rename = "limit")]
     max_count: Option<usize>,
-    /// Whether any file has had a selected line. This determines the exit status.
+    /// Whether a line has been selected in any file so far. This determines the exit status.
     #[serde(rename = "has_found")]
     has_selected: bool,
     /// Whether any line has been printed yet. The `--` separator goes between groups of context

@@ -19,7 +19,7 @@ pub struct Head {
     /// The number of lines or bytes left to print from the current input.
     #[serde(rename = "left")]
     remaining: usize,
-    /// The buffered input. It's used only for a negative count, which means "all but the last N".
+    /// The input read so far. It's buffered only for a negative count ("all but the last N").
     #[serde(rename = "kept")]
     buffer: BufferedInput,
 }

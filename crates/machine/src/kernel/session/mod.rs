@@ -48,8 +48,8 @@ pub struct Session {
     first: FirstProgram,
     processes: Processes,
     pipes: Pipes,
-    /// The [derived environment](World::variable_set) of a standalone program. The front end
-    /// supplies it, so it isn't saved.
+    /// The [data derived from environment variables](World::variable_set) for a program that runs
+    /// without a shell. The front end supplies it, so it isn't saved.
     derived: Value,
 }
 

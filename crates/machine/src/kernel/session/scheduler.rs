@@ -50,7 +50,7 @@ pub(super) enum Action {
     ReadLine,
     /// Deliver all the unread bytes in the process's input pipe.
     ReadBytes,
-    /// Report that the process's input pipe is closed and empty.
+    /// Tell the process that its input pipe is closed and empty.
     EndInput,
     /// Carry out the process's file request and deliver the result.
     ServeFile,
@@ -66,7 +66,7 @@ pub(super) struct Location {
     pub directory: Path,
 }
 
-/// The outcome of delivering an event, plus any launch request and flags the program set.
+/// The outcome of delivering an event to a program, plus any launch request or write failure.
 struct StepResult {
     outcome: Outcome,
     launch: Option<Launch>,

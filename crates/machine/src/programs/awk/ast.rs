@@ -12,7 +12,7 @@ pub struct Rule {
 pub enum Pattern {
     Begin,
     End,
-    /// An omitted pattern, which matches every record.
+    /// An omitted pattern, which matches every input record.
     Always,
     When(Expression),
     /// A `start, end` range pattern. It matches every record from a match of `start` through the
@@ -32,16 +32,16 @@ pub enum Statement {
         /// The third clause of a `for` loop, which runs after each iteration.
         update: Option<Box<Statement>>,
         body: Vec<Statement>,
-        /// `false` for a `do`-`while` loop, which runs its body before it tests the condition.
+        /// Whether the condition is tested before the body runs. It's `false` for `do`-`while`.
         tests_first: bool,
     },
-    /// `for (key in array)`.
+    /// A `for (key in array)` loop.
     ForIn {
         key: LValue,
         array: String,
         body: Vec<Statement>,
     },
-    /// `delete array[key]`, or `delete array` if there's no key.
+    /// A `delete` statement. Holds `(array name, key)`. With no key, it clears the whole array.
     Delete(String, Option<Expression>),
     Break,
     Continue,
@@ -52,26 +52,27 @@ pub enum Statement {
 pub enum Expression {
     Number(f64),
     String(String),
-    /// A `/pattern/` literal. Used as a value, it evaluates to whether the current record matches.
+    /// A `/pattern/` literal. When used as a value, it tests whether the current record matches.
     Regex(Regex),
     LValue(LValue),
-    /// `target = value`, or a compound assignment such as `target += value` if there's an operator.
+    /// An assignment. Holds `(target, operator, value)`. The operator is set only for a compound
+    /// assignment such as `+=`.
     Assign(LValue, Option<char>, Box<Expression>),
-    /// `++` (with a `delta` of 1) or `--` (with a `delta` of -1).
+    /// An increment or decrement. `delta` is 1 for `++` and -1 for `--`.
     Increment {
         target: LValue,
         delta: f64,
         is_prefix: bool,
     },
-    /// A binary operator such as `"<="`, with its operands. Concatenation has no symbol in `awk`,
-    /// so its operator is `""`.
+    /// A binary operation. Holds `(operator, left, right)`, where the operator is a symbol such as
+    /// `"<="`. Concatenation has no symbol in `awk`, so it uses `""`.
     Binary(&'static str, Box<Expression>, Box<Expression>),
     Not(Box<Expression>),
     Negate(Box<Expression>),
-    /// `condition ? a : b`.
+    /// A `condition ? a : b` expression. Holds the three operands in that order.
     Conditional(Box<[Expression; 3]>),
     Call(&'static str, Vec<Expression>),
-    /// `key in array`.
+    /// A `key in array` membership test. Holds `(key, array name)`.
     In(Box<Expression>, String),
     /// A comma-separated list, as in `array[i, j]`. Its value is the items joined by `SUBSEP`.
     List(Vec<Expression>),
@@ -80,8 +81,8 @@ pub enum Expression {
 /// An expression that can be assigned to.
 pub enum LValue {
     Variable(String),
-    /// An array element, `array[key]`.
+    /// An array element, written `array[key]`. Holds `(array name, key)`.
     Element(String, Box<Expression>),
-    /// A field of the current record, `$index`.
+    /// A field of the current record, written `$index`. Holds the index expression.
     Field(Box<Expression>),
 }

@@ -42,7 +42,7 @@ pub type EvalResult<T = ()> = Result<T, Unwind>;
 pub enum Location {
     /// A variable or array element. The string is its key in [`Awk::variables`].
     Variable(String),
-    /// A field number, where 0 is the whole record.
+    /// A field of the current input record. Holds the field number, where 0 is the whole record.
     Field(usize),
 }
 

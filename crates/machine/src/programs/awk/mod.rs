@@ -55,8 +55,7 @@ pub struct Awk {
     fields: Vec<String>,
     /// The current record, `$0`.
     record: String,
-    /// The indexes of the rules that are inside a range: the start pattern has matched, but the end
-    /// pattern hasn't yet.
+    /// The indexes of the range rules whose start pattern has matched but whose end pattern hasn't.
     #[serde(rename = "ranges")]
     active_ranges: BTreeSet<usize>,
     output: String,
@@ -67,8 +66,8 @@ pub struct Awk {
     /// buffered here first.
     #[serde(default, rename = "rest")]
     pending_input: String,
-    /// The amount of work done since output was last flushed, as counted by `charge`. It's capped
-    /// to stop infinite loops.
+    /// The number of evaluation steps since output was last flushed, as counted by `charge`. A
+    /// limit on this count stops infinite loops.
     #[serde(default)]
     steps: usize,
 }

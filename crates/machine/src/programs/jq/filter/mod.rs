@@ -58,14 +58,13 @@ type Emit<'e> = &'e mut dyn FnMut(Item) -> EvalResult;
 pub enum Unwind {
     /// A jq error that `try` can catch. Its payload can be any JSON value.
     Error(Value),
-    /// The filter used a function or variable that isn't defined.
+    /// The filter used an undefined function or variable. Holds its name, such as `foo/1` or `$x`.
     Undefined(String),
-    /// The filter uses an unsupported feature. The string describes it for the notice shown to the
-    /// learner.
+    /// The filter used a feature that isn't simulated. Holds a description to show the learner.
     Unsupported(String),
     /// The filter exceeded a limit on size, steps, or depth.
     OutOfMemory,
-    /// A `break` to the label with this number.
+    /// A `break` out of an enclosing `label`. Holds the number assigned to that label.
     Break(usize),
     /// An [`Emit`] callback stopped the filter early, as `|=` does after the first result. This is
     /// only a signal: the callback saves the real result or error in a captured variable.
@@ -148,7 +147,7 @@ struct Binding<'t> {
 }
 
 enum BindingKind<'t> {
-    /// A variable's value, or a label's number.
+    /// The value bound to a variable, or the number that identifies a `label`.
     Value(Value),
     /// A filter passed as a function argument, along with the caller's scope for evaluating it.
     Argument(&'t Term<'t>, Scope<'t>),
@@ -164,7 +163,7 @@ fn extend_scope<'t>(name: &'t str, kind: BindingKind<'t>, outer: &Scope<'t>) -> 
     }))
 }
 
-/// A parsed filter, together with the prelude's definitions.
+/// A parsed filter, together with the built-in functions defined in `prelude.jq`.
 pub struct Filter<'t> {
     term: &'t Term<'t>,
     prelude: &'t [Def<&'t str>],

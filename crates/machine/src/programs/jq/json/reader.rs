@@ -124,7 +124,7 @@ impl Reader<'_> {
 /// An array or object whose closing bracket hasn't been read yet.
 enum Container {
     Array(Vec<Value>),
-    /// An unfinished object: its entries so far, and the key that's awaiting a value, if any.
+    /// An unfinished object. Holds `(entries so far, key that's waiting for its value)`.
     Object(Map<String, Value>, Option<String>),
 }
 
