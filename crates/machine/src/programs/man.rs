@@ -1,4 +1,4 @@
-//! `man`: tells the learner that the simulator doesn't include man pages.
+//! A `man` stub that tells the learner that the simulator has no man pages.
 
 use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};

@@ -17,7 +17,7 @@ const BYTES_PER_LINE: usize = 16;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Od {
-    /// The radix for the offset column (`-A`): `o`, `x`, or `d`, or `n` to omit the column.
+    /// The offset column's radix (`-A`): `o` (octal), `x` (hex), `d` (decimal), or `n` (no column).
     radix: char,
     #[serde(rename = "forms")]
     types: Vec<OutputType>,

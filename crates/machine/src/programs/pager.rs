@@ -1,4 +1,4 @@
-//! `less` and `more`: show text one page at a time.
+//! The `less` and `more` pagers, which show text one screen at a time.
 //!
 //! Each key press arrives as its own input line. An empty line is Enter, which advances by one
 //! line, as in the real programs. If the output isn't a terminal, both programs just copy their

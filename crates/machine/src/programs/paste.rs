@@ -20,7 +20,7 @@ pub struct Paste {
     delimiters: String,
     /// Whether each input becomes a row instead of a column (`-s`).
     is_serial: bool,
-    /// The index into `inputs` that each column reads from. If `-` is given more than once, those
+    /// For each column, the index of its source in `inputs`. If `-` is given more than once, those
     /// columns share standard input.
     columns: Vec<usize>,
     inputs: Vec<BufferedInput>,

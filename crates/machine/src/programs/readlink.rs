@@ -16,8 +16,8 @@ use crate::{
 /// The real program's options that aren't simulated. See [`parse`] for the format.
 const UNSUPPORTED_OPTIONS: &str = "LPvz relative-to relative-base verbose zero";
 
-/// The `realpath` program if `IS_REALPATH` is true, and `readlink` otherwise. Only `realpath`
-/// prints an error for a path that it can't resolve.
+/// The `realpath` program if `IS_REALPATH` is true, and `readlink` otherwise. If a path can't be
+/// resolved, `realpath` prints an error, while `readlink` fails silently.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Readlink<const IS_REALPATH: bool>;
 

@@ -24,7 +24,7 @@ pub struct Rm {
     /// Whether `-d` was given, which allows removing empty directories without `-r`.
     #[serde(rename = "empty_folders")]
     empty_directories: bool,
-    /// The paths that couldn't be removed. Their parent directories are then skipped silently.
+    /// The paths that couldn't be removed. `rm` skips their parent directories without an error.
     #[serde(rename = "kept")]
     failed: Vec<String>,
 }

@@ -53,8 +53,8 @@ pub struct Sort {
     keys: Vec<Key>,
     /// The field separator (`-t`). If it's `None`, fields are separated by spaces and tabs.
     separator: Option<u8>,
-    /// Whether to reverse the whole-line comparison that breaks ties (`-r`). Keys aren't affected
-    /// by this field: each is reversed only if its own `Key::order` contains `r`.
+    /// Whether to reverse the whole-line comparison that breaks ties (`-r`). This doesn't affect
+    /// sort keys, which are reversed only if their own `Key::order` contains `r`.
     is_reversed: bool,
     /// Whether lines with equal keys stay in their input order (`-s`).
     is_stable: bool,
@@ -68,20 +68,20 @@ pub struct Sort {
     by_bytes: bool,
     #[serde(rename = "output")]
     output_file: Option<String>,
-    /// The name of the current input, for the message that `-c` prints.
+    /// The name of the file being read, which `-c` prints when a line is out of order.
     file: String,
     #[serde(rename = "lines")]
     buffer: BufferedInput,
 }
 
-/// A sort key, as given to `-k`. Positions are 1-based `(field, character)` pairs. Character 0
-/// means the start of the field in `from`, and the end of the field in `to`.
+/// A sort key, as given to `-k`. Positions are 1-based `(field, character)` pairs. A character
+/// position of 0 means the start of the field in `from`, or the end of the field in `to`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Key {
     from: (usize, usize),
     /// The inclusive end of the key, or `None` for the end of the line.
     to: Option<(usize, usize)>,
-    /// The letters of the ordering options that apply to this key, such as `nr`.
+    /// The ordering options for this key as a string of letters, such as `nr` for reverse numeric.
     order: String,
 }
 

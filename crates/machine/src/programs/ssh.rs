@@ -1,4 +1,4 @@
-//! `ssh`: connects the laptop to the client instance.
+//! `ssh`: logs in to the client instance from the learner's laptop.
 //!
 //! As in the real program, the host key prompt comes before authentication, and accepting the key
 //! saves it in `known_hosts` so that the prompt doesn't appear again. The messages match OpenSSH 8
@@ -27,7 +27,7 @@ pub struct Ssh {
     /// Whether the instance will accept the user name and private key.
     #[serde(rename = "admitted")]
     is_authorized: bool,
-    /// Whether the user gave an invalid answer to the host key prompt, which changes its wording.
+    /// Whether the host key prompt is being repeated, with new wording, after an invalid answer.
     asked_again: bool,
     /// The private key file's name and mode. Set only if its permissions are too open, which makes
     /// `ssh` reject the key.
@@ -100,7 +100,7 @@ impl<'a> Options<'a> {
 enum HostKeyAnswer {
     Yes,
     No,
-    /// Any other input, which makes `ssh` prompt again.
+    /// An answer other than `yes`, `no`, or the host key's fingerprint. `ssh` prompts again.
     Invalid,
 }
 

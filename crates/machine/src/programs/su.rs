@@ -1,6 +1,6 @@
 //! `su`: starts a shell as another user.
 //!
-//! It succeeds only for root, who isn't asked for a password. Other users get a password prompt
+//! Only root can switch users, and it isn't asked for a password. Other users get a password prompt
 //! that always fails, because the emulated accounts have no passwords.
 
 use dojo_base::{

@@ -43,7 +43,7 @@ struct TailFilter {
     /// Whether `-f` or `-F` was given along with at least one operand.
     #[serde(rename = "follows")]
     should_follow: bool,
-    /// The name of each file, and the byte offset where `-f` will resume reading it.
+    /// The files for `-f` to follow, as `(name, byte offset to resume reading from)` pairs.
     files: Vec<(String, usize)>,
 }
 

@@ -14,7 +14,7 @@ use crate::{
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tee {
     sinks: Vec<Sink>,
-    /// Whether any of the files couldn't be opened.
+    /// Whether an output file failed to open.
     has_failed: bool,
 }
 

@@ -16,7 +16,7 @@ const MAX_REPEAT: usize = 256;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tr {
-    /// The replacement for each of the 256 byte values, or empty if nothing is translated.
+    /// A 256-entry table that maps each byte to its replacement. Empty if nothing is translated.
     table: Bytes,
     #[serde(rename = "removed")]
     deleted: Bytes,
@@ -178,7 +178,7 @@ fn parse_set(spec: &str, target_len: usize) -> Result<Vec<u8>, String> {
     Ok(set)
 }
 
-/// The bytes that a bracket expression expands to, and the text that follows it.
+/// A parsed bracket expression such as `[:digit:]`, as `(expanded bytes, remaining text)`.
 type Expansion<'a> = (Vec<u8>, &'a [u8]);
 
 /// Parses a leading `[:class:]`, `[=x=]`, or `[x*N]`, or returns `Ok(None)` if there isn't one. A

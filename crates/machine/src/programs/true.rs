@@ -1,4 +1,4 @@
-//! `true` and `false`: do nothing and exit with 0 or 1.
+//! The `true` and `false` commands, which exit with status 0 and 1, respectively.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,5 @@
-//! `unzip`: extracts the simulator's own archives (`docs/reference/host.md` §7.6). Real ZIP files
-//! aren't supported.
+//! `unzip`: extracts the mock archives that come with the lab (`docs/reference/host.md` §7.6). Real
+//! ZIP files aren't supported.
 
 use serde::{Deserialize, Serialize};
 

@@ -23,12 +23,12 @@ const TAB_WIDTH: usize = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Wc {
-    /// Whether to print each count, in the same order as `COUNT_OPTIONS`.
+    /// Which counts to print, with one flag for each entry in `COUNT_OPTIONS`.
     #[serde(rename = "shown")]
     selected: [bool; 5],
     #[serde(rename = "width")]
     column_width: usize,
-    /// The name to print after the current input's counts.
+    /// The file name to print after the current input's counts.
     file: Option<String>,
     counts: [usize; 5],
     total: [usize; 5],

@@ -35,7 +35,7 @@ const ONE_LINE_PER_BATCH: usize = 0;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Xargs {
     command: Vec<String>,
-    /// The maximum number of arguments per invocation (`-n`), or [`ONE_LINE_PER_BATCH`].
+    /// The maximum number of arguments per invocation (`-n`), or [`ONE_LINE_PER_BATCH`] for `-L 1`.
     #[serde(rename = "count")]
     max_arguments: Option<usize>,
     /// The placeholder set by `-I`, such as `{}`. Each occurrence in `command` is replaced with the

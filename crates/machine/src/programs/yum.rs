@@ -33,7 +33,7 @@ pub struct Yum {
 
 struct Selection {
     package: Package,
-    /// The name, URL, or file that identified the package on the command line.
+    /// The command-line argument that named the package: a package name, URL, or file path.
     operand: String,
 }
 

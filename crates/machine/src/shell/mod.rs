@@ -51,18 +51,18 @@ pub struct Shell {
     /// The previous working directory, which `cd -` returns to.
     #[serde(rename = "last_folder")]
     last_directory: Option<Path>,
-    /// Exit status of the last command.
+    /// The last command's exit status.
     status: i32,
-    /// The user account for the shell's child process. Only older saves have this field, because
-    /// the user is now saved with the child process.
+    /// The account that the shell's child process runs as. Only older saves have this field,
+    /// because the account is now saved with the child process.
     #[serde(default, skip_serializing)]
     program_user: Option<String>,
     /// Whether cmd still has to print the blank line that separates a command's output from the
     /// next prompt (`docs/reference/host.md` §16).
     #[serde(rename = "owes_line")]
     newline_pending: bool,
-    /// State that the simulator derives from this shell's environment variables in
-    /// [`World::variable_set`]. Child processes inherit it.
+    /// Data that the embedding simulator computes from this shell's environment variables.
+    /// [`World::variable_set`] updates it, and child processes inherit it.
     #[serde(
         rename = "environment",
         default,

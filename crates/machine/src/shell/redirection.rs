@@ -32,7 +32,7 @@ pub enum Redirection {
     /// Reads standard input from a here-document. `expands` is `false` if the delimiter was quoted.
     #[serde(rename = "document")]
     HereDocument { text: String, expands: bool },
-    /// Reads standard input from a word, as in `<<< word`.
+    /// Supplies a word as standard input, as in `<<< word`.
     #[serde(rename = "word")]
     HereString(String),
 }

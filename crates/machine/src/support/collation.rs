@@ -1,4 +1,4 @@
-//! String ordering in an English locale, as implemented by Amazon Linux 2's C library.
+//! Sorts strings the way Amazon Linux 2's C library does in an English locale.
 //!
 //! Strings are compared by their letters and digits first, then by case, and only then by their
 //! other characters.

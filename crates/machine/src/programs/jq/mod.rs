@@ -65,10 +65,10 @@ pub struct Jq {
     filter: Option<String>,
     /// The variables from `--arg` and `--argjson`, as pairs like `("$name", json_text)`.
     arguments: Vec<(String, String)>,
-    /// The enabled options, one letter each. For example, `-r -c` is stored as `"rc"`.
+    /// The enabled options as a string of letters. For example, `-r -c` is stored as `"rc"`.
     #[serde(rename = "options")]
     flags: String,
-    /// The name of the current input, for error messages.
+    /// The name of the file being read, for error messages.
     file: String,
     /// Input that hasn't been parsed into values yet.
     #[serde(rename = "rest")]

@@ -1,5 +1,5 @@
-//! How `jq` compares, combines, indexes, and modifies JSON values. An operation that fails returns
-//! jq's error message as a `String`.
+//! Comparison, arithmetic, indexing, and updates on JSON values, following jq's rules. An operation
+//! that fails returns jq's error message as a `String`.
 
 use std::cmp::Ordering;
 

@@ -1,7 +1,8 @@
-//! [`Call`], which gives an `openssl` command access to its arguments, files, terminal, and jobs.
+//! Defines [`Call`], an `openssl` command's access to arguments, files, the terminal, and
+//! cryptographic jobs.
 //!
-//! A command is [replayed](replay) from the start each time it resumes. Each prompt, job, file
-//! read, and message happens only once. Later runs reuse the recorded result.
+//! A command is [replayed](replay), or rerun from the start, each time it resumes. Each prompt,
+//! job, file read, and message happens only once. Later runs reuse the recorded result.
 
 use std::collections::BTreeMap;
 
@@ -31,7 +32,7 @@ const MICROS_PER_SECOND: u64 = 1_000_000;
 /// Why a command returned early: it's waiting for a [`Need`], or it exited with a status.
 pub(super) type Stop = replay::Stop<i32, Need>;
 
-/// What a command needs before it can continue.
+/// The input or cryptographic result that a paused `openssl` command is waiting for.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Need {
@@ -58,7 +59,7 @@ pub(super) enum Reply {
     End,
 }
 
-/// The command state that persists between replays.
+/// The state that an `openssl` command keeps when it pauses and is later rerun from the start.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Progress {
     /// When the command started. This also seeds its random bytes.
@@ -69,12 +70,12 @@ pub(super) struct Progress {
     pub key: Option<Bytes>,
     pub input: BufferedInput,
     pub input_has_ended: bool,
-    /// The original contents of each file read so far. Replays use these copies because the command
-    /// may have overwritten an input file with its output.
+    /// The original contents of each file read so far. When the command is rerun, it reads these
+    /// copies because it may have overwritten an input file with its output.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     files: BTreeMap<String, Bytes>,
-    /// The number of writes (printed messages and [`Call::write_file`] calls) already performed. A
-    /// replay skips this many so that nothing is written twice.
+    /// The number of writes (printed messages and [`Call::write_file`] calls) already performed.
+    /// When the command is rerun, it skips this many so that nothing is written twice.
     #[serde(default, rename = "said")]
     writes_done: usize,
     /// What the command is waiting for, if anything. If a saved session has neither this field nor
@@ -90,7 +91,7 @@ pub(super) struct Progress {
 }
 
 /// The context for a single run of an `openssl` command. A run ends when the command exits or has
-/// to wait for input or a job, and each replay gets a new `Call`.
+/// to wait for input or a cryptographic job. After a wait, the command is rerun with a new `Call`.
 pub(super) struct Call<'a, 'b> {
     progress: &'a mut Progress,
     /// The command name, such as `genrsa`.

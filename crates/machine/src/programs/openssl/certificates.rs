@@ -1,5 +1,5 @@
-//! Reading, signing, and writing certificates and certificate signing requests (CSRs), shared by
-//! `req`, `x509`, and `verify`.
+//! Helpers that `req`, `x509`, and `verify` share for reading, signing, and writing certificates
+//! and certificate signing requests (CSRs).
 
 use std::mem::discriminant;
 

@@ -20,13 +20,13 @@ const SIGNATURE_BYTES_PER_LINE: usize = 18;
 /// The format of a distinguished name, which depends on the command and the OpenSSL version.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum NameStyle {
-    /// `/C=US/O=A`, the default in OpenSSL 1.0.2.
+    /// A slash-separated name, such as `/C=US/O=A`. This is the default in OpenSSL 1.0.2.
     Slashes,
-    /// `C=US, O=A`, used by `-text` in OpenSSL 1.0.2.
+    /// A comma-separated name, such as `C=US, O=A`. OpenSSL 1.0.2 uses this for `-text`.
     Commas,
-    /// `C = US, O = "A, B"`, used by `verify` in OpenSSL 1.0.2.
+    /// A name with spaces around `=`, as in `C = US, O = "A, B"`. OpenSSL 1.0.2's `verify` uses it.
     Spaced,
-    /// `C=US + O=A, CN=B`, used everywhere in OpenSSL 3.2.
+    /// The style that OpenSSL 3.2 uses for all names, such as `C=US + O=A, CN=B`.
     Version3,
 }
 

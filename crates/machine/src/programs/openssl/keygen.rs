@@ -188,7 +188,7 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
 }
 
 enum KeySpec {
-    /// An RSA key with this many bits.
+    /// An RSA key. Holds the key size in bits.
     Rsa(u32),
     /// An EC key. The curve is `None` until `-pkeyopt` selects one.
     Ec(Option<KeyKind>),

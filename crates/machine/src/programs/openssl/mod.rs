@@ -3,9 +3,10 @@
 //! and like OpenSSL 3.2 on one with 2026 software.
 //!
 //! Each command, such as `genrsa`, is a plain function that takes a [`Call`]. When it needs a
-//! passphrase, a job's output, or the rest of standard input, it returns early with a [`Need`].
-//! [`Openssl`] waits for that input, records it in [`Progress`], and reruns the function from the
-//! start. `Call` replays the recorded inputs and ensures that side effects happen only once.
+//! passphrase, a cryptographic job's output, or the rest of standard input, it returns early with a
+//! [`Need`]. [`Openssl`] waits for that input, records it in [`Progress`], and reruns the function
+//! from the start. `Call` replays the recorded inputs and ensures that side effects happen only
+//! once.
 //!
 //! If the session is saved mid-command, all of `Progress` is saved, including any passphrase.
 

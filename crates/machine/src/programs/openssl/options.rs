@@ -27,9 +27,9 @@ pub(super) struct Options {
 
 pub(super) enum ParseError {
     MissingValue,
-    /// An option that isn't in any of the `OptionSpec` lists.
+    /// An option isn't in any of the `OptionSpec` lists. Holds the option as typed.
     Unknown(String),
-    /// An option that the real command has but the simulator doesn't.
+    /// An option exists in the real command but isn't simulated. Holds the option as typed.
     Unsupported(String),
 }
 

@@ -264,7 +264,7 @@ struct OutputFormat {
     is_coreutils: bool,
     /// The separator between hex bytes: a colon with `-c`, and empty otherwise.
     separator: &'static str,
-    /// The algorithm label before the file name, such as `RSA-SHA256`.
+    /// The algorithm name to print before the file name, such as `RSA-SHA256`.
     label: String,
     /// Whether to print `label` even when reading standard input, as OpenSSL 3 does.
     labels_stdin: bool,

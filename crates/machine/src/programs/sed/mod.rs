@@ -67,8 +67,8 @@ pub struct Sed {
     /// The index of the next command to run in this cycle.
     #[serde(rename = "at")]
     command_index: usize,
-    /// Whether the address of the command at `command_index` had already matched when the cycle
-    /// paused. If so, the address isn't tested again when the cycle resumes.
+    /// Whether the cycle paused after the current command's address had matched. If so, the address
+    /// isn't tested again when the cycle resumes.
     #[serde(rename = "is_chosen")]
     is_command_selected: bool,
     /// The address ranges that are currently open, as a map from command index to the range's last
@@ -87,11 +87,11 @@ pub struct Sed {
     status: i32,
 }
 
-/// Why [`Sed::run_cycle`] returned.
+/// The reason [`Sed::run_cycle`] stopped processing the current line.
 enum CycleEnd {
-    /// The cycle finished normally.
+    /// The script finished with the current line, so `sed` can read the next one.
     NextLine,
-    /// The cycle is paused, because it needs more input or the pattern space has grown too large.
+    /// The script paused because it needs more input or the pattern space has grown too large.
     Wait,
     /// The script ran `q` or `Q`.
     Quit,

@@ -21,11 +21,11 @@ pub enum Selector {
 
 pub enum Address {
     Number(usize),
-    /// `$`, the last line of input.
+    /// The `$` address, which selects the last line of input.
     Last,
-    /// `/pattern/`. An empty pattern stands for the most recently used one.
+    /// A `/pattern/` address, which selects matching lines. An empty pattern reuses the last one.
     Regex(Regex),
-    /// `first~step`. For example, `1~2` selects the odd-numbered lines.
+    /// A `first~step` address. For example, `1~2` selects the odd-numbered lines.
     Step {
         first: usize,
         step: usize,
@@ -36,33 +36,33 @@ pub enum RangeEnd {
     Number(usize),
     Last,
     Regex(Regex),
-    /// `+N`, which ends the range `N` lines after it starts.
+    /// The `+N` in `start,+N`, which ends the range `N` lines after it starts.
     Offset(usize),
 }
 
 pub enum Action {
-    /// `{`, which starts a block. Holds the index of the first command after the closing `}`.
+    /// The `{` that starts a block. Holds the index of the first command after the closing `}`.
     Block(usize),
     Substitute(Substitution),
     Delete,
     Print,
     PrintLineNumber,
-    /// `q`, which prints the pattern space before exiting, or `Q`, which doesn't.
+    /// The `q` command, which prints the pattern space and exits, or `Q`, which only exits.
     Quit {
         status: i32,
         prints: bool,
     },
-    /// `a`, which prints text after the current line.
+    /// The `a` command. Holds the text to print after the current line.
     Append(String),
-    /// `i`, which prints text before the current line.
+    /// The `i` command. Holds the text to print before the current line.
     Insert(String),
-    /// `c`, which prints text instead of the selected lines.
+    /// The `c` command. Holds the text to print in place of the selected lines.
     Change(String),
-    /// `y`, which replaces individual characters. Holds `(from, to)` pairs.
+    /// The `y` command, which replaces individual characters. Holds `(from, to)` pairs.
     Transliterate(Vec<(char, char)>),
-    /// `n`, which replaces the pattern space with the next line.
+    /// The `n` command, which replaces the pattern space with the next line.
     Next,
-    /// `N`, which appends the next line to the pattern space.
+    /// The `N` command, which appends the next line to the pattern space.
     AppendNext,
 }
 
@@ -87,9 +87,9 @@ pub enum ReplacementPart {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ParseError {
-    /// A syntax error, with its character offset in the script and GNU sed's message.
+    /// A syntax error. Holds `(character offset in the script, GNU sed's message)`.
     Syntax(usize, String),
-    /// A feature that isn't simulated. The string names it in the notice shown to the learner.
+    /// The script uses a feature that isn't simulated. Holds the feature's user-facing name.
     Unsupported(String),
 }
 

@@ -17,7 +17,7 @@ const BASE64_LINE_WIDTH: usize = 64;
 pub struct Certutil;
 
 enum Error {
-    /// A Windows error, reported the way the real `certutil` reports it.
+    /// A Windows system error, which is printed in the real `certutil`'s format.
     Win32 {
         /// The HRESULT, which is also the exit status.
         code: u32,

@@ -25,8 +25,8 @@ pub struct Copy {
     #[serde(rename = "lists")]
     print_names: bool,
     copied: usize,
-    /// Whether to omit the final count of copied files. Set if the most recent error was anything
-    /// other than `ACCESS_DENIED`.
+    /// Whether to omit the final count of copied files. Any error sets this, except that
+    /// `ACCESS_DENIED` clears it.
     #[serde(rename = "is_explained")]
     skip_summary: bool,
 }

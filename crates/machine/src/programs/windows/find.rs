@@ -23,8 +23,8 @@ pub struct Find {
     /// The number of matching lines (or non-matching lines, with `/v`) so far in the current file.
     #[serde(rename = "found")]
     match_count: usize,
-    /// Whether any line has matched so far (or failed to match, with `/v`). If not, `find` exits
-    /// with status 1.
+    /// Whether any matching line (or non-matching line, with `/v`) has been found. If none is,
+    /// `find` exits with status 1.
     #[serde(rename = "has_found")]
     found_any: bool,
 }

@@ -20,7 +20,7 @@ pub struct Findstr {
     show_line_numbers: bool,
     /// Whether to print the names of matching files instead of their lines (`/m`).
     names_only: bool,
-    /// Whether to prefix each line with its file name, as when searching multiple files.
+    /// Whether to prefix each line with its file name, such as when multiple files are searched.
     #[serde(rename = "has_names")]
     show_file_names: bool,
     /// The name of the current file, or empty for standard input.

@@ -1,4 +1,5 @@
-//! Runs a script's steps until the shell has to wait for a program, wait for input, or yield.
+//! The Bash interpreter, which runs a compiled script's steps until it has to wait for a program,
+//! wait for input, or pause a long-running script.
 
 use std::collections::VecDeque;
 
@@ -94,7 +95,7 @@ impl Frame {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Flow {
     Continue,
-    /// Stop running steps until a child process exits or a line of input arrives.
+    /// The interpreter pauses until a child process exits or a line of input arrives.
     Wait,
     Exit,
 }

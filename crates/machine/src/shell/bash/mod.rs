@@ -95,7 +95,7 @@ struct PendingRead {
     /// Whether echo is turned off, as with `read -s`.
     hidden: bool,
     names: Vec<String>,
-    /// The value of `IFS`, if it was set for this command only.
+    /// The field separators, if `IFS` was set for this command only, as in `IFS=: read`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     separators: Option<String>,
 }
@@ -125,12 +125,11 @@ pub(super) struct Bash {
     random: u64,
     /// The enabled `set` options, one letter each.
     pub options: String,
-    /// Whether a failure in the most recent step can trigger `set -e`. It's `true` after a command
-    /// or pipeline, for example.
+    /// Whether `set -e` applies to the most recent step, as it does to a command or pipeline.
     #[serde(rename = "may_end")]
     errexit_applies: bool,
-    /// The previous value of each variable set by the current step. If the step can't finish, these
-    /// are restored so that rerunning it doesn't apply an assignment twice.
+    /// The variables set by the current step, as `(name, previous value)` pairs. If the step can't
+    /// finish, they're restored so that rerunning it doesn't apply an assignment twice.
     #[serde(rename = "tentative", skip_serializing_if = "Vec::is_empty")]
     undo_log: Vec<(String, Option<Variable>)>,
     /// The call stack, with the innermost script last.

@@ -29,7 +29,8 @@ const COMMAND_PREFIXES: [&str; 10] = [
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ParseError {
-    /// The input ends inside a quote, group, or list. An interactive shell prompts for more.
+    /// The input ends inside a quote, group, or command list. An interactive shell prompts for
+    /// another line.
     Incomplete,
     /// The here-document that starts on `line` is missing its closing delimiter.
     UnterminatedHereDocument {

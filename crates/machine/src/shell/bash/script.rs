@@ -19,7 +19,7 @@ pub type Script = Rc<[Step]>;
 #[serde(rename_all = "lowercase")]
 pub enum Step {
     Command(CommandStep),
-    /// Runs each script in its own subshell, piping its output to the next one.
+    /// Runs a pipeline. Holds one script per stage, each of which runs in its own subshell.
     Pipeline(Vec<Script>),
     Subshell(Script, Vec<Redirection>),
     /// Runs a compound command in the current shell, with redirections.
@@ -27,8 +27,8 @@ pub enum Step {
     /// Inverts the exit status, as `!` does.
     Not,
     Jump(usize),
-    /// A conditional jump, as `(needs_success, target)`. Jumps on failure if `needs_success` is
-    /// `true`, or on success if it's `false`.
+    /// A conditional jump, as `(needs_success, target)`. Jumps to `target` unless the last
+    /// command's result matches `needs_success`, so `true` jumps on failure and `false` on success.
     #[serde(rename = "unless")]
     JumpUnless(bool, usize),
     /// Starts a `while` or `until` loop. Contains the index of its [`Step::EndLoop`].
@@ -56,7 +56,7 @@ pub enum Step {
     /// Evaluates one test in `[[ ... ]]`. Contains the test's words, either `[operator, operand]`
     /// or `[left, operator, right]`.
     Test(Vec<String>),
-    /// Evaluates `((...))`, which succeeds if the result is nonzero.
+    /// Evaluates the expression in `((...))`, and succeeds if the result is nonzero.
     Arithmetic(String),
     #[serde(rename = "define")]
     DefineFunction(String, Script),
@@ -71,10 +71,10 @@ pub enum Step {
     /// Shows a notice that the next command runs in the foreground despite its trailing `&`.
     #[serde(rename = "foreground")]
     ForegroundNotice,
-    /// Stops the script with a notice that the named feature isn't simulated.
+    /// Stops the script with a notice that a feature isn't simulated. Holds the feature's name.
     Unsupported(String),
-    /// Reports a syntax error by parsing the stored source text again. Making this a step delays
-    /// the message until the commands before the error have run.
+    /// Reports a syntax error. Holds the source text, which is parsed again to get the message.
+    /// Making this a step delays the message until the commands before the error have run.
     #[serde(rename = "mistake")]
     SyntaxError(String),
     /// Exits the shell.

@@ -10,7 +10,7 @@ pub enum Node {
     /// The text of a simple command without its redirections. In cmd, `^` escapes have already been
     /// removed, and a leading `@` means that the command isn't echoed.
     Command(String),
-    /// Commands that run one after another.
+    /// A list of commands that run in order. Holds the operator that joins them, and the commands.
     List(ListOperator, Vec<Node>),
     /// Commands that run concurrently, each piping its output to the next.
     Pipe(Vec<Node>),
@@ -97,13 +97,13 @@ fn echo_redirection(redirection: &Redirection) -> Option<String> {
 /// The operator between the commands in a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ListOperator {
-    /// `&` runs every command.
+    /// The `&` operator, which runs every command whether or not the previous one succeeded.
     #[serde(rename = "always")]
     Sequence,
-    /// `&&` stops at the first command that fails.
+    /// The `&&` operator, which runs commands until one fails.
     #[serde(rename = "succeeding")]
     And,
-    /// `||` stops at the first command that succeeds.
+    /// The `||` operator, which runs commands until one succeeds.
     #[serde(rename = "failing")]
     Or,
 }
@@ -121,7 +121,7 @@ pub struct Condition {
 #[serde(rename_all = "lowercase")]
 pub enum Test {
     Exist(String),
-    /// `if errorlevel N`, which is true if `%ERRORLEVEL%` is at least `N`.
+    /// The `if errorlevel N` test, which is true if `%ERRORLEVEL%` is at least `N`. Holds `N`.
     ErrorLevel(String),
     Defined(String),
     /// A comparison, as `(left, operator, right)`. The operator is lowercase, such as `equ` or
@@ -133,17 +133,17 @@ pub enum Test {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ForKind {
-    /// A plain `for` iterates over words, expanding wildcards to file names.
+    /// A plain `for` loop, which iterates over words and expands wildcards to file names.
     Words,
-    /// `/l` iterates over a range of numbers.
+    /// A `for /l` loop, which iterates over a range of numbers.
     Numbers,
-    /// `/f` iterates over lines of text. Contains the loop's options, such as `tokens=2`.
+    /// A `for /f` loop, which iterates over lines of text. Holds its options, such as `tokens=2`.
     Lines(String),
-    /// `/d` iterates over words, expanding wildcards to directory names.
+    /// A `for /d` loop, which iterates over words and expands wildcards to directory names.
     #[serde(rename = "folders")]
     Directories,
-    /// `/r` repeats the loop in every directory of a tree. Contains the root directory, or an empty
-    /// string for the working directory.
+    /// A `for /r` loop, which repeats in every directory of a tree. Holds the root directory, or an
+    /// empty string for the working directory.
     #[serde(rename = "below")]
     Recursive(String),
 }

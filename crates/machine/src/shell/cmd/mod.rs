@@ -90,14 +90,14 @@ pub(super) fn set_variable(shell: &mut Shell, name: &str, value: &str, context: 
     shell.update_derived(&name.to_ascii_uppercase(), value, context.world);
 }
 
-/// Runs a shell's tasks in response to one event. Anything that has to outlive the event belongs in
-/// [`Cmd`].
+/// The cmd and PowerShell interpreter. It lives only long enough to handle one event, so any state
+/// that's needed later belongs in [`Cmd`].
 struct Interpreter<'a, 'b> {
     shell: &'a mut Shell,
     context: &'a mut ProgramContext<'b>,
     /// The shell's exit status, or `None` until `exit` runs.
     exit_status: Option<i32>,
-    /// Whether the current command was started by `call`.
+    /// Whether the current command was started by the `call` built-in.
     in_call: bool,
 }
 

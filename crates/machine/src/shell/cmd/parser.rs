@@ -21,13 +21,13 @@ const UNSUPPORTED_HELP: ParseError = ParseError::Unsupported("this command's hel
 pub enum ParseError {
     /// The command continues on the next line, so an interactive shell prompts for more.
     Incomplete,
-    /// The given token isn't allowed at this point in the command.
+    /// A token appears where it isn't allowed. Holds the token.
     Unexpected(String),
     /// A required part of the command is missing.
     Syntax,
     /// A line is longer than [`LINE_MAX`].
     TooLong,
-    /// The command uses a feature that isn't simulated. The string describes it to the user.
+    /// The command uses a feature that isn't simulated. Holds the feature's user-facing name.
     Unsupported(&'static str),
 }
 

@@ -190,7 +190,7 @@ pub enum Mode {
 pub enum Task {
     Run(Node),
     /// Continues an `&`, `&&`, or `||` list, unless the last command's result short-circuits it.
-    /// The remaining commands are stored in reverse order.
+    /// Holds the operator and the remaining commands, in reverse order.
     #[serde(rename = "rest")]
     ContinueList(ListOperator, Vec<Node>),
     /// Restores the shell's original streams after a redirected command finishes.
@@ -208,7 +208,7 @@ pub enum Task {
         variable: char,
         body: Node,
     },
-    /// Sets a PowerShell variable to the output that a command has written to the pipe.
+    /// Assigns a command's output to a PowerShell variable. Holds `(variable name, output pipe)`.
     #[serde(rename = "assign")]
     AssignOutput(String, PipeId),
     /// Runs the next command in a batch file.
@@ -241,7 +241,7 @@ pub struct Batch {
     pub saved_variables: Option<BTreeMap<String, String>>,
 }
 
-/// A prompt that the shell itself has shown and the user hasn't answered yet.
+/// An unanswered prompt from the shell itself, as opposed to one from a program.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PendingPrompt {
@@ -249,7 +249,7 @@ pub enum PendingPrompt {
     Variable(String, String),
     #[serde(rename = "key")]
     Pause,
-    /// The prompt to confirm stopping a batch file after Ctrl-C.
+    /// The prompt after Ctrl-C that asks whether to stop the running batch file.
     Terminate,
 }
 
@@ -280,8 +280,8 @@ pub struct ForLoop {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LoopValues {
-    /// The string values for each remaining iteration. Only `for /f` can have several per
-    /// iteration.
+    /// One list of strings for each remaining iteration. Only `for /f` can have more than one
+    /// string in a list.
     #[serde(rename = "texts")]
     Strings(VecDeque<Vec<String>>),
     /// The remaining numbers in a `for /l` loop, from `next` through `last` inclusive.

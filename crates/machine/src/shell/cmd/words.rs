@@ -31,7 +31,8 @@ impl CommandLine {
 /// The rules for splitting arguments, which differ between cmd's built-ins and external programs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum SplitRules {
-    /// The rules for built-ins: commas, semicolons, and equals signs also separate arguments.
+    /// The rules for built-ins: commas, semicolons, and equals signs separate arguments, just as
+    /// spaces and tabs do.
     BuiltIn,
     /// The rules for external programs: only spaces and tabs separate arguments, and `\"` is a
     /// literal quote.

@@ -1,5 +1,5 @@
-//! [`Call`], a PowerShell command as the user typed it. Handles binding its arguments to a cmdlet's
-//! parameters and printing errors that show where in the line they occurred.
+//! Defines [`Call`], a PowerShell command as the user typed it. This module binds the command's
+//! arguments to cmdlet parameters and prints errors with their position in the line.
 
 use serde::{Deserialize, Serialize};
 
@@ -53,7 +53,7 @@ pub struct Call {
     pub name: String,
     /// The entire command line, which error messages quote.
     line: String,
-    /// This command's own text within the full command line.
+    /// The part of `line` that makes up this command.
     text: String,
     /// The arguments, as `(text, is_quoted)` pairs. A quoted argument is never a parameter name.
     #[serde(rename = "words")]

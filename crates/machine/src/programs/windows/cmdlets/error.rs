@@ -4,7 +4,7 @@ use crate::files::FileError;
 
 /// Why a cmdlet didn't succeed.
 pub enum CmdletError {
-    /// An error that the real cmdlet would also report.
+    /// The cmdlet failed as it would in the real PowerShell. Holds the error to print.
     Failed(ErrorRecord),
     /// The command uses a feature that isn't simulated. Contains the feature's name as shown to the
     /// user, such as "object properties".

@@ -32,8 +32,8 @@ pub const EXPANSION_BYTES_MAX: usize = 2 << 20;
 /// Why the interpreter couldn't finish a script step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Halt {
-    /// The step needs the output of this command substitution. The interpreter runs the command and
-    /// then restarts the step.
+    /// The step needs a command substitution's output. Holds the command, which the interpreter
+    /// runs before restarting the step.
     NeedsOutput(String),
     /// A recoverable error. The shell prints this message and skips the rest of the top-level
     /// command.
@@ -64,7 +64,7 @@ impl Halt {
 enum Segment {
     Text {
         text: String,
-        /// Whether glob characters in the text are literal.
+        /// Whether the text was quoted, which makes its glob characters literal.
         quoted: bool,
         /// Whether the text is subject to field splitting.
         splits: bool,
@@ -98,7 +98,7 @@ impl Segment {
 #[derive(Default)]
 struct Field {
     text: String,
-    /// The text with its quoted glob characters escaped.
+    /// The field as a glob pattern, with any quoted glob characters escaped.
     pattern: String,
     /// Whether the field has an unquoted glob character.
     is_glob: bool,

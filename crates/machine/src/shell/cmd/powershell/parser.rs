@@ -32,9 +32,9 @@ struct Parser<'a> {
     chars: Peekable<Chars<'a>>,
     /// The text of the current pipeline stage.
     command: String,
-    /// The earlier stages of the current statement.
+    /// The text of each pipeline stage parsed so far in the current statement.
     stages: Vec<String>,
-    /// The current statement's redirections, which all apply to its first stage.
+    /// The current statement's redirections, which all apply to the first command in its pipeline.
     redirections: Vec<Redirection>,
     statements: Vec<Node>,
 }
