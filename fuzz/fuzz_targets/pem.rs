@@ -1,4 +1,4 @@
-//! Fuzzes reading and using a key file, along with a passphrase and a signature.
+//! Fuzzes key file parsing and use. Each input holds a passphrase, a signature, and a key file.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Fuzzes loading a world from a state file (`HSM_DOJO_STATE`).
+//! Fuzzes loading a simulated environment from a state file (`HSM_DOJO_STATE`).
 
 #![no_main]
 

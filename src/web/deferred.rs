@@ -1,7 +1,7 @@
-//! The chunks that load after the first screen, and the entry points into them.
+//! Defines the parts of the app that download after the first screen, and their entry points.
 //!
-//! A chunk is a separately downloaded part of the app. It holds pages, or programs that the lab
-//! looks up in the [`registry`].
+//! Each part is called a chunk. It holds pages, or programs that the lab looks up in the
+//! [`registry`].
 //!
 //! `scripts/seal` finds the code that's reachable only from the `register_` functions and moves it
 //! into separate files. Calling an entry point directly from elsewhere still works, but it pulls
@@ -33,7 +33,7 @@ pub use crate::web::deprecated::deferred::*;
 /// A separately downloaded part of the web app. Chunks load in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chunk {
-    /// One operating system's shell and most common programs.
+    /// The shell and the most common programs for the given operating system.
     Shell(Flavour),
     /// CMU, CloudHSM CLI, and their configuration tools.
     Tools,
@@ -44,8 +44,8 @@ pub enum Chunk {
     Teaching,
 }
 
-/// The entry points into `Chunk::Rest` for the Settings dialog, the learning platform connection,
-/// and every learner page except the home page and the lab.
+/// Entry points into `Chunk::Rest`. They cover the Settings dialog, the learning platform
+/// connection, and all learner pages except the home and lab pages.
 pub(super) struct LearnerPages {
     pub page: fn(&Route, Option<Rc<Lesson>>) -> Html,
     /// Wraps a lab in the exam page if its address has a time limit.

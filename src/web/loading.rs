@@ -1,4 +1,4 @@
-//! Downloads the app's [chunks](deferred) one at a time, and reports and retries failed downloads.
+//! Downloads the app's [code chunks](deferred) one at a time. Failures are reported and retried.
 
 use std::sync::OnceLock;
 
@@ -30,7 +30,7 @@ enum Status {
     Retrying,
 }
 
-/// A function that downloads and registers a chunk. It calls `on_done` whether or not it succeeds.
+/// A function that downloads and registers a code chunk. It calls `on_done` even if it fails.
 pub type Fetch = fn(Chunk, on_done: Box<dyn FnOnce()>);
 
 /// The function that downloads chunks. `src/main.rs` sets it only in builds that are split into

@@ -1,4 +1,4 @@
-//! Tests that use a small simulator to cover extensions, on-demand code loading, and saving.
+//! Tests for extensions, on-demand code loading, and saving, using a minimal simulator.
 
 use dojo_base::{
     clock::LabTime,

@@ -1,4 +1,4 @@
-//! The interface between the machines and a simulator that uses them.
+//! The interface between the emulated machines and a simulator built on this crate.
 
 use std::any::Any;
 

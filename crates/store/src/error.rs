@@ -22,7 +22,7 @@ impl fmt::Display for FileError {
 
 impl std::error::Error for FileError {}
 
-/// The reason a state file can't be used. Its `Display` output is a message for the user.
+/// Why a state file can't be used. Its `Display` output is a message for the user.
 #[derive(Debug)]
 pub enum StateError {
     /// The path is an empty string.
@@ -31,7 +31,8 @@ pub enum StateError {
     Unreadable(saved::Error),
     /// The file is valid JSON, but it isn't an HSM Dojo state file.
     NotAStateFile,
-    /// The file holds a lab that was copied from browser storage without its chunks.
+    /// The file holds a lab copied from browser storage, but the lab's separately stored parts
+    /// (chunks) are missing.
     MissingChunks,
     /// The file was saved by a newer release. The value is the file's format version.
     NewerFormat(u32),
@@ -63,7 +64,7 @@ pub enum StateError {
     AlreadyInitialized(String),
     /// The saved state doesn't match the command-line options. The string describes what's saved.
     OptionsMismatch(String),
-    /// An I/O operation failed. The string describes the operation and prefixes the error message.
+    /// An I/O operation failed. Holds `(message prefix describing the operation, cause)`.
     Io(&'static str, io::Error),
 }
 

@@ -3,9 +3,9 @@
 //! The operating system releases a lock as soon as its process exits, even if the process was
 //! killed, hasn't been reaped yet, or ran in another container.
 //!
-//! To show that it's running, each process locks `.NAME.hsm-dojo-NUMBER` with the lowest free
-//! number. Using these numbers instead of process IDs means that identical runs produce identical
-//! state files.
+//! To show that it's running, each process locks `.NAME.hsm-dojo-NUMBER`, where `NUMBER` is the
+//! lowest one available. These numbers are used instead of process IDs so that identical runs
+//! produce identical state files.
 
 use std::{
     fs::{self, File, Metadata, OpenOptions, Permissions, TryLockError},

@@ -1,4 +1,4 @@
-//! Records how a world was created, so that it can be created again.
+//! Records the options used to create a simulated environment, so that it can be recreated.
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::cloud::HSMS_MAX;
@@ -8,7 +8,7 @@ use dojo_lab::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The options used to create a world.
+/// The options used to create a world (a simulated environment).
 ///
 /// A state file stores them so that later commands can check their own options against them, and so
 /// that `:reset` can recreate the world.

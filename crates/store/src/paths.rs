@@ -1,4 +1,4 @@
-//! Path and file helpers for state files and installations, which refer to each other by path.
+//! Helpers for resolving and comparing paths, storing them portably, and replacing files.
 
 use std::{
     ffi::OsString,

@@ -20,13 +20,13 @@ const WORLD_FORMAT: u32 = 1;
 /// The contents of a state file.
 #[derive(Debug)]
 pub enum State {
-    /// A world without terminals, which several processes can share.
+    /// A simulated environment that several processes can share. It doesn't include terminals.
     World(Box<SharedWorld>),
     /// A complete lab, including its terminals and any lesson progress.
     Lab(Box<SavedLab>),
 }
 
-/// A world that several processes can share, along with the metadata that's saved with it.
+/// A simulated environment that several processes can share, along with its saved metadata.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SharedWorld {
     /// The current state of the simulated environment.
@@ -91,7 +91,7 @@ impl State {
     }
 }
 
-/// The fields that identify a state file of any kind or format version.
+/// The identifying fields that are read from every state file, whatever its kind or format version.
 #[derive(Deserialize)]
 struct Header {
     program: String,

@@ -1,9 +1,9 @@
 //! Reads, locks, and atomically replaces state files.
 //!
-//! A state file holds either a world, which processes can share, or the lab of a lesson or drill. A
-//! large world is stored as an append-only [`Journal`]. A file that isn't a valid state file is
-//! rejected and left untouched. Reading and saving enforce the same limits, so anything that's
-//! saved can be opened again.
+//! A state file holds either a world (a simulated environment that processes can share) or a lab
+//! for a lesson or drill. A large world is stored as an append-only [`Journal`]. A file that isn't
+//! a valid state file is rejected and left untouched. Reading and saving enforce the same limits,
+//! so anything that's saved can be opened again.
 //!
 //! # Locking
 //!

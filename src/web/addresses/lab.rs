@@ -1,4 +1,4 @@
-//! Identifies a lab in URLs and in browser storage.
+//! Lab addresses, which identify labs in URLs and in browser storage.
 
 use crate::{
     authoring::EXAM_MINUTES,
@@ -31,7 +31,7 @@ pub enum LabAddress {
         /// The time limit in minutes, if the lesson is taken as an exam.
         exam: Option<u32>,
     },
-    /// A lab with no lesson.
+    /// A free-practice lab with no lesson.
     Sandbox {
         /// The scenario to start from, selected by the URL's `preset` parameter.
         preset: Preset,

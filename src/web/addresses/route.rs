@@ -1,4 +1,4 @@
-//! Parses the URL fragment into the page to show.
+//! Parses the URL fragment to decide which page to show.
 
 use gloo::events::EventListener;
 use yew::prelude::*;
@@ -24,18 +24,18 @@ pub const INSTRUCTORS: &str = "#/instructors";
 /// A page of the app, parsed from the URL fragment.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
-    /// The list of lessons.
+    /// The home page, which lists the lessons.
     Home,
-    /// A lesson, drill, task, exam, or sandbox.
+    /// The lab page for a lesson, drill, task, exam, or sandbox.
     Lab(LabAddress),
     /// The password worksheet. The string is the cluster ID to prefill, which may be empty.
     Worksheet(String),
-    /// The learner's result for a lesson.
+    /// The page that shows the learner's result for the lab at this address.
     Result(LabAddress),
     /// The learner's task list (`None`), or a link to a shared task. For a link, the string is the
     /// part of the URL after `task/`.
     Tasks(Option<String>),
-    /// An instructor page, with the path and query that follow `instructors/`.
+    /// An instructor page. Holds the path and query string that follow `instructors/`.
     Instructors(String),
     /// A URL that doesn't match any page. The string is its fragment, for the error message.
     Unknown(String),

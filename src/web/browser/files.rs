@@ -1,4 +1,4 @@
-//! Files that the learner uploads or downloads.
+//! Helpers for uploading and downloading files.
 
 use gloo::file::{Blob, File, ObjectUrl};
 use js_sys::Uint8Array;

@@ -1,7 +1,7 @@
 //! Types the lines of a **Show me** demonstration into the terminal at a human pace.
 //!
-//! The model only holds whole lines. Individual characters are written directly to the input field,
-//! because rendering the page for each one would be far too slow.
+//! The model stores only complete lines. Individual characters are written directly to the input
+//! field, because rendering the page for each one would be far too slow.
 
 use std::rc::Rc;
 

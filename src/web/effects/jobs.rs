@@ -1,4 +1,4 @@
-//! Runs cryptographic jobs for the simulated programs in a web worker (`crates/jobs`).
+//! Runs the simulated programs' cryptographic operations (jobs) in a web worker (`crates/jobs`).
 //!
 //! The worker starts when the first job is requested, handles one job at a time, and stays alive
 //! for later jobs. If it fails to load, crashes, or times out, it's restarted with exponential
@@ -61,11 +61,13 @@ struct RunnerState {
     is_idle: bool,
     /// The job that the worker is running, and the terminal that's waiting for it.
     running: Option<(TerminalId, Rc<Job>)>,
-    /// The terminal whose job was sent most recently.
+    /// The terminal whose job was most recently sent to the worker. Used to make terminals take
+    /// turns.
     last_terminal: TerminalId,
     /// The number of failures since a job last succeeded.
     failures: u32,
-    /// The timer for the worker's response timeout or, after a failure, for its restart.
+    /// The timer for the worker's response timeout. After a failure, it schedules the restart
+    /// instead.
     timer: Option<Timeout>,
 }
 
@@ -91,7 +93,7 @@ impl RunnerState {
     }
 }
 
-/// Runs one lab's jobs. Clones share their state, so timers and listeners can each hold one.
+/// Runs a lab's cryptographic jobs. Clones share state, so each timer and listener can hold one.
 #[derive(Clone)]
 struct Runner(Rc<RefCell<RunnerState>>);
 

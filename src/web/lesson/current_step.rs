@@ -1,5 +1,5 @@
-//! The current step, rendered in full for the lesson pane, as a one-line banner above the terminal,
-//! and as an announcement for screen readers.
+//! Renders the current step in three forms: in full in the lesson pane, as a one-line banner above
+//! the terminal, and as a screen reader announcement.
 
 use yew::prelude::*;
 

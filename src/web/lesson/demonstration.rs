@@ -1,4 +1,4 @@
-//! The "Show me" status messages below the terminal.
+//! Status messages that appear below the terminal during a **Show me** demonstration.
 
 use yew::prelude::*;
 

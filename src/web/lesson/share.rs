@@ -15,7 +15,7 @@ use crate::{
     },
 };
 
-/// Properties for [`ShareForm`].
+/// Properties for [`ShareForm`], which shares a task or custom lesson as a file or a link.
 #[derive(Clone, PartialEq, Properties)]
 pub struct ShareFormProps {
     /// Builds the task or lesson to share, or returns an error message for the instructor.
@@ -31,7 +31,7 @@ pub struct ShareFormProps {
     pub on_minutes_change: Callback<String>,
 }
 
-/// What to display after one of the form's buttons is clicked.
+/// The status message and optional link to show after the instructor clicks a share button.
 #[derive(Clone, Default, PartialEq)]
 struct Outcome {
     message: String,

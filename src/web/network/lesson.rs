@@ -52,7 +52,7 @@ pub async fn fetch_lesson_text(exercise: Exercise) -> Option<String> {
     .await
 }
 
-/// A download that failed or is taking too long.
+/// A lesson download that failed or is taking too long.
 #[derive(Clone, Copy)]
 struct Failure {
     /// The value of [`Loader::visit`] when the download started, used to detect a stale failure.

@@ -38,7 +38,7 @@ pub enum OfflineStatus {
     Ready,
     /// Offline mode failed. The string is the message for the learner.
     Unavailable(String),
-    /// A new version of the app has finished downloading.
+    /// A new version of the app has finished downloading. Holds its service worker registration.
     UpdateAvailable(ServiceWorkerRegistration),
 }
 

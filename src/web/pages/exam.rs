@@ -1,5 +1,5 @@
-//! The exam page, which shows the rules, then the lab with a countdown, and finally redirects to
-//! the result.
+//! The exam page. It shows the rules first, then the lab with a countdown. When the exam ends, it
+//! redirects to the result page.
 
 use std::rc::Rc;
 

@@ -13,7 +13,7 @@ use crate::{
 };
 
 struct LearningPath {
-    /// The short name for labels, such as "CMU" in "CMU lessons".
+    /// The learning path's short name for use in labels, such as "CMU" in "CMU lessons".
     name: &'static str,
     /// A description of the path's intended audience, shown below the start button.
     audience: &'static str,

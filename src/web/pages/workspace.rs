@@ -30,7 +30,7 @@ use crate::{
     },
 };
 
-/// Properties for [`Workspace`].
+/// Properties for [`Workspace`], the lab page's top-level component.
 #[derive(Clone, PartialEq, Properties)]
 pub struct WorkspaceProps {
     /// The lab to open. Changes after the first render are ignored, so give the component a new

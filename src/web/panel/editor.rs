@@ -30,7 +30,7 @@ const VIM_HELP: &str = "Unlike in vim, you don't need to press \"i\" before you 
 const NANO_HELP: &str = "Press Ctrl-S or Ctrl-O to save and close the editor. If you haven't \
     changed anything, you can press Ctrl-X to close the editor.";
 
-/// How the learner closes the editor when it's standing in for a program such as `vim`.
+/// What to do with unsaved changes when closing the editor that stands in for a program like `vim`.
 #[derive(Clone, Copy)]
 enum Exit {
     Save,

@@ -1,4 +1,4 @@
-//! The Keys tab, which lists each key's users, what it can be used for, and which HSMs have it.
+//! The Keys tab, which shows who can use each key, what it can be used for, and which HSMs have it.
 
 use dojo_cluster::hsm::{Class, Flag};
 use yew::prelude::*;

@@ -41,7 +41,7 @@ struct Request {
     /// Whether the request should complete even if the page closes.
     ///
     /// Browsers limit such requests to a combined 64 KiB, so only the session's final requests set
-    /// this. Those requests resend anything that the platform hasn't acknowledged.
+    /// this. Those requests resend anything that the learning platform hasn't acknowledged.
     keepalive: bool,
 }
 
@@ -180,8 +180,8 @@ fn background_timeout() -> AbortSignal {
 
 struct PendingStatement {
     statement: Statement,
-    /// The name to add to [`Receipt::delivered`] so that later sessions don't resend the statement,
-    /// or `None` if it can be sent again.
+    /// The name to add to [`Receipt::delivered`], which stops later sessions from resending the
+    /// statement. `None` if the statement may be sent more than once.
     receipt_name: Option<String>,
 }
 
@@ -197,7 +197,7 @@ struct Session {
     /// The verbs of the statements that have been delivered in this session.
     sent_verbs: RefCell<Vec<Verb>>,
     timestamps: RefCell<Timestamps>,
-    /// The session's final requests that haven't had a response yet, or `None` until the session
+    /// The session's final requests that are still awaiting a response. `None` until the session
     /// starts closing.
     closing: RefCell<Option<VecDeque<Request>>>,
 }

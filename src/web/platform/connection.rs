@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::platform::Report;
 
-/// The outcome of sending a [`Report`].
+/// The outcome of sending a progress [`Report`] to the learning platform.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Receipt {
     /// Whether the platform accepted the entire report.
@@ -31,11 +31,12 @@ pub trait Connection {
     }
 }
 
-/// The result of connecting to a platform. On failure, `Err` holds the learner's ID if the platform
-/// had already provided it.
+/// The result of connecting to a learning platform. `Err` holds the learner's ID if the platform
+/// provided it before the failure.
 pub type LaunchResult = Result<LaunchedLesson, Option<String>>;
 
-/// The connection, learner details, and saved progress for a lesson launched by a platform.
+/// The connection, learner details, and saved progress for a lesson that a learning platform
+/// launched.
 pub struct LaunchedLesson {
     pub connection: Rc<dyn Connection>,
     /// The platform's ID for the learner.

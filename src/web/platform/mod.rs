@@ -1,8 +1,8 @@
 //! The connection to a learning platform that uses SCORM or cmi5.
 //!
-//! A package built by `scripts/scorm` specifies which standard it uses in the page's HTML. In such
-//! a package, the web app connects to the platform before it renders, resumes the launched lesson
-//! from the platform's saved copy, and reports the learner's progress.
+//! In a course package built by `scripts/scorm`, the page's HTML specifies which standard to use.
+//! The web app then connects to the platform before it renders, resumes the launched lesson from
+//! the platform's saved copy, and reports the learner's progress.
 //!
 //! `reporter` decides what to send and when, `records` reconciles the platform's data with the
 //! browser's, and `scorm` and `cmi5` implement the `Connection` trait. The data formats and limits

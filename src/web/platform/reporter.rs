@@ -1,4 +1,4 @@
-//! Decides when to report the learner's progress to the platform.
+//! Decides when to report the learner's progress to the learning platform.
 //!
 //! A completed step or a mistake is reported immediately. Other input is reported after a delay, or
 //! when the page is hidden or unloaded. Batching matters because some platforms block the page
@@ -56,14 +56,14 @@ const PRIVACY_WARNING: &str = "This lab is saved to the learning platform. The p
 
 struct Reporter {
     standard: Standard,
-    /// The open platform session, or `None` if connecting failed.
+    /// The open session with the learning platform, or `None` if the connection failed.
     connection: Option<Rc<dyn Connection>>,
     /// The launched lesson, or `None` if the URL doesn't name a valid one.
     address: Option<LabAddress>,
     /// Whether progress is tracked for this session. It's `false` in browse and review mode.
     is_for_credit: bool,
-    /// Whether reports can be sent. It's `false` if the platform's record couldn't be loaded and
-    /// must not be overwritten, in which case progress is saved only in the browser.
+    /// Whether reports can be sent. It's `false` if the learning platform's saved progress couldn't
+    /// be loaded and must not be overwritten. Progress is then saved only in the browser.
     can_report: bool,
     record: Record,
     /// The passing score, from 0 to 1. It's cleared after the learner is warned about a low score,

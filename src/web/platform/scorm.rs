@@ -26,9 +26,9 @@ const VALUE_NOT_INITIALIZED: &str = "403";
 struct Scorm {
     edition: Edition,
     api: JsValue,
-    /// The passing score, from 0 to 1, if the platform sets one.
+    /// The passing score, from 0 to 1, if the learning platform sets one.
     mastery: Option<f64>,
-    /// The last value sent for each element, so that unchanged values can be skipped.
+    /// The last value sent for each SCORM data model element, used to skip unchanged values.
     sent_values: RefCell<BTreeMap<&'static str, String>>,
 }
 

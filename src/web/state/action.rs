@@ -23,13 +23,14 @@ pub struct TimedAction {
 pub enum Action {
     /// Queues lines for the terminal. Each one is submitted as soon as there's a prompt.
     Submit(Vec<String>),
-    /// Passes an input, such as Ctrl-C or a job's result, to the lab. Typed lines use `Submit`.
+    /// Passes an input, such as Ctrl-C or a cryptographic job's result, to the lab. Typed lines use
+    /// `Submit` instead.
     Input(Input),
     /// Advances the lab's clock to the earliest timer and wakes every program that's due then.
     Wake,
     /// Reports that the web worker failed. Pending cryptographic jobs will be retried.
     JobsFailed,
-    /// Undoes (if negative) or redoes (if positive) this many commands.
+    /// Undoes or redoes commands. Holds the number of commands: negative to undo, positive to redo.
     UndoRedo(i32),
     /// Clears the terminal's screen without changing the lab.
     ClearScreen,
@@ -40,13 +41,13 @@ pub enum Action {
     RecallNewer,
     /// Puts text in the terminal's input field without submitting it.
     Fill(String),
-    /// Records the unsaved text in the editor while a program such as `vim` has a file open.
+    /// Stores the editor's unsaved text while a program such as `vim` has a file open.
     Draft(String),
     /// Opens a new terminal and switches to it.
     OpenTerminal,
-    /// Switches to the terminal that this action was dispatched for.
+    /// Switches to the action's target terminal (see `TimedAction`).
     ShowTerminal,
-    /// Closes the terminal that this action was dispatched for. The first terminal can't be closed.
+    /// Closes the action's target terminal (see `TimedAction`). The first terminal can't be closed.
     CloseTerminal,
     /// Reveals the next hint.
     Hint,
@@ -63,13 +64,14 @@ pub enum Action {
     Notify(&'static str),
     /// Shows a notice with text that was built at run time.
     NotifyOwned(String),
-    /// Shows a warning about something outside the lab, such as storage, until it's dismissed.
+    /// Shows a warning about a problem outside the lab, such as a storage failure. The warning
+    /// stays until it's dismissed.
     Warn(String),
     /// Reports that another browser tab has saved this lab, so this tab has stopped saving.
     OtherTabTookOver,
     /// Keeps this browser tab's version of the lab and resumes saving it.
     TakeOver,
-    /// Removes the note with this ID.
+    /// Dismisses a notice, warning, or coach note. Holds the note's ID.
     Dismiss(u64),
     /// Gives the lab the HSM certificates once they've been fetched.
     SetCertificates(Rc<Certificates>),

@@ -23,7 +23,7 @@ pub struct Demonstration {
     /// The current line's sequence number, starting at 1. It distinguishes consecutive lines that
     /// have the same text.
     pub number: u64,
-    /// Supplies the lines that complete the step.
+    /// Supplies the input lines needed to complete the step.
     pub(super) guide: Guide,
 }
 

@@ -46,7 +46,7 @@ pub struct Model {
     pub(super) last_input_micros: u64,
     pub(super) panel: PanelState,
     pulses: Pulses,
-    /// The number of actions that have been dispatched.
+    /// The number of actions dispatched so far. Models are compared by this value alone.
     revision: u64,
     takeover_count: u64,
 }

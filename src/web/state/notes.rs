@@ -19,9 +19,9 @@ pub struct Note {
 pub enum NoteKind {
     /// A message from the simulator itself, such as a notice that a feature isn't simulated.
     Notice(String),
-    /// Announces that **Show me** is demonstrating a step. The string is the step's title.
+    /// Announces a **Show me** demonstration. Holds the title of the step being demonstrated.
     Demonstrating(String),
-    /// A problem that stays on screen until it's dismissed.
+    /// A warning message that stays on screen until it's dismissed.
     Warning(String),
     /// Asks the learner which version to keep after another browser tab has saved this lab.
     OtherTab,

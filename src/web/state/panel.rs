@@ -8,18 +8,18 @@ pub use crate::web::deprecated::state_panel::*;
 /// A tab in the cluster panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PanelTab {
-    /// Lists the HSM users.
+    /// The Users tab, which lists the HSM users.
     #[default]
     Users,
-    /// Lists the keys stored on the HSMs.
+    /// The Keys tab, which lists the keys stored on the HSMs.
     Keys,
-    /// Shows the HSMs' audit logs.
+    /// The Audit log tab, which shows the HSMs' audit records.
     Audit,
-    /// Lets the learner view and edit files on the simulated machines.
+    /// The Files tab, where the learner can view and edit files on the simulated machines.
     Files,
-    /// A command reference for the HSM tools.
+    /// The Commands tab, a reference for the HSM tools' commands.
     Commands,
-    /// Controls for simulating HSM faults.
+    /// The Faults tab, which has controls for simulating HSM faults.
     Faults,
 }
 
@@ -74,7 +74,7 @@ pub enum PanelChange {
     Wide(bool),
     /// Sets the selected tab's search text.
     Search(String),
-    /// Shows another page of rows.
+    /// Shows the next batch of rows in the selected tab.
     More,
     /// Filters the audit log to the HSM at this index. `None` shows all HSMs.
     AuditHsm(Option<usize>),
@@ -82,16 +82,16 @@ pub enum PanelChange {
     ToggleAuditFailedOnly,
     /// Turns automatic scrolling to new audit records on or off.
     ToggleAuditFollow,
-    /// Selects the tool shown in the Commands tab, as `(tool, running program)`. The selection
+    /// Selects which tool the Commands tab shows. Holds `(tool, running program)`. The selection
     /// applies only while that program is running.
     CommandsTool(&'static str, &'static str),
-    /// Shows a machine's files and closes the open file.
+    /// Switches the Files tab to the given machine and closes any open file.
     FilesMachine(MachineId),
-    /// Opens the file at this path on a machine. An empty path closes the open file.
+    /// Opens a file in the Files tab. Holds `(machine, path)`. An empty path closes the open file.
     OpenFile(MachineId, String),
     /// Starts (`true`) or stops (`false`) editing the open file.
     EditFile(bool),
-    /// Shows a status message.
+    /// Shows a status message in the cluster panel until the next `PanelChange`.
     Status(String),
 }
 

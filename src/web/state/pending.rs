@@ -16,8 +16,8 @@ use crate::{
 #[derive(Clone, Default)]
 pub(super) struct Pending {
     actions: VecDeque<TimedAction>,
-    /// The value of `registry::loaded_groups` when the oldest action was last tried. The action
-    /// can't succeed until that value changes.
+    /// How many program groups had loaded (`registry::loaded_groups`) when the oldest action was
+    /// last tried. The action can't succeed until that count changes.
     groups_at_last_try: usize,
 }
 

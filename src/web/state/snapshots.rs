@@ -13,7 +13,7 @@ const SAVED_MAX: usize = 12;
 /// How many copies of cleared screens are kept for undo.
 const CLEARED_MAX: usize = 10;
 
-/// Each terminal's ID and screen.
+/// The output of each terminal, as `(terminal ID, screen)` pairs.
 pub type Screens = Vec<(TerminalId, Screen)>;
 
 /// The data that's saved with a lab's screens so that undo and redo work after a reload.
@@ -42,7 +42,7 @@ impl ScreenHistory {
     }
 }
 
-/// The screens that go with each of the lab's undo snapshots.
+/// The terminal output for each of the lab's undo snapshots.
 ///
 /// Output is normally only appended, so most snapshots just record where each screen ended, and
 /// undo truncates the current screens. Lines that have left the scrollback aren't restored.
@@ -55,8 +55,8 @@ struct Entry {
     number: u64,
     /// Each screen's end position when the snapshot was taken, as returned by [`end_positions`].
     ends: Vec<usize>,
-    /// A copy of the screens, kept after an undo or a clear because they can't be rebuilt from the
-    /// current output. Empty otherwise.
+    /// A full copy of the screens, kept when an undo or a clear makes it impossible to rebuild them
+    /// from the current output. Empty otherwise.
     screens: Screens,
 }
 

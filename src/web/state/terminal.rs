@@ -21,8 +21,7 @@ pub struct Fill {
     pub select: bool,
 }
 
-/// Identifies a command history. The fields are the program's name and whether it runs on the
-/// client instance.
+/// Identifies a command history, as `(program name, whether it runs on the client instance)`.
 pub type HistoryKey = (&'static str, bool);
 
 /// The front end's state for one of the lab's terminals.
@@ -36,7 +35,7 @@ pub struct Terminal {
     histories: Rc<Vec<(HistoryKey, History)>>,
     /// The key in `histories` for the program that's currently reading input.
     history_key: HistoryKey,
-    /// Submitted lines that the program hasn't prompted for yet.
+    /// Lines that have been submitted and are waiting for the program to prompt for input.
     queued: VecDeque<String>,
     due: Option<LabTime>,
     job: Option<Rc<Job>>,

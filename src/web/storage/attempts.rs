@@ -1,4 +1,4 @@
-//! Stores each attempt at a lesson in its own record.
+//! Stores each lesson attempt as a separate record in browser storage.
 //!
 //! A record is replaced only by a longer version of the same attempt, so undoing or resetting a lab
 //! never removes an attempt. An attempt can diverge, for example if it's continued in two tabs or

@@ -1,5 +1,5 @@
-//! Stores chunks, which are parts of a record that are saved separately. Each chunk is keyed by a
-//! digest of its content, so it's written only once.
+//! Stores chunks, which are the separately saved parts of a browser storage entry (a record). Each
+//! chunk is keyed by a digest of its content, so it's written only once.
 //!
 //! A lab and its undo history share one set of chunks. The lab's terminal output has a second set,
 //! whose chunks are called pieces. A chunk is removed once no record refers to it.
@@ -12,7 +12,7 @@ use super::{
 };
 use crate::lab::ChunkKey;
 
-/// Stores the chunks for either a lab's state or its terminal output.
+/// Stores the separately saved parts (chunks) of either a lab's state or its terminal output.
 pub struct ChunkStore<'a> {
     storage: &'a BrowserStorage,
     /// The part of each storage key that comes before the digest.

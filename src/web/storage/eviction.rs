@@ -1,9 +1,9 @@
 //! Frees up space when browser storage is full.
 //!
-//! Records are removed one at a time until the write succeeds: first the undo histories and screens
-//! of other drills, then the current lab's undo history, and finally its screens. If the write
-//! still fails, they're all put back. Labs and progress are never evicted, and evicted records
-//! don't get recovery copies.
+//! Records are removed one at a time until the write succeeds: first the undo histories and
+//! terminal output of other drills, then the current lab's undo history, and finally its terminal
+//! output. If the write still fails, they're all put back. Labs and progress are never evicted, and
+//! evicted records don't get recovery copies.
 
 use super::{
     BrowserStorage, StorageError,

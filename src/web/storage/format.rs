@@ -1,4 +1,5 @@
-//! Checks a record's format version. See [`dojo_base::saved`] for when to bump the version.
+//! Checks the format version of a record in browser storage. See [`dojo_base::saved`] for when to
+//! bump the version.
 
 use dojo_base::{saved, saved::Value};
 

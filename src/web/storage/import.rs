@@ -1,4 +1,4 @@
-//! Imports exported files.
+//! Imports saved work from an exported file into browser storage.
 //!
 //! A file could come from anywhere, so [`read_file`] validates all of it before [`import`] changes
 //! anything.
@@ -50,7 +50,7 @@ pub enum Contents {
         address: LabAddress,
         /// The JSON for the lab's main record, which refers to the data in `chunks`.
         lab: String,
-        /// The lab's chunks, as `(storage key, value)` pairs.
+        /// The lab's separately stored parts, as `(storage key, value)` pairs.
         chunks: Records,
         /// The terminal output as a single JSON document, if the file has any.
         screens: Option<String>,

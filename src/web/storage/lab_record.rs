@@ -1,4 +1,4 @@
-//! Stores a lab as one main record, called the head, plus the chunks of data that it refers to.
+//! Stores a lab as a main record (the head) that refers to separately saved parts (chunks).
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError,

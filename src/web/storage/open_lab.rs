@@ -1,4 +1,4 @@
-//! Restores a saved lab. Any record that can't be used is moved to a recovery copy.
+//! Restores a lab from browser storage. Unusable records are set aside as recovery copies.
 //!
 //! If the stored undo history is older than the lab, it's ignored, because a single undo would
 //! revert several commands.
@@ -38,7 +38,7 @@ pub struct OpenedLab {
     pub record: OpenedRecord,
 }
 
-/// The state of a lab's stored record when the lab was opened.
+/// The state of a lab's entry in browser storage at the time the lab was opened.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct OpenedRecord {
     /// Whether the lab may be saved. This is `false` if the lab is too large to store, or if saving

@@ -1,6 +1,6 @@
 //! Keeps recovery copies of records that can't be read or are about to be replaced.
 //!
-//! A lab or the progress record is copied here before it's removed or replaced, unless the learner
+//! Labs and saved progress are copied here before they're removed or replaced, unless the learner
 //! erases everything. The copy's key is `hsm-dojo.aside.<key>.<number>`, plus a suffix for the
 //! [`RecoveryReason`]: `.replaced`, `.tabs`, `.failure`, `.platform`, or none if the record was
 //! unreadable. The Settings dialog lists the copies, but the app never overwrites or reopens one.
@@ -20,9 +20,9 @@ use super::{
 /// Why a recovery copy was made. The reason is stored as a suffix on the copy's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecoveryReason {
-    /// The record was corrupted or came from a newer version.
+    /// The stored data was corrupted or was saved by a newer release.
     Unreadable,
-    /// An import replaced the record.
+    /// The stored data was replaced by an imported file.
     Replaced,
     /// Two browser tabs changed the same lab, and the learner chose the other version.
     Tabs,
@@ -32,7 +32,7 @@ pub enum RecoveryReason {
     Platform,
 }
 
-/// The metadata that Settings lists for a recovery copy. It doesn't include the copied data.
+/// A recovery copy's metadata, as listed in the Settings dialog. It excludes the copied data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecoveryCopy {
     /// The copy's storage key.

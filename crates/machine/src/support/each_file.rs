@@ -1,5 +1,5 @@
-//! The event loop for programs that act on each file operand and may prompt first, such as `rm`,
-//! `mv`, and `chmod`.
+//! The event loop for programs such as `rm`, `mv`, and `chmod`, which act on each file operand in
+//! turn and may prompt for confirmation.
 
 use std::collections::VecDeque;
 

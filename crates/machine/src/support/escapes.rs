@@ -5,7 +5,7 @@
 pub enum EscapeDialect {
     /// The rules for `echo -e`, where an octal escape must start with `\0`.
     Echo,
-    /// The rules for an argument to `printf %b`, where an octal escape's leading zero is optional.
+    /// The rules for an argument to `printf %b`. An octal escape's leading zero is optional.
     Argument,
     /// The rules for a `printf` format or `$'…'`, where quotes can be escaped and `\c` has no
     /// special meaning.

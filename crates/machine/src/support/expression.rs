@@ -1,5 +1,4 @@
-//! Translates the POSIX regular expressions that `grep`, `sed`, and `awk` use into `regex-lite`
-//! syntax.
+//! Translates POSIX regular expressions into `regex-lite` syntax for `grep`, `sed`, and `awk`.
 
 use std::{cmp::Reverse, iter::Peekable, str::Chars};
 

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// A [`Filter`]'s decision about whether to keep reading after it has processed some input.
+/// Whether a [`Filter`] wants to keep reading, skip to the next input, or stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wants {
     /// Keep reading the current input.
@@ -145,12 +145,12 @@ pub trait Filter {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct FilterProgram<F> {
     pub filter: F,
-    /// The operands that remain to be processed after the current input.
+    /// The file operands that are left to read after the current input.
     files: VecDeque<String>,
     /// An incomplete line from standard input, buffered until the rest of it arrives.
     #[serde(rename = "rest")]
     partial_line: BufferedInput,
-    /// The exit status for the last file that couldn't be read, or 0 if there wasn't one.
+    /// The exit status from the most recent read failure, or 0 if no file has failed.
     #[serde(rename = "failure")]
     error_status: i32,
     /// Whether the notice about invalid UTF-8 has already been shown.

@@ -1,4 +1,4 @@
-//! The options and `==> file <==` headers that `head` and `tail` share.
+//! Option parsing and `==> file <==` headers, shared by `head` and `tail`.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +16,7 @@ pub struct HeadTailRange {
     pub sign: Option<char>,
     #[serde(rename = "has_titles")]
     prints_headers: bool,
-    /// Whether a header has already been printed, so that the next one needs a blank line first.
+    /// Whether a header has already been printed. Later headers are preceded by a blank line.
     #[serde(rename = "has_title_before")]
     has_printed_header: bool,
 }

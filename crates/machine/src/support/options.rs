@@ -7,7 +7,7 @@ use std::slice::Iter;
 
 use crate::kernel::context::ProgramContext;
 
-/// A command-line option's short name, long name, and whether it takes a value.
+/// The definition of a command-line option: its short and long names, and whether it takes a value.
 #[derive(Clone, Copy)]
 pub struct Opt {
     /// The short option, which also identifies the option in [`Options`].
@@ -157,7 +157,7 @@ fn parse_arguments(
 }
 
 enum OptionError {
-    /// The real program has this option, but it isn't simulated.
+    /// The real program has this option, but it isn't simulated. Holds the option with its dashes.
     Unsupported(String),
     /// The option is invalid. Contains the error message that GNU tools print.
     Usage(String),

@@ -1,7 +1,7 @@
 //! Simulated archive files.
 //!
-//! An archive contains a single file and stores only that file's name. When the archive is
-//! extracted, the simulator that uses this crate supplies the file's text.
+//! An archive represents a single file but stores only the file's name. The simulator built on this
+//! crate supplies the contents when the archive is extracted.
 
 use crate::{
     ProgramContext,

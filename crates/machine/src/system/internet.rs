@@ -11,7 +11,7 @@ const NETWORK_FAILURE: i32 = 4;
 
 /// The result of requesting a URL.
 pub enum Download {
-    /// The URL points to this package.
+    /// The download succeeds. Holds the package at the requested URL.
     Package(Package),
     /// The real server would reject the request.
     Rejected,

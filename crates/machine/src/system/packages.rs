@@ -1,7 +1,7 @@
 //! Software packages (`docs/reference/host.md` §8).
 //!
-//! There's no package database. A package counts as installed if its first program exists on the
-//! machine.
+//! There's no package database. A package counts as installed if the first program it lists exists
+//! on the machine.
 
 use dojo_base::{
     clock::{Era, LabTime},

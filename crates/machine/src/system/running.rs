@@ -1,8 +1,8 @@
-//! The made-up process table that `ps` and `kill` use on Linux.
+//! The simulated Linux process table, used by `ps` and `kill`.
 
 use crate::kernel::context::ProgramContext;
 
-/// One entry in the process table.
+/// A simulated Linux process, as listed by `ps`.
 pub struct ProcessEntry {
     pub user: String,
     pub pid: u32,

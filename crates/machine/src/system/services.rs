@@ -66,7 +66,7 @@ impl Service {
     }
 }
 
-/// The state of the services that have been started or stopped on a machine.
+/// Tracks which of a machine's services have been started or stopped.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Services {

@@ -24,7 +24,7 @@ use super::{
     lines::{Span, check_spans, read_span, split_chunk_line},
 };
 
-/// A flag that's set when a lazily parsed chunk turns out to be corrupted. Clones share the flag.
+/// A shared flag that's set when a lazily parsed chunk of a state file turns out to be corrupted.
 ///
 /// The simulation substitutes an empty value for the chunk and keeps running, so its results must
 /// not be shown or saved once the flag is set.
@@ -177,7 +177,7 @@ impl LazyParser {
 /// they're used.
 pub(super) struct LazySource<'a> {
     parser: LazyParser,
-    /// The source of audit log chunks, which are cached in the writer instead of the `ChunkCache`.
+    /// Supplies audit log chunks, which the `ChunkWriter` caches instead of the `ChunkCache`.
     logs: &'a mut ChunkWriter,
 }
 

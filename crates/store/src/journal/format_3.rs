@@ -1,5 +1,6 @@
-//! Reads format 3 journals, which store backups in the world line and locate pages of users and
-//! keys by file offset. The next save converts the file to the current format.
+//! Reads format 3 journals. This format stores backups inline with the world, and it locates pages
+//! (batches of users or keys) by file offset. The next save converts the file to the current
+//! format.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":3}
@@ -35,11 +36,12 @@ struct Footer {
     sealed: Vec<(Option<ChunkKey>, usize)>,
     #[serde(rename = "pages")]
     user_pages: Vec<Span>,
-    /// For each HSM, indexes into `user_pages`. Empty if its users are in the world line.
+    /// Each HSM's pages of users, as indexes into `user_pages`. An HSM's list is empty if its users
+    /// are stored inline with the world.
     users: Vec<Vec<usize>>,
     #[serde(default)]
     key_pages: Vec<Span>,
-    /// For each HSM, indexes into `key_pages`. The field is omitted if no HSM has key pages.
+    /// Each HSM's pages of keys, as indexes into `key_pages`. Omitted if no HSM has any.
     #[serde(default)]
     keys: Vec<Vec<usize>>,
     #[serde(rename = "state")]

@@ -1,9 +1,10 @@
 //! The append-only state file format for large worlds.
 //!
-//! A world is saved as a single JSON document until an audit log reaches 64 records, an HSM has
-//! more than 64 users or keys, or its backups no longer fit inline. After that, it's a journal, and
-//! each save appends the new chunks, the rest of the world, and a footer. (A lab is never a
-//! journal, and it keeps all of its audit records.)
+//! A world (the simulated environment) is saved as a single JSON document until an audit log
+//! reaches 64 records, an HSM has more than 64 users or keys, or its backups no longer fit inline.
+//! After that, the file becomes a journal, which stores bulky data in separate lines called chunks.
+//! Each save appends the new chunks, the rest of the world, and a footer. (A lab is never saved as
+//! a journal, and it keeps all of its audit records.)
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":4}     the header
@@ -99,9 +100,9 @@ struct Footer {
     /// The locations of the chunks that every process reads: the backup list and each HSM's users
     /// and keys. The contents of backups aren't included.
     spans: Vec<Span>,
-    /// The size of the file right after the last compaction, not counting the footer.
+    /// The file's size right after the last compaction, not counting the footer.
     compacted_bytes: u64,
-    /// The length of the world line, which comes just before the footer.
+    /// The length of the line that holds the serialized world, just before the footer.
     world_bytes: u64,
 }
 
@@ -136,7 +137,7 @@ struct LastSave {
     inode: u64,
     /// The offset of the first byte after the footer.
     end: u64,
-    /// The world line and the footer, exactly as they appear in the file.
+    /// The save's last two lines (the world and the footer), exactly as they appear in the file.
     lines: Vec<u8>,
     footer: Footer,
 }
@@ -155,7 +156,8 @@ impl LastSave {
 pub(super) enum Save {
     /// The complete contents of a new or compacted file.
     Whole(Vec<u8>),
-    /// An offset and the bytes to write there, replacing anything left by an interrupted save.
+    /// An append to the existing file. Holds `(file offset, bytes to write)`. The bytes replace
+    /// anything left by an interrupted save.
     Append(u64, Vec<u8>),
 }
 

@@ -1,4 +1,4 @@
-//! Journal tests that go through the state file API.
+//! Tests for the journal format, run through the `StateFile` API.
 
 mod backups;
 
@@ -13,7 +13,8 @@ use crate::{FileError, SharedWorld, State, StateError, state_file::StateFile};
 
 const IPS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
-/// A temporary directory with one state file. Each call to `file` acts like a separate process.
+/// A temporary directory with one state file. Each call to `file` simulates a separate process
+/// opening it.
 struct Directory {
     _directory: TempDir,
     path: PathBuf,
