@@ -1,5 +1,5 @@
-//! How the app sends cryptographic jobs to its web worker, and how it recovers when the worker
-//! fails.
+//! Tests how the app sends jobs (cryptographic computations) to its web worker, and how it recovers
+//! when the worker fails.
 //!
 //! The worker is a mock, so each test decides when and how it responds.
 

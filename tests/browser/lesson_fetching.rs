@@ -1,4 +1,4 @@
-//! What the app shows while it's fetching a lesson, and after the fetch fails.
+//! Tests what the app shows while a lesson is downloading and after the download fails.
 
 use std::rc::Rc;
 

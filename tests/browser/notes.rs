@@ -1,4 +1,4 @@
-//! Tests for when notices and coach notes are replaced or removed.
+//! Tests the rules for replacing and removing notices and coach notes.
 
 use hsm_dojo::web::state::{NoteKind, Notes};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -1,4 +1,4 @@
-//! The crash page, including the link that moves a crashed lab to a recovery copy and starts over.
+//! Tests the crash page, including its link to save the lab as a recovery copy and start over.
 
 use hsm_dojo::web::{
     addresses::Route,

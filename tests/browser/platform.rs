@@ -1,4 +1,4 @@
-//! Lessons that are launched from a learning platform, tested against a mock SCORM 1.2 API.
+//! Tests launching lessons from a learning management system, using a mock SCORM 1.2 API.
 
 use hsm_dojo::web::{browser, deferred, platform, storage::drop_unsaved};
 use js_sys::{Function, Reflect};

@@ -1,5 +1,5 @@
-//! Tests for the app's local storage records, including recovery from damaged records and from
-//! storage that's full or blocked.
+//! Tests what the app keeps in local storage, and how it recovers when an entry is damaged or
+//! storage is full or blocked.
 
 use hsm_dojo::{
     host,

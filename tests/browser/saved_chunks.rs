@@ -1,5 +1,5 @@
-//! Tests for saving labs in chunks: how much each save reads and writes, and whether the chunks
-//! reassemble into the same lab.
+//! Tests for saving a lab as separately stored parts (chunks). They check how much each save reads
+//! and writes, and that the chunks reassemble into the same lab.
 
 use hsm_dojo::{
     host::{Flavour, Preset},

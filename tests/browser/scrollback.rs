@@ -1,4 +1,5 @@
-//! Long sessions: the DOM and memory use stay bounded, and undo still restores earlier screens.
+//! Tests that long sessions keep DOM size and memory use bounded, and that undo still restores
+//! earlier screens.
 
 use std::rc::{Rc, Weak};
 

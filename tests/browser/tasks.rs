@@ -1,4 +1,5 @@
-//! Tasks: creating one in the sandbox, and opening it from a file, a link, or an exported lab.
+//! Tests creating a task (an instructor's custom exercise) in the sandbox, and opening it from a
+//! file, a link, or an exported lab.
 
 use hsm_dojo::web::{browser, settings::import_text};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -1,4 +1,4 @@
-//! The account diagram during cluster setup.
+//! Tests that the AWS account diagram tracks each stage of cluster setup.
 
 use crate::{lesson::LINUX, page::Page};
 

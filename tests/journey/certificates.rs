@@ -1,4 +1,4 @@
-//! The HSM certificates in `assets.pem`, which the app downloads after it starts.
+//! Tests downloading the HSM certificates (`assets.pem`), which the app fetches after it starts.
 
 use crate::{
     lesson::{CMU_PROMPT, LINUX},

@@ -1,4 +1,4 @@
-//! Cluster activation with CloudHSM CLI, reloading the page at every prompt.
+//! Tests activating a cluster with CloudHSM CLI, with a page reload at every prompt.
 
 use crate::{
     lesson::{LINUX, PASSWORD, WINDOWS},

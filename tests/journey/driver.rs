@@ -77,9 +77,9 @@ fn share_machine() -> Box<dyn Any> {
 /// The browsers that the tests support.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BrowserKind {
-    /// Driven by `chromedriver`.
+    /// Chromium, controlled through `chromedriver`.
     Chromium,
-    /// Driven by `geckodriver`.
+    /// Firefox, controlled through `geckodriver`.
     Firefox,
     /// The `WebKitGTK` sample browser, driven by `WebKitWebDriver`. It has no headless mode, so it
     /// runs on a virtual display.
@@ -169,7 +169,7 @@ pub struct Browser {
     runtime: Runtime,
     kind: BrowserKind,
     _driver: Driver,
-    /// A read or write guard for [`MACHINE_LOCK`].
+    /// A guard for [`MACHINE_LOCK`], which lets a timing-sensitive test run with no other browsers.
     _lock: Box<dyn Any>,
 }
 

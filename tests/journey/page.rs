@@ -1,4 +1,4 @@
-//! [`Page`], which tests use to drive the web app and inspect its state.
+//! Defines [`Page`], which tests use to drive the web app and inspect its state.
 
 use std::{cell::RefCell, collections::BTreeMap, path::Path};
 

@@ -1,4 +1,4 @@
-//! Uses axe-core to check every page's accessibility in every theme. `make audit` installs it.
+//! Checks every page's accessibility in every theme with axe-core, which `make audit` installs.
 
 use std::{collections::BTreeMap, fs, path::PathBuf};
 

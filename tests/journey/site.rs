@@ -68,32 +68,32 @@ pub struct LoggedRequest {
 /// A server or network failure that a test can inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// Responds with this HTTP status and the server's own error page.
+    /// The server responds with this HTTP status and its own error page.
     Status(u16),
-    /// Sends a sign-in page as if it were the requested file.
+    /// The server sends a captive portal's sign-in page in place of the requested file.
     CaptivePortal,
-    /// Redirects to a captive portal's sign-in page.
+    /// The server redirects to a captive portal's sign-in page.
     RedirectToPortal,
-    /// Redirects to `index.html` under a different name.
+    /// The server redirects to `home.html`, which is an alias for `index.html`.
     RedirectToAlias,
-    /// Closes the connection without responding.
+    /// The server closes the connection without responding.
     Dropped,
-    /// Drops every request except those for the service worker, which the browser can fetch at any
-    /// time.
+    /// The server drops every request except those for the service worker script, which the browser
+    /// can fetch at any time.
     DroppedExceptWorker,
-    /// Closes the connection halfway through the body.
+    /// The server closes the connection halfway through the body.
     Truncated,
-    /// Holds the response until the fault is cleared.
+    /// The server doesn't respond until the fault is cleared.
     Hangs,
-    /// Flips one bit in the middle of the file.
+    /// The server flips one bit in the middle of the file.
     BitFlip,
-    /// Labels the file as `application/octet-stream`.
+    /// The server sends the file with a `Content-Type` of `application/octet-stream`.
     WrongContentType,
-    /// Sends an empty body.
+    /// The server sends an empty body.
     Empty,
-    /// Sends this text instead of the file's contents.
+    /// The server sends this text instead of the file's contents.
     Body(&'static str),
-    /// Adds `Vary: *`, which makes the response uncacheable.
+    /// The server adds a `Vary: *` header, which makes the response uncacheable.
     VaryStar,
 }
 

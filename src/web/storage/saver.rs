@@ -1,8 +1,8 @@
 //! Decides when to write a lab and whether this tab is allowed to. Browser events and timers are
 //! handled in [`saving`](mod@super::saving).
 //!
-//! Attempts, progress, and the lab are written immediately. Progress is written before the lab.
-//! Screens, undo history, and large labs are written 300 ms after the input, or as soon as the page
+//! Attempts, progress, and the lab are written immediately, with progress before the lab. Terminal
+//! output, undo history, and large labs are written 300 ms after the input, or as soon as the page
 //! is hidden or closed. The first save also asks the browser to make storage persistent.
 //!
 //! A tab may write a lab's records only if it was the last tab to read or write them. If another
@@ -39,33 +39,33 @@ const ERASED: &str = "Another tab erased or replaced this lab's saved data, so y
     tab is no longer being saved. To keep your work, export this lab from Settings and then import \
     the file.";
 
-/// Which browser tab may write a lab's records.
+/// Whether this browser tab may write a lab to storage, and if not, why.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TabOwnership {
     ThisTab,
     /// Another tab has written the lab since this tab last did.
     OtherTab,
-    /// The lab must not be saved at all, because [`OpenedRecord::may_save`] was `false`.
+    /// The lab is too large to store, or saving it would overwrite data that has no recovery copy.
     ReadOnly,
     /// Another tab has erased the lab, so this tab must not write it back.
     Erased,
 }
 
-/// Writes the open lab to storage and tracks which of its records still need saving.
+/// Writes the open lab to storage and tracks which parts of it still need saving.
 ///
 /// Some methods return [`Action`]s, which the caller must dispatch. They show messages to the
 /// learner, such as a warning that storage is full.
 pub struct Saver {
     handle: LabHandle,
     ownership: TabOwnership,
-    /// The lab's main record as this tab last read or wrote it. If the stored record differs,
-    /// another tab has changed it.
+    /// The lab's main storage entry, as this tab last read or wrote it. If the stored value
+    /// differs, another tab has changed it.
     last_seen_head: Option<String>,
     chunk_writer: ChunkWriter,
     /// The lab's attempts as of the last write.
     saved_attempts: Vec<Rc<Attempt>>,
-    /// The model's takeover count at the last save. The count goes up each time the learner chooses
-    /// this tab's version over another tab's, so a difference means there's a new choice to apply.
+    /// How many times the learner had chosen this tab's version over another tab's, as of the last
+    /// save. If the model's count differs, there's a new choice to apply.
     takeover_count: u64,
     /// Whether the learner has been warned that saving isn't working.
     has_warned: bool,
@@ -73,7 +73,7 @@ pub struct Saver {
     is_lab_dirty: bool,
     /// Whether the screens and undo history have changes that haven't been written yet.
     is_history_dirty: bool,
-    /// Whether there are changes that haven't been saved to the lab's record or a recovery copy.
+    /// Whether there are changes that aren't in the stored lab or a recovery copy yet.
     has_unsaved_work: bool,
     /// Whether [`Saver::prepare_for_import`] added this lab to the in-memory list of unsaved labs.
     is_held_for_import: bool,

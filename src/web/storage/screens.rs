@@ -1,7 +1,7 @@
 //! Stores a lab's terminal output, with passwords masked.
 //!
-//! A finished command's output never changes, so it's written only once. It's stored in "pieces",
-//! records of 16 commands each. The main record lists the pieces and holds the most recent output.
+//! A finished command's output never changes, so it's written only once, in a "piece" (a storage
+//! entry for 16 commands). A main entry lists the pieces and holds the most recent output.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -28,7 +28,7 @@ const PIECES_FORMAT: u32 = FORMAT + 1;
 
 const COMMANDS_PER_PIECE: u64 = 16;
 
-/// The main record for a lab's terminal output.
+/// The main storage entry for a lab's terminal output. Older output is stored separately.
 #[derive(Serialize, Deserialize)]
 struct SavedScreens {
     format: u32,
@@ -36,7 +36,7 @@ struct SavedScreens {
     screen: Screen,
     #[serde(rename = "further", default)]
     other_screens: Vec<(TerminalId, Screen)>,
-    /// The keys of the pieces that hold each terminal's earlier output, oldest first.
+    /// The keys of each terminal's pieces (stored batches of earlier output), oldest first.
     #[serde(rename = "sealed", default, skip_serializing_if = "BTreeMap::is_empty")]
     pieces: BTreeMap<TerminalId, Vec<ChunkKey>>,
     #[serde(

@@ -1,4 +1,4 @@
-//! Stores a lab's undo history, capping its size to leave room for more important records.
+//! Stores a lab's undo history, capping its size to leave room for more important data.
 
 use super::{BrowserStorage, StorageError, chunks::ChunkStore, keys::undo_key};
 use crate::{

@@ -3,9 +3,9 @@
 //! The overview page creates exam links. From there, an instructor can go on to verify a class's
 //! results, look up the answers to drills, or test a custom lesson. [`page`] does the routing.
 //!
-//! These pages and the lesson loader ([`load_lesson`]) form a chunk that's downloaded on demand.
-//! The rest of the web app must reach them through `deferred`, because a direct call would pull
-//! their code into the caller's chunk.
+//! These pages and the lesson loader ([`load_lesson`]) form a chunk, a part of the app that's
+//! downloaded on demand. The rest of the web app must reach them through `deferred`, because a
+//! direct call would pull their code into the caller's chunk.
 
 mod answers;
 mod author;

@@ -1,4 +1,4 @@
-//! The landing page for instructors, which creates exam links and links to the other tools.
+//! The landing page for instructors, where they can create exam links or open the other tools.
 
 use yew::prelude::*;
 

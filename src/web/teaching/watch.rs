@@ -66,7 +66,7 @@ struct State {
     generation: u64,
     /// The most recently opened lab. Its progress carries over when the lesson is edited.
     lab: Option<AuthorLab>,
-    /// Rerenders the authoring page, if it's mounted.
+    /// A callback that rerenders the authoring page, or `None` if that page isn't mounted.
     rerender: Option<Callback<()>>,
 }
 

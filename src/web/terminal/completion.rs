@@ -1,4 +1,4 @@
-//! Applies the lab's tab completion candidates to the line being typed.
+//! Implements Tab completion for the line being typed, using candidates that the lab provides.
 
 /// The result of pressing Tab.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -18,7 +18,8 @@ const RECENT_LINES: usize = 500;
 struct PageProps {
     page: Rc<Page>,
     is_last: bool,
-    /// Whether the page is far enough back to be rendered as plain text.
+    /// Whether this page (a group of commands and their output) is old enough to render as plain
+    /// text.
     is_old: bool,
 }
 

@@ -41,7 +41,7 @@ pub fn terminals(handle: &LabHandle) -> Html {
 
 #[derive(Clone, PartialEq, Properties)]
 struct TerminalPaneProps {
-    /// The lab handle scoped to this terminal, which isn't necessarily the visible one.
+    /// A lab handle that's scoped to this pane's terminal, even when another terminal is visible.
     handle: LabHandle,
     hidden: bool,
 }

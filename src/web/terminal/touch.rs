@@ -14,7 +14,7 @@ use crate::{
 enum Stroke {
     /// A special key, identified by its `KeyboardEvent.key` value.
     Key(&'static str),
-    /// A letter that's pressed together with Ctrl.
+    /// A Ctrl key combination. Holds the letter.
     Ctrl(&'static str),
     /// A character to insert at the caret.
     Char(&'static str),

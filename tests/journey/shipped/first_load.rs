@@ -1,4 +1,4 @@
-//! Server and network faults during a first visit.
+//! Tests how the app handles server and network faults during a first visit.
 //!
 //! Whichever file fails, the app must either work or explain the problem. Once the server recovers,
 //! the app must start with its saved data intact.

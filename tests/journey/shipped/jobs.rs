@@ -1,4 +1,4 @@
-//! Cryptographic jobs in the release build's web worker.
+//! Tests running jobs (cryptographic computations) in the release build's web worker.
 //!
 //! The app must stay responsive while a job runs. Commands must also survive a page reload, a
 //! failed worker download, and a network outage.

@@ -37,11 +37,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// A failure that a test can inject into the LRS's request handling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LrsFault {
-    /// Responds with this HTTP status and an empty body.
+    /// The LRS responds with this HTTP status and an empty body.
     Status(u16),
-    /// Closes the connection without responding.
+    /// The LRS closes the connection without responding.
     Dropped,
-    /// Holds the response until the fault is cleared.
+    /// The LRS doesn't respond until the fault is cleared.
     Hangs,
 }
 
@@ -67,7 +67,7 @@ struct State {
     record: Option<String>,
     /// The xAPI statements received so far, as `(ID, statement)` pairs in order of arrival.
     statements: Vec<(String, Value)>,
-    /// The cmi5 rules broken by individual requests so far.
+    /// The cmi5 violations found in individual requests so far.
     violations: Vec<String>,
     /// The `returnURL` in the launch data, where the app sends the learner when they exit.
     return_url: String,
@@ -86,7 +86,7 @@ struct Request {
     body: String,
 }
 
-/// An HTTP status and body.
+/// An HTTP response, as `(status code, body)`.
 type Response = (u16, String);
 
 impl Lrs {

@@ -1,4 +1,4 @@
-//! App notifications, such as the offline-ready message, must not cover or shift other content.
+//! Tests that notifications, such as the offline-ready message, don't cover or shift other content.
 
 use crate::{
     lesson::{CONNECT_BUTTON, LINUX},

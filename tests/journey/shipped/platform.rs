@@ -1,4 +1,4 @@
-//! The SCORM and cmi5 packages that `make scorm` builds for learning platforms.
+//! Tests the SCORM and cmi5 packages that `make scorm` builds for learning platforms (LMSs).
 //!
 //! Each manifest is validated against its standard's schema. Each package is then launched on a
 //! platform, closed partway through a lesson, resumed in a new browser profile, and completed. The

@@ -49,8 +49,8 @@ const CHECK_FOR_UPDATE: &str = "(async () => {
     return true;
 })()";
 
-/// A test scenario that loads the app, and calls its second argument when the server should start
-/// redirecting.
+/// A test scenario that loads the app. It takes the page, and a callback that makes the server
+/// start redirecting.
 type Scenario = fn(&Page, &dyn Fn());
 
 #[test]

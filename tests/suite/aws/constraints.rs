@@ -45,7 +45,7 @@ const SAMPLES: [&str; 19] = [
     "password1",
 ];
 
-/// A value that breaks exactly one constraint.
+/// A parameter value that violates exactly one API constraint, with the errors it should cause.
 struct Case {
     value: Value,
     /// A substring of the expected CLI error, or `None` if the CLI passes the value to the service.

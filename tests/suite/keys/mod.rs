@@ -1,5 +1,5 @@
-//! Tests key management in CloudHSM CLI, CMU, and KMU, including comparisons with the reference and
-//! with a real OpenSSL.
+//! Tests key management in CloudHSM CLI, CMU, and KMU. Some tests compare results with
+//! `docs/reference` or a real OpenSSL.
 
 mod availability;
 mod client_api;

@@ -144,11 +144,11 @@ fn seeds(target: &str) -> Vec<Vec<u8>> {
 #[derive(Clone, Debug)]
 enum Mutation {
     SetByte(f64, u8),
-    /// Replaces the first run of digits at or after the position with the given number.
+    /// Replaces the next run of digits with another number. Holds `(start position, new number)`.
     SetNumber(f64, u64),
-    /// Deletes up to the given number of bytes, but never the file's last byte.
+    /// Deletes a range of bytes, but never the file's last byte. Holds `(position, max length)`.
     Delete(f64, usize),
-    /// Repeats up to the given number of bytes.
+    /// Inserts a second copy of a range of bytes. Holds `(position, max length)`.
     Duplicate(f64, usize),
 }
 

@@ -1,4 +1,5 @@
-//! Tests for the coach notes that every lesson must have, and for when steps are marked complete.
+//! Tests that every lesson has coach notes for common mistakes, and that steps are marked complete
+//! at the right time.
 
 use hsm_dojo::{
     course::{self, StepState},

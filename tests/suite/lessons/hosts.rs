@@ -1,4 +1,5 @@
-//! Tests for lesson files that use overrides, `only`, and variables to support Linux and Windows.
+//! Tests how one lesson file supports both Linux and Windows, using per-host overrides, variables,
+//! and the `only` field.
 
 use std::{fs, process::Command};
 

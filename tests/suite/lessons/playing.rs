@@ -1,4 +1,4 @@
-//! Plays every built-in lesson to check its solutions, its test scripts, and the feedback on
+//! Runs through every built-in lesson to check its solutions, its test scripts, and the feedback on
 //! incomplete steps.
 
 use hsm_dojo::{

@@ -177,7 +177,7 @@ fn plausible_lines(authored: &LoadedLesson) -> Vec<String> {
 }
 
 /// The conditions that a lesson's text assumes are true, from its `states` fields. Each is paired
-/// with the ID of the step, situation, or coach note that it belongs to.
+/// with the ID of its step, coach note, or situation (a state that blocks a step's solution).
 struct Claims {
     steps: Vec<(String, Goal)>,
     situations: Vec<(String, Goal)>,

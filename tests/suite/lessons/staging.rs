@@ -1,4 +1,5 @@
-//! Tests for a lesson's `changes`, which customize its preset at the start or after a step.
+//! Tests for a lesson's `changes`, which modify the simulated environment when the lesson starts or
+//! after a step.
 
 use std::rc::Rc;
 

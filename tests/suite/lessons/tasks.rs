@@ -1,5 +1,5 @@
-//! Tests for tasks, which an instructor builds in a sandbox and shares for learners to solve and
-//! submit.
+//! Tests for tasks, which are exercises that an instructor builds in a sandbox for learners to
+//! solve and submit.
 
 use std::rc::Rc;
 

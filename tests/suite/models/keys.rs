@@ -64,7 +64,7 @@ enum Action {
     Wait,
 }
 
-/// A fault that lasts for one step.
+/// An HSM fault that's injected for a single step of the test.
 #[derive(Clone, Copy, Debug)]
 struct StepFault {
     hsm: usize,
@@ -78,8 +78,8 @@ struct Step {
     /// Whether to use CloudHSM CLI if it supports the action.
     prefers_cli: bool,
     user: usize,
-    /// Selects the target key. The value is taken modulo the number of candidate handles, which are
-    /// all handles generated so far plus the next unused one.
+    /// An index that selects the target key. It wraps around the list of candidate handles: every
+    /// handle generated so far, plus the next unused one.
     key: usize,
     fault: Option<StepFault>,
 }

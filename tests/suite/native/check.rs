@@ -1,4 +1,4 @@
-//! Tests `hsm-dojo check` with true, false, and malformed facts (assertions about the cluster).
+//! Tests `hsm-dojo check` with assertions about the cluster that are true, false, or malformed.
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};

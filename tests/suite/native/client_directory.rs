@@ -1,5 +1,5 @@
-//! Tests an installation's `etc` directory. Scripts, the HSM tools, and the emulated shell all
-//! share its files on disk.
+//! Tests the `etc` directory that `hsm-dojo install` creates. Scripts, the HSM tools, and the
+//! emulated shell all use the same files there.
 
 use std::fs;
 

@@ -1,5 +1,4 @@
-//! Tests state file creation, and checks that options that conflict with an existing state file are
-//! rejected.
+//! Tests creating a state file, and rejecting options that conflict with an existing one.
 
 use std::{ffi::OsStr, fs, os::unix::ffi::OsStrExt};
 

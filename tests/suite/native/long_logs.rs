@@ -1,4 +1,4 @@
-//! Tests worlds whose audit log is long enough that the state file becomes an append-only journal.
+//! Tests very long audit logs, which cause the state file to be saved as an append-only journal.
 
 use std::fs;
 

@@ -24,7 +24,7 @@ struct Interpreter {
     extension: &'static str,
     /// The interpreter program, followed by any arguments that precede the script's path.
     command: &'static [&'static str],
-    /// The software that must be installed. Each name is passed to [`real_programs::require`].
+    /// The software that these scripts need. [`real_programs::require`] checks that it's installed.
     dependencies: &'static [&'static str],
 }
 

@@ -1,5 +1,5 @@
-//! Checks that CMU prints every line on AWS's cluster activation page, and that a transcript test
-//! covers each of those lines.
+//! Checks that CMU prints every line of the example session in AWS's cluster activation guide, and
+//! that a transcript test covers each of those lines.
 
 use hsm_dojo::host::Preset;
 

@@ -1,6 +1,7 @@
 //! Edits result files and checks that verification detects and locates each change.
 //!
-//! The checksum catches a simple edit. If the checksum is recomputed too, replay has to catch it.
+//! The checksum catches a simple edit. If the checksum is recomputed too, replaying the recorded
+//! input has to catch the edit.
 
 use hsm_dojo::{
     results::{self, ResultFile, VERSION, Verdict},

@@ -1,5 +1,5 @@
-//! Tests that text a learner writes on an emulated machine survives a save and reload. Earlier
-//! versions masked some of that text as passwords, so loading one of their labs shows a notice.
+//! Tests that text written on an emulated machine survives a save and reload. Earlier releases
+//! masked some of that text as passwords, so the app shows a notice when it loads a lab they saved.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! Tests the exact output of cmd on the Windows instance (`docs/reference/host.md` §14).
+//! Tests the exact output of `cmd.exe` on the Windows instance (`docs/reference/host.md` §14).
 
 use super::helpers::{cmd, windows_terminal};
 

@@ -1,4 +1,5 @@
-//! Sets up labs for tests and provides what a front end would: lessons, job results, and files.
+//! Sets up labs for tests and stands in for the front end, which supplies lessons, files, and the
+//! results of cryptographic jobs.
 
 use std::{
     cell::RefCell,

@@ -4,7 +4,7 @@
 //!
 //! - [`Terminal`] types lines into an in-process lab and records the screen.
 //! - [`aws_shell::Shell`] wraps a `Terminal` to return each command's output and exit status.
-//! - [`StandaloneTool`] runs one HSM tool directly against a world, without a lab.
+//! - [`StandaloneTool`] runs one HSM tool directly against a simulated `World`, without a lab.
 //! - [`learner::Learner`] records attempts the way the web app does, for tests of result files.
 //! - [`native`] and [`pty`] run the built `hsm-dojo` command.
 //!

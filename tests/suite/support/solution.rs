@@ -1,4 +1,4 @@
-//! Expands a lesson's solution into the exact lines to type, for front-end and journey tests.
+//! Expands a lesson's solution into the exact lines to type, for front-end and end-to-end tests.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Runs an HSM tool directly against a world, without a lab or a shell.
+//! Runs an HSM tool directly against a `World` (the simulated environment), with no lab or shell.
 
 use hsm_dojo::{
     cloudhsm_cli::Environment,
@@ -12,7 +12,7 @@ use hsm_dojo::{
 
 use crate::support::{read_instance_file, run_job};
 
-/// A running HSM tool. It borrows the world for each call, so several tools can share one world.
+/// A running HSM tool. It borrows the `World` for each call, so several tools can share a cluster.
 #[derive(Clone)]
 pub struct StandaloneTool {
     session: Session,

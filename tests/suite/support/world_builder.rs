@@ -1,4 +1,5 @@
-//! Builds worlds with specific HSMs, users, and files, for cases that the presets don't cover.
+//! Builds a `World` (the simulated environment) with specific HSMs, users, and files, for cases
+//! that the presets don't cover.
 
 use hsm_dojo::{
     cloud::{Cluster, Node},
@@ -46,7 +47,7 @@ impl<'a> TestUser<'a> {
     }
 }
 
-/// Customizes a preset's world. The result is either a bare `World` or a sandbox lab.
+/// Builds a customized version of a preset environment, as either a bare `World` or a sandbox lab.
 pub struct WorldBuilder {
     start: Start,
     world: World,

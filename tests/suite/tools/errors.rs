@@ -1,4 +1,4 @@
-//! Tests the message, audit records, and reason ID (reported to lessons) for each CMU error.
+//! Tests each CMU error's message, its audit records, and the reason ID that lessons receive.
 //!
 //! The cases come from `docs/reference/errors.md` §1, 2 and 4, and cover only simulated commands.
 
@@ -70,7 +70,7 @@ const LOGIN: &str = "loginHSM CO admin co12345";
 
 /// A test case: a command that CMU should reject, with the expected message and audit records.
 struct Row {
-    /// The reason ID that CMU reports to lessons.
+    /// The ID that CMU reports to lessons to say why the command was rejected.
     id: &'static str,
     world: fn() -> World,
     /// Lines to type first. Their output isn't checked.

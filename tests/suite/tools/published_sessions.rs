@@ -1,4 +1,4 @@
-//! Replays the published sessions for quorum and two-factor authentication line by line, with CMU
+//! Replays AWS's example sessions for quorum and two-factor authentication line by line, with CMU
 //! in one terminal and OpenSSL in another.
 //!
 //! The sessions are `docs/reference/transcripts/quorum.txt` and `2fa.txt` (`docs/reference/cmu.md`

@@ -377,7 +377,7 @@ fn approve_after(change: impl FnOnce(&mut Terminal)) -> (String, usize) {
     )
 }
 
-/// An edit to the files that `approveToken` reads.
+/// A function that tampers with the files that `approveToken` reads.
 type Tamper = Box<dyn FnOnce(&mut Terminal)>;
 
 fn overwrite(name: &'static str, bytes: Vec<u8>) -> Tamper {

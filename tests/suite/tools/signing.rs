@@ -1,6 +1,6 @@
 //! RSA keys and signatures for the quorum and two-factor authentication tests.
 //!
-//! Each officer's key is seeded from the officer's number, so it's the same in every test.
+//! Each crypto officer's key is seeded from that officer's number, so it's the same in every test.
 
 use hsm_dojo::{
     bytes::Bytes,

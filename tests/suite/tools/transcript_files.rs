@@ -45,7 +45,7 @@ struct Player {
     hidden: Vec<String>,
     /// A key to press at the next prompt instead of typing a line.
     key: Option<String>,
-    /// The IP address and handle of each session that [`ELSEWHERE`] has open.
+    /// The sessions that another client ([`ELSEWHERE`]) has open, as `(HSM IP address, handle)`.
     other_sessions: Vec<(String, SessionHandle)>,
 }
 

@@ -20,7 +20,7 @@ use crate::{
 
 const GENERATE_AES: &str = "key generate-symmetric aes --key-length-bytes";
 
-/// An example command from the reference, with its published output.
+/// An example command from `docs/reference/cloudhsm-cli-keys.md`, with its published output.
 struct Example {
     line: String,
     output: String,
@@ -104,7 +104,7 @@ fn masked(text: &str) -> String {
     certificate.replace_all(&text, "$1...$2").into_owned()
 }
 
-/// The examples that haven't been replayed yet, in the order they appear in the reference.
+/// The documented example commands that the test hasn't run yet, in document order.
 struct PendingExamples(Vec<Example>);
 
 impl PendingExamples {

@@ -30,7 +30,7 @@ pub enum Command {
 /// A user's role and name, as given in a command.
 type UserArgs = (UserType, &'static str);
 
-/// A condensed response: `ok`, the rows of `user list`, or an error message.
+/// A CloudHSM CLI response, reduced to `ok`, the rows of `user list`, or an error message.
 type Summary = String;
 
 type Outcome = Result<(), HsmError>;

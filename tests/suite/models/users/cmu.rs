@@ -181,10 +181,10 @@ impl Command {
 #[derive(Clone, Debug)]
 pub enum CmuState {
     Exited,
-    /// At the command prompt.
+    /// CMU is waiting for a command.
     Ready,
     Confirming(Command),
-    /// At the prompt that asks how to proceed after `command` failed on `server`.
+    /// CMU is asking how to proceed after `command` failed on `server`.
     Failed {
         command: Command,
         server: usize,

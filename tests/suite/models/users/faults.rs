@@ -1,4 +1,4 @@
-//! Generates HSM faults and models which one an operation triggers.
+//! Generates random HSM faults and predicts which fault each operation will trigger.
 
 use hsm_dojo::{cloud::Fault, hsm::HsmError};
 use proptest::{prelude::*, sample::select};
@@ -16,12 +16,12 @@ pub struct FaultModel {
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum FaultKind {
-    /// Not a real fault. Setting it clears all of the HSM's faults.
+    /// A pseudo-fault that clears all of the HSM's faults.
     Healthy,
     Slow,
     Unreachable,
-    /// Drops the session during an operation. If `completes` is set, the operation takes effect
-    /// first.
+    /// The HSM drops the session during an operation. If `completes` is `true`, the operation takes
+    /// effect first.
     Drops {
         completes: bool,
     },

@@ -69,13 +69,13 @@ const NAMES: [&str; 11] = [
 /// One random action in a test run. If the target tool has exited, the step restarts it instead.
 #[derive(Clone, Debug)]
 enum Step {
-    /// Enters `command` if CMU is at its command prompt, and `answer` otherwise.
+    /// Types a line into CMU: `command` at the command prompt, or `answer` at any other prompt.
     Cmu {
         client: usize,
         command: Command,
         answer: &'static str,
-        /// A random number from 0 to 99 that controls how `command` is adjusted to make it more
-        /// likely to succeed. See [`Model::make_plausible`].
+        /// A random number from 0 to 99 that [`Model::make_plausible`] uses to decide whether and
+        /// how to rewrite `command` so that it's more likely to succeed.
         roll: usize,
     },
     Cli(cli::Command),
@@ -83,7 +83,7 @@ enum Step {
     ExitCli {
         quit: bool,
     },
-    /// Sets a fault on the HSM with this index, modulo the number of HSMs.
+    /// Sets a fault on one HSM. Holds `(HSM index, fault)`. The index wraps around the HSM count.
     Fault(usize, FaultModel),
     /// Exits CMU with the `quit` command, or with Ctrl-C if `quit` is `false`.
     ExitCmu {

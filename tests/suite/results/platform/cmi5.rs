@@ -1,4 +1,4 @@
-//! Tests for cmi5 launch data and the xAPI statements that are sent to the platform.
+//! Tests for cmi5 launch data and the xAPI statements that the app sends to the LMS.
 
 use hsm_dojo::{
     platform::{

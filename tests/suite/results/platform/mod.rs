@@ -1,4 +1,4 @@
-//! Tests for what the web app reports to a learning platform and stores there.
+//! Tests what the web app reports to and stores in a learning management system (LMS).
 
 mod cmi5;
 mod record;

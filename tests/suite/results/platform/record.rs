@@ -1,5 +1,5 @@
-//! Tests for the progress record that's stored on the platform: scoring, size limits, and merging
-//! with the browser's copy.
+//! Tests for the learner's progress record in the LMS: scoring, size limits, and merging with the
+//! browser's copy.
 
 use hsm_dojo::{
     course,

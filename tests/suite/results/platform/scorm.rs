@@ -1,4 +1,4 @@
-//! Tests for the data model elements that are reported to SCORM 1.2 and SCORM 2004 platforms.
+//! Tests the data model values that the app reports to an LMS under SCORM 1.2 and SCORM 2004.
 
 use hsm_dojo::platform::{Edition, Standard};
 

@@ -1,4 +1,4 @@
-//! Tests the prime search behind RSA key generation, which runs as a series of short jobs.
+//! Tests the prime search behind RSA key generation, which is split into short computations (jobs).
 //!
 //! The tests inspect and edit the search state in its saved JSON form.
 
@@ -9,7 +9,7 @@ use hsm_dojo::{
 use rsa::{BoxedUint, pkcs8::DecodePrivateKey, traits::PrivateKeyParts};
 use serde_json::{Value, json};
 
-/// The result of one job in an RSA prime search.
+/// The result of running one increment (job) of an RSA prime search.
 enum Step {
     /// The search isn't finished. Holds the starting state for the next job.
     Continue(Value),

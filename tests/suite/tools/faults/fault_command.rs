@@ -1,5 +1,5 @@
-//! Tests `hsm-dojo fault` and the shell's `:fault` command, which list and set the faults in a
-//! state file.
+//! Tests `hsm-dojo fault` and the shell's `:fault` command, which list and set the simulated HSM
+//! faults that are stored in a state file.
 
 use std::{fs, os::unix::fs::PermissionsExt};
 
