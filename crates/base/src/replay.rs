@@ -122,7 +122,8 @@ impl<T, B: AsRef<[u8]>> RecordedResponse<T, B> {
 /// start. Each run uses a new `Replay`.
 pub struct Replay<'a, R> {
     responses: slice::Iter<'a, R>,
-    /// New values from this run, which the program must append to its saved responses.
+    /// The results of steps that must not be repeated, recorded during this run. The program must
+    /// append them to its saved responses.
     recorded: Vec<R>,
 }
 

@@ -88,7 +88,7 @@ pub struct Extension {
     pub packages: &'static [Package],
     /// Returns `true` if the real package server would reject a request for the given URL.
     pub refuses_download: fn(&str) -> bool,
-    /// Additional Linux accounts, as `(user name, UID)` pairs.
+    /// Additional Linux accounts, as `(username, UID)` pairs.
     pub accounts: &'static [(&'static str, u32)],
     /// The file name of the SSH key for logging in to the instance. The file is in the laptop's
     /// home directory.

@@ -126,7 +126,8 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
     }
 }
 
-/// Asserts that the user table has exactly one accurate cell for each user on each HSM.
+/// Asserts that the user table has one cell per user per HSM, and that each cell matches the HSM's
+/// state.
 fn assert_user_table_matches(lab: &Lab) {
     let nodes = lab.world().cluster.nodes();
     let rows = view::users(lab.world(), "");

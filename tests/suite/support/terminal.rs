@@ -61,7 +61,6 @@ impl Terminal {
         terminal
     }
 
-    /// Opens a Linux sandbox with `preset`.
     pub fn sandbox(preset: Preset) -> Self {
         Self::new(Start::sandbox(preset, Flavour::Linux, 1))
     }

@@ -111,7 +111,7 @@ const NO_TOKEN: &str = "229:HSM Error: Token does not exist";
 const QUORUM_FAILED: &str = "214:RET_MXN_AUTH_FAILED";
 const SUCCESS: &str = "0:HSM Return: SUCCESS";
 
-/// A user name that's one character too long. The audit log records the first 31 characters.
+/// A username that's one character too long. The audit log records the first 31 characters.
 const LONG_NAME: &str = "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx";
 
 const ROWS: &[Row] = &[
@@ -636,7 +636,7 @@ const ROWS: &[Row] = &[
     },
 ];
 
-/// Returns an audit record's opcode, response, user name, and user type. Missing fields are empty.
+/// Returns an audit record's opcode, response, username, and user type. Missing fields are empty.
 fn audit_fields(event: &AuditEvent) -> [String; 4] {
     let text = RawRecord(event).to_string();
     let field = |name: &str| {

@@ -89,7 +89,7 @@ impl ConfigFile {
         world: &World,
         directory: Option<&ClientDirectory>,
     ) -> Option<String> {
-        let bytes = self.file.or_in_lab(world, &self.path).ok()?;
+        let bytes = self.file.bytes_or_emulated(world, &self.path).ok()?;
         let text = String::from_utf8_lossy(&bytes);
         let paths = match self.tool {
             Tool::Cmu => cmu::configured_trust_anchors(&text),
@@ -105,7 +105,7 @@ impl ConfigFile {
             }
 
             let contents = LocalFile::read(real_path.as_deref())
-                .or_in_lab(world, path)
+                .bytes_or_emulated(world, path)
                 .ok();
             let in_directory = directory
                 .zip(path.strip_prefix(ETC))
@@ -122,7 +122,7 @@ impl ConfigFile {
         if let LocalFile::Unreadable(error) = &self.file {
             return Some(format!("Can't read {real_path} on this computer: {error}."));
         }
-        let Ok(bytes) = self.file.or_in_lab(world, &self.path) else {
+        let Ok(bytes) = self.file.bytes_or_emulated(world, &self.path) else {
             return Some(self.explain_missing(world));
         };
         if diagnose(&bytes, Expected::Text).is_some() {

@@ -64,7 +64,7 @@ impl LocalFile {
 
     /// Returns the file's contents. If the real file is missing, this reads `path` from the
     /// simulated instance instead.
-    pub fn or_in_lab(&self, world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
+    pub fn bytes_or_emulated(&self, world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
         let machine = &world.instance;
         match self {
             Self::Bytes(bytes) => Ok(bytes.clone()),

@@ -232,10 +232,10 @@ impl Process {
             let response = match effects.pop() {
                 Some(Effect::ReadFile(path)) => {
                     if let Some(config) = config.take_if(|config| config.path == path) {
-                        config.file.or_in_lab(self.lab.world(), &path)
+                        config.file.bytes_or_emulated(self.lab.world(), &path)
                     } else {
                         self.read_local_file(&path, &mut effects)?
-                            .or_in_lab(self.lab.world(), &path)
+                            .bytes_or_emulated(self.lab.world(), &path)
                     }
                 }
                 Some(Effect::DigestFile { path, hash }) => {
@@ -280,7 +280,7 @@ impl Process {
     /// arrives first.
     fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
         let Some(real_path) = local_file::locate(path, self.handle.directory()) else {
-            let contents = LocalFile::Missing.or_in_lab(self.lab.world(), path);
+            let contents = LocalFile::Missing.bytes_or_emulated(self.lab.world(), path);
             return Some(contents.map(|bytes| hash.digest(&bytes)));
         };
         File::open(real_path)
@@ -314,7 +314,7 @@ fn run_in_lab(
     while let Some(Effect::ReadFile(path)) = effects.last()
         && is_in_lab(path, lab.world())
     {
-        let file = LocalFile::Missing.or_in_lab(lab.world(), path);
+        let file = LocalFile::Missing.bytes_or_emulated(lab.world(), path);
         effects.pop();
         let now = lab.world().clock;
         let new_effects = lab.apply(now, FIRST_TERMINAL, Input::File(file));

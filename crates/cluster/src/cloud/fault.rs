@@ -49,14 +49,14 @@ pub enum Fault {
 pub struct Trigger {
     /// The command name to match, from [`COMMANDS`], or `None` to match any command.
     command: Option<&'static str>,
-    /// The target user's name, stored in lowercase because user names are case-insensitive.
+    /// The target user's name, stored in lowercase because usernames are case-insensitive.
     user: Option<String>,
 }
 
 /// The CMU and KMU command names that a [`Trigger`] can use to select operations.
 ///
 /// Some names cover more than one command. `createUser` includes rolling back a deletion,
-/// `genSymKey` includes creating any key, and `sign` includes any use of a key. `syncUser` and
+/// `genSymKey` includes creating any key, and `sign` includes verifying. `syncUser` and
 /// `syncKey` match on both the source and the destination HSM.
 pub const COMMANDS: &[&str] = &[
     "loginHSM",

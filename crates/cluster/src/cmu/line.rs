@@ -64,7 +64,7 @@ impl Request {
 
     /// Returns the server number exactly as typed, without validating it, or `None` if the command
     /// doesn't take one.
-    pub fn server_word(&self) -> Option<&str> {
+    pub fn server_argument(&self) -> Option<&str> {
         let param = self
             .command
             .params
@@ -340,7 +340,7 @@ mod tests {
             &Salt::from_seed(1),
         );
         assert_eq!(
-            (request.word(0), request.word(2), request.server_word()),
+            (request.word(0), request.word(2), request.server_argument()),
             ("bob", "1", Some("1"))
         );
     }

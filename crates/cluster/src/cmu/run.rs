@@ -55,7 +55,7 @@ impl Cmu {
             });
         }
 
-        if let Some(word) = request.server_word()
+        if let Some(word) = request.server_argument()
             && self.server_number(word).is_none()
         {
             let values = [("cmd", command.name), ("value", word)];

@@ -27,7 +27,7 @@ pub enum Opcode {
     RestoreBegin,
     /// The HSM finished restoring from a backup.
     RestoreEnd,
-    /// A login attempt. The event records the user name exactly as it was entered.
+    /// A login attempt. The event records the username exactly as it was entered.
     Login,
     /// An explicit logout, which leaves the session open.
     Logout,

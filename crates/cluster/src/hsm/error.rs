@@ -21,7 +21,7 @@ pub enum HsmError {
     PasswordLength,
     /// A user with the same name and type already exists.
     UserExists,
-    /// The user name isn't 1 to 31 letters, digits, or underscores (`docs/reference/cmu.md` §7.3).
+    /// The username isn't 1 to 31 letters, digits, or underscores (`docs/reference/cmu.md` §7.3).
     BadUserName,
     /// The HSM already has [`USERS_MAX`](super::USERS_MAX) users.
     TooManyUsers,

@@ -206,7 +206,7 @@ pub const USERS_MAX: usize = 1_024;
 /// content rather than by position.
 pub const PAGE_SIZE: u32 = 64;
 
-/// The maximum length of a user name, in characters (`docs/reference/cmu.md` §7.3). The audit log
+/// The maximum length of a username, in characters (`docs/reference/cmu.md` §7.3). The audit log
 /// truncates longer names.
 const NAME_MAX: usize = 31;
 

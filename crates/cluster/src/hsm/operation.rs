@@ -13,7 +13,7 @@ pub enum Operation<'a> {
     Login {
         /// The user type to log in as. CO and PCO are interchangeable.
         user_type: UserType,
-        /// The user name, which is case-insensitive.
+        /// The username, which is case-insensitive.
         name: &'a str,
         /// The password to check. A wrong one counts toward locking the user out.
         password: &'a Secret,

@@ -142,7 +142,7 @@ impl Hsm {
         }
     }
 
-    /// Returns the user name that would appear in the operation's audit event, if any.
+    /// Returns the username that would appear in the operation's audit event, if any.
     pub fn audited_user_name(
         &self,
         handle: SessionHandle,
@@ -337,7 +337,7 @@ impl Hsm {
         }
     }
 
-    /// Appends an event to the audit log, truncating the user name to [`NAME_MAX`] characters.
+    /// Appends an event to the audit log, truncating the username to [`NAME_MAX`] characters.
     pub(super) fn record(
         &mut self,
         at: LabTime,

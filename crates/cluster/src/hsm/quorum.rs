@@ -179,7 +179,7 @@ impl Token {
 pub struct Approval {
     /// The approver's user type: CO for administrative operations, or CU for key operations.
     pub user_type: UserType,
-    /// The approver's user name, which is case-insensitive.
+    /// The approver's username, which is case-insensitive.
     pub name: String,
     /// The result of verifying the approver's signature. The signed data is the concatenation of
     /// the token's records, one from each HSM.

@@ -65,7 +65,8 @@ pub struct AttemptEntry {
     pub began: String,
     /// When the last input was received, in ISO 8601 format and UTC.
     pub ended: String,
-    /// The [`VERSION`] that recorded the attempt, or a comma-separated list if there were several.
+    /// The [`VERSION`] of the build that recorded the attempt, or a comma-separated list if the
+    /// attempt spanned several builds.
     pub version: String,
     /// The attempt's number within its lab. Two entries share a number if the learner continued one
     /// attempt in two places, such as two browser tabs.

@@ -42,7 +42,7 @@ pub struct Entry {
     pub name: String,
     /// The entry's type and data.
     pub contents: Contents,
-    /// The owner's user name, which also serves as the group name.
+    /// The owner's username, which also serves as the group name.
     pub owner: String,
     /// The Unix permission bits, such as `0o644`.
     pub mode: u16,

@@ -87,7 +87,8 @@ impl ProgramCode {
         Self { id, kind }
     }
 
-    /// Registers the shell interpreter for `flavour`, using the flavor's ID as the program ID.
+    /// Registers the shell interpreter for `flavour`, using the operating system's ID as the
+    /// program ID.
     pub(crate) const fn shell(flavour: Flavour, interpreter: Interpreter) -> Self {
         Self {
             id: flavour.id(),

@@ -24,7 +24,7 @@ use crate::{
 /// accept the host key.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ssh {
-    /// Whether the instance will accept the user name and private key.
+    /// Whether the instance will accept the username and private key.
     #[serde(rename = "admitted")]
     is_authorized: bool,
     /// Whether the host key prompt is being repeated, with new wording, after an invalid answer.
@@ -263,7 +263,7 @@ fn unprotected_mode(key: &str, context: &ProgramContext) -> Option<u16> {
     (entry.owner == context.user && entry.mode & 0o077 != 0).then_some(entry.mode & 0o777)
 }
 
-/// Returns `true` if the user name matches the instance's account and the `-i` file has the same
+/// Returns `true` if the username matches the instance's account and the `-i` file has the same
 /// contents as the private key in the laptop's home directory.
 fn has_valid_credentials(options: &Options, context: &ProgramContext) -> bool {
     let laptop = context.machine();

@@ -50,7 +50,7 @@ const PASSWORDS: [&str; 5] = [
     "Sesame-Sesame-Sesame-Sesame-Sesame",
 ];
 
-/// The user names for generated commands. Duplicates make a name more likely to be picked. The last
+/// The usernames for generated commands. Duplicates make a name more likely to be picked. The last
 /// two names are invalid.
 const NAMES: [&str; 11] = [
     "alice",

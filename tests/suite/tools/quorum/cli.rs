@@ -39,7 +39,7 @@ fn approval(officer: usize, token_file: &Value) -> Value {
     })
 }
 
-/// Returns the user name, service, and cluster coverage of each token that CloudHSM CLI lists.
+/// Returns the username, service, and cluster coverage of each token that CloudHSM CLI lists.
 fn list_tokens(terminal: &mut Terminal) -> Vec<[String; 3]> {
     let list: Value =
         serde_json::from_str(&cli_response(terminal, &["quorum token-sign list"])).unwrap();

@@ -45,7 +45,7 @@ pub fn lesson(template: Lesson, id: DrillId) -> Lesson {
     template::fill(template, id, &cmu::CmuDrill::generate(id))
 }
 
-/// Generates a drill of any level. `template` must be the lesson for [`DrillId::template`].
+/// Generates a drill of any level. `template` must be the lesson whose ID is `id.template()`.
 pub(super) fn generate(template: Lesson, id: DrillId) -> Lesson {
     match id.level {
         Some(Level::Coverage) => coverage::lesson(template, id),
