@@ -7,7 +7,7 @@ mod kmu;
 
 use std::fs;
 
-/// Reads `docs/reference/{name}.md`.
+/// Reads the reference page `name`.
 fn reference(name: &str) -> String {
     fs::read_to_string(format!(
         "{}/docs/reference/{name}.md",
@@ -26,7 +26,7 @@ fn blocks(markdown: &str) -> Vec<String> {
         .collect()
 }
 
-/// Finds the first example whose command line starts with `command` in `docs/reference/{name}.md`,
+/// Finds the first example whose command line starts with `command` in the reference page `name`,
 /// and returns its output.
 fn published_output(name: &str, command: &str) -> String {
     for block in blocks(&reference(name)) {
