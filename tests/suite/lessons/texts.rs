@@ -26,7 +26,7 @@ fn contains_phrase(text: &str, phrase: &str) -> bool {
 
 #[test]
 fn contains_phrase_matches_whole_words() {
-    assert!(contains_phrase("Type it anew.", "anew"));
+    assert!(contains_phrase("Type it again.", "again"));
     assert!(contains_phrase("Press the Button", "button"));
     assert!(!contains_phrase("buttons", "button"));
     assert!(!contains_phrase("", "button"));

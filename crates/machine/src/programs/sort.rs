@@ -352,8 +352,8 @@ impl Key {
                 .get(field - 1)
                 .map_or(line.len(), |range| range.start);
             if self.order.contains('b') {
-                let blanks = line[start..].iter().take_while(|byte| is_blank(**byte));
-                start + blanks.count()
+                let whitespace = line[start..].iter().take_while(|byte| is_blank(**byte));
+                start + whitespace.count()
             } else {
                 start
             }
