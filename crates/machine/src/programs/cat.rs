@@ -113,19 +113,23 @@ impl Cat {
     /// if the options ask to show them.
     fn format_byte(&self, byte: u8, output: &mut Vec<u8>) {
         match byte {
-            b'\t' if self.shows_tabs => output.extend(b"^I"),
+            b'\t' if self.shows_tabs => push_escaped(byte, output),
             b'\t' => output.push(byte),
-            _ if !self.shows_nonprinting => output.push(byte),
-            // A tab with its high bit set is always shown as `M-^I`. The recursive call below would
-            // print a literal tab unless `-T` is set.
-            0x89 => output.extend(b"M-^I"),
-            128.. => {
-                output.extend(b"M-");
-                self.format_byte(byte - 128, output);
-            }
-            127 => output.extend(b"^?"),
-            0..32 => output.extend([b'^', byte + b'@']),
+            _ if self.shows_nonprinting => push_escaped(byte, output),
             _ => output.push(byte),
         }
+    }
+}
+
+/// Appends `byte` to `output`, using `^` for a control character and `M-` for a non-ASCII byte.
+fn push_escaped(byte: u8, output: &mut Vec<u8>) {
+    match byte {
+        128.. => {
+            output.extend(b"M-");
+            push_escaped(byte - 128, output);
+        }
+        127 => output.extend(b"^?"),
+        0..32 => output.extend([b'^', byte + b'@']),
+        _ => output.push(byte),
     }
 }

@@ -85,16 +85,16 @@ impl Conversion {
             _ => bits.to_string(),
         };
 
+        let padded = format!("{digits:0>width$}", width = self.precision.unwrap_or(1));
         let is_alternate = self.flags.contains('#');
         let prefix = match self.specifier {
             'd' | 'i' => self.sign(number < 0),
             'x' if is_alternate && bits != 0 => "0x",
             'X' if is_alternate && bits != 0 => "0X",
-            'o' if is_alternate && bits != 0 => "0",
+            'o' if is_alternate && !padded.starts_with('0') => "0",
             _ => "",
         };
 
-        let padded = format!("{digits:0>width$}", width = self.precision.unwrap_or(1));
         self.pad(prefix, &padded, self.precision.is_none())
     }
 

@@ -219,11 +219,7 @@ pub fn index(value: Value, key: &Value) -> Result<Value, String> {
                 .unwrap_or_default())
         }
         (Value::Null, Value::String(_) | Value::Number(_) | Value::Null) => Ok(Value::Null),
-        (value, Value::Object(bounds)) if bounds.contains_key("start") => {
-            // If `end` is missing, substitute `false` so that `slice` rejects it as a non-number.
-            let end = bounds.get("end").unwrap_or(&Value::Bool(false));
-            slice(value, &bounds["start"], end)
-        }
+        (value, Value::Object(bounds)) => slice(value, bounds.get("start"), bounds.get("end")),
         (value, key) => Err(cannot_index(&value, key)),
     }
 }
@@ -236,7 +232,7 @@ pub fn cannot_index(value: &Value, key: &Value) -> String {
 }
 
 /// Returns `value[start:end]` for an array or a string. A `null` bound is open-ended.
-fn slice(value: Value, start: &Value, end: &Value) -> Result<Value, String> {
+fn slice(value: Value, start: Option<&Value>, end: Option<&Value>) -> Result<Value, String> {
     let length = match &value {
         Value::Null => return Ok(Value::Null),
         Value::Array(array) => array.len(),
@@ -244,13 +240,16 @@ fn slice(value: Value, start: &Value, end: &Value) -> Result<Value, String> {
         value => return Err(format!("Cannot index {} with object", type_name(value))),
     };
 
-    let resolve_bound = |bound: &Value, default: usize| match bound {
-        Value::Null => Ok(default),
-        Value::Number(number) => {
+    let resolve_bound = |bound: Option<&Value>, default: usize| match bound {
+        Some(Value::Null) => Ok(default),
+        Some(Value::Number(number)) => {
             let number = number.as_f64().unwrap_or_default();
             Ok(resolve_index(number, length).unwrap_or(0).min(length))
         }
-        _ => Err("Start and end indices of an array slice must be numbers".to_owned()),
+        _ => Err(format!(
+            "Start and end indices of an {} slice must be numbers",
+            type_name(&value)
+        )),
     };
     let start = resolve_bound(start, 0)?;
     let end = resolve_bound(end, length)?;
