@@ -45,7 +45,8 @@ const FRAME_BUDGET_MS: f64 = 16.0;
 const LARGE_OUTPUT_BUDGET_MS: f64 = 100.0;
 const MEMORY_BUDGET_MB: f64 = 100.0;
 
-/// The maximum ratio of a command's time at the end of a long session to its time in a new session.
+/// The maximum allowed slowdown: a command's time at the end of a long session, divided by its time
+/// in a new session.
 const SLOWDOWN_BUDGET: f64 = 1.5;
 
 /// The budget for a first visit's load time, as a fraction of the load time for learnGitBranching
@@ -60,7 +61,8 @@ const SCROLLBACK_RUNS: usize = 300;
 const SCROLLBACK_LINES: usize = 10_000;
 const LARGE_OUTPUT_RUNS: usize = 5;
 
-/// The lines that the long-session benchmark repeats. Each round starts and ends at the CMU prompt.
+/// The input lines for one round of the long-session benchmark. A round starts and ends at the CMU
+/// prompt.
 const ROUND: [&str; 20] = [
     "loginHSM CO admin co12345",
     "listUsers",
@@ -95,7 +97,8 @@ const LARGE_OUTPUT_MEMORY_RUNS: usize = 100;
 const SLOW_BITS_PER_SECOND: f64 = 1.6e6;
 const SLOW_LATENCY_MS: u32 = 150;
 
-/// The environment variable that points to a learnGitBranching build to compare with.
+/// The environment variable that holds the path to a learnGitBranching build, which is the baseline
+/// for first-visit load times.
 const COMPARISON_ENV_VAR: &str = "HSM_DOJO_BESIDE";
 
 /// A script that exposes the app's WebAssembly memory as `window.memory`.
@@ -429,8 +432,8 @@ fn run_session(page: &Page, rounds: usize) -> Vec<Vec<Timing>> {
     (0..rounds).map(|_| enter_lines(page, &ROUND)).collect()
 }
 
-/// Returns the mean main-thread time per line, in milliseconds. Uses each line's fastest time
-/// across `rounds`, because background load can only make a line slower.
+/// Returns the mean main-thread time per input line, in milliseconds. Uses each line's fastest time
+/// across `rounds`, because background load can only slow a command down.
 fn time_per_command(rounds: &[Vec<Timing>]) -> f64 {
     let fastest = |line: usize| {
         rounds

@@ -165,8 +165,8 @@ fn run(state: &Path, line: &str, input: &str) -> String {
     stdout
 }
 
-/// Creates a state file for two HSMs with `keys` AES keys and `backups` backups. One key is
-/// modified before each pair of backups, so that they aren't all identical.
+/// Creates a state file for a two-HSM cluster with `keys` AES keys and `backups` backups. One key
+/// is modified before each pair of backups, so that the backups aren't all identical.
 fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     let state = directory.join(format!("backups-{backups}"));
     let mut world = Preset::ActiveCluster.world(Flavour::Linux, 1);

@@ -169,7 +169,7 @@ fn user_changes(criterion: &mut Criterion) {
 }
 
 /// Measures `listUsers` on HSMs that are at their user limit, and checks that the time per row
-/// doesn't grow much with the size of the cluster.
+/// doesn't grow much with cluster size.
 fn list_users_scaling(criterion: &mut Criterion) {
     const USERS: u64 = 1_024;
     let mut group = criterion.benchmark_group("listUsers");

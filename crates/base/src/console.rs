@@ -120,7 +120,7 @@ impl Prompt {
         }
     }
 
-    /// Creates a prompt for a question from the running command.
+    /// Creates a prompt that reads the answer to a question from the running command.
     pub fn answer(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -207,7 +207,7 @@ impl Console {
         matches!(self.effects.last(), Some(Effect::Clear))
     }
 
-    /// Records an event so that the lesson's goals and coach notes can react to it.
+    /// Records an event so that the lesson can check its goals and trigger coaching messages.
     pub fn report(&mut self, event: ToolEvent) {
         self.events.push(event);
     }
@@ -251,7 +251,8 @@ fn output(text: &str) -> Text {
     Text::of(Meaning::Output, escape_output(text))
 }
 
-/// Converts `text` to terminal output, marking any occurrence of `passwords` as a secret.
+/// Converts `text` to terminal output, marking each of `passwords` as a secret where it appears as
+/// a whole word.
 ///
 /// Use this for error messages that quote a command line, so that the passwords are masked when the
 /// screen is saved. Control characters are escaped as in [`Console::print`].

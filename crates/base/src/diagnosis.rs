@@ -10,7 +10,7 @@ use crate::saved;
 
 const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
 
-/// The maximum length of a PEM label quoted in a notice. Real labels are much shorter.
+/// The maximum length, in bytes, of a PEM label quoted in a notice. Real labels are much shorter.
 const LABEL_MAX: usize = 64;
 
 /// What a tool expects to find in a file.
@@ -67,7 +67,7 @@ pub struct Diagnosis {
     pub cause: Cause,
 }
 
-/// Finds the reason a file was rejected, or returns `None` if its encoding and format look right.
+/// Works out why a tool rejected a file. Returns `None` if the encoding and format look right.
 pub fn diagnose(bytes: &[u8], expected: Expected) -> Option<Diagnosis> {
     let cause = find_cause(bytes, expected)?;
     Some(Diagnosis { expected, cause })
@@ -108,8 +108,8 @@ fn find_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
     }
 }
 
-/// Detects UTF-16 text that has no byte-order mark. UTF-16 encodes every ASCII character with a
-/// zero byte, so this checks for a zero byte in each of the first two characters.
+/// Detects UTF-16 text that has no byte-order mark. In UTF-16, one of each ASCII character's two
+/// bytes is zero, so this looks for that pattern in the first two characters.
 fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
     matches!(
         bytes,

@@ -177,7 +177,7 @@ pub enum HsmChange {
 /// operation, it's the key being wrapped rather than the wrapping key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EventKey {
-    /// The key's `label` attribute, which is how lessons identify it.
+    /// The key's `label` attribute. Lessons identify keys by label.
     pub label: String,
     /// The key class: `secret`, `public`, or `private`.
     pub class: &'static str,
@@ -190,9 +190,9 @@ pub struct EventOrigin {
     pub program: &'static str,
     /// The logged-in user's name, or an empty string if no one was logged in.
     pub by: String,
-    /// The HSM's IP address.
+    /// The IP address of the HSM that was changed.
     pub address: String,
-    /// Whether the command targeted only this HSM because CMU was in server mode.
+    /// Whether CMU was in server mode, where a command targets only one HSM.
     pub alone: bool,
     /// Whether the tool ran in single-command mode instead of interactively.
     pub single: bool,

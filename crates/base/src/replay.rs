@@ -107,8 +107,8 @@ pub enum RecordedResponse<T = NoExtra, B = Bytes> {
 pub enum NoExtra {}
 
 impl<T, B: AsRef<[u8]>> RecordedResponse<T, B> {
-    /// Returns the value of a [`Self::File`] response, or `None` for any other variant. A failed
-    /// file request is therefore `Some(None)`.
+    /// Returns the result of a file request: `Some(Some(bytes))` if it succeeded or `Some(None)` if
+    /// it failed. Returns `None` if this isn't a [`Self::File`] response.
     pub fn file(&self) -> Option<Option<&[u8]>> {
         if let Self::File(file) = self {
             Some(file.as_ref().map(B::as_ref))
@@ -151,13 +151,14 @@ impl<'a, R> Replay<'a, R> {
         self.responses.find_map(extract)
     }
 
-    /// Records the result of a step that must not be repeated. Later runs get it as a response.
+    /// Records the result of a step that must not be repeated. When the command is replayed, it
+    /// receives this result as a response.
     pub fn record(&mut self, response: R) {
         self.recorded.push(response);
     }
 
-    /// Ends the run and returns the newly recorded values, which the program must append to its
-    /// responses.
+    /// Ends the run and returns the step results passed to `record`. The program must append them
+    /// to its saved responses.
     pub fn into_recorded(self) -> Vec<R> {
         self.recorded
     }
@@ -167,7 +168,7 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, RecordedResponse<T, B>> {
     /// Prompts for a line of input.
     ///
     /// # Errors
-    /// Returns the request if the line hasn't been entered yet.
+    /// Returns a `Need::Line` request if the line hasn't been entered yet.
     pub fn line(&mut self, prompt: &str) -> Result<&'a str, Need> {
         let line = self.take(|response| match response {
             RecordedResponse::Line(line) => Some(line.as_str()),
@@ -179,7 +180,7 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, RecordedResponse<T, B>> {
     /// Reads a file, returning `Ok(None)` if it can't be read.
     ///
     /// # Errors
-    /// Returns the request if the read hasn't been attempted yet.
+    /// Returns a `Need::Read` request if the read hasn't been attempted yet.
     pub fn read(&mut self, path: &str) -> Result<Option<&'a [u8]>, Need> {
         self.take(RecordedResponse::file)
             .ok_or_else(|| Need::Read(path.to_owned()))
@@ -188,7 +189,7 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, RecordedResponse<T, B>> {
     /// Writes a file, returning `Ok(false)` if it can't be written.
     ///
     /// # Errors
-    /// Returns the request if the write hasn't been attempted yet.
+    /// Returns a `Need::Write` request if the write hasn't been attempted yet.
     pub fn write(&mut self, path: &str, bytes: Vec<u8>) -> Result<bool, Need> {
         match self.take(RecordedResponse::file) {
             Some(result) => Ok(result.is_some()),
@@ -202,7 +203,7 @@ impl<'a, T, B: AsRef<[u8]>> Replay<'a, RecordedResponse<T, B>> {
     /// Runs a cryptographic job and returns its output.
     ///
     /// # Errors
-    /// Returns the request if the job hasn't run yet.
+    /// Returns a `Need::Job` request if the job hasn't run yet.
     pub fn job(&mut self, job: Job) -> Result<&'a JobOutput, Need> {
         let output = self.take(|response| match response {
             RecordedResponse::Job(output) => Some(output),

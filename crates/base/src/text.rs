@@ -141,8 +141,8 @@ fn is_whole_word(text: &str, range: Range<usize>) -> bool {
     !text[..range.start].ends_with(is_word_char) && !text[range.end..].starts_with(is_word_char)
 }
 
-/// Describes a text file's encoding problem (a byte-order mark or UTF-16), or returns `None` if it
-/// has neither. Both are common in files saved by Windows editors.
+/// Describes a text file's encoding problem: a byte-order mark or UTF-16. Both are common in files
+/// saved by Windows editors. Returns `None` if the file has neither problem.
 #[deprecated(note = "use `diagnosis::diagnose` with `Expected::Text`")]
 pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
     use crate::diagnosis::{Cause, Expected, diagnose};

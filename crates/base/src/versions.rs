@@ -21,7 +21,7 @@ pub struct Versions {
 }
 
 impl Era {
-    /// Returns the versions that this era simulates.
+    /// Returns the software versions and HSM type for labs set in this era.
     pub const fn versions(self) -> Versions {
         match self {
             Self::Y2023 => Versions {
@@ -83,7 +83,7 @@ pub enum AwsCli {
 }
 
 impl AwsCli {
-    /// Returns the era whose AWS API definitions (service models) are bundled with this release.
+    /// Returns the era of the AWS API definitions (service models) that ship with this release.
     pub const fn era(self) -> Era {
         match self {
             Self::V2_11 => Era::Y2023,

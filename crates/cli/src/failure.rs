@@ -4,8 +4,8 @@ use std::{fmt, io, path::PathBuf};
 
 use dojo_store::{FileError, StateError};
 
-/// Exit status for a command that isn't simulated. This is `EX_UNAVAILABLE` from `sysexits.h`,
-/// which none of the simulated tools use.
+/// Exit status for a command that isn't simulated. This is `EX_UNAVAILABLE` from `sysexits.h`. None
+/// of the simulated tools use this status.
 pub(crate) const NOT_SIMULATED: u8 = 69;
 /// Exit status when the output pipe is closed, as a shell would report for `SIGPIPE`.
 const BROKEN_PIPE: u8 = 141;

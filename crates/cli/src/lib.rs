@@ -56,8 +56,8 @@ use crate::{
 pub fn run() -> ExitCode {
     let mut args = env::args_os();
     let name = args.next().unwrap_or_default();
-    // By default, exceeding the file size limit kills the process in the middle of a write. With a
-    // handler installed, the write returns an error instead.
+    // By default, exceeding the OS's file size limit (`ulimit -f`) kills the process in the middle
+    // of a write. With a `SIGXFSZ` handler installed, the write returns an error instead.
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
 
     match start(&name, args) {
@@ -185,8 +185,8 @@ impl Invocation {
             return Self::Tool(entry.tool);
         }
 
-        // An unknown name usually means a link to an unsupported tool. The exception is the
-        // executable's own name, since the user may have renamed it.
+        // An unknown name usually means we were run through a link to an unsupported tool. But if
+        // it's the executable's own file name, the user has just renamed `hsm-dojo`.
         let is_executable = executable.is_some_and(|path| path.file_name() == file_name);
         if is_executable || stem.is_empty() || stem.starts_with("hsm-dojo") {
             Self::Dojo

@@ -7,7 +7,7 @@ use std::fmt;
 pub struct CommandSpec {
     /// The name that the user types, such as `login`.
     pub name: &'static str,
-    /// A one-line description for the help. It can be empty for the root.
+    /// The command's one-line description in help text. The root command can leave it empty.
     pub about: &'static str,
     /// The subcommands, not including `help`. A subcommand is required unless the command has
     /// options of its own.
@@ -19,7 +19,7 @@ pub struct CommandSpec {
     /// Adjustments that make the generated help match the real tool's. Setting this also hides
     /// `--version` from the help.
     pub layout: Option<HelpLayout>,
-    /// The version that `--version` prints. Only the root needs one.
+    /// The version that `--version` prints. Only the root command needs to set it.
     pub version: &'static str,
 }
 
@@ -28,11 +28,11 @@ pub struct CommandSpec {
 pub struct HelpLayout {
     /// A replacement for the generated usage line, without the `Usage: ` prefix.
     pub usage: Option<&'static str>,
-    /// Puts each option's description below its name, even if it would fit on the same line.
+    /// Whether to put each option's description below its name, even if both would fit on one line.
     pub next_line_help: bool,
-    /// Leaves out the command's description.
+    /// Whether to leave the command's description out of its help page.
     pub omit_about: bool,
-    /// Leaves out the blank line after the usage line.
+    /// Whether to leave out the blank line after the usage line.
     pub omit_blank_line: bool,
 }
 
@@ -42,7 +42,8 @@ pub type ValueValidator = fn(&str) -> Result<(), String>;
 /// The definition of a command-line option.
 #[derive(Debug)]
 pub struct Opt {
-    /// The name, without hyphens. A single-character name is a short option, such as `-a`.
+    /// The option's name, without leading hyphens. A single-character name defines a short option,
+    /// such as `-a`.
     pub name: &'static str,
     /// How many values the option takes.
     pub value: Value,
@@ -98,7 +99,8 @@ impl CommandSpec {
         version: "",
     };
 
-    /// Returns the subcommands, followed by the implicit `help` if there are any.
+    /// Returns the subcommands, followed by the implicit `help`. The list is empty if the command
+    /// has no subcommands.
     pub fn all_subcommands(&self) -> Vec<&'static Self> {
         let help = (!self.subcommands.is_empty()).then_some(&HELP);
         self.subcommands.iter().chain(help).collect()

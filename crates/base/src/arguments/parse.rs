@@ -10,10 +10,10 @@ use super::{
 /// Help, version, or error text to print instead of running a command, along with the exit status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EarlyExit {
-    /// The complete text, including its final line break.
+    /// The help, version, or error message to print, including its final line break.
     pub text: String,
-    /// The exit status: 0 for help and version text, which goes to standard output, or 2 for an
-    /// error, which goes to standard error.
+    /// The exit status: 0 for help or version text (printed to standard output), or 2 for an error
+    /// (printed to standard error).
     pub status: i32,
 }
 

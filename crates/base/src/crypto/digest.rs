@@ -19,7 +19,7 @@ impl Hasher {
         })
     }
 
-    /// Appends the next piece of data.
+    /// Adds `bytes` to the data being hashed.
     pub fn update(&mut self, bytes: &[u8]) {
         self.0.update(bytes);
     }

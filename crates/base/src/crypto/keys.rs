@@ -137,8 +137,8 @@ pub struct Message {
 }
 
 impl Message {
-    /// Creates a message from a precomputed digest, which must use the hash function given by
-    /// [`Scheme::prehash`].
+    /// Creates a message from a precomputed digest. `digest` must have been computed with the hash
+    /// function that `scheme.prehash()` returns.
     pub fn from_digest(scheme: Scheme, digest: Vec<u8>) -> Self {
         let data = match scheme {
             Scheme::RsaPkcs(hash) => hash.digest_info(&digest),

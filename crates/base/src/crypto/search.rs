@@ -11,10 +11,11 @@ pub struct RsaKeySearch {
     pub bits: u32,
     /// The 32 random bytes that determine which key is generated.
     pub seed: Bytes,
-    /// The first prime, or `None` if it hasn't been found yet.
+    /// The first of the key's two prime factors, or `None` if it hasn't been found yet.
     #[serde(rename = "first")]
     pub first_prime: Option<Bytes>,
-    /// The next number to test, or `None` if the search for the current prime hasn't started.
+    /// The next number to test for primality, or `None` if the search for the current prime hasn't
+    /// started.
     #[serde(rename = "next")]
     pub next_candidate: Option<Bytes>,
     /// The public exponent, or `None` for the default of 65,537.

@@ -9,8 +9,8 @@ use crate::bytes::Bytes;
 #[doc(hidden)]
 pub use crate::deprecated::crypto_x509::*;
 
-/// The maximum number of certificates in one file. The limit bounds parsing time, because each
-/// certificate requires a signature check.
+/// The maximum number of certificates in one file. Each certificate requires a signature check, so
+/// this limit keeps parsing from taking too long.
 pub const CERTIFICATES_MAX: usize = 200;
 
 /// A certificate operation to run as a [`Job`].
@@ -105,7 +105,7 @@ impl Kind {
     }
 }
 
-/// The distinguished name attributes that have a short name, as `(short name, OID)` pairs.
+/// Maps distinguished name attributes to their OIDs, as `(short name, OID)` pairs.
 pub const ATTRIBUTES: [(&str, &str); 10] = [
     ("C", "2.5.4.6"),
     ("ST", "2.5.4.8"),
@@ -125,7 +125,7 @@ pub struct Name {
     /// The relative distinguished names. Each is a list of one or more `(short name, value)` pairs.
     #[serde(rename = "parts")]
     pub rdns: Vec<Vec<(String, String)>>,
-    /// The original DER encoding. It's empty if the name wasn't parsed from a certificate or CSR.
+    /// The name's original DER encoding. Empty if the name wasn't parsed from a certificate or CSR.
     pub der: Bytes,
     /// The name hash that OpenSSL uses to look up a certificate in a directory.
     pub hash: u32,
@@ -200,7 +200,7 @@ pub struct Certificate {
     pub der: Bytes,
     /// The SHA-1 digest of the DER encoding.
     pub fingerprint: Bytes,
-    /// The version as OpenSSL displays it, from 1 to 3.
+    /// The X.509 version as OpenSSL displays it, from 1 to 3.
     pub version: u8,
     /// The distinguished name of the entity that owns the public key.
     pub subject: Name,
@@ -258,7 +258,7 @@ impl Certificate {
 pub struct Template {
     /// The private key to sign with, in DER format.
     pub key: Bytes,
-    /// Which SHA-2 function to sign with, as a digest size in bits: 256, 384, or 512.
+    /// The size of the SHA-2 digest to sign, in bits: 256, 384, or 512.
     pub digest_bits: u16,
     /// The distinguished name of the entity that owns the public key.
     pub subject: Name,
@@ -279,8 +279,8 @@ pub struct Chain {
     /// The verification errors as `(depth, error)` pairs, in the order that OpenSSL reports them.
     #[serde(rename = "flaws")]
     pub errors: Vec<(usize, ChainError)>,
-    /// A signature algorithm in the chain that isn't simulated. If this is set, the chain couldn't
-    /// be verified and the list of errors is meaningless.
+    /// The name of an unsimulated signature algorithm, if the chain uses one. In that case, the
+    /// chain couldn't be verified and `errors` is meaningless.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unsupported_algorithm: Option<String>,
 }

@@ -41,7 +41,7 @@ impl<T> Lazy<T> {
         }))
     }
 
-    /// Returns the value, parsing it if this is its first use.
+    /// Returns the value, parsing it on first use.
     pub fn get(&self) -> &T {
         self.0.value.get_or_init(|| {
             let parse = self

@@ -103,7 +103,7 @@ pub fn parse(text: &str) -> Result<Value, Error> {
     parse_any_size(text)
 }
 
-/// Like [`parse`], but without the size limit. The caller must enforce its own.
+/// Like [`parse`], but without the size limit. The caller must enforce its own limit.
 ///
 /// # Errors
 /// Fails if the text is nested too deeply or isn't valid JSON.

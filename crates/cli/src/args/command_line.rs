@@ -27,7 +27,7 @@ const HELP: &str = "help";
 /// The clap ID of the positional arguments.
 const OPERANDS: &str = "files";
 
-/// Builds the clap definition of the whole command line, converting each option with `to_arg`.
+/// Builds the clap command for `hsm-dojo` and its subcommands, converting options with `to_arg`.
 fn definition(to_arg: fn(&Flag) -> Arg) -> clap::Command {
     let command = |name: &'static str, accepts: &dyn Fn(&Flag) -> bool| {
         clap::Command::new(name)
@@ -305,8 +305,8 @@ fn check_shell_options(options: &ShellOptions, json: bool) -> Result<(), Failure
     Err(Failure::Usage(message.to_owned()))
 }
 
-/// Parses options such as `--state` and `--preset`. Any that aren't in `matches` are taken from
-/// `defaults`, which holds the options that came before the subcommand.
+/// Parses options such as `--state` and `--preset`. An option that's missing from `matches` falls
+/// back to `defaults`, which holds the options that came before the subcommand.
 fn parse_world_options(
     matches: &ArgMatches,
     defaults: WorldOptions,

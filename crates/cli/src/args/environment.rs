@@ -17,7 +17,6 @@ use crate::{
     world::{lab_clock::Pace, lookup},
 };
 
-/// Reads the state file's path from `HSM_DOJO_STATE`.
 pub(crate) fn state() -> Option<PathBuf> {
     variable("HSM_DOJO_STATE").map(PathBuf::from)
 }
@@ -48,8 +47,8 @@ pub(crate) fn strict() -> Option<bool> {
     variable("HSM_DOJO_STRICT").map(|value| value != "0")
 }
 
-/// Collects the variables that the simulated tools read. The password in `CLOUDHSM_PIN` is hashed
-/// with `salt`.
+/// Collects the environment variables that the simulated tools read. The password in `CLOUDHSM_PIN`
+/// is hashed with `salt`.
 pub(crate) fn tool_variables(salt: &Salt) -> Environment {
     let mut variables = Environment::default();
     for (name, value) in env::vars_os() {
@@ -102,7 +101,7 @@ pub(crate) fn find_program(name: &Path) -> Option<PathBuf> {
         .find(|path| path.is_file())
 }
 
-/// Returns how fast simulated delays should run, from `--real-time` or else `HSM_DOJO_SPEED`.
+/// Returns the speed of simulated delays. `--real-time` takes precedence over `HSM_DOJO_SPEED`.
 /// Returns `None` if neither is set.
 pub(crate) fn pace(real_time: bool) -> Result<Option<Pace>, Failure> {
     if real_time {

@@ -66,7 +66,8 @@ pub(crate) struct ToolEntry {
     pub tool: Tool,
     /// The name that follows `hsm-dojo`, such as `cmu`.
     pub subcommand: &'static str,
-    /// The real program's name, such as `cloudhsm_mgmt_util`. A link with this name runs the tool.
+    /// The real program's name, such as `cloudhsm_mgmt_util`. Running `hsm-dojo` through a link
+    /// with this name starts the tool.
     pub program: &'static str,
 }
 
@@ -111,7 +112,8 @@ pub(crate) fn link_names(with_aws: bool) -> Vec<&'static str> {
         .collect()
 }
 
-/// Maps each `--generate` value to its target shell for completions, or to `None` for the man page.
+/// Maps each `--generate` value to the shell to generate completions for. `None` means the man
+/// page.
 pub(crate) const GENERATE_FORMATS: [(&str, Option<Shell>); 5] = [
     ("man", None),
     ("bash", Some(Shell::Bash)),
@@ -324,7 +326,7 @@ pub(crate) enum Subcommand {
 /// The options that select a world (a simulated environment) and control how it runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct WorldOptions {
-    /// The path of the state file (`--state`).
+    /// The state file's path (`--state`).
     pub state: Option<PathBuf>,
     pub preset: Option<Preset>,
     pub seed: Option<u64>,
@@ -364,7 +366,8 @@ pub(crate) struct InitOptions {
 pub(crate) struct ShellOptions {
     /// The lesson or specific drill to start (`--lesson`).
     pub lesson: Option<Exercise>,
-    /// The level of a drill to start (`--drill`). The drill's number is derived from the seed.
+    /// The difficulty or topic of the drill to start (`--drill`). The seed determines which drill
+    /// is chosen.
     pub drill: Option<Level>,
     pub world_options: WorldOptions,
 }

@@ -36,8 +36,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Screen::new().print(cluster.trust_anchor()).map(|()| 0)
 }
 
-/// Removes private keys from PEM text, so that a key in the same file as a certificate doesn't end
-/// up in the state file.
+/// Removes private keys from PEM text, so that a key bundled with a certificate doesn't end up in
+/// the state file.
 ///
 /// If the text contains only keys, the result is an empty `PRIVATE KEY` block. That lets a later
 /// error message tell the user that they supplied a key instead of a certificate.
@@ -138,7 +138,8 @@ pub(crate) fn explain(path: &Path, contents: Option<&[u8]>, cluster: &Cluster) -
     Some(format!("{cause}. {advice}"))
 }
 
-/// Returns the subject of the first certificate in PEM text, or `None` if it's missing or invalid.
+/// Returns the first certificate's subject from PEM text, or `None` if there's no certificate or
+/// the first one is invalid.
 fn subject(text: &str) -> Option<String> {
     let certificate = Certificate::from_der(&first_certificate(text)?).ok()?;
     Some(certificate.tbs_certificate().subject().to_string())

@@ -107,7 +107,7 @@ const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];
 
 const USER_TYPES: [&str; 7] = ["admin", "crypto-user", "PRECO", "CO", "PCO", "CU", "AU"];
 
-/// The quorum services: 3 is user management, and 4 is quorum settings.
+/// The quorum service IDs: 3 for user management and 4 for quorum settings.
 const SERVICES: [&str; 2] = ["3", "4"];
 
 /// Exit status if any condition isn't met.
@@ -264,7 +264,8 @@ impl Condition {
         self.is_met_on(None, world)
     }
 
-    /// Evaluates the condition. If `hsms` is provided, it overrides the condition's `on` clause.
+    /// Returns `true` if the condition is met. `hsms`, if provided, overrides the condition's `on`
+    /// clause, which selects the HSMs to check.
     fn is_met_on(&self, hsms: Option<&Quantifier>, world: &World) -> bool {
         let scene = Scene {
             world,
@@ -290,8 +291,8 @@ impl Condition {
         self.facts.iter().any(is_true) != self.is_negated
     }
 
-    /// Returns the username if the condition assumes that the user exists (as `locked bob` does)
-    /// but no HSM has that user. That's probably a typo, so the check fails even when negated.
+    /// Returns the username if the condition refers to a user who should exist (as in `locked bob`)
+    /// but isn't on any HSM. The name is probably a typo, so the check fails even when negated.
     fn unknown_user(&self, world: &World) -> Option<&str> {
         let (Fact::PasswordIs { name, .. }
         | Fact::LockedOut { name, .. }
@@ -312,8 +313,8 @@ impl Condition {
         (!users.any(|user| user.name().eq_ignore_ascii_case(name))).then_some(name)
     }
 
-    /// Returns a suffix for the failure message that lists the HSMs where the condition isn't met.
-    /// The suffix is empty if the condition fails on every HSM or targets one specific HSM.
+    /// Lists the HSMs where the condition isn't met, formatted as a suffix for the failure message.
+    /// Returns an empty string if the condition fails on every HSM or targets one specific HSM.
     fn describe_failing_hsms(&self, world: &World) -> String {
         let nodes = world.cluster.nodes();
         let failing: Vec<_> = nodes
@@ -391,8 +392,8 @@ fn parse_fields(kind: &FactKind, form: &str, arguments: &[&str]) -> Result<Field
     Ok(fields)
 }
 
-/// Splits `text` into the `NAME=VALUE` pairs of a `key` condition and validates them. The pairs
-/// come from the matching entry in `words`, because `text` doesn't show which commas were quoted.
+/// Splits `text` into the `NAME=VALUE` pairs of a `key` condition and validates them. The split is
+/// taken from the matching entry in `words`, because `text` doesn't show which commas were quoted.
 fn parse_key_conditions(text: &str, words: &[Word]) -> Result<Vec<String>, String> {
     let conditions = words
         .iter()

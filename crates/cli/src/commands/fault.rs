@@ -46,7 +46,8 @@ pub(crate) const CHANGES: &[(&str, &str)] = &[
     ("remove", "Remove the HSM from the cluster"),
 ];
 
-/// Runs `hsm-dojo fault`, which lists the HSMs unless the arguments specify a change.
+/// Runs `hsm-dojo fault`, which injects or clears a fault or makes another change to the HSMs. With
+/// no arguments, it lists the HSMs.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
     let target = Target::new(Subcommand::Fault, command_args)?;
@@ -81,8 +82,8 @@ fn apply_and_save(settings: Settings, input: Input) -> Result<String, Failure> {
     })
 }
 
-/// Applies a change and describes the resulting state. It isn't an error if the HSM was already in
-/// that state.
+/// Adds or changes an HSM and returns a message that describes the result. It isn't an error if the
+/// HSM is already in the requested state.
 fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
     let outcome = match input {
         Input::Fault { address, change } => {
@@ -212,8 +213,8 @@ fn usage_hint() -> String {
     )
 }
 
-/// Parses one fault from a semicolon-separated list. The error identifies the invalid argument if
-/// possible, and otherwise quotes the whole command from `all_words`.
+/// Parses `text`, a single entry from a semicolon-separated list of faults. An error message names
+/// the invalid argument if possible. Otherwise, it quotes the whole command (`all_words`).
 fn parse_fault(text: &str, all_words: &[&str]) -> Result<Fault, String> {
     if let Some(fault) = Fault::parse(text) {
         return Ok(fault);

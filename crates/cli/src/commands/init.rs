@@ -183,15 +183,15 @@ fn set_up_client_directory(
     let directory = if let Some(existing) = existing
         && let Some(State::World(shared)) = state
     {
-        // If the user has deleted a file that predates the installation, replace it with the
-        // simulator's version. Use the world's initial state for this, because the current state
-        // holds a synced copy of the user's file.
+        // If the user has deleted a file that existed before `install` ran, replace it with the
+        // simulator's version. Take that version from the world's initial state, because the
+        // current state holds a synced copy of the user's file.
         let initial_world = shared.origin.as_ref().map_or(world, Origin::world);
         existing.replace_missing(&initial_world)?
     } else {
         let mut files = etc_files(&world);
-        // If there's no world yet, the first tool that runs writes the CA certificate, unless a
-        // script has provided its own by then.
+        // If there's no world yet, leave out the CA certificate. The first tool to run will write
+        // it, unless a script has supplied a certificate by then.
         if state.is_none() {
             files.remove(TRUST_ANCHOR);
         }
@@ -199,7 +199,7 @@ fn set_up_client_directory(
     };
 
     // Record this installation in the state file so that the shell can find the directory. If the
-    // file can't be locked now, the first installed tool to run records it instead.
+    // file can't be locked now, this happens the first time an installed tool runs.
     if matches!(state, Some(State::World(_)))
         && let Ok(lock) = file.lock()
         && let Some(mut state) = lock.read()?

@@ -4,7 +4,7 @@ use std::{fs::File, io::Read, path::Path};
 
 use dojo_lab::exchange_file;
 
-/// Reads a text file, stopping as soon as it exceeds the size limit.
+/// Reads a text file, giving up as soon as its size exceeds `exchange_file::BYTES_MAX`.
 ///
 /// # Errors
 ///

@@ -101,7 +101,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         .map(|()| 0)
 }
 
-/// Formats one line per user per HSM. If `only_hsm` is set, lists only the HSM at that index.
+/// Lists each HSM's users, one per line. If `only_hsm` is set, only the HSM at that index is
+/// included.
 fn format_users(world: &World, only_hsm: Option<usize>, json: bool) -> String {
     let mut output = String::new();
     for (index, node) in world.cluster.nodes().iter().enumerate() {

@@ -93,7 +93,7 @@ impl Coach {
         self.is_complete = lab.is_complete();
     }
 
-    /// Returns the current step's next hint, or repeats the last one if they've all been shown.
+    /// Returns the current step's next hint. Once all hints have been shown, repeats the last hint.
     pub fn hint(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         if lab.current_step().is_none() {
             return vec![no_step_message(lab)];
@@ -140,8 +140,8 @@ const COMMANDS_OVERVIEW: &str = "Simulator commands start with a colon and work 
     current step again, and :done to check your work. Use :terminal to switch between two \
     terminals and :sheet to see this introduction again. Run :help for the full list.";
 
-/// Announces a completed step. If the learner finished it out of order, they never saw its
-/// instructions, so this includes them.
+/// Formats the message for a completed step. If the learner finished the step out of order, the
+/// message includes its instructions, since they haven't been shown yet.
 fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Done: {}", step.title)];
     if lab
@@ -158,7 +158,7 @@ fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) ->
     lines
 }
 
-/// Formats the current step's title and instructions, with a warning if it's irreversible.
+/// Formats the current step's title and instructions, with a warning if the step is irreversible.
 pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
     let Some((step, position)) = lab.current_step().zip(view::step_position(lab)) else {
         return vec![no_step_message(lab)];
@@ -181,7 +181,7 @@ pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String>
 }
 
 /// Lists the current step's unmet requirements. The list is empty until the learner attempts the
-/// step, unless `requested` is `true` (they ran `:done`).
+/// step or asks for feedback with `:done`, which sets `requested`.
 pub(crate) fn missing(
     lab: &Lab,
     terminal: TerminalId,
@@ -283,8 +283,8 @@ pub(crate) fn steps(lab: &Lab) -> Vec<String> {
         .collect()
 }
 
-/// Formats a coach note. If no command can fix the learner's mistake, this adds a reminder about
-/// `:undo` and `:reset`.
+/// Formats the lesson's coaching message with the given `id`. If no command can fix the learner's
+/// mistake, adds a reminder about `:undo` and `:reset`.
 pub(crate) fn note(lab: &Lab, terminal: TerminalId, id: &str, width: usize) -> Vec<String> {
     let Some(note) = lab.lesson().and_then(|lesson| lesson.note(id)) else {
         return Vec::new();

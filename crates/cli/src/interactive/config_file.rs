@@ -25,18 +25,18 @@ pub(crate) struct ConfigFile {
     pub tool: Tool,
     /// The path that the tool will request, such as `/opt/cloudhsm/etc/cloudhsm-cli.cfg`.
     pub path: String,
-    /// The file's location on this computer, which may be in the configuration directory. If the
-    /// file only exists in the lab or is missing, this is the same as `path`.
+    /// The file's path on this computer, possibly inside the configuration directory. Falls back to
+    /// `path` if the file is missing or exists only in the lab.
     pub real_path: PathBuf,
     pub file: LocalFile,
 }
 
 impl ConfigFile {
-    /// Reads the configuration file that `tool` will request, or returns `None` if it won't use
-    /// one.
+    /// Reads the configuration file that `tool` will request. Returns `None` if the tool won't read
+    /// a configuration file.
     ///
     /// CMU takes the path as its only argument. CloudHSM CLI uses the default path for the world's
-    /// operating system unless `args` specifies another one.
+    /// operating system unless `args` specifies a different path.
     pub fn read(
         tool: Tool,
         args: &[String],
@@ -170,7 +170,7 @@ impl ConfigFile {
             ));
         }
 
-        // CloudHSM CLI only needs the address of one HSM, which it uses to discover the others.
+        // CloudHSM CLI only needs one HSM's address, because it discovers the others from that HSM.
         if lists_an_hsm && self.tool != Tool::Cmu {
             return None;
         }

@@ -32,7 +32,6 @@ const SHADOWED_BY_REAL_FILE: &str = "can't update this configuration file becaus
     create it. The simulated tools can read the file but won't overwrite it. Nothing was changed. \
     Run 'hsm-dojo install' to give the lab its own configuration directory";
 
-/// Runs `configure` or `configure-cli` and returns its exit status.
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     let client = handle.client();

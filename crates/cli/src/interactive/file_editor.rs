@@ -31,8 +31,8 @@ fn try_edit(editing: &EditRequest) -> io::Result<Option<String>> {
         .filter(|name| !name.is_empty())
         .unwrap_or("text");
     let file = directory.path().join(name);
-    // If the text is empty, don't create the temporary file. The file then exists afterward only if
-    // the user saved, which distinguishes saving an empty file from quitting.
+    // If the text is empty, let the editor create the temporary file. That way, the file exists
+    // only if the user saved, so we can tell saving an empty file from quitting without saving.
     if !editing.text.is_empty() {
         fs::write(&file, &editing.text)?;
     }

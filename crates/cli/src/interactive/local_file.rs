@@ -103,7 +103,7 @@ fn read_whole(stream: impl Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Hashes a stream in constant memory. A stream such as `/dev/zero` never ends, so this calls
+/// Hashes a stream in constant memory. Some streams, such as `/dev/zero`, never end, so this calls
 /// `is_canceled` after each read and returns `None` if the user has canceled.
 pub(crate) fn digest(
     mut stream: impl Read,
@@ -115,7 +115,7 @@ pub(crate) fn digest(
     loop {
         let read = stream.read(&mut buffer);
         // Check for cancellation after the read, not before. Ctrl-C also kills the process at the
-        // other end of a pipe, which would otherwise look like a normal end of file.
+        // other end of a pipe, so a canceled read can look like a normal end of file.
         if is_canceled() {
             return Ok(None);
         }
@@ -128,7 +128,7 @@ pub(crate) fn digest(
     }
 }
 
-/// Resolves a tool's requested `path` to a real file, or returns `None` if there isn't one.
+/// Finds the real file for a `path` that a tool requested. Returns `None` if there isn't one.
 ///
 /// A path in `/opt/cloudhsm/etc` is looked up in the configuration directory first. This never
 /// opens the file, because opening a named pipe can block.
@@ -170,8 +170,8 @@ pub(crate) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
     Ok(Vec::new())
 }
 
-/// Like [`Path::exists`], but also returns `true` for errors such as "permission denied", so that
-/// they're reported when the file is read.
+/// Like [`Path::exists`], but also returns `true` on an error such as "permission denied", so that
+/// the error is reported when the file is read.
 fn may_exist(path: &Path) -> bool {
     !fs::metadata(path).is_err_and(|error| is_missing(&error))
 }

@@ -133,7 +133,7 @@ fn run_in_shared_world(settings: Settings) -> Result<i32, Failure> {
     Shell::new(lab, storage, pace)?.run()
 }
 
-/// Fails if the user requested a lesson but the state file holds something else.
+/// Fails if the user requested a lesson but the state file holds a different lesson or a sandbox.
 fn check_lesson(file: &StateFile, state: &State, lesson: Option<Exercise>) -> Result<(), Failure> {
     let saved_id = match state {
         State::Lab(lab) => lab.start().lesson.as_deref(),
@@ -328,7 +328,7 @@ impl<'a> Shell<'a> {
         Ok(matches!(answer, KeyboardInput::Line(line) if line.trim().starts_with('y')))
     }
 
-    /// Sleeps until the simulated time `due`. Returns the signal if one interrupts the sleep.
+    /// Sleeps until the simulated time `due`. If a signal interrupts the sleep, returns the signal.
     fn sleep_until(&mut self, due: LabTime) -> Option<KeyboardInput> {
         match due.micros().saturating_sub(self.clock.now().micros()) {
             0 => self.keyboard.take_signal(),
@@ -379,8 +379,8 @@ impl<'a> Shell<'a> {
         Ok(answer)
     }
 
-    /// Reads a line with the line editor. If several lines were pasted, the rest are queued for the
-    /// next prompts.
+    /// Reads a line with the line editor. If the user pastes several lines, returns the first and
+    /// queues the rest for later prompts.
     fn read_with_editor(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         let Some(editor) = &mut self.editor else {
             return Ok(KeyboardInput::EndOfInput);
@@ -557,8 +557,8 @@ impl<'a> Shell<'a> {
         self.leave_closed_terminal(effects)
     }
 
-    /// Resets the lab to its starting state. A shared world is rebuilt from the initial settings in
-    /// its state file.
+    /// Resets the lab to its starting state. If the world is shared with other processes, it's
+    /// rebuilt from the initial settings in its state file.
     fn reset(&mut self) -> Result<Vec<Effect>, Failure> {
         let Storage::World(handle) = &self.storage else {
             return self.restore_state(Input::Reset);
@@ -626,7 +626,8 @@ impl<'a> Shell<'a> {
         );
     }
 
-    /// Prints effects and lesson progress, and opens the text editor if the lab requests it.
+    /// Prints the output in `effects` and any lesson progress. Opens the text editor if the lab
+    /// requests an edit.
     fn print(&mut self, effects: &[Effect]) -> Result<Waiting, Failure> {
         let width = screen::prose_width();
         let waiting = self.screen.print_effects(effects, |effect| {

@@ -33,7 +33,7 @@ use crate::{
 const NOT_UTF_8: &str =
     "A line on standard input isn't valid UTF-8, so it wasn't run. Convert the input to UTF-8.";
 
-/// Runs a standalone tool and returns its exit status.
+/// Runs a simulated tool directly, without the emulated shell, and returns its exit status.
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let mut process = Process::new(tool, settings, args)?;
     let mut keyboard = Keyboard::open()?;
@@ -129,7 +129,7 @@ impl Process {
             .strict(settings.strict)
             .machine_readable(![Tool::Cmu, Tool::Kmu].contains(&tool));
 
-        // CMU's first argument is its configuration file, whose path hints at the operating system.
+        // CMU's first argument is its configuration file's path. Use that to guess the OS.
         let flavour = match args.first() {
             Some(path) if tool != Tool::Aws => guess_flavour(path),
             _ => Flavour::Linux,
@@ -182,7 +182,8 @@ impl Process {
             if has_failed {
                 explanation = config.explain(world);
             }
-            // CMU starts even if its CA certificate is invalid, so check it on success too.
+            // CMU starts even with an invalid CA certificate, so check the certificate even if
+            // startup succeeded.
             if explanation.is_none() && (has_failed || tool == Tool::Cmu) {
                 explanation = config.explain_trust_anchor(world, directory.as_ref());
             }
@@ -257,8 +258,8 @@ impl Process {
         }
     }
 
-    /// Reads a real file. Exceeding the size limit is a fatal error for the AWS CLI. For other
-    /// tools, it adds a notice to `effects`.
+    /// Reads a real file. A file over the size limit is a fatal error for the AWS CLI. For other
+    /// tools, a notice is added to `effects` instead.
     fn read_local_file(
         &mut self,
         path: &str,
@@ -276,8 +277,8 @@ impl Process {
         Ok(file)
     }
 
-    /// Hashes a real file, or the lab's file if there's no real one. Returns `None` if a signal
-    /// arrives first.
+    /// Hashes the real file at `path`, or the simulated file if there's no real one. Returns `None`
+    /// if a signal interrupts hashing.
     fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
         let Some(real_path) = local_file::locate(path, self.handle.directory()) else {
             let contents = LocalFile::Missing.bytes_or_emulated(self.lab.world(), path);
@@ -289,7 +290,7 @@ impl Process {
             .transpose()
     }
 
-    /// Returns how long the most recent input should take in real time.
+    /// Converts the most recent input's simulated duration to real time at the current pace.
     fn real_time_elapsed(&self) -> Duration {
         self.clock.pace().real_duration(self.elapsed_micros)
     }

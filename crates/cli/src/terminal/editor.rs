@@ -28,8 +28,8 @@ const CLEAR: &str = "\x1b[H\x1b[2J";
 /// Moves the cursor to the start of its row and erases the row.
 const ERASE_ROW: &str = "\r\x1b[K";
 
-/// Moves the cursor to the next row after the last column has been filled. Unlike a newline, this
-/// is a soft wrap, so the rows are still copied as one line.
+/// Output that moves the cursor to the next row once the last column is full. Unlike a newline,
+/// this is a soft wrap, so the terminal still copies the rows as one line.
 const WRAP: &str = " \r";
 
 pub(crate) struct LineEditor {
@@ -99,8 +99,8 @@ impl LineEditor {
     }
 
     /// Prints a pager's prompt, reads a single key, and erases the prompt. The key is returned as a
-    /// [`KeyboardInput::Line`]. `/` and `:` start longer pager commands, so after either one, this
-    /// reads the rest of the line too.
+    /// [`KeyboardInput::Line`]. If the key is `/` or `:`, it starts a longer pager command, so the
+    /// rest of the line is read too.
     pub fn read_key(
         &self,
         keyboard: &mut Keyboard,
@@ -223,8 +223,8 @@ impl LineEditor {
         }
     }
 
-    /// Extends the word before the cursor to the completions' longest common prefix. If that
-    /// doesn't add anything, lists the completions instead.
+    /// Extends the word before the cursor to the longest prefix shared by all completions. If
+    /// there's nothing to add, lists the completions instead.
     fn complete(&self, view: &mut LineView) -> Result<(), Failure> {
         let before = view.line.before_cursor();
         let start = before.rfind([' ', '"']).map_or(0, |index| index + 1);
@@ -244,7 +244,7 @@ impl LineEditor {
         }
     }
 
-    /// Runs a reverse history search (Ctrl-R) and puts the match on the line.
+    /// Runs a reverse history search (Ctrl-R) and replaces the input line with the match.
     ///
     /// Returns the key that ended the search, which the caller still has to handle. Returns
     /// `Ok(Err(_))` if a signal or the end of input interrupted the search.

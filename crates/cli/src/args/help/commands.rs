@@ -12,8 +12,8 @@ use crate::{
 };
 
 pub(super) fn subcommand(command: Subcommand) -> Page {
-    // Most subcommands accept options such as `--preset`, which only matter when a world is
-    // created. Show those options only in the help for `init` and `install`.
+    // Most subcommands accept options such as `--preset`, but these options only matter when
+    // creating a world. Show them only in the help for `init` and `install`.
     let creates_world = matches!(command, Subcommand::Init | Subcommand::Install);
     let is_shown = |flag: &Flag| {
         flag.applies_to(Some(command))

@@ -133,7 +133,8 @@ fn option_table(filter: impl Fn(&Flag) -> bool) -> Block {
     )
 }
 
-/// Formats an option with its short form and its value, such as `--state FILE`.
+/// Formats an option for the help, including any short form or value placeholder, such as
+/// `-h, --help` or `--state FILE`.
 fn flag_synopsis(flag: &Flag) -> String {
     let short = flag
         .short()

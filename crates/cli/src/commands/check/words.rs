@@ -17,7 +17,7 @@ impl Word {
     }
 }
 
-/// Splits a condition, treating quotes as ordinary characters.
+/// Splits a condition into words, treating quotes as ordinary characters.
 pub(super) fn literal(condition: &str) -> Vec<Word> {
     let word = |text: &str| Word {
         items: text.split(',').map(str::to_owned).collect(),
@@ -26,8 +26,8 @@ pub(super) fn literal(condition: &str) -> Vec<Word> {
     condition.split_whitespace().map(word).collect()
 }
 
-/// Splits a condition and removes the quotes around its values. A quote is special only at the
-/// start of a word or after the `=` of `NAME=VALUE`, so `label=bob's` doesn't need escaping.
+/// Splits a condition into words and removes the quotes around values. A quote is special only at
+/// the start of a word or after the `=` of `NAME=VALUE`, so `label=bob's` doesn't need escaping.
 pub(super) fn unquoted(condition: &str) -> Result<Vec<Word>, String> {
     let is_separator = |c: char| c == ',' || c.is_whitespace();
     let mut words = Vec::new();
