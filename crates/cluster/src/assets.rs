@@ -21,7 +21,7 @@ pub const CUSTOMER_CA: &str = "customerCA.crt";
 pub const CLIENT_CRT: &str = "client.crt";
 /// The bundle entry for the client software's default private key (`docs/reference/host.md` §3.1).
 pub const CLIENT_KEY: &str = "client.key";
-/// The bundle entry for the learner's SSH key to the client instance.
+/// The bundle entry for the SSH key that the learner uses to log in to the client instance.
 pub const LEARNER_KEY: &str = "cloudhsm-client.pem";
 
 /// The name and PEM text of each bundle entry that's installed on an emulated machine. `build.rs`
@@ -45,7 +45,7 @@ const INSTALLED: [(&str, &str); 4] = [
     ),
 ];
 
-/// The SHA-256 digest of the bundle that this build expects.
+/// The expected SHA-256 digest of `static/assets.pem`, computed at build time.
 pub const DIGEST: [u8; 32] = include!(concat!(env!("OUT_DIR"), "/digest.rs"));
 
 /// The error returned when a downloaded bundle doesn't match [`DIGEST`].
@@ -76,7 +76,7 @@ pub struct Certificates {
 }
 
 impl Certificates {
-    /// Verifies and wraps a downloaded bundle.
+    /// Creates a certificate bundle from the downloaded text in `file`, after verifying its digest.
     ///
     /// # Errors
     /// Returns an error if the digest of `file` isn't [`DIGEST`].

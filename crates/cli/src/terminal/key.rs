@@ -22,7 +22,7 @@ impl ByteSource for Keyboard {
 
 /// The maximum size of a paste, in bytes.
 pub(crate) const PASTE_BYTES_MAX: usize = 4 << 20;
-/// The sequence that ends a bracketed paste.
+/// The escape sequence that the terminal sends after pasted text in bracketed paste mode.
 const PASTE_END: &[u8] = b"\x1b[201~";
 
 /// A key press, named after its function in the line editor. The bindings follow Readline's.
@@ -163,7 +163,7 @@ fn read_paste(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     let mut is_oversized = false;
     while !text.ends_with(PASTE_END) {
         if text.len() == PASTE_BYTES_MAX + PASTE_END.len() {
-            // Keep reading to the end marker, so that the rest isn't mistaken for typed keys.
+            // Keep reading to the end marker so that the rest of the paste isn't treated as typing.
             is_oversized = true;
             text.drain(..PASTE_BYTES_MAX);
         }

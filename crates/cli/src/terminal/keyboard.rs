@@ -44,11 +44,11 @@ use signal_hook::{
 use super::{screen, screen::Screen};
 use crate::failure::Failure;
 
-/// The maximum number of bytes buffered for one line. Longer lines are truncated, but they still
-/// exceed [`LINE_MAX`], so they're always rejected.
+/// The maximum number of bytes buffered for one line. A longer line is truncated, but what's left
+/// still exceeds [`LINE_MAX`], so the line is always rejected.
 const LINE_BYTES_MAX: usize = 4 << 20;
 
-/// The longest line that Linux's terminal driver delivers, in bytes. It silently drops the rest.
+/// The maximum line length in Linux's terminal driver, in bytes. Any excess is silently dropped.
 const DRIVER_BYTES_MAX: usize = 4095;
 
 /// How many bytes to read at a time when it's safe to read ahead.
@@ -150,14 +150,14 @@ impl Shared {
         if let Some(settings) = &*self.settings() {
             let _ = tcsetattr(io::stdin(), OptionalActions::Now, &settings.original);
         }
-        // Use `SIGTTIN` rather than `SIGSTOP` because, like Ctrl-Z, it has no effect if there's no
+        // Use `SIGTTIN` rather than `SIGSTOP`. Like Ctrl-Z, `SIGTTIN` has no effect if there's no
         // shell left to resume the process.
         let _ = low_level::raise(SIGTTIN);
         self.apply_settings();
     }
 
-    /// Applies the settings that the current prompt needs. This has to be repeated after the
-    /// process resumes, because the parent shell resets them.
+    /// Applies the terminal settings that the current prompt needs. Call this again after the
+    /// process resumes, because the parent shell resets the terminal.
     fn apply_settings(&self) {
         if let Some(settings) = &*self.settings() {
             let _ = tcsetattr(io::stdin(), OptionalActions::Now, &settings.changed);
@@ -288,8 +288,8 @@ impl Keyboard {
         RestoreGuard(Arc::clone(&self.shared))
     }
 
-    /// Applies `change` to the terminal's temporary settings. Does nothing if the terminal has its
-    /// original settings.
+    /// Applies `change` to the terminal's temporary settings. Does nothing if no temporary settings
+    /// are in effect.
     fn adjust_settings(&self, change: impl FnOnce(&mut TerminalSettings)) {
         if let Some(settings) = &mut *self.shared.settings() {
             change(settings);
@@ -386,7 +386,7 @@ impl Keyboard {
             return Some(KeyboardInput::Terminated(SIGNAL_STATUS_BASE + signal));
         }
         if self.is_terminal {
-            // The terminal driver has flushed its input queue, so do the same here.
+            // The terminal driver has discarded its pending input, so clear these buffers too.
             self.partial.clear();
             self.lines.clear();
             self.keys.clear();

@@ -136,8 +136,8 @@ impl Screen {
         self.print_prompt(&prompt.text)
     }
 
-    /// Prints `effects` until the program prompts, sets a timer, or exits. Unhandled effects, such
-    /// as coach notes, are passed to `on_other`.
+    /// Prints `effects` until the program prompts, sets a timer, or exits. Effects that this method
+    /// doesn't handle, such as coach notes, are passed to `on_other`.
     pub fn print_effects(
         &mut self,
         effects: &[Effect],
@@ -213,7 +213,7 @@ fn with_prefix(row: &str) -> String {
     format!("{NOTICE_PREFIX}{row}").trim_end().to_owned()
 }
 
-/// Returns the column width at which to wrap lesson text so that it fits after the notice prefix.
+/// Returns the wrap width for lesson text in columns, leaving room for the notice prefix.
 pub(crate) fn prose_width() -> usize {
     width_after_prefix(columns(io::stderr()).min(MAX_WIDTH)).max(MIN_PROSE_WIDTH)
 }

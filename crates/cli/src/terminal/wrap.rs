@@ -1,6 +1,6 @@
 //! Wraps preformatted lines to fit the terminal, breaking between words or after a `/` in a path.
 
-/// The minimum wrap width, in columns. A narrower terminal wraps the resulting rows a second time.
+/// The minimum wrap width, in columns. On a narrower terminal, rows overflow onto the next line.
 const MIN_WIDTH: usize = 20;
 
 /// Splits a line into rows of at most `width` characters. Continuation rows are indented so that

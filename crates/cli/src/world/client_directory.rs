@@ -46,8 +46,9 @@ pub(crate) struct ClientDirectory {
     manifest: EtcManifest,
 }
 
-/// Returns `true` for the tools' configuration files and for `.crt` files, which are copied into
-/// the lab. Private keys and other programs' files are never copied.
+/// Returns `true` if the file `name` is synced between the real directory and the lab. Only the
+/// tools' configuration files and `.crt` files are synced, never private keys or other programs'
+/// files.
 pub(crate) fn is_synced(name: &str) -> bool {
     const CONFIG_FILES: [&str; 3] = [
         "cloudhsm-cli.cfg",
@@ -92,7 +93,8 @@ impl ClientDirectory {
     /// Finds the configuration directory for the state file at `file`.
     ///
     /// Tries the installation that launched the program (`started_from`), then the one linked from
-    /// `state`, then the one in `/opt/cloudhsm/bin`. Skips any that use a different state file.
+    /// `state`, then the one in `/opt/cloudhsm/bin`. An installation is skipped if it uses a
+    /// different state file.
     pub fn find(
         file: &Path,
         state: Option<&State>,
@@ -168,13 +170,13 @@ impl ClientDirectory {
         Ok(directory)
     }
 
-    /// Resets the directory to match `world` after the old world is replaced, as by `init --force`.
+    /// Resets the directory to match a replacement `world`, for example after `init --force`.
     pub fn repopulate(self, world: &World) -> Result<Self, Failure> {
         Self::populate(self.installation, &etc_files(world))
     }
 
-    /// Writes `world`'s version of any file that predated `install` but has since been deleted. The
-    /// manifest then lists those files as created by `install`.
+    /// Replaces any deleted files that predated `install` with the versions in `world`. The
+    /// manifest then lists the replacements as created by `install`.
     pub fn replace_missing(mut self, world: &World) -> Result<Self, Failure> {
         let on_disk = self.file_names();
         let files = etc_files(world);
@@ -199,7 +201,7 @@ impl ClientDirectory {
         absolute(&directory_of(&self.installation.file).join(&self.manifest.directory))
     }
 
-    /// Returns the names of the files that were there before `install` ran.
+    /// Returns the names of the files that were in the directory before `install` ran.
     pub fn preexisting(&self) -> &[String] {
         &self.manifest.preexisting
     }
@@ -263,8 +265,8 @@ impl ClientDirectory {
         self.import_where(world, |_, _| true);
     }
 
-    /// Imports only the files that the user has changed. This affects `world` in the same way as
-    /// [`Self::refresh_untouched`] followed by [`Self::import`], but doesn't write to disk.
+    /// Imports only the files that the user has changed. The effect on `world` is the same as
+    /// calling [`Self::refresh_untouched`] and then [`Self::import`], but nothing on disk changes.
     pub fn import_changes(&self, world: &mut World) {
         self.import_where(world, |name, on_disk| !self.is_untouched(name, on_disk));
     }
@@ -297,7 +299,7 @@ impl ClientDirectory {
         }
     }
 
-    /// Writes to disk any synced files in `world` that have changed since the `before` snapshot.
+    /// Writes a synced file from `world` to disk only if it differs from the `before` snapshot.
     ///
     /// Fails without writing anything if that would overwrite an oversized file or one of the
     /// user's own files.
@@ -316,7 +318,7 @@ impl ClientDirectory {
         }
 
         // Files that predate `install` suggest that a real CloudHSM client uses this directory. In
-        // that case, also protect files that were added later, since they may belong to it too.
+        // that case, also protect files that were added later, since that client may own them too.
         let may_have_real_client = !self.manifest.preexisting.is_empty();
         for &name in &changed {
             let was_added_later =

@@ -35,7 +35,8 @@ pub(crate) struct WorldHandle {
 }
 
 impl WorldHandle {
-    /// Opens the state file in `settings` and returns a lab with the saved world or a new one.
+    /// Opens the state file named in `settings`. Returns the handle and a lab that holds the saved
+    /// world, or a new world if nothing is saved.
     ///
     /// A new world uses `default_flavour` unless the settings specify an operating system. It isn't
     /// saved until the first [`Self::update`].
@@ -102,8 +103,8 @@ impl WorldHandle {
         self.directory.as_ref()
     }
 
-    /// Rebuilds a newly created world with HSMs at `hosts`, the IP addresses from a configuration
-    /// file. Has no effect on a world that was loaded from the state file.
+    /// Rebuilds a newly created world so that its HSMs use the IP addresses in `hosts`, which come
+    /// from a configuration file. Has no effect on a world that was loaded from the state file.
     pub fn adopt_addresses(&mut self, lab: &mut Lab, hosts: &[String]) {
         if self.is_new
             && !hosts.is_empty()
@@ -174,8 +175,8 @@ impl WorldHandle {
         }
 
         // If another process changed the world, clear the undo history so that undo can't revert
-        // that change. Standalone tools have no history, so they skip the comparison. It wouldn't
-        // work for them anyway, because they don't load backup contents.
+        // that change. Standalone tools have no history, so they skip the comparison, which would
+        // be unreliable anyway because those tools don't load backup contents.
         let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
         if has_history && world != *lab.world() {
             lab.clear_undo_history();
@@ -194,8 +195,8 @@ impl WorldHandle {
         }
 
         let files_before = synced_files(&world);
-        // Replace the lab's world even if the two are equal. The state file uses pointer identity
-        // to tell which audit records it has already saved.
+        // Replace the lab's world even if it equals the loaded world. The state file uses pointer
+        // identity to tell which audit records are already saved.
         lab.set_world(world);
         // Client numbers are reused. On the first update, any sessions under this process's number
         // were left by an earlier process.

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use super::lab_clock::Pace;
 use crate::{args::environment, failure::Failure};
 
-/// The name of the settings file, which is in the same directory as the links.
+/// The name of an installation's settings file, which is stored next to the tools' symbolic links.
 pub(crate) const SETTINGS_FILE: &str = "hsm-dojo.json";
 
 // These values identify a settings file and its format version.
@@ -43,10 +43,10 @@ pub(crate) struct Installation {
     pub preset: Option<Preset>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seed: Option<u64>,
-    /// The operating system for a new world.
+    /// The client instance's operating system, used only when creating a new world.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<Flavour>,
-    /// Whether to exit as soon as a command turns out not to be simulated.
+    /// Whether to exit on the first unsimulated command.
     #[serde(default)]
     pub strict: bool,
     /// The clock speed, in the same format as `HSM_DOJO_SPEED`. If absent, delays are skipped.
@@ -55,7 +55,7 @@ pub(crate) struct Installation {
     /// The directory that stands in for `/opt/cloudhsm/etc`, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub etc: Option<EtcManifest>,
-    /// The path of the settings file itself.
+    /// The settings file's own path.
     #[serde(skip)]
     pub file: PathBuf,
 }
@@ -63,13 +63,14 @@ pub(crate) struct Installation {
 /// Records where an installation's configuration directory is and which files `install` created.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct EtcManifest {
-    /// The directory's path, which can be relative to the settings file's directory.
+    /// The configuration directory's path, which can be relative to the settings file's directory.
     #[serde(rename = "folder")]
     pub directory: PathBuf,
-    /// The files that `install` created, each with the SHA-256 digest of its original contents.
+    /// Maps the name of each file that `install` created to its original SHA-256 digest.
     #[serde(rename = "made")]
     pub created: BTreeMap<String, String>,
-    /// The files that were there before `install` ran. They're never overwritten.
+    /// The names of files that were in the directory before `install` ran. These files are never
+    /// overwritten.
     #[serde(rename = "foreign", default, skip_serializing_if = "Vec::is_empty")]
     pub preexisting: Vec<String>,
 }
@@ -127,7 +128,7 @@ impl Installation {
         })
     }
 
-    /// Populates `directory` with the settings file and one link to this executable per name.
+    /// Writes the settings file to `directory` and links each of `names` there to this executable.
     ///
     /// Fails without changing anything if one of those paths is taken by a file that `install`
     /// didn't create.
@@ -175,8 +176,8 @@ impl Installation {
             .map_err(|error| path_error(&self.file, &error.to_string()))
     }
 
-    /// Returns the parent of the links' directory. Paths under this root are saved as relative
-    /// paths, so a copy of the whole project doesn't refer back to the original.
+    /// Returns the directory one level above the installed links. Paths under this root are saved
+    /// as relative paths, so a copy of the whole project doesn't refer back to the original.
     pub fn project_root(&self) -> PathBuf {
         directory_of(directory_of(&absolute(&self.file))).to_owned()
     }

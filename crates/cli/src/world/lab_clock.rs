@@ -98,8 +98,8 @@ impl LabClock {
     }
 }
 
-/// Skips a program's delays if `pace` is [`Pace::Skip`]. As long as `effects` ends with a timer,
-/// advances the clock to the due time and replaces the timer with the program's next effects.
+/// Skips a program's delays if `pace` is [`Pace::Skip`]. Whenever `effects` ends with a timer, the
+/// clock jumps to the timer's due time, and the program's next effects replace the timer.
 ///
 /// A timer that's already due means the program is only yielding. That timer is left at the end of
 /// the result so that the caller can check for Ctrl-C before resuming the program.
@@ -119,7 +119,7 @@ pub(crate) fn run_until_idle(
     effects
 }
 
-/// Returns the simulated microseconds elapsed since `since`, or 0 if `since` is in the future.
+/// Returns the simulated microseconds from `since` until now, or 0 if `since` is in the future.
 pub(crate) fn micros_elapsed(lab: &Lab, since: LabTime) -> u64 {
     lab.world().clock.micros().saturating_sub(since.micros())
 }

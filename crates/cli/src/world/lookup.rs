@@ -9,7 +9,7 @@ use dojo_lab::{
 
 use crate::failure::Failure;
 
-/// A valid value is suggested for a typo only if their Jaro-Winkler similarity exceeds this.
+/// The Jaro-Winkler similarity that a valid value must exceed to be suggested in place of a typo.
 const SUGGESTION_THRESHOLD: f64 = 0.85;
 
 pub(crate) fn preset(id: &str) -> Result<Preset, Failure> {

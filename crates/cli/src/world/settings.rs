@@ -32,13 +32,13 @@ pub(crate) struct Settings {
     /// The random seed, if the user chose one. With a seed, the simulated clock also stands still
     /// between commands, so output is reproducible.
     pub seed: Option<u64>,
-    /// Whether to exit as soon as a command turns out not to be simulated.
+    /// Whether to exit on the first unsimulated command.
     pub strict: bool,
     pub pace: Pace,
     flavour: Option<Flavour>,
     requested: Requested,
-    /// Whether a subcommand can use a new world instead of failing when nothing is saved yet. Set
-    /// by `--preset` or `--seed`.
+    /// Whether a subcommand can use a new world instead of failing when nothing is saved yet. This
+    /// is `true` if `--preset` or `--seed` was specified.
     pub creates_world: bool,
     /// The installation that launched the program through one of its links, if any.
     pub installation: Option<Installation>,
@@ -55,7 +55,8 @@ struct Requested {
 }
 
 impl Settings {
-    /// Resolves the settings. Fails if an environment variable is invalid.
+    /// Combines `options`, the environment variables, and the installation's defaults, in that
+    /// order of precedence. Fails if an environment variable is invalid.
     pub fn new(options: WorldOptions, installation: Option<Installation>) -> Result<Self, Failure> {
         let defaults = installation.clone().unwrap_or_default();
         let requested = Requested {
@@ -98,7 +99,7 @@ impl Settings {
         })
     }
 
-    /// Returns an installation that applies these settings to the state file at `state`.
+    /// Converts these settings to an installation that uses the state file at `state`.
     pub fn to_installation(&self, state: PathBuf) -> Installation {
         let speed = match self.pace {
             Pace::Skip => None,

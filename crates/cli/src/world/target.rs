@@ -92,8 +92,9 @@ impl Target {
             }
         }
 
-        // Close any HSM sessions left open by processes that have died. This adds audit records
-        // that are never saved, so skip it for `audit`, which should show only saved records.
+        // Close any HSM sessions left open by processes that have died. Closing them adds audit
+        // records that are never saved, so skip this step for `audit`, which should show only saved
+        // records.
         if self.command != Subcommand::Audit {
             world.drop_lost_clients(|client| self.file.is_client_alive(&state, client));
         }

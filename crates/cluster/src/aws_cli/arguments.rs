@@ -144,7 +144,7 @@ fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Fa
         return Ok(Command::Configure(words));
     }
 
-    // A name that's close to a known service is a typo. Any other plausible name is assumed to be a
+    // Treat a near match for a known service as a typo. Assume that any other plausible name is a
     // real service that isn't simulated.
     if !SERVICES.contains(&service.as_str())
         && (!is_name(&service) || !close_matches(&service, &SERVICES).is_empty())

@@ -26,17 +26,17 @@ pub(super) const DEFAULT_PROFILE: &str = "default";
 /// environment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Home {
-    /// The contents of `~/.aws/config`. It's empty if the file doesn't exist.
+    /// The contents of `~/.aws/config`, or an empty string if the file doesn't exist.
     pub config: String,
-    /// The contents of `~/.aws/credentials`. It's empty if the file doesn't exist.
+    /// The contents of `~/.aws/credentials`, or an empty string if the file doesn't exist.
     pub credentials: String,
     /// The settings that come from environment variables, as `(setting name, value)` pairs in the
     /// order of [`VARIABLES`].
     pub variables: Vec<(&'static str, String)>,
     /// Whether the machine has an IAM role, so that requests don't need an access key.
     pub has_role: bool,
-    /// Whether `aws` is running in a lab's emulated shell. If not, `hsm-dojo` is running it
-    /// directly, and the caller's credentials may be real.
+    /// Whether `aws` is running in a lab's emulated shell. If `false`, it was started directly by
+    /// `hsm-dojo`, and the caller's credentials may be real.
     pub in_lab_shell: bool,
 }
 
@@ -78,14 +78,14 @@ impl Home {
             .map(str::to_owned)
     }
 
-    /// Returns the configured Region. Outside a lab's shell, it defaults to the lab's Region.
+    /// Returns the configured Region. Outside a lab's shell, falls back to the lab's Region.
     pub(super) fn region(&self, profile: &str) -> Option<String> {
         self.setting(profile, "region")
             .or_else(|| (!self.in_lab_shell).then(|| REGION.to_owned()))
     }
 
-    /// Returns a setting from the environment. An empty variable counts as unset, except for
-    /// `AWS_PAGER`, where it turns the pager off.
+    /// Returns a setting from the environment. An empty variable counts as unset, except that an
+    /// empty `AWS_PAGER` turns the pager off.
     pub(super) fn variable(&self, name: &str) -> Option<&str> {
         self.variables
             .iter()

@@ -65,7 +65,7 @@ const INTERRUPTED: i32 = 130;
 pub struct Context<'a> {
     /// The simulated AWS account that handles the command's requests.
     pub account: &'a mut Account,
-    /// The lab's clock. A request that polls a pending AWS operation moves the clock forward.
+    /// The lab's clock, which advances when a request polls a pending AWS operation.
     pub clock: &'a mut LabTime,
     /// The real Unix time in seconds, or `None` if the command is running on an emulated machine.
     pub real_time: Option<u64>,
@@ -76,9 +76,9 @@ pub struct Context<'a> {
     pub version: Version,
     /// Whether the account's client instance runs Windows.
     pub has_windows_instance: bool,
-    /// The user's settings, which `aws configure` changes.
+    /// The user's AWS CLI settings. `aws configure` updates them in place.
     pub home: &'a mut Home,
-    /// Receives standard error, notices, and events. Standard output is returned in [`Exit`].
+    /// The sink for standard error, notices, and events. Standard output is returned in [`Exit`].
     pub console: &'a mut Console,
 }
 
@@ -282,7 +282,7 @@ fn run_operation(
                     Failure::NotSimulated(feature) => Failure::NotSimulatedInQuery(feature),
                     other => other,
                 };
-                // Keep the output of earlier pages, which the real AWS CLI would've printed by now.
+                // Keep the output from earlier pages, since the real AWS CLI prints as it goes.
                 return Ok(Exit {
                     output,
                     ..failure.report(&operation.command(), context)

@@ -36,8 +36,8 @@ impl Meaning {
     }
 }
 
-/// Returns `true` for a structure whose only member is a Boolean named `Value`. The CLI exposes
-/// these EC2 members as a pair of flags, `--<name>` and `--no-<name>`.
+/// Returns `true` for a structure whose only member is a Boolean named `Value`. The AWS CLI exposes
+/// such an EC2 structure as a pair of flags, `--<name>` and `--no-<name>`.
 fn is_wrapped_boolean(shape: Shape) -> bool {
     matches!(
         shape,
@@ -197,8 +197,8 @@ pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
         .map(Parsed::value)
 }
 
-/// Builds the notice text for an unsimulated `feature` that's needed because the request sets
-/// `member`. The text names the command-line option responsible.
+/// Builds the notice text for an unsimulated `feature`, naming the command-line option that set
+/// `member` and therefore required the feature.
 pub(super) fn describe_missing_feature(
     options: &Options,
     member: &Member,

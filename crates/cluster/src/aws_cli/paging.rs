@@ -16,8 +16,8 @@ use crate::service::{
     table::{Operation, Paging},
 };
 
-/// The resume token's field for the number of items to skip. It's used when `--max-items` stops
-/// partway through a page, so that items aren't printed twice.
+/// The resume token field that holds the number of items to skip. When `--max-items` stops partway
+/// through a page, this count keeps the next command from printing the same items again.
 const SKIP_FIELD: &str = "boto_truncate_amount";
 
 /// An option that the CLI adds to every paginated operation.
@@ -54,9 +54,9 @@ pub(super) struct Pages {
 }
 
 impl<'a> Paginator<'a> {
-    /// Creates a paginator, or returns `None` if the command should make only one call. That's the
-    /// case if the operation isn't paginated, `--no-paginate` is set, or the request sets the API's
-    /// own page token or limit.
+    /// Creates a paginator. Returns `None` if the command should make only one call: the operation
+    /// isn't paginated, `--no-paginate` is set, or the request sets the API's own page token or
+    /// limit.
     pub fn new(
         operation: &'static Operation,
         options: &'a Options,
@@ -93,7 +93,7 @@ impl<'a> Paginator<'a> {
         )))
     }
 
-    /// Fetches pages with `send` until there are no more or `--max-items` is reached.
+    /// Fetches pages with `send` until it reaches the last page or the `--max-items` limit.
     pub fn collect(
         &self,
         mut request: Request,

@@ -19,10 +19,10 @@ pub(super) use self::python::format_float;
 use self::{evaluator::Evaluator, parser::Node};
 use super::failure::Failure;
 
-/// Maximum length of an expression, in bytes.
+/// The maximum length of a `--query` expression, in bytes.
 const LENGTH_MAX: usize = 32_768;
 
-/// Maximum nesting depth of an expression or a result, so that recursion can't overflow the stack.
+/// The maximum nesting depth of an expression or result. The limit prevents stack overflows.
 const DEPTH_MAX: usize = 128;
 
 /// A parsed `--query` expression.

@@ -5,7 +5,7 @@ use super::failure::Failure;
 
 /// The definition of an option that [`scan`] recognizes.
 pub(super) struct Spec<T> {
-    /// The name without its leading hyphens.
+    /// The option's name without its leading hyphens.
     pub name: String,
     pub arity: Arity,
     /// A caller-defined tag that's copied to each [`Parsed`] occurrence of the option.

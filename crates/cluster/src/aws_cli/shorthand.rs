@@ -181,8 +181,8 @@ impl<'a, E> Parser<'a, E> {
         })
     }
 
-    /// Reads an item after the first in an unbracketed list, along with any trailing comma. Returns
-    /// the item and whether the parser has reached the end of the input.
+    /// Reads the second or a later item in an unbracketed list, along with any trailing comma.
+    /// Returns the item and whether the parser has reached the end of the input.
     fn later_item(&mut self) -> Result<(Value, bool), Problem<E>> {
         let value = self.scalar(Place::Later)?;
         self.skip_whitespace();
@@ -301,7 +301,8 @@ impl<'a, E> Parser<'a, E> {
         &self.text[start..self.position]
     }
 
-    /// Consumes `wanted` and any surrounding whitespace. Fails if it isn't the next character.
+    /// Consumes `wanted` and any surrounding whitespace. Fails if the next non-whitespace character
+    /// isn't `wanted`.
     fn expect_padded(&mut self, wanted: char) -> Result<(), Problem<E>> {
         self.skip_whitespace();
         if self.peek() != Some(wanted) {

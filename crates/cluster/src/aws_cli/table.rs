@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use super::output::{is_scalar, nested_names, row, scalar_names, scalar_text};
 
-/// The assumed terminal width. If a table is wider, its single-row sections are laid out
-/// vertically.
+/// The assumed terminal width, in columns. If a table is wider than this, its single-row sections
+/// are laid out vertically.
 const SCREEN_WIDTH: usize = 80;
 
 /// The width of a cell's padding and borders, in characters.

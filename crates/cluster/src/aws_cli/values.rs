@@ -20,7 +20,7 @@ use crate::service::{
     table::{Member, Shape},
 };
 
-/// Builds the request without validating it. If an option is repeated, its last value is used.
+/// Builds an unvalidated API request from `options`. If an option is repeated, the last value wins.
 ///
 /// If an input file has the wrong encoding or format, an explanation is added to `file_notices`.
 pub(super) fn request(
@@ -296,15 +296,15 @@ fn looks_like_json(text: &str) -> bool {
     text.trim_start().starts_with(['{', '['])
 }
 
-/// Parses an integer value. The real AWS CLI doesn't catch Python's error for a malformed one, so
-/// the failure is a general error (status 255) instead of a usage error.
+/// Parses an integer value. The real AWS CLI doesn't catch Python's error for a malformed integer,
+/// so the failure is a general error (status 255) instead of a usage error.
 fn integer(text: &str) -> Result<Value, Failure> {
     let malformed = || Failure::other(format!("invalid literal for int() with base 10: '{text}'"));
     parse_integer(text).map(Value::from).ok_or_else(malformed)
 }
 
-/// Converts the strings in parsed shorthand to the types in `shape`. Values that don't fit are left
-/// for validation to report.
+/// Converts the strings in parsed shorthand to the types in `shape`. Values that don't match the
+/// shape are left unchanged, and validation reports them later.
 fn coerce(value: &mut Value, shape: &Shape) -> Result<(), Failure> {
     match (shape, &mut *value) {
         (Shape::Structure(members), Value::Object(object)) => {

@@ -62,8 +62,8 @@ impl Connections {
         self.servers.is_empty()
     }
 
-    /// Returns the simulated time when a connection attempt would finish if it started now, whether
-    /// or not it succeeds.
+    /// Returns the simulated time when an attempt to connect to server `index` would succeed or
+    /// fail, assuming it starts now.
     pub fn connect_finishes_at(&self, index: usize, network: &Network) -> LabTime {
         let server = &self.servers[index];
         let delay = network.cluster.connect_delay(&server.hostname, server.port);
@@ -72,8 +72,8 @@ impl Connections {
             .plus_micros(MICROS_PER_SERVER.saturating_add(delay))
     }
 
-    /// Opens an unencrypted session on a server. `listening_port` is the port on which HSMs accept
-    /// connections from this tool.
+    /// Opens an unencrypted session on server `index`. `listening_port` is the port that the HSMs
+    /// listen on for this tool.
     ///
     /// # Errors
     /// Fails if the HSM is unreachable or the server is configured with a different port.
@@ -143,8 +143,8 @@ impl Connections {
         self.close_if_lost(index, network, outcome)
     }
 
-    /// Performs an operation on several servers in parallel and returns their responses in the same
-    /// order.
+    /// Performs an operation on several servers in parallel. The responses are in the same order as
+    /// `servers`.
     pub fn perform_on(
         &mut self,
         servers: &[usize],
@@ -180,8 +180,8 @@ impl Connections {
         self.read_now(index, command, network)
     }
 
-    /// Checks in parallel that each connected server can serve the read-only `command`. Returns the
-    /// errors from those that can't.
+    /// Checks in parallel that each connected server can serve the read-only `command`. Returns one
+    /// error for each server that can't.
     pub fn read_all(&mut self, command: &str, network: &mut Network) -> Vec<HsmError> {
         network.advance_clock(MICROS_PER_SERVER);
         self.connected()
@@ -216,8 +216,8 @@ impl Connections {
     /// is set, the user must be a crypto officer.
     ///
     /// # Errors
-    /// Returns [`HsmError::NotLoggedIn`] if there's no user, [`HsmError::NotPermitted`] if it's the
-    /// wrong type of user, or [`HsmError::SessionLost`] if the connection has been lost.
+    /// Returns [`HsmError::NotLoggedIn`] if no user is logged in, [`HsmError::NotPermitted`] if the
+    /// user has the wrong type, or [`HsmError::SessionLost`] if the connection has been lost.
     pub fn require_login(
         &mut self,
         index: usize,
@@ -255,8 +255,8 @@ impl Connections {
             .unwrap_or(0)
     }
 
-    /// Simulates waiting for a slow server by advancing the clock by its latency. This returns
-    /// immediately, so the caller doesn't need to set a timer.
+    /// Simulates waiting for a slow server by adding the server's latency to the clock. The call
+    /// returns immediately, so the caller doesn't need to set a timer.
     pub fn wait(&self, index: usize, network: &mut Network) {
         network.advance_clock(self.latency(index, network));
     }

@@ -47,7 +47,7 @@ pub enum DaemonError {
 
 /// Which HSMs received a new key or key pair, and whether its creation was rolled back.
 pub struct CreatedKeys {
-    /// Each HSM's node ID and whether the keys were stored on it.
+    /// Each HSM's node ID, paired with the result of storing the keys there.
     pub nodes: NodeResults,
     /// The number of HSMs that should have received the keys.
     pub targets: usize,
@@ -137,7 +137,7 @@ impl<'a> DaemonClient<'a> {
                     .is_ok()
                 && let Some((name, password)) = &self.credentials
             {
-                // Ignore a failed login here. The next command reports it in this HSM's result.
+                // Ignore a failed login here. The next command reports the failure for this HSM.
                 _ = connections.perform(
                     index,
                     &login_operation(UserType::Cu, name, password),
@@ -151,7 +151,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// The password is checked on a single HSM first. That HSM is chosen round-robin using
     /// `attempts`, a counter that the application keeps between logins. HSMs where the user is
-    /// missing or locked out are skipped, unless that would leave none.
+    /// missing or locked out are passed over for this check, unless no other HSM is available.
     ///
     /// # Errors
     /// Fails if the first HSM rejects the login or the user isn't a crypto user.
@@ -238,7 +238,7 @@ impl<'a> DaemonClient<'a> {
     }
 
     /// Checks that every responding HSM can serve `command`, a read-only command that needs no
-    /// login. Returns the one with the lowest node ID, along with its IP address.
+    /// login. Returns the responding HSM with the lowest node ID, along with its IP address.
     ///
     /// # Errors
     /// Fails if an HSM rejects the command or none responds.
@@ -291,7 +291,8 @@ impl<'a> DaemonClient<'a> {
         self.copy_on(index, handle).map_err(DaemonError::Rejected)
     }
 
-    /// Checks that a token key is on every responding HSM. A session key only has to be on one.
+    /// Checks that key `handle` is on every responding HSM. A session key only has to be on one
+    /// HSM.
     ///
     /// # Errors
     /// Fails if the key is missing or inaccessible to the user on an HSM that should have it.
@@ -307,8 +308,8 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Returns the index of the server to create new keys on, which is the responding HSM with the
-    /// highest node ID.
+    /// Returns the server index to use for creating keys. The responding HSM with the highest node
+    /// ID is chosen.
     ///
     /// # Errors
     /// Fails if no HSM responds.
@@ -515,8 +516,9 @@ impl<'a> DaemonClient<'a> {
         nodes
     }
 
-    /// Converts an HSM's error to the daemon's version of it. `NotLoggedIn` becomes `LoginFailure`
-    /// if the user is logged in through the daemon, because this HSM must have rejected the login.
+    /// Converts an HSM's error to the error that the daemon reports. If the user is logged in
+    /// through the daemon, `NotLoggedIn` means that the HSM rejected the login, so it becomes
+    /// `LoginFailure`.
     fn reported_error(&self, error: HsmError) -> HsmError {
         if error == HsmError::NotLoggedIn && self.credentials.is_some() {
             HsmError::LoginFailure

@@ -76,8 +76,8 @@ impl ClusterClient<'_> {
             .ok_or(error)
     }
 
-    /// Checks that the client can create a key, before any time is spent generating it. `is_token`
-    /// is `true` for a token (persistent) key and `false` for a session key.
+    /// Checks that the client can create a key. Call this first to avoid wasting time on key
+    /// generation. `is_token` is `true` for a token (persistent) key and `false` for a session key.
     ///
     /// # Errors
     /// Fails if no crypto user is logged in, or if too few HSMs are connected to pass the key
@@ -209,7 +209,7 @@ impl ClusterClient<'_> {
     }
 
     /// Shares a key with `user`, or unshares it if `is_shared` is `false`. If an earlier attempt
-    /// reached only some HSMs, this updates the rest.
+    /// reached only some HSMs, this call updates the remaining HSMs.
     ///
     /// # Errors
     /// Fails if the key's quorum isn't met or an HSM rejects the change.

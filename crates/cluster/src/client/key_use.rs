@@ -23,8 +23,8 @@ use crate::hsm::{Class, Flag, HsmError, HsmType, Key, KeyOperation, Operation, S
 /// A computed signature or wrapped key that still needs an HSM's authorization.
 #[must_use]
 pub struct Prepared<'k> {
-    /// The signature or wrapped key. Don't print or save it until [`ClusterClient::authorize`]
-    /// succeeds.
+    /// The operation's output: a signature or a wrapped key. Don't print or save it until
+    /// [`ClusterClient::authorize`] succeeds.
     pub output: Vec<u8>,
     operation: KeyOperation<'static>,
     servers: Vec<usize>,
@@ -213,9 +213,9 @@ impl ClusterClient<'_> {
         Ok(())
     }
 
-    /// Returns the error to report for a failed job. If the HSM would have rejected the operation
-    /// anyway, this is the HSM's error. Otherwise, it's [`HsmError::InvalidInput`], meaning that
-    /// the key and the data are incompatible.
+    /// Returns the error to report for a failed cryptographic job. If the HSM would have rejected
+    /// the operation anyway, the HSM's error takes precedence. Otherwise, the error is
+    /// [`HsmError::InvalidInput`], meaning that the key and the data are incompatible.
     fn job_error(&self, found: &FoundKey, operation: KeyOperation) -> Stop<ClientError> {
         let server = &self.connections.servers()[found.servers()[0]];
         let authorization =
@@ -232,7 +232,7 @@ impl ClusterClient<'_> {
     }
 }
 
-/// Returns `true` for ECDSA with a hash function that has fewer bits of security than its key
+/// Returns `true` if `scheme` is ECDSA and its hash provides fewer bits of security than the key
 /// (`docs/reference/cloudhsm-cli-keys.md` §2).
 fn is_weak_hash(scheme: Scheme, algorithm: Algorithm) -> bool {
     let Scheme::Ecdsa(hash) = scheme else {

@@ -51,7 +51,7 @@ impl FoundKey {
 pub struct KeySpec {
     /// The key's algorithm, including the curve for an EC key.
     pub algorithm: Algorithm,
-    /// The length of a secret key in bytes, or of an RSA modulus in bits.
+    /// The key size: the length in bytes for a secret key, or the modulus length in bits for RSA.
     pub size: usize,
     /// The RSA public exponent. Ignored for other algorithms.
     pub exponent: u32,
@@ -136,7 +136,7 @@ impl Connections {
             .find(|found| found.key().handle == handle)
     }
 
-    /// Returns `servers` in the order to try them for key creation, highest node ID first.
+    /// Returns `servers` sorted by descending node ID, the order in which key creation tries them.
     pub fn key_creation_order(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
         let mut servers = servers.to_vec();
         servers.sort_by_key(|index| {
@@ -177,8 +177,8 @@ impl Connections {
         results
     }
 
-    /// Copies a token key from the server at index `from` to every connected server that doesn't
-    /// have it. Returns the results from only those servers.
+    /// Copies a token key from the server at index `from` to every connected server that lacks the
+    /// key. The results cover only those destination servers.
     pub fn distribute_key(
         &mut self,
         handle: u32,
@@ -220,7 +220,8 @@ pub fn assign_key_handles(keys: &mut [Key], cluster: &Cluster) {
 /// A constructor for a key-related [`HsmChange`], such as `HsmChange::KeyDeleted`.
 type KeyChangeKind = fn(EventKey) -> HsmChange;
 
-/// Returns the event to report if a key operation succeeds on `hsm`, or `None` if it has no event.
+/// Returns the event to report if `operation` succeeds on `hsm`, or `None` if there's nothing to
+/// report.
 ///
 /// Call this before performing the operation, because the operation may change or delete the key
 /// that the event describes.

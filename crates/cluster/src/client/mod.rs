@@ -57,8 +57,8 @@ pub struct Network<'a> {
 }
 
 impl Network<'_> {
-    /// Returns a `Network` that borrows from this one, so it can be passed by value without giving
-    /// up the original.
+    /// Returns a temporary `Network` that borrows from `self`. Use it to pass a `Network` by value
+    /// without moving the original.
     pub fn reborrow(&mut self) -> Network<'_> {
         Network {
             cluster: self.cluster,
@@ -89,7 +89,7 @@ impl Network<'_> {
     }
 
     fn close(&mut self, server: &mut Server, closing: CloseReason) {
-        // This fails if the HSM has already lost the session, which leaves nothing to close.
+        // Ignore errors. If the HSM has already lost the session, there's nothing to close.
         let _ = self.perform(server, &Operation::Close(closing));
         server.forget_session();
     }

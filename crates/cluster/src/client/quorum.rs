@@ -24,7 +24,8 @@ impl Approvals {
     /// Verifies the signatures on a quorum token. `records` is the signed token data, and
     /// `signatures` holds `(username, signature)` pairs from users of type `approvers`.
     ///
-    /// An invalid signature isn't an error here. The HSM rejects it when it's submitted.
+    /// An invalid signature isn't an error here. The HSM rejects it when the approvals are
+    /// submitted.
     ///
     /// # Errors
     /// Returns a [`Need`] for the next signature verification job if it hasn't run yet.
@@ -79,7 +80,7 @@ impl ClusterClient<'_> {
     /// because the command reruns from the start after each job and would submit them again.
     ///
     /// # Errors
-    /// Fails if there are too few approvals, one is invalid, or no HSM has the token.
+    /// Fails if there are too few approvals, an approval is invalid, or no HSM has the token.
     pub fn approve(&mut self, checked: &Approvals) -> Result<(), ClientError> {
         let records = &checked.records;
         let mut token_found = false;

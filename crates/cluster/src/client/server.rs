@@ -33,16 +33,16 @@ pub struct Server {
     pub hostname: String,
     /// The TCP port to connect to, normally [`CMU_PORT`] or [`SDK_PORT`].
     pub port: u16,
-    /// The path of the issuing certificate, which is the cluster's trust anchor. Defaults to
-    /// [`Server::OWNER_CERT_PATH`], because older saved labs don't have this field.
+    /// The path of the issuing certificate (the cluster's trust anchor). Older saved labs lack this
+    /// field, so it defaults to [`Server::OWNER_CERT_PATH`].
     #[serde(default = "Server::default_owner_cert_path")]
     pub owner_cert_path: String,
     session: Option<SessionHandle>,
 }
 
 impl Server {
-    /// The standard path of the issuing certificate on Linux, which is also the default if the
-    /// configuration doesn't specify one (`docs/reference/cmu.md` §2.1).
+    /// The issuing certificate's standard path on Linux. This is also the default if the
+    /// configuration doesn't specify a path (`docs/reference/cmu.md` §2.1).
     pub const OWNER_CERT_PATH: &'static str = "/opt/cloudhsm/etc/customerCA.crt";
 
     /// Returns [`Server::OWNER_CERT_PATH`] as a `String`, for use as a serde default.

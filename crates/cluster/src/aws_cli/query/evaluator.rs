@@ -15,10 +15,10 @@ const BASE_BUDGET: usize = 500_000;
 /// as much work as it would take to copy the whole response this many times.
 const RESPONSE_COPIES: usize = 64;
 
-/// The number of bytes of text that cost one unit of work.
+/// The number of bytes of text per unit of work charged to the query's budget.
 const BYTES_PER_UNIT: usize = 32;
 
-/// The number of nesting levels that add one unit to a value's cost. Deeper values cost more
+/// The number of nesting levels per extra unit of work charged for a value. Deeper values cost more
 /// because they're printed with more indentation.
 const LEVELS_PER_UNIT: usize = 8;
 
@@ -113,7 +113,8 @@ impl Evaluator {
         self.spend(cost(value, 0)?)
     }
 
-    /// Deducts the cost of building or hashing a string of `bytes` bytes from the work budget.
+    /// Deducts the cost of building or hashing a string from the work budget. `bytes` is the
+    /// string's length.
     pub fn charge_for_text(&mut self, bytes: usize) -> Result<(), Error> {
         self.spend(bytes / BYTES_PER_UNIT)
     }
@@ -250,8 +251,8 @@ impl Evaluator {
 }
 
 fn compare(left: &Value, comparison: Comparison, right: &Value) -> Result<Value, Error> {
-    // In Python, `True == 1`. The jmespath library treats them as unequal, except when they're
-    // nested in a list or object.
+    // In Python, `True == 1`, but the jmespath library treats a Boolean and a number as unequal
+    // unless they're nested in a list or object.
     let is_equal = || left.is_boolean() == right.is_boolean() && python::equal(left, right);
     let is_ordered = |value: &Value| value.is_number() || value.is_string();
     let order = || python::order(left, comparison, right);
@@ -292,7 +293,7 @@ fn is_truthy(value: &Value) -> bool {
 }
 
 /// Returns the work needed to copy or compare `value`, in budget units. `depth` is the value's own
-/// nesting level. Fails if anything in it is nested deeper than `DEPTH_MAX`.
+/// nesting level. Fails if any part of `value` is nested deeper than `DEPTH_MAX`.
 fn cost(value: &Value, depth: usize) -> Result<usize, Error> {
     if depth > DEPTH_MAX {
         return Err(Error::too_deep());

@@ -31,8 +31,8 @@ struct Analysis<'a> {
     budget: usize,
 }
 
-/// Finds the first read of any of `fields` in the expression and returns that field's name. Each
-/// field is a path of member names, starting at the response's root.
+/// Returns the name of the first field that the expression `root` reads from among `fields`, if
+/// any. Each field is a path of member names, starting at the response's root.
 pub(super) fn first_read<'a>(
     root: &'a Node,
     fields: &'a [Vec<&'a str>],

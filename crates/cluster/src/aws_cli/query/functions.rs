@@ -187,7 +187,8 @@ impl<'a> Call<'a> {
         self.values[0].as_object().into_iter().flatten()
     }
 
-    /// Evaluates the call's `&expression` argument on `item`, or returns `item` if there isn't one.
+    /// Evaluates the call's `&expression` argument on `item`. Returns `item` unchanged if the call
+    /// has no such argument.
     fn apply(&mut self, item: &Value) -> Result<Value, Error> {
         self.evaluator
             .evaluate_owned(self.reference.unwrap_or(&Node::Current), item)
@@ -245,8 +246,8 @@ pub(super) fn call(
     })
 }
 
-/// Returns the error for an `&expression` used as an ordinary value. This isn't simulated, because
-/// the Python library would output an internal object, including its memory address.
+/// Returns the error for an `&expression` used as an ordinary value. That usage isn't simulated,
+/// because the Python library would print an internal object, including its memory address.
 pub(super) fn misplaced_reference() -> Error {
     Error::Unsupported(
         "expression references in a --query, except as arguments of map, max_by, min_by and \

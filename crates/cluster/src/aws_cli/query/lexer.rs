@@ -99,7 +99,7 @@ impl Kind {
 #[derive(Clone, Debug)]
 pub(super) struct Token {
     pub kind: Kind,
-    /// The value of a literal or a number. For any other token, its text without quotes.
+    /// The parsed value for a literal or number, or the unquoted text for any other token.
     pub value: Value,
     /// The token's byte offset in the expression.
     pub start: usize,
@@ -179,7 +179,8 @@ fn read_token(first: char, rest: &str) -> Result<(Kind, Value, usize), Error> {
     }
 }
 
-/// Returns the text between the delimiter at the start of `rest` and the next unescaped one.
+/// Returns the text between the opening `delimiter` at the start of `rest` and the next unescaped
+/// `delimiter`.
 fn delimited(delimiter: char, rest: &str) -> Result<&str, Error> {
     let mut characters = rest.char_indices().skip(1);
     while let Some((offset, character)) = characters.next() {

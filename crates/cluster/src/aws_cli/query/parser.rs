@@ -268,8 +268,7 @@ impl<'a> Parser<'a> {
         match (self.peek().kind, self.peek_at(1).kind) {
             (Kind::Colon, _) | (Kind::Number, Kind::Colon) => {
                 let slice = self.slice()?;
-                // The Python library doesn't start a projection at a slice that directly follows an
-                // index.
+                // In the Python library, a slice right after an index doesn't start a projection.
                 if left.ends_with_index() {
                     return Ok(left.then(slice));
                 }
@@ -311,8 +310,8 @@ impl<'a> Parser<'a> {
         Ok(Node::List(items))
     }
 
-    /// Parses `{name: expression, ...}` after the opening brace. The Python library doesn't require
-    /// the commas.
+    /// Parses `{name: expression, ...}` after the opening brace. Commas are optional, as in the
+    /// Python library.
     fn object(&mut self) -> Result<Node, Error> {
         let mut members = Vec::new();
         loop {
@@ -329,8 +328,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses a function's arguments after the opening parenthesis. The Python library doesn't
-    /// require the commas.
+    /// Parses a function's arguments after the opening parenthesis. Commas are optional, as in the
+    /// Python library.
     fn call(&mut self, function: Node) -> Result<Node, Error> {
         let Node::Field(name) = function else {
             let before_paren = &self.tokens[self.position.saturating_sub(2)];

@@ -29,7 +29,7 @@ impl Number {
         }
     }
 
-    /// Adds numbers from left to right. The sum is an integer unless one of them is a float.
+    /// Adds `values` from left to right. The sum is an integer unless any value is a float.
     pub fn sum(values: &[Value]) -> Self {
         values
             .iter()
