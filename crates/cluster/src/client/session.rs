@@ -22,7 +22,7 @@ use crate::{
 pub struct ClientOptions {
     /// Whether token keys can be created and used even if only one HSM has them.
     pub skip_availability_check: bool,
-    /// Whether ECDSA can use a hash function that's weaker than its key.
+    /// Whether ECDSA can use a hash function that's weaker than the signing key.
     pub allow_weak_hashes: bool,
 }
 
@@ -40,7 +40,7 @@ pub struct ClusterClient<'a> {
     pub program: &'static str,
     /// Whether the program was started to run a single command, rather than interactively.
     pub single_command: bool,
-    /// Receives an event for each key operation and approval.
+    /// The console that receives an event for each key operation and approval.
     pub console: &'a mut Console,
 }
 
@@ -120,8 +120,8 @@ impl Connections {
     /// an admin is accepted too.
     ///
     /// # Errors
-    /// Returns [`HsmError::NotLoggedIn`] if there's no user, or [`HsmError::NotPermitted`] if it's
-    /// the wrong type of user.
+    /// Returns [`HsmError::NotLoggedIn`] if no one is logged in, or [`HsmError::NotPermitted`] if
+    /// the logged-in user has the wrong role.
     pub fn require_user(&self, allow_admin: bool, cluster: &Cluster) -> Result<(), HsmError> {
         let user = self.user(cluster).ok_or(HsmError::NotLoggedIn)?;
         if allow_admin || !user.user_type().is_officer() {
@@ -131,7 +131,7 @@ impl Connections {
         }
     }
 
-    /// Returns `true` if the user `name` exists on either all or none of the connected HSMs.
+    /// Returns `true` if every connected HSM has the user `name`, or if none does.
     pub fn is_user_consistent(&self, user_type: UserType, name: &str, cluster: &Cluster) -> bool {
         let servers = self.connected();
         let has_user = |index: &&usize| {
@@ -360,7 +360,7 @@ impl ClusterClient<'_> {
         responses
     }
 
-    /// Returns the origin (program, user, and HSM) to record in events from the server at `index`.
+    /// Returns the program, user, and HSM to record in events from the server at `index`.
     pub fn origin(&self, index: usize) -> EventOrigin {
         let server = &self.connections.servers()[index];
         let username = server
@@ -376,7 +376,7 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Returns the event to report if `operation` succeeds on the given server.
+    /// Returns the event to report if `operation` succeeds on the server at `index`.
     fn event(&self, index: usize, operation: &Operation) -> Option<ToolEvent> {
         match *operation {
             Operation::Key(operation) => key_event(

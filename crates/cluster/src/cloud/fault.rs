@@ -98,7 +98,8 @@ const USER_COMMANDS: &[&str] = &[
     "syncUser",
 ];
 
-/// Returns the name in [`COMMANDS`] that covers `operation`, or an empty string if none does.
+/// Returns the command name that fault triggers use for `operation`, or an empty string if
+/// [`COMMANDS`] has no name for it.
 pub(super) fn command_of(operation: &Operation) -> &'static str {
     match operation {
         Operation::Login { .. } => "loginHSM",
@@ -193,7 +194,7 @@ impl Trigger {
 
 /// The parts of a client request that determine whether it matches a [`Trigger`].
 pub(super) struct Request<'a> {
-    /// The command name from [`COMMANDS`] that covers this request, or empty if none does.
+    /// The request's command name in [`COMMANDS`], or an empty string if it has none.
     pub command: &'a str,
     /// The target user's name, if the request has one.
     pub user: Option<String>,
@@ -288,13 +289,13 @@ impl Fault {
         matches!(self, Self::Slow | Self::Unreachable)
     }
 
-    /// Returns `true` if setting this fault should replace `other`. That's the case if both are
-    /// persistent, or if they're identical apart from how many more times they'll fire.
+    /// Returns `true` if setting this fault should replace `other`: either both are persistent, or
+    /// they differ only in how many more times they'll fire.
     pub(super) fn replaces(&self, other: &Self) -> bool {
         self.eq_ignoring_count(other) || (self.is_persistent() && other.is_persistent())
     }
 
-    /// Compares two faults, ignoring how many more times they'll fire.
+    /// Returns `true` if the faults are equal, ignoring how many more times they'll fire.
     pub(super) fn eq_ignoring_count(&self, other: &Self) -> bool {
         match (self, other) {
             (

@@ -50,7 +50,8 @@ impl Faults {
         }
     }
 
-    /// Returns the persistent fault, if any, followed by the scheduled faults in matching order.
+    /// Returns the persistent fault, if any, followed by the scheduled faults in the order they're
+    /// checked against each request.
     pub fn list(&self) -> &[Fault] {
         &self.0
     }
@@ -111,8 +112,8 @@ impl Faults {
         self.0.first() == Some(fault)
     }
 
-    /// Decides what happens to a request. The first matching scheduled fault fires, which
-    /// decrements its count or, on its last use, removes it.
+    /// Decides what happens to `request`. If any scheduled faults match, the first one fires. Its
+    /// count is decremented, and it's removed after its last use.
     fn deliver(&mut self, request: &Request) -> Delivery {
         if !self.is_reachable() {
             return Delivery::TimedOut;
@@ -264,7 +265,8 @@ impl Node {
         self.hsm_mut().perform(at, handle, operation)
     }
 
-    /// Returns the HSM for a read-only `command`, subject to the same faults as any operation.
+    /// Returns the HSM so that a read-only `command` can inspect it. Faults affect reads just as
+    /// they affect other operations.
     ///
     /// Reads aren't logged (`docs/reference/hsm-model.md` §10.6).
     pub(super) fn read(

@@ -21,8 +21,7 @@ impl Cluster {
             .unwrap_or_default()
     }
 
-    /// Returns `true` if any HSM has a key. Saved keys are parsed lazily, and this check doesn't
-    /// trigger that parsing.
+    /// Returns `true` if any HSM has a key. This check doesn't trigger lazy parsing of saved keys.
     pub fn has_keys(&self) -> bool {
         self.nodes
             .iter()
@@ -30,7 +29,7 @@ impl Cluster {
     }
 
     /// Returns `true` if both clusters have the same cluster certificate and trust anchor, as they
-    /// do when one was created from the other's backup. Clusters must be clones to exchange masked
+    /// do when one was created from the other's backup. Only such clones can exchange masked
     /// objects (encrypted keys and users).
     pub fn is_clone_of(&self, other: &Self) -> bool {
         self.certificate == other.certificate && self.trust_anchor == other.trust_anchor

@@ -163,8 +163,8 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Creates a cluster from initialized HSMs. It's `ACTIVE` unless it's empty or an HSM still has
-    /// a PRECO.
+    /// Creates a cluster from initialized HSMs. The cluster is `ACTIVE` unless `nodes` is empty or
+    /// an HSM still has a precrypto officer (PRECO).
     pub fn new(id: impl Into<String>, nodes: Vec<Node>) -> Self {
         let mut cluster = Self {
             id: id.into(),
@@ -191,8 +191,8 @@ impl Cluster {
         }
     }
 
-    /// Returns a backup of the cluster: a copy with no running HSMs that holds the first HSM's
-    /// contents. Returns `None` if the cluster has no HSMs.
+    /// Returns a backup: a copy of the cluster that holds the first HSM's contents but has no
+    /// running HSMs. Returns `None` if there's no HSM to back up.
     pub(crate) fn to_backup(&self, at: LabTime) -> Option<Self> {
         let hsm = self
             .nodes
@@ -253,7 +253,7 @@ impl Cluster {
         id.clone_into(&mut self.id);
     }
 
-    /// Returns the owner's CA certificate in PEM format, or `None` if it's the built-in one.
+    /// Returns the owner's CA certificate in PEM format, or `None` if the built-in CA is in use.
     pub fn custom_trust_anchor(&self) -> Option<&str> {
         self.trust_anchor.as_deref()
     }
@@ -314,7 +314,8 @@ impl Cluster {
         self.node(eni_ip).map(Node::faults)
     }
 
-    /// Applies [`Faults::set`] to the HSM at `eni_ip`. Returns `false` if there's no HSM there.
+    /// Adds, replaces, or clears faults on the HSM at `eni_ip`, as described in [`Faults::set`].
+    /// Returns `false` if there's no HSM there.
     pub fn set_fault(&mut self, eni_ip: &str, fault: Fault) -> bool {
         let Some(node) = self.node_mut(eni_ip) else {
             return false;
@@ -414,13 +415,13 @@ impl Cluster {
         outcome
     }
 
-    /// Returns the HSM to clone when adding a new one: the first HSM, or the backup if the cluster
-    /// is empty.
+    /// Returns the HSM that a new HSM is cloned from: the cluster's first HSM, or the backup if the
+    /// cluster is empty.
     pub fn clone_source(&self) -> Option<&Hsm> {
         self.nodes.first().or(self.backup.first()).map(Node::hsm)
     }
 
-    /// Adds an HSM. The caller must check that the cluster has fewer than [`HSMS_MAX`].
+    /// Adds an HSM. The caller must check that the cluster has fewer than [`HSMS_MAX`] HSMs.
     pub fn add(&mut self, mut node: Node) {
         node.hsm_mut().begin_sessions_at(self.min_session_handle);
         self.backup.clear();
@@ -487,7 +488,7 @@ impl Cluster {
         }
     }
 
-    /// Activates an initialized cluster once none of its HSMs has a PRECO. This is never reversed.
+    /// Activates an initialized cluster once none of its HSMs has a PRECO. Activation is permanent.
     fn update_state(&mut self) {
         let has_preco = |node: &Node| {
             node.hsm()

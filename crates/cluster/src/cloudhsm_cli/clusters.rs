@@ -84,8 +84,8 @@ impl CloudhsmCli {
             swap(&mut self.cluster_config, config);
             swap(&mut self.connections, connections);
             self.other_clusters.rotate_left(1);
-            // `select` finds the cluster by its server addresses, but a cluster that failed to
-            // connect has none, so select it by ID first.
+            // `select` looks up a cluster by its server addresses. A cluster that failed to connect
+            // has no addresses, so select it by ID first.
             context.network.cluster.select_id(&self.cluster_config.id);
             context.network.select(&self.connections);
         }

@@ -39,8 +39,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        // Single command mode logs in automatically. A command restarts whenever an awaited input
-        // arrives, so log in only on the first run, when there's nothing to replay.
+        // Single command mode logs in automatically. The command reruns from the start each time it
+        // receives input, so log in only on the first run, when there's nothing to replay.
         if self.single_command && request.action.needs_login() && replay.is_caught_up() {
             let environment = context.environment;
             if let Some(credentials) = environment.credentials()? {
@@ -140,7 +140,7 @@ impl CloudhsmCli {
         self.perform_on(&servers, operation, context)
     }
 
-    /// Performs an operation on `servers` and reports an event for each one where it succeeds.
+    /// Performs an operation on `servers` and reports an event for each success.
     pub(super) fn perform_on(
         &mut self,
         servers: &[usize],
@@ -395,8 +395,8 @@ impl CloudhsmCli {
             self.connections
                 .require_login(*index, true, &mut context.network)?;
         }
-        // Skip the consistency check when the source and destination are the same cluster, since
-        // that's how an inconsistent user is repaired.
+        // Skip the consistency check if the source and destination are the same, because
+        // replicating within a cluster is how an inconsistent user is repaired.
         if request.option(SOURCE_CLUSTER_ID) != request.option(DESTINATION_CLUSTER_ID) {
             self.check_coverage(user_type, name, context)?;
         }

@@ -10,8 +10,8 @@ use crate::{
     inferred::fill,
 };
 
-/// The HSM types that a configuration file can specify for a simulated cluster. New files use the
-/// first one. With any other type, the tool finds no HSMs.
+/// The HSM types that a configuration file can specify for a simulated cluster. New files use
+/// `hsm1`. If a file specifies an unlisted type, the tool finds no HSMs.
 const HSM_TYPES: [&str; 2] = ["hsm1", "hsm2m"];
 
 /// The placeholder for an HSM's IP address in a newly installed configuration file.

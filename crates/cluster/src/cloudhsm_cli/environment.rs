@@ -71,12 +71,12 @@ impl Environment {
         true
     }
 
-    /// Returns `true` if `name` is one of the variables that the tool uses.
+    /// Returns `true` if CloudHSM CLI reads the environment variable `name`.
     pub fn is_known_variable(name: &str) -> bool {
         [ROLE, PIN].contains(&name.strip_prefix(DESTINATION).unwrap_or(name))
     }
 
-    /// Returns `true` if none of the variables are set.
+    /// Returns `true` if none of CloudHSM CLI's environment variables are set.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }

@@ -67,8 +67,7 @@ pub fn config_path_argument(arguments: &[String]) -> Option<String> {
     value(arguments, "config")
 }
 
-/// Returns a notice for a `--cluster-id` that doesn't match `cluster`, the lab's only cluster.
-/// Returns `None` if `id` matches.
+/// Returns a notice if the `--cluster-id` value `id` doesn't match the lab's only cluster.
 pub fn unknown_cluster_notice(id: &str, cluster: &Cluster) -> Option<String> {
     let actual_id = cluster.id();
     (id != actual_id).then(|| {

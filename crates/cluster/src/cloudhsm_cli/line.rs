@@ -29,7 +29,7 @@ struct Word {
 
 /// Splits a line into words using POSIX shell quoting, where `#` starts a comment.
 ///
-/// The rules match the `shlex` crate's, which interactive tools commonly use.
+/// The rules match the `shlex` crate, which is common in interactive tools.
 ///
 /// # Errors
 ///
@@ -134,7 +134,7 @@ impl Position {
         self.path.last().copied().unwrap_or(&ROOT)
     }
 
-    /// Consumes the next word. Returns `false` if it isn't a valid subcommand, option, or option
+    /// Advances past `word`. Returns `false` if it isn't a valid subcommand, option, or option
     /// value at this position.
     fn advance(&mut self, word: &str) -> bool {
         if self.option.take().is_some() {
@@ -224,8 +224,7 @@ pub fn is_command(line: &str) -> bool {
         .is_some_and(|first| ROOT.find(&first.text).is_some())
 }
 
-/// Returns the byte ranges of everything in `line` that may be a password, so that it can be
-/// masked.
+/// Returns the byte ranges of possible passwords in `line`, so that the caller can mask them.
 pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
     password_words(line)
         .into_iter()
@@ -249,8 +248,8 @@ pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
 
         let before = &masked[..range.start];
         let after = &masked[range.end..];
-        // If a password starts with a quoted `#`, its stand-in starts with an unquoted one. Escape
-        // that `#` so that it doesn't start a comment.
+        // If a password starts with a quoted `#`, its stand-in starts with an unquoted `#`. Escape
+        // that character so that it doesn't start a comment.
         let has_quoted_hash = text.starts_with('#') && line[range].starts_with(['"', '\'', '\\']);
         let escape = if has_quoted_hash { "\\" } else { "" };
         let prefix = format!("{before}{escape}{}", secret::stand_in(salt, &text));

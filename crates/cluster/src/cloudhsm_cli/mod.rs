@@ -64,7 +64,7 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-/// The program's name, which identifies it in events.
+/// The program name that CloudHSM CLI reports in events.
 pub const PROGRAM: &str = "cloudhsm-cli";
 
 /// The prompt in interactive mode (`docs/reference/cloudhsm-cli.md` §3.1).
@@ -75,7 +75,7 @@ const INTERRUPTED: i32 = 130;
 
 /// The external state that the tool can access while it handles an event.
 pub struct Context<'a> {
-    /// Access to the clusters and the clock, on behalf of the tool's process.
+    /// The process's access to the clusters and the simulated clock.
     pub network: Network<'a>,
     /// The installed Client SDK release, which affects the help text.
     pub version: ClientSdk,
@@ -85,7 +85,7 @@ pub struct Context<'a> {
     pub config: &'a str,
     /// The environment variables that supply credentials in single command mode.
     pub environment: &'a Environment,
-    /// Receives the tool's output and events.
+    /// The console that receives the tool's output and events.
     pub console: &'a mut Console,
 }
 
@@ -187,7 +187,7 @@ enum State {
 }
 
 impl CloudhsmCli {
-    /// Handles `event`, or ignores it if the tool isn't waiting for it.
+    /// Handles `event`. Events that the tool isn't waiting for are ignored.
     ///
     /// The caller must not send [`Event::Time`] before the time returned by [`Self::waiting`].
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
@@ -306,8 +306,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Prompts for the password and its confirmation if they're needed, then runs the command after
-    /// the HSMs' simulated latency.
+    /// Prompts for the password and its confirmation, if needed. The command then runs after a
+    /// simulated HSM delay.
     fn read_password(
         &mut self,
         mut request: Request,
@@ -401,8 +401,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Handles Ctrl-D or the end of piped input. At the main prompt, the tool exits. At any other
-    /// prompt, it cancels the command.
+    /// Handles Ctrl-D or the end of piped input. This exits the tool at the main prompt and cancels
+    /// the command at any other prompt.
     fn handle_end_of_input(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.quit(0, context),

@@ -93,8 +93,8 @@ impl CloudhsmCli {
             },
         )?;
         if existing_reference.is_some() {
-            // The missing copies have now been added, but the real tool still reports an error in
-            // this case.
+            // The trust anchor has now been added to the HSMs that lacked it, but the real tool
+            // still reports an error.
             return Err(CommandError::new(
                 "anchor-exists",
                 "Certificate error received from Hsm. Trust anchor is already installed in Hsm.",
@@ -253,7 +253,8 @@ fn has_supported_key(certificate: &Certificate) -> bool {
     )
 }
 
-/// Runs a job to parse the certificates in a PEM file. Returns an empty list if any is malformed.
+/// Runs a job to parse a PEM file's certificates. Returns an empty list if any of them is
+/// malformed.
 fn parse_certificates(file: &[u8], replay: &mut Replay) -> Result<Vec<Certificate>, Need> {
     let task = Task::Read {
         file: Bytes(file.to_vec()),
@@ -274,8 +275,8 @@ fn to_pem(certificate: &Certificate) -> String {
     format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
 }
 
-/// Returns the cluster's trust anchors that validate the client `certificate`, in PEM format. The
-/// list is empty if `key` isn't the certificate's private key.
+/// Returns, in PEM format, each of the cluster's trust anchors that validates the client
+/// `certificate`. The list is empty if `key` isn't the certificate's private key.
 pub(super) fn issuers(
     certificate: &[u8],
     key: &[u8],

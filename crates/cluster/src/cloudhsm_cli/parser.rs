@@ -16,8 +16,8 @@ use super::{Context, PROGRAM, global_options, help, request::Request};
 ///
 /// # Errors
 ///
-/// Returns an exit status after printing help, the version, a usage error, or a notice that the
-/// command isn't simulated.
+/// Returns an exit status if there's no command to run. In that case, this has already printed the
+/// help, the version, a usage error, or a notice that the command isn't simulated.
 pub(super) fn parse(
     root: &'static CommandSpec,
     words: &[String],

@@ -89,7 +89,8 @@ pub(super) fn write_file(
     }
 }
 
-/// Calls `fetch` only once per command. When the command is replayed, returns the saved records.
+/// Calls `fetch` only once per command and saves the token or challenge records it returns. Replays
+/// of the command get the saved records.
 pub(super) fn once_records(
     replay: &mut Replay,
     fetch: impl FnOnce() -> Result<ServerRecords, HsmError>,
@@ -114,7 +115,8 @@ pub(super) fn once_records(
     Ok(records)
 }
 
-/// Calls `step` only once per command. When the command is replayed, returns the saved string.
+/// Calls `step` only once per command and saves its result. Replays of the command get the saved
+/// string.
 pub(super) fn once(
     replay: &mut Replay,
     step: impl FnOnce() -> Result<String, CommandError>,

@@ -48,8 +48,8 @@ impl From<HsmError> for CommandError {
     }
 }
 
-/// Returns CloudHSM CLI's message for an HSM error. Errors with no CLI-specific wording use the
-/// other HSM tools' shared message, without its prefix.
+/// Returns CloudHSM CLI's message for an HSM error. If the CLI has no wording of its own, this
+/// falls back to the message that the other HSM tools share, minus the prefix.
 fn error_text(error: HsmError) -> &'static str {
     match error {
         HsmError::NoSuchUser => "Specified user does not exist",
@@ -101,8 +101,8 @@ pub(super) struct UserRow {
     pub role: &'static str,
     pub locked: &'static str,
     pub mfa: Vec<Strategy>,
-    /// The status of the user's quorum key. Omitted unless some user has registered a quorum key or
-    /// some quorum value is above 1 (`docs/reference/cloudhsm-cli.md` §12).
+    /// The status of the user's quorum key. Omitted if no user has registered a quorum key and no
+    /// quorum value is above 1 (`docs/reference/cloudhsm-cli.md` §12).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quorum: Option<Vec<Strategy>>,
     pub cluster_coverage: &'static str,

@@ -160,8 +160,8 @@ impl Action {
         (Self::Quit, "quit"),
     ];
 
-    /// Splits a command such as `key wrap aes-gcm` into its action and its algorithm or mechanism,
-    /// which is empty if there isn't one. Returns `None` if the command isn't simulated.
+    /// Splits a command such as `key wrap aes-gcm` into its action and trailing algorithm or
+    /// mechanism name (empty if there's none). Returns `None` if the command isn't simulated.
     pub fn find(command: &str) -> Option<(Self, &str)> {
         if let Some(action) = Self::find_exact(command) {
             return Some((action, ""));
@@ -266,7 +266,7 @@ pub(super) struct Request {
     /// has an empty value.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub options: BTreeMap<String, String>,
-    /// The options that can take multiple values, by name.
+    /// The values of each multi-valued option, keyed by option name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub lists: BTreeMap<String, Vec<String>>,
     /// The algorithm or mechanism that ends a command such as `key wrap aes-gcm`, or empty if there
@@ -280,7 +280,7 @@ impl Request {
     ///
     /// # Errors
     ///
-    /// If the command or a key attribute isn't simulated, returns its name.
+    /// Returns the name of the command or key attribute that isn't simulated.
     pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
         let Some((action, mechanism)) = Action::find(&command) else {
@@ -328,7 +328,7 @@ impl Request {
         self.lists.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Parses an option's value as a number. Returns `None` if it's absent or isn't a number.
+    /// Parses an option's value as a number. Returns `None` if the option is absent or non-numeric.
     pub fn number(&self, name: &str) -> Option<usize> {
         self.option(name)?.parse().ok()
     }

@@ -130,8 +130,8 @@ impl CloudhsmCli {
         }
     }
 
-    /// Returns when the current cluster's last connection attempt will finish, including attempts
-    /// to reach discovered HSMs. Returns `None` if there are no HSMs to try.
+    /// Returns the time when all attempts to connect to the current cluster's configured and
+    /// discovered HSMs will have finished. Returns `None` if there are no HSMs to try.
     fn connection_deadline(&self, context: &Context) -> Option<LabTime> {
         let network = &context.network;
         let discovered = Connections::for_cluster(network.cluster);

@@ -138,7 +138,7 @@ const fn service_name(service: Service) -> &'static str {
 }
 
 impl CloudhsmCli {
-    /// Performs an operation on `servers` and returns the token or challenge record from each one.
+    /// Performs an operation on `servers` and returns each server's token or challenge record.
     fn fetch_records(
         &mut self,
         servers: Vec<usize>,
@@ -157,8 +157,8 @@ impl CloudhsmCli {
         Ok(records)
     }
 
-    /// Asks the user to sign each HSM's MFA challenge and returns the resulting proofs by server
-    /// index. The result is empty if the command has no `--token` option.
+    /// Asks the user to sign each HSM's MFA challenge and returns the verification results, keyed
+    /// by server index. The map is empty if the command has no `--token` option.
     ///
     /// This writes a challenge from each HSM to the token file, prompts for the signed file, and
     /// checks the signatures against the user's registered public key on each HSM. If
@@ -257,7 +257,7 @@ impl CloudhsmCli {
     }
 
     /// Reads a signed quorum token file and verifies each signature with the signer's public key.
-    /// `approvers` is the signers' required user type.
+    /// Every signer must have the user type `approvers`.
     pub(super) fn read_approvals(
         &self,
         path: &str,
@@ -405,7 +405,7 @@ impl CloudhsmCli {
         }
     }
 
-    /// Runs `quorum token-sign set-quorum-value`. The caller submits any approvals first.
+    /// Runs `quorum token-sign set-quorum-value`. The caller must submit any approvals first.
     pub(super) fn set_quorum_value(
         &mut self,
         request: &Request,
@@ -567,7 +567,7 @@ impl CloudhsmCli {
     }
 }
 
-/// Returns the [`KeyTokenGroup`] of each key quorum token on `hsm`, including duplicates.
+/// Returns one [`KeyTokenGroup`] per key quorum token on `hsm`, so a group can appear repeatedly.
 fn key_token_groups(hsm: &Hsm) -> Vec<KeyTokenGroup> {
     hsm.tokens()
         .iter()

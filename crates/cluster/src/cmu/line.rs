@@ -22,9 +22,10 @@ pub struct Request {
     pub command: &'static CmuCommand,
     /// The arguments in parameter order, excluding the password and optional flags such as `-k`.
     pub words: Vec<String>,
-    /// The password, or `None` if the command takes none or `-hpswd` hasn't prompted for it yet.
+    /// The password. `None` if the command doesn't take one or the `-hpswd` prompt is still
+    /// unanswered.
     pub secret: Option<Secret>,
-    /// Whether the line had `-hpswd`, which makes CMU prompt for the password with input hidden.
+    /// Whether `-hpswd` was given, in which case CMU reads the password at a hidden prompt.
     pub hpswd: bool,
 }
 
@@ -57,7 +58,7 @@ impl Request {
         }
     }
 
-    /// Returns `true` if the line had `-hpswd` and the password hasn't been entered yet.
+    /// Returns `true` if `-hpswd` was given and the password hasn't been entered yet.
     pub fn needs_password_prompt(&self) -> bool {
         self.hpswd && self.secret.is_none()
     }
@@ -83,12 +84,12 @@ impl Request {
         &self.words[self.word_index(param)]
     }
 
-    /// Returns the path that follows `-2fa`, if the line had that option.
+    /// Returns the authentication data file path that follows `-2fa`, if that option was given.
     pub fn authdata_path(&self) -> Option<&str> {
         self.optional(ParamKind::TwoFactor)
     }
 
-    /// Returns the argument for the optional parameter of the given kind, if the line had one.
+    /// Returns the argument for the optional parameter of type `kind`, or `None` if it was omitted.
     pub fn optional(&self, kind: ParamKind) -> Option<&str> {
         let param = self
             .command
@@ -204,7 +205,7 @@ pub fn passwords(line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
         .collect()
 }
 
-/// Guesses whether `words` contains a command that takes a password, even a misspelled one. Returns
+/// Guesses whether `words` contains a (possibly misspelled) command that takes a password. Returns
 /// the command's index in `words` and the password's index among the command's parameters.
 fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
     const PASSWORD_PARAM: usize = 2;

@@ -59,7 +59,7 @@ pub struct Context<'a> {
     pub salt: &'a Salt,
     /// The HSM certificates that `getCert` saves, or `None` until the front end has loaded them.
     pub certificates: Option<&'a Certificates>,
-    /// Receives CMU's output and events.
+    /// The console that receives CMU's output and events.
     pub console: &'a mut Console,
 }
 
@@ -95,7 +95,7 @@ enum State {
 }
 
 impl Cmu {
-    /// Handles `event`, or ignores it if CMU isn't waiting for it.
+    /// Handles `event`. Events that CMU isn't waiting for are ignored.
     ///
     /// The caller must not send [`Event::Time`] early, and must send [`Event::EndOfInput`] only at
     /// a prompt. [`Event::Bytes`] is always ignored: CMU reads lines at prompts, so a shell

@@ -352,7 +352,7 @@ impl Cmu {
     }
 
     /// Prints and reports a failure on the server at `index`. `second_line` is the template for an
-    /// extra line of the error message, which is printed only in global mode.
+    /// extra error line that appears only in global mode.
     pub(super) fn fail(
         &self,
         request: &Request,
@@ -412,8 +412,8 @@ impl Cmu {
     }
 }
 
-/// Prompts for the password if the command line has `-hpswd`, then prompts again if the command
-/// requires confirmation (`docs/reference/cmu.md` §6.6).
+/// Prompts for the password if `-hpswd` was given, then prompts again if the command requires the
+/// password to be retyped (`docs/reference/cmu.md` §6.6).
 fn enter_password(task: &mut Task, context: &mut Context) -> Next {
     let request = &task.request;
     if !request.needs_password_prompt() {

@@ -141,7 +141,8 @@ impl TryFrom<SavedForm> for Cmu {
 }
 
 impl SavedState {
-    /// Converts this to a current [`State`], which the caller still has to validate.
+    /// Converts this saved state to the current [`State`] format. The caller must validate the
+    /// result.
     fn into_state(
         self,
         connections: &Connections,
@@ -225,7 +226,7 @@ impl SavedState {
     }
 }
 
-/// Creates a task that's running on server `index` and has already waited out its latency.
+/// Creates a task that's running on server `index`, with the simulated latency already elapsed.
 fn task_on_server(request: Request, index: usize) -> Task {
     Task {
         stage: Stage::Server(index),

@@ -23,7 +23,7 @@ use crate::{
 };
 
 impl Cmu {
-    /// Checks that the only argument is the configuration file's path, then waits for that file.
+    /// Checks that the only argument is the configuration file's path, then requests that file.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let [path] = arguments else {
             context.console.print_line(inferred::START_USAGE);
@@ -35,7 +35,7 @@ impl Cmu {
     }
 
     /// Parses the configuration file and starts connecting to the first server. `file` is `None` if
-    /// it couldn't be read.
+    /// the file couldn't be read.
     pub(super) fn load_config(
         &mut self,
         path: &str,
@@ -106,7 +106,7 @@ impl Cmu {
         Outcome::Running
     }
 
-    /// Tries to encrypt server `next`'s session, then moves on to the following server regardless.
+    /// Tries to encrypt the session on server `next`, then continues startup even if that fails.
     /// `file` is the server's trust anchor certificate, or `None` if it couldn't be read.
     pub(super) fn encrypt_and_continue(
         &mut self,

@@ -134,15 +134,15 @@ pub(super) type StageFn = fn(&mut Cmu, &mut Task, &mut Context) -> Result<Next, 
 /// The stages and output options of a command that runs on each server in turn.
 #[derive(Debug)]
 pub(super) struct ServerStages {
-    /// Returns the text to print after the CAUTION box and before the first server. The arguments
-    /// are the request, the number of target servers, and whether CMU is in server mode.
+    /// Returns the text to print after the CAUTION box, before the command runs on any server. The
+    /// arguments are the request, the number of target servers, and whether CMU is in server mode.
     pub header: fn(&Request, usize, bool) -> String,
-    /// Runs after the header and before the first server.
+    /// The stage that runs after the header is printed, before the per-server work starts.
     pub before: StageFn,
-    /// Runs once per server, after any simulated network delay. Like a [`StageFn`], it reruns from
-    /// the start each time requested input arrives.
+    /// The stage that runs once per server, after any simulated network delay. Like a [`StageFn`],
+    /// it reruns from the start each time it receives the input it requested.
     pub each: fn(&mut Target, &mut Task, &mut Context) -> Result<Next, Stop>,
-    /// Runs after the last server.
+    /// The stage that runs once the command has finished with every server.
     pub after: StageFn,
     /// Whether to print `<command> success` for each server where the command succeeds.
     pub prints_success: bool,
@@ -237,9 +237,9 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &quorum::SET_M_VALUE,
 ];
 
-/// The name of each command in [`COMMANDS`]. Prefer this when you need only the names. The web app
-/// is downloaded in chunks, and referring to `COMMANDS` would link every command's implementation
-/// into the caller's chunk.
+/// The name of each command in [`COMMANDS`]. Prefer this list when you need only the names. The web
+/// app is downloaded in chunks, and referring to `COMMANDS` would link every command's
+/// implementation into the caller's chunk.
 pub static NAMES: [&str; COMMANDS.len()] = {
     let mut names = [""; COMMANDS.len()];
     let mut index = 0;
@@ -282,7 +282,7 @@ pub fn find_name_ignoring_case(word: &str) -> Option<&'static str> {
 }
 
 /// Returns the commands that the user probably meant by `word`. Unlike CMU's own matching, this
-/// falls back to names that differ in case or by a typo.
+/// tolerates typos and incorrect capitalization.
 pub fn likely_commands(word: &str) -> Vec<&'static str> {
     let matches = candidates(word);
     if !matches.is_empty() {

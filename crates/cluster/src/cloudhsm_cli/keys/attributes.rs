@@ -46,7 +46,7 @@ pub const ATTRIBUTES: [(&str, Attribute); 30] = [
     ("curve", Attribute::Curve),
 ];
 
-/// The template attributes, which the real tool accepts but HSM Dojo doesn't simulate.
+/// The key template attributes. The real tool accepts them, but HSM Dojo doesn't simulate them.
 pub(in crate::cloudhsm_cli) const TEMPLATES: [&str; 2] = ["wrap-template", "unwrap-template"];
 
 /// The curve names, in the same order as in the help. P-256 has two names, and the tool prints the
@@ -76,8 +76,7 @@ pub(super) fn lookup<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
         .map(|(_, value)| *value)
 }
 
-/// Returns the name for `value` in `table`, or an empty string if there's none. If there are
-/// several, the last one wins.
+/// Returns the last name that `table` lists for `value`, or an empty string if it isn't listed.
 fn name_of<T: PartialEq>(table: &[(&'static str, T)], value: &T) -> &'static str {
     table
         .iter()
@@ -157,7 +156,7 @@ impl Setting {
     /// # Errors
     ///
     /// Returns the tool's error message if there's no `=`, the attribute is unknown, or the value
-    /// isn't valid for it.
+    /// is invalid for that attribute.
     pub fn parse(text: &str) -> Result<Self, String> {
         let (name, value) = text.split_once('=').ok_or(inferred::CLI_MISSING_VALUE)?;
         Self::new(name, value)
@@ -191,8 +190,8 @@ impl Setting {
         attribute_json(key, *attribute, hsm_type).as_ref() == Some(value)
     }
 
-    /// Returns the change that applies this setting to a key, or [`Change::ReadOnly`] if the
-    /// setting can never be applied to an existing key.
+    /// Converts this setting to a key attribute change. Returns [`Change::ReadOnly`] if the setting
+    /// can never be applied to an existing key.
     pub fn change(&self) -> Change {
         match self {
             Self(Attribute::Flag(flag), Value::Bool(enabled)) => Change::Flag(*flag, *enabled),

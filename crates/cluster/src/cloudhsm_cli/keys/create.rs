@@ -131,8 +131,8 @@ impl Template {
     }
 }
 
-/// Reads a new key's management and usage quorum values. Each must be between 2 and `user_count`,
-/// which counts the key's owner and the users it's shared with.
+/// Reads a new key's management and usage quorum values. Each must be between 2 and `user_count`.
+/// That count includes the key's owner and everyone the key is shared with.
 fn key_quorum(
     request: &Request,
     prefix: &str,
@@ -161,8 +161,8 @@ fn key_quorum(
     })
 }
 
-/// Converts `setting` to a change for a new key. Fails if the setting isn't allowed when creating a
-/// key of this `class`.
+/// Converts `setting` to an attribute change to apply at key creation. Fails if the setting isn't
+/// allowed for a new key of this `class`.
 fn initial_change(setting: &Setting, class: Class) -> Result<Change, CommandError> {
     let Setting(attribute, value) = setting;
     let enabled = *value == true;

@@ -31,8 +31,8 @@ impl CloudhsmCli {
         Ok(message("Key deleted successfully"))
     }
 
-    /// Runs `key share` or `key unshare`. If an earlier attempt reached only some HSMs, running it
-    /// again updates the rest.
+    /// Runs `key share` or `key unshare`. If an earlier attempt reached only some HSMs, rerunning
+    /// the command updates the rest.
     pub(in crate::cloudhsm_cli) fn share_key(
         &mut self,
         request: &Request,

@@ -56,8 +56,8 @@ impl CloudhsmCli {
         Ok(self.client(context).find_keys(allow_admins, is_match)?)
     }
 
-    /// Returns the only key that matches the filter option named `option`, such as `key-filter`.
-    /// The choice is recorded, so replaying the command selects the same key.
+    /// Returns the one key that matches the filter given in `option`, such as `key-filter`. The
+    /// result is recorded, so replaying the command selects the same key.
     ///
     /// # Errors
     ///

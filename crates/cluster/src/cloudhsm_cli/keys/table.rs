@@ -634,7 +634,7 @@ const VERIFY_OPTIONS: &[Opt] = &[
     DATA_TYPE,
 ];
 
-/// The `--filter` option for `quorum token-sign generate`, which selects the token's key.
+/// The `--filter` option for `quorum token-sign generate`. It selects the key the token is for.
 pub const TOKEN_FILTER: Opt = Opt {
     required: false,
     ..filter!("filter", "FILTER", "a matching key")
@@ -766,7 +766,7 @@ const fn attributes(name: &'static str, value: &'static str, help: &'static str)
     }
 }
 
-/// Defines a key quorum option, which can only be used together with its `counterpart`.
+/// Defines a key quorum option that requires the `counterpart` option to be given too.
 const fn quorum(name: &'static str, value: &'static str, counterpart: &'static str) -> Opt {
     Opt {
         requires: Some(counterpart),
@@ -797,7 +797,8 @@ const fn mechanism(
     }
 }
 
-/// Makes a command's help put each option's description below its name instead of beside it.
+/// Changes a command's help layout so that each option's description appears below its name instead
+/// of beside it.
 const fn next_line_help(command: CommandSpec) -> CommandSpec {
     let Some(page) = command.layout else {
         return command;

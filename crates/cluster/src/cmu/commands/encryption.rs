@@ -85,8 +85,9 @@ pub fn encrypt(
     Ok(encryption == Encryption::Established)
 }
 
-/// Reports the overall result of enabling encryption after trying every server. If `failed` is set
-/// (a session is still unencrypted), this also prints an error (`docs/reference/cmu.md` §3.4).
+/// Reports the overall result of `enable_e2e` once every server has been tried. `failed` means that
+/// a session is still unencrypted, in which case an error is printed too
+/// (`docs/reference/cmu.md` §3.4).
 pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
     if failed {
         context.console.print_line(wording::ENABLING_FAILED);

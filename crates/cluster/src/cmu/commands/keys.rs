@@ -194,7 +194,8 @@ fn output(text: String, target: &Target, task: &mut Task, context: &mut Context)
     }
 }
 
-/// Writes the collected output. If the command failed on every server, the file is left untouched.
+/// Writes the collected text to the command's output file, if it has one. If the command failed on
+/// every server, the file is left untouched.
 fn write_output_file(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     if let Some(path) = task.request.optional(ParamKind::OptionalFile)
         && !task.collected.is_empty()
@@ -210,7 +211,7 @@ fn write_output_file(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Ne
     Ok(Next::Done)
 }
 
-/// Contacts the server for a read-only command and returns its HSM and CMU's session handle.
+/// Contacts the server for a read-only command. Returns the HSM and CMU's session handle on it.
 fn read<'c>(
     target: &mut Target,
     task: &Task,

@@ -52,8 +52,8 @@ pub(super) fn no_header(_: &Request, _: usize, _: bool) -> String {
     String::new()
 }
 
-/// Returns the leading blank line for `loginHSM` and `logoutHSM`. With `-2fa`, it returns an empty
-/// string, because the blank line is printed after the filename prompt instead.
+/// Returns the blank line that starts `loginHSM` and `logoutHSM` output. Returns an empty string if
+/// `-2fa` is given, because the blank line then follows the filename prompt.
 fn blank_line_header(request: &Request, _: usize, _: bool) -> String {
     if request.authdata_path().is_some() {
         String::new()
@@ -167,7 +167,7 @@ fn report_rejection(
         }));
 }
 
-/// Returns `true` if the request's password is correct for its user on at least one HSM.
+/// Returns `true` if at least one HSM has the user named in `request` with a matching password.
 fn has_correct_password(request: &Request, context: &Context) -> bool {
     let Some(password) = &request.secret else {
         return false;

@@ -319,7 +319,8 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
     let mut approvals = Vec::new();
     for (approver, signature) in file.approvers.iter().zip(signatures) {
         let user = target.peek_user(approver.user_type, &approver.name, context);
-        // If the approver has no registered key, use an empty one. The HSM rejects that approval.
+        // If the approver has no registered key, use an empty key, and the HSM will reject the
+        // approval.
         let key = user
             .and_then(User::quorum_key)
             .and_then(PublicKey::pem)

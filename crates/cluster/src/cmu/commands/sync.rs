@@ -126,8 +126,8 @@ fn copy_user(
     Ok(name)
 }
 
-/// Advances the clock by server `index`'s latency, then performs `operation` on that server. Errors
-/// include `index`.
+/// Advances the clock by the latency of the server at `index`, then performs `operation` there. Any
+/// error is paired with `index`.
 pub(super) fn perform(
     cmu: &mut Cmu,
     index: usize,

@@ -111,8 +111,8 @@ fn request_challenges(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> 
     wording::authentication_file(&data)
 }
 
-/// Verifies the signature for `target` against `key`, or against the public key in the
-/// authentication data file if `key` is `None`.
+/// Verifies the signature on `target`'s challenge. Uses `key` if it's given, and otherwise the
+/// public key in the authentication data file.
 pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, Stop> {
     let file = Authdata::from_task(task);
     let key = key.unwrap_or(&file.public_key);

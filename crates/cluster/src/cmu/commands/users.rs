@@ -248,7 +248,8 @@ fn change_password(
     Ok(Next::Done)
 }
 
-/// Returns the proof for the user's new second factor, or `None` if the command has no `-2fa`.
+/// Verifies the signature for the user's new second factor and returns the result. Returns `None`
+/// if the command has no `-2fa` option.
 fn new_second_factor(
     target: &mut Target,
     task: &Task,
