@@ -74,7 +74,7 @@ pub const fn user_type_name(user_type: UserType) -> &'static str {
     }
 }
 
-/// Parses a user type abbreviation, such as `CO`. It's case-sensitive (`docs/reference/cmu.md` §5).
+/// Parses a case-sensitive user type abbreviation, such as `CO` (`docs/reference/cmu.md` §5).
 pub fn parse_user_type(name: &str) -> Option<UserType> {
     UserType::ALL
         .iter()
@@ -132,7 +132,8 @@ pub fn hardware_lines(serial: &str) -> String {
 
 /// Returns the message for an audit response, or an empty string if its code is unknown.
 ///
-/// A message that was saved with the record takes precedence over the standard one for the code.
+/// If `response` was saved with its own message, that message is returned instead of the standard
+/// one.
 pub fn response_text(response: &AuditResponse) -> &str {
     if let Some(text) = &response.text {
         return text;

@@ -10,12 +10,13 @@
 //! citation. Citations of `cloudhsm-cli-keys.md` must keep the colon after the section number. The
 //! tests also check that no other source file repeats a message, even in a comment.
 
-/// Declares each message as a constant and lists them all in [`ALL`].
+/// Declares a constant for each inferred message and collects all of the messages in [`ALL`].
 macro_rules! messages {
     ($($(#[$doc:meta])* $name:ident = $text:expr;)*) => {
         $($(#[$doc])* pub const $name: &str = $text;)*
 
-        /// The name and text of every inferred message, for tests to check against the reference.
+        /// Every inferred message, as a `(constant name, text)` pair. Tests check these against the
+        /// reference docs.
         pub const ALL: &[(&str, &str)] = &[$((stringify!($name), $text)),*];
     };
 }
@@ -24,8 +25,8 @@ messages! {
     /// CMU's error when a line's first word doesn't match any command
     /// (`docs/reference/errors.md` §4, unknown-command).
     UNKNOWN_COMMAND = "Invalid command: {word}\nType 'help' for the list of commands";
-    /// CMU's error when an abbreviation matches several commands. The matches follow it, one per
-    /// line (`docs/reference/errors.md` §4, ambiguous-command).
+    /// CMU's error when an abbreviation matches several commands. CMU then lists the matches, one
+    /// per line (`docs/reference/errors.md` §4, ambiguous-command).
     AMBIGUOUS_COMMAND = "Ambiguous command: {word}";
     /// CMU's error when a command has the wrong number or kind of arguments
     /// (`docs/reference/errors.md` §4, usage).
@@ -36,7 +37,7 @@ messages! {
     /// CMU's error for `getCert`, `syncKey`, or `syncUser` in global mode
     /// (`docs/reference/errors.md` §4, server-mode-only).
     SERVER_MODE_ONLY = "{cmd} is available in server mode only";
-    /// Printed when CMU's `server` command switches to a server that has end-to-end encryption off
+    /// Printed when CMU's `server` command switches to a server whose session isn't encrypted
     /// (`docs/reference/errors.md` §4, server-mode-plain).
     SERVER_MODE_PLAIN = "Server is in 'Unencrypted' mode...";
     /// The error when `getCert` requests a certificate that the HSM doesn't have
@@ -57,11 +58,11 @@ messages! {
     /// OpenSSL 1.0.2's error, printed when `owner_cert_path` doesn't contain a certificate
     /// (`docs/reference/lifecycle.md` §10.4).
     NOT_A_CERTIFICATE = "error:0906D06C:PEM routines:PEM_read_bio:no start line";
-    /// Printed when CMU is started with no arguments or with more than one
+    /// The usage message that CMU prints unless it's started with exactly one argument
     /// (`docs/reference/errors.md` §4, config-file).
     START_USAGE = "Usage: cloudhsm_mgmt_util <config file>";
-    /// CMU's error when its configuration file is missing, unreadable, or malformed, or lists no
-    /// servers (`docs/reference/errors.md` §4, config-file).
+    /// CMU's error when its configuration file is missing, unreadable, or malformed. It's also used
+    /// if the file lists no servers (`docs/reference/errors.md` §4, config-file).
     CONFIG_UNREADABLE = "Failed to parse {path}";
     /// The error for creating a user on an HSM that already has the maximum of 1,024 users
     /// (`docs/reference/errors.md` §4, max-users).
@@ -78,7 +79,7 @@ messages! {
     /// The error when `setAttribute` targets an attribute that can't be changed
     /// (`docs/reference/errors.md` §4, attribute-read-only).
     ATTRIBUTE_READ_ONLY = "HSM Error: Attribute is read only";
-    /// The error when `syncKey` finds the handle already in use on the destination
+    /// The error for `syncKey` when the key's handle is already in use on the destination HSM
     /// (`docs/reference/errors.md` §4, object-exists).
     OBJECT_EXISTS = "HSM Error: Object already exists";
     /// The error for copying a user or key between unrelated clusters
@@ -110,15 +111,15 @@ messages! {
     /// The error for an operation that a key's attributes forbid, such as wrapping a
     /// non-extractable key (`docs/reference/errors.md` §4, key-use-denied).
     KEY_USE_DENIED = "HSM Error: The attributes of the key do not permit this operation";
-    /// CMU's error when a command requires end-to-end encryption but it isn't enabled
+    /// CMU's error when a command requires end-to-end encryption but the session isn't encrypted
     /// (`docs/reference/errors.md` §4, limited-mode).
     NOT_ENCRYPTED = "E2E is not enabled on server {i}({name})";
     /// Printed instead of an HSM error when the session has been lost
     /// (`docs/reference/errors.md` §4, connection-lost).
     CONNECTION_LOST = "connection to the server is lost";
-    /// The confirmation prompt for `createUser` with `-hpswd` (`docs/reference/cmu.md` §6.6).
+    /// The prompt to retype the password in `createUser -hpswd` (`docs/reference/cmu.md` §6.6).
     REENTER_PASSWORD = "Re-enter password: ";
-    /// CMU's error when the two entries at the `-hpswd` prompts differ
+    /// CMU's error when the two passwords entered at the `-hpswd` prompts don't match
     /// (`docs/reference/errors.md` §4, hpswd-mismatch).
     HPSWD_MISMATCH = "Passwords do not match";
     /// The error when a host is reachable but nothing is listening on the port
@@ -145,7 +146,8 @@ messages! {
     /// CloudHSM CLI's error for a wrong password, an unknown user, or a locked-out user
     /// (`docs/reference/cloudhsm-cli.md` §10).
     CLI_BAD_CREDENTIALS = "Incorrect authentication credentials.";
-    /// CloudHSM CLI's error when a command requires a login (`docs/reference/cloudhsm-cli.md` §10).
+    /// CloudHSM CLI's error when a command requires a login but no one is logged in
+    /// (`docs/reference/cloudhsm-cli.md` §10).
     CLI_NOT_LOGGED_IN = "User is not logged in";
     /// CloudHSM CLI's error when the user's role doesn't allow a command
     /// (`docs/reference/cloudhsm-cli.md` §10).
@@ -192,7 +194,7 @@ messages! {
     HELP_ARG_NEW_NAME = "user-name: letters, digits and underscores, at most 31";
     /// CMU's help for a user ID argument (`docs/reference/cmu.md` §9.1).
     HELP_ARG_USER_ID = "user ID: id of the user on this server, see listUsers";
-    /// CMU's help for a required output file (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for a required output file argument (`docs/reference/cmu.md` §9.1).
     HELP_ARG_FILE = "file-name: file to write";
     /// CMU's help for the certificate type in `getCert` (`docs/reference/cmu.md` §9.1).
     HELP_ARG_CERTIFICATE = "certificate-type: 1 manufacturer root, 2 manufacturer hardware, 4 \
@@ -204,9 +206,10 @@ messages! {
     HELP_ARG_CURRENT_TYPE = "user-type: present type of the user, CO/CU/PRECO";
     /// CMU's help for the name of an existing user (`docs/reference/cmu.md` §9.1).
     HELP_ARG_NAME = "user-name: name of the user";
-    /// CMU's help for a user's current password (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for the argument that takes a user's current password
+    /// (`docs/reference/cmu.md` §9.1).
     HELP_ARG_PASSWORD = "password: password of the user; -hpswd asks for it without showing it";
-    /// CMU's help for a new password (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for the argument that sets a new password (`docs/reference/cmu.md` §9.1).
     HELP_ARG_NEW_PASSWORD = "password: new password, 7 to 32 characters; -hpswd asks for it \
         without showing it";
     /// CMU's help for the two-factor authentication file (`docs/reference/cmu.md` §9.1).
@@ -288,7 +291,7 @@ messages! {
     HELP_ARG_KEY = "key handle: handle of the key, see findAllKeys";
     /// CMU's help for an attribute number argument (`docs/reference/cmu.md` §9.1).
     HELP_ARG_ATTRIBUTE = "attribute id: number of the attribute, see listAttributes";
-    /// CMU's help for an optional output file (`docs/reference/cmu.md` §9.1).
+    /// CMU's help for an optional output file argument (`docs/reference/cmu.md` §9.1).
     HELP_ARG_OUTPUT = "file: file to write in place of the screen";
     /// CMU's help for the `findAllKeys` argument that requests a hash of each HSM's keys
     /// (`docs/reference/cmu.md` §9.1).
@@ -314,9 +317,9 @@ messages! {
     HELP_SYNC_KEY = "Copies a key from this server to another one. In server mode only.";
     /// The label that `getKeyInfo` prints for a session key (`docs/reference/cmu.md` §9.16).
     SESSION_KEY = "Session Key,";
-    /// The line that describes one option in a KMU command's help (`docs/reference/kmu.md` §4).
+    /// The template for each option's line in a KMU command's help (`docs/reference/kmu.md` §4).
     KMU_FLAG = "       {flag}  specifies the {value}";
-    /// KMU's description of an error code that it doesn't recognize
+    /// The description that KMU prints for an unrecognized error code
     /// (`docs/reference/kmu.md` §8, kmu-unknown-code).
     KMU_UNKNOWN_CODE = "Unknown error";
     /// CloudHSM CLI's error for an unclosed quote or a trailing backslash
@@ -349,7 +352,7 @@ messages! {
     /// CloudHSM CLI's error for an unrecognized attribute name
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_UNKNOWN_ATTRIBUTE = "unknown key attribute {name}";
-    /// CloudHSM CLI's error when an attribute is given without `=` and a value
+    /// CloudHSM CLI's error when an attribute name isn't followed by `=` and a value
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_MISSING_VALUE = "expected KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE";
     /// CloudHSM CLI's error for a malformed attribute value
@@ -387,7 +390,7 @@ messages! {
     /// CloudHSM CLI's error when `--cluster-id` names a cluster that isn't configured
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_NO_CLUSTER = "Cluster {id} is not in the configuration file";
-    /// CloudHSM CLI's error for requesting a quorum token for a key operation without `--filter`
+    /// CloudHSM CLI's error when `--filter` is missing from a request for a key's quorum token
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_TOKEN_WITHOUT_KEY = "A key filter is required for this service";
     /// The summary of `crypto` in CloudHSM CLI's help
@@ -493,7 +496,7 @@ messages! {
     /// The CloudHSM API's error when the address in `--ip-address` isn't available
     /// (`docs/reference/lifecycle.md` §10.3).
     API_ADDRESS = "The IP address {address} is not available in the subnet {subnet}.";
-    /// The CloudHSM API's error when `delete-hsm` is given no HSM identifier or more than one
+    /// The CloudHSM API's error when `delete-hsm` isn't given exactly one HSM identifier
     /// (`docs/reference/lifecycle.md` §10.3).
     API_WHICH_HSM = "Exactly one of HsmId, EniId and EniIp must be given.";
     /// The CloudHSM API's error for `delete-cluster` on a cluster that still has HSMs
@@ -505,7 +508,7 @@ messages! {
     /// The CloudHSM API's error for a backup retention period that's out of range
     /// (`docs/reference/lifecycle.md` §10.3).
     API_RETENTION = "The backup retention must be between 7 and 379 days.";
-    /// The CloudHSM API's error when `modify-cluster` has nothing to change
+    /// The CloudHSM API's error when a `modify-cluster` request doesn't contain any changes
     /// (`docs/reference/lifecycle.md` §10.3).
     API_NO_CHANGE = "The request does not contain a modification.";
     /// The CloudHSM API's error for an unknown filter name (`docs/reference/lifecycle.md` §10.3).
@@ -516,21 +519,22 @@ messages! {
     /// The CloudHSM API's error for a resource policy with no statements
     /// (`docs/reference/lifecycle.md` §10.3).
     API_POLICY = "The resource policy provided is not valid.";
-    /// The validation error when a parameter isn't one of its allowed enum values
+    /// The AWS API validation error for a value that isn't in a parameter's enum
     /// (`docs/reference/lifecycle.md` §10.3).
     API_ENUM = "Member must satisfy enum value set: [{set}]";
-    /// The validation error for a string that's too long (`docs/reference/lifecycle.md` §10.3).
+    /// The AWS API validation error for a string that's too long
+    /// (`docs/reference/lifecycle.md` §10.3).
     API_LENGTH = "Member must have length less than or equal to {limit}";
-    /// The validation error for a string or list that's too short
+    /// The AWS API validation error for a string or list that's too short
     /// (`docs/reference/cluster-setup.md` §13).
     API_MIN_LENGTH = "Member must have length greater than or equal to {limit}";
-    /// The validation error for a number below its minimum
+    /// The AWS API validation error for a number that's below the allowed minimum
     /// (`docs/reference/cluster-setup.md` §13).
     API_MIN_VALUE = "Member must have value greater than or equal to {limit}";
-    /// The validation error for a number above its maximum
+    /// The AWS API validation error for a number that's above the allowed maximum
     /// (`docs/reference/cluster-setup.md` §13).
     API_MAX_VALUE = "Member must have value less than or equal to {limit}";
-    /// The validation error for a parameter of the wrong type
+    /// The AWS API validation error for a parameter of the wrong type
     /// (`docs/reference/cluster-setup.md` §13).
     API_TYPE = "Member must have the type that the API defines";
     /// The error for a pagination token that the service didn't issue
@@ -568,10 +572,10 @@ messages! {
     /// The KMS error for changing a key that's scheduled for deletion
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_PENDING = "{id} is pending deletion.";
-    /// The KMS error for canceling a key deletion that was never scheduled
+    /// The KMS error for canceling the deletion of a key that isn't scheduled for deletion
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_NOT_PENDING = "{id} is not pending deletion.";
-    /// The KMS error for a deletion waiting period that's out of range
+    /// The KMS error when the waiting period before a key's deletion is out of range
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_WAITING_PERIOD = "PendingWindowInDays must be between 7 and 30.";
     /// EC2's error for an unknown resource ID. The wording is confirmed only for subnets
@@ -664,11 +668,11 @@ pub const TOO_MANY_KEYS_CODE: u16 = 0xe6;
 /// The audit response code for the [`KEY_USE_DENIED`] error.
 pub const KEY_USE_DENIED_CODE: u16 = 0xe7;
 
-/// The first in a range of made-up error codes. KMU prints these for errors whose real code hasn't
-/// been published (`docs/reference/kmu.md` §8).
+/// The first code in a made-up range that KMU uses for errors with no published code
+/// (`docs/reference/kmu.md` §8).
 pub const KMU_FIRST_CODE: u32 = 0xf0;
 
-/// The code that KMU prints after the client daemon has stopped (`docs/reference/kmu.md` §3).
+/// The error code that KMU prints if the client daemon has stopped (`docs/reference/kmu.md` §3).
 pub const KMU_NO_DAEMON_CODE: u32 = 0x4000_0041;
 
 /// Replaces each `{key}` in `template` with its value from `values`.

@@ -46,8 +46,8 @@ use crate::{
 pub(super) struct Task {
     pub request: Request,
     pub stage: Stage,
-    /// The lines, files, and job results received so far, oldest first. Input from the password
-    /// stage or a server stage is dropped when that stage ends.
+    /// The input lines, files, and job results received so far, oldest first. Input received during
+    /// the password stage or a server stage is dropped when that stage ends.
     #[serde(rename = "answers")]
     pub inputs: Vec<TaskInput>,
     /// The number of entries at the start of `inputs` that belong to earlier stages.
@@ -211,7 +211,7 @@ pub(super) enum Item {
 }
 
 impl Collected {
-    /// Returns the item's bytes, or an empty slice if the item is a user.
+    /// Returns the collected bytes, or an empty slice if a user was collected instead.
     pub fn bytes(&self) -> &[u8] {
         match &self.item {
             Item::Bytes(Bytes(bytes)) => bytes,
@@ -242,7 +242,7 @@ pub(super) struct CommandError {
     /// The stable ID that lessons use to match this error, such as `user-missing`
     /// (`docs/reference/errors.md` §4).
     pub id: &'static str,
-    /// The message to print. For a failure on a server, it follows `<command> failed: `.
+    /// The message to print. If the failure is on a server, CMU prints the command name first.
     pub reason: String,
 }
 
@@ -279,8 +279,8 @@ impl Task {
         }
     }
 
-    /// Starts `stage`, or restarts it if it's already the current stage. When leaving the password
-    /// stage or a server stage, this discards that stage's input.
+    /// Starts `stage`, or restarts it if it's already the current stage. If the outgoing stage is
+    /// the password stage or a server stage, its input is discarded.
     pub fn enter(&mut self, stage: Stage) {
         if matches!(self.stage, Stage::Password | Stage::Server(_)) {
             self.inputs.truncate(self.earlier_inputs);
@@ -327,7 +327,7 @@ impl Task {
 pub(super) struct Target<'a> {
     /// The server's index, which is also the number that CMU prints for it.
     pub index: usize,
-    /// Whether CMU is in server mode, where this is the only target.
+    /// Whether CMU is in server mode, in which commands run only on this server.
     pub server_mode: bool,
     pub connections: &'a mut Connections,
 }
@@ -377,7 +377,7 @@ impl Target<'_> {
             .user(user_type, name)
     }
 
-    /// Returns the program, user, and HSM to record in an event from this server.
+    /// Returns the program, user, and HSM that an event from this server is attributed to.
     pub fn origin(&self, context: &Context) -> EventOrigin {
         let server = self.server();
         let username = server

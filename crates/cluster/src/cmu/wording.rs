@@ -307,7 +307,8 @@ const SERVER_INFO_HEADING: &str = concat!(
     "Partition               LoginState\n",
 );
 
-/// The `-2fa` prompt for the signed authentication data file (`docs/reference/cmu.md` §9.10.1).
+/// The `-2fa` prompt that asks for the path to the signed authentication data file
+/// (`docs/reference/cmu.md` §9.10.1).
 pub const ENTER_FILENAME: &str = "Enter filename:";
 
 /// Formats the signing instructions that `-2fa` prints after writing the authentication data file.
@@ -395,7 +396,7 @@ pub fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
     block + &format!("Num of tokens = {}\n", tokens.len())
 }
 
-/// Printed at the end of `listTokens` if it succeeded on every server.
+/// The last line of `listTokens` output if the command succeeded on every server.
 pub const TOKENS_LISTED: &str = "\nlistTokens success\n";
 
 /// Formats the header line for `getHSMInfo` (`docs/reference/cmu.md` §9.21).

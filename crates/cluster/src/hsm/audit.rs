@@ -225,7 +225,7 @@ impl AuditResponse {
 pub struct AuditEvent {
     /// The simulated time when the HSM received the operation.
     pub at: LabTime,
-    /// The event's zero-based position in the log.
+    /// The event's zero-based position in the HSM's audit log.
     pub sequence: u64,
     /// The HSM's reboot count. Simulated HSMs never reboot, so it's the same throughout a log.
     pub reboot_counter: u32,
@@ -239,7 +239,7 @@ pub struct AuditEvent {
     #[serde(rename = "about")]
     pub user: Option<(String, UserType)>,
     /// The handles involved in a key operation, as `(private or secret key, public key)`. A handle
-    /// is 0 if there's no such key.
+    /// is 0 if the operation didn't involve that kind of key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<(u32, u32)>,
 }

@@ -46,7 +46,7 @@ pub struct AuditLog {
 }
 
 impl AuditLog {
-    /// Reassembles a log from its [`sealed`](Self::sealed) chunks and its [`tail`](Self::tail).
+    /// Reassembles a log from its full chunks (`sealed`) and the events logged after them (`tail`).
     pub fn from_parts(sealed: Vec<Rc<AuditChunk>>, tail: Vec<AuditEvent>) -> Self {
         let mut log = Self {
             sealed,
@@ -91,7 +91,7 @@ impl AuditLog {
         (index..self.len()).filter_map(|index| self.get(index))
     }
 
-    /// Appends an event. If that fills the tail, the tail becomes a new sealed chunk.
+    /// Appends `event`. Once `CHUNK_EVENTS` new events accumulate, they're sealed into a chunk.
     pub fn push(&mut self, event: AuditEvent) {
         self.tail.push(event);
         if self.tail.len() == CHUNK_EVENTS {
@@ -100,7 +100,7 @@ impl AuditLog {
         }
     }
 
-    /// Returns the full chunks, oldest first. They're immutable, so each only has to be saved once.
+    /// Returns the full chunks, oldest first. They're immutable, so each needs saving only once.
     pub fn sealed(&self) -> &[Rc<AuditChunk>] {
         &self.sealed
     }

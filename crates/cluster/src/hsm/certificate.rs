@@ -24,8 +24,8 @@ const PEM_END: &str = "-----END CERTIFICATE-----";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Card(u8);
 
-/// One serial number per card, with enough cards for the largest possible cluster
-/// (`docs/reference/lifecycle.md` §9.2 and 11).
+/// The serial numbers of the physical cards that host HSMs. There are enough for the largest
+/// possible cluster (`docs/reference/lifecycle.md` §9.2 and 11).
 const SERIAL_NUMBERS: [&str; 28] = [
     "5.3G1953-ICM001225",
     "5.3G1941-ICM000590",
@@ -58,7 +58,7 @@ const SERIAL_NUMBERS: [&str; 28] = [
 ];
 
 impl Card {
-    /// Picks the card for the HSM at `index` in a new cluster.
+    /// Picks the physical card that hosts the HSM at `index` in a new cluster.
     ///
     /// The first HSM is always on the first card, because the pregenerated cluster certificate
     /// includes that card's serial number. The other HSMs get consecutive cards, starting from an
@@ -83,7 +83,7 @@ impl Card {
             .unwrap_or_default()
     }
 
-    /// Returns the serial number, such as `5.3G1953-ICM001225`.
+    /// Returns the card's serial number, such as `5.3G1953-ICM001225`.
     pub fn serial_number(self) -> &'static str {
         // Saved data isn't validated, so the index may be out of range.
         SERIAL_NUMBERS[usize::from(self.0) % SERIAL_NUMBERS.len()]
@@ -147,19 +147,19 @@ const LEGACY_TRUST_ANCHOR: [u8; 32] = [
 ];
 
 impl Hsm {
-    /// Returns the card that hosts this HSM, which determines its hardware certificates.
+    /// Returns the physical card that hosts this HSM and determines its hardware certificates.
     pub fn card(&self) -> Card {
         self.card
     }
 
-    /// Moves the HSM to `card`, which changes its serial number and hardware certificates.
+    /// Moves the HSM to `card`. This changes the HSM's serial number and hardware certificates.
     #[must_use]
     pub fn with_card(mut self, card: Card) -> Self {
         self.card = card;
         self
     }
 
-    /// Returns the HSM's serial number, which comes from its card.
+    /// Returns the serial number of the physical card that hosts this HSM.
     pub fn serial_number(&self) -> &'static str {
         self.card.serial_number()
     }
@@ -207,7 +207,8 @@ impl Hsm {
     }
 }
 
-/// Decodes the first PEM certificate in `text` to DER. Returns `None` if it's missing or malformed.
+/// Decodes the first PEM certificate in `text` to DER. Returns `None` if there's no certificate or
+/// the first one is malformed.
 pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
     let mut lines = text.lines().map(str::trim_end);
     lines.find(|line| *line == PEM_BEGIN)?;

@@ -168,8 +168,8 @@ impl HsmError {
         }
     }
 
-    /// Every error, starting with the ones in [`Self::INTRINSIC`]. The rest come only from an
-    /// injected fault or from a tool's own checks.
+    /// Every error. Those that an HSM can return on its own ([`Self::INTRINSIC`]) come first. The
+    /// rest are caused only by an injected fault or a tool's own checks.
     ///
     /// When several errors share a response code, a lookup by code finds the first one.
     pub const ALL: &[Self] = &[

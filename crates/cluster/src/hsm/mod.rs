@@ -65,8 +65,8 @@ pub use crate::deprecated::hsm::*;
 pub struct SessionHandle(u32);
 
 impl SessionHandle {
-    /// A placeholder for building a session key before its session is known. When the HSM stores
-    /// the key, it substitutes the handle of the session that created it.
+    /// A placeholder session handle for building a session key before its session is known. When
+    /// the HSM stores the key, it substitutes the handle of the session that created the key.
     pub const CURRENT: Self = Self(0);
 }
 
@@ -111,7 +111,7 @@ fn is_encrypted_by_default() -> bool {
 /// The settings that an HSM inherits from its cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Policy {
-    /// How many consecutive failed logins are allowed. One more locks the user out
+    /// The number of consecutive failed logins allowed. The next failure locks the user out
     /// (`docs/reference/cmu.md` §7.5). The limit is 5, or 20 in clusters from before February 2018.
     pub login_failures_max: u32,
     /// The hardware type and FIPS mode, which determine key capacity, algorithms, and features.
@@ -284,7 +284,7 @@ impl Hsm {
         self
     }
 
-    /// Adds a user with the next ID, bypassing authorization and the audit log.
+    /// Adds a user with the next user ID, bypassing authorization and the audit log.
     #[must_use]
     pub fn with_user(mut self, user_type: UserType, name: &str, password: Secret) -> Self {
         let id = self.users.last().map_or(1, |user| user.id() + 1);
@@ -292,7 +292,8 @@ impl Hsm {
         self
     }
 
-    /// Adds `count` crypto users with the same password. Each is named after its ID, like `user_3`.
+    /// Adds `count` crypto users that share `password`. Their names include their user IDs, as in
+    /// `user_3`.
     #[must_use]
     pub fn with_crypto_users(mut self, count: u32, password: &Secret) -> Self {
         let first_id = self.users.last().map_or(1, |user| user.id() + 1);

@@ -64,12 +64,12 @@ impl MutualTls {
 }
 
 impl Hsm {
-    /// Returns the HSM's trust anchors and enforcement setting.
+    /// Returns the HSM's mutual TLS settings: its trust anchors and whether mutual TLS is enforced.
     pub fn mutual_tls(&self) -> &MutualTls {
         &self.mutual_tls
     }
 
-    /// Returns `true` if the session meets the mutual TLS requirement, or if there isn't one.
+    /// Returns `true` if mutual TLS isn't enforced or the session has a client certificate.
     pub(super) fn satisfies_mtls(&self, session: SessionHandle) -> bool {
         !self.mutual_tls.is_enforced || self.has_client_certificate(session)
     }

@@ -14,8 +14,8 @@ use super::{
 pub(super) struct AuditSubject {
     pub opcode: Opcode,
     pub user: Option<(String, UserType)>,
-    /// The key handles, as `(private or secret key, public key)`. A handle is 0 if there's no such
-    /// key.
+    /// The handles involved in a key operation, as `(private or secret key, public key)`. A handle
+    /// is 0 if the operation didn't involve that kind of key.
     pub keys: Option<(u32, u32)>,
 }
 
@@ -108,7 +108,7 @@ impl Hsm {
         }
     }
 
-    /// Closes all of a client's sessions after its process has died.
+    /// Closes all of `client`'s sessions. Call this when the client's process has died.
     pub fn drop_client(&mut self, at: LabTime, client: Client) {
         let handles: Vec<_> = self
             .sessions
@@ -121,7 +121,8 @@ impl Hsm {
         }
     }
 
-    /// Enables end-to-end encryption and logs it. Does nothing if it's already enabled.
+    /// Enables end-to-end encryption for the session and records an audit event. Does nothing if
+    /// the session is already encrypted.
     pub(super) fn encrypt(&mut self, at: LabTime, handle: SessionHandle) {
         if !self.is_encrypted(handle) {
             self.change_session(handle, |session| session.encrypted = true);
@@ -130,7 +131,7 @@ impl Hsm {
         }
     }
 
-    /// Closes a session. This is logged only if a user was still logged in.
+    /// Closes a session, recording an audit event only if a user was still logged in.
     fn close(&mut self, at: LabTime, handle: SessionHandle, reason: CloseReason) {
         let user = self.logged_in(handle).map(audit_identity);
         self.end_login(handle);
@@ -153,7 +154,8 @@ impl Hsm {
             .map(|(name, _)| name)
     }
 
-    /// Returns the subject of the operation's audit event, or `None` if `perform` shouldn't log it.
+    /// Returns the opcode and target to record in the operation's audit event, or `None` if
+    /// `perform` shouldn't log the operation.
     fn audit_subject(&self, handle: SessionHandle, operation: &Operation) -> Option<AuditSubject> {
         let as_entered = |user_type: UserType, name: &str| Some((name.to_owned(), user_type));
         let as_stored = |user_type: UserType, name: &str| match self.user(user_type, name) {

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::PublicKey;
 
-/// The only RSA key size that an HSM accepts for quorum and two-factor keys
+/// The only RSA key size, in bits, that an HSM accepts for quorum and two-factor keys
 /// (`docs/reference/hsm-model.md` §7.3 and 8).
 const KEY_BITS: u32 = 2_048;
 

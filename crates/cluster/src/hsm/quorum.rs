@@ -58,7 +58,8 @@ impl Service {
         }
     }
 
-    /// Looks up a service by its CMU number. Returns `None` unless it's in [`Service::ALL`].
+    /// Looks up a service by the number used in CMU commands. Returns `None` unless the service is
+    /// in [`Service::ALL`], meaning that every HSM type supports it.
     pub fn from_number(number: u32) -> Option<Self> {
         Self::ALL
             .into_iter()
@@ -87,7 +88,7 @@ impl Default for MValues {
 }
 
 impl MValues {
-    /// Returns `true` if no quorum has been configured. Default values are omitted from saved data.
+    /// Returns `true` if no quorum has been configured, in which case the M values aren't saved.
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -149,12 +150,12 @@ impl Token {
         self.user
     }
 
-    /// Returns the session that requested the token, which is the only one that can use it.
+    /// Returns the session that requested the token. No other session can use the token.
     pub fn session(&self) -> SessionHandle {
         self.session
     }
 
-    /// Returns the names of the token's approvers, or an empty slice if it isn't approved yet.
+    /// Returns the approvers' names, or an empty slice if the token hasn't been approved yet.
     pub fn approvers(&self) -> &[String] {
         &self.approvers
     }
@@ -314,7 +315,8 @@ impl Hsm {
         })
     }
 
-    /// Checks a request to change a service's M value (`docs/reference/hsm-model.md` §7.2).
+    /// Checks that the session can set `service`'s M value (the number of approvals it requires) to
+    /// `value` (`docs/reference/hsm-model.md` §7.2).
     pub(super) fn check_m_value(
         &self,
         handle: SessionHandle,
@@ -447,8 +449,8 @@ impl Hsm {
         record
     }
 
-    /// Checks the approvals for one of the session's tokens. `records` is the concatenation of the
-    /// token's records from all of the HSMs.
+    /// Checks that one of the session's quorum tokens has enough `approvals` and that all of them
+    /// are valid. `records` holds the token's record from each HSM, concatenated.
     pub(super) fn check_approvals(
         &self,
         handle: SessionHandle,

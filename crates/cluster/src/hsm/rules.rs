@@ -156,7 +156,8 @@ impl Hsm {
         }
     }
 
-    /// Checks a request to register a quorum key (`docs/reference/hsm-model.md` §12).
+    /// Checks that the session can register a quorum key for the user called `name`
+    /// (`docs/reference/hsm-model.md` §12).
     fn check_quorum_key_registration(
         &self,
         handle: SessionHandle,

@@ -14,7 +14,8 @@ use super::{
 use crate::secret::Secret;
 
 impl Hsm {
-    /// Sets a user's password and turns off two-factor authentication, creating the user if needed.
+    /// Sets a user's password and turns off two-factor authentication. Creates the user if they
+    /// don't exist.
     ///
     /// Always returns `true`, to match the other setup methods, which return whether they
     /// succeeded.
@@ -96,13 +97,13 @@ impl Hsm {
         hsm
     }
 
-    /// Returns the handle that the next session will get, which is higher than all earlier ones.
+    /// Returns the next session handle to be assigned. It's higher than every earlier handle.
     pub fn next_session(&self) -> u32 {
         self.next_session
     }
 
-    /// Makes new session handles start at `handle` or higher, so that a stale handle from a removed
-    /// HSM can't match a session on this one.
+    /// Raises the next session handle to at least `handle`, so that a stale handle from a removed
+    /// HSM can't match a session on this HSM.
     pub fn begin_sessions_at(&mut self, handle: u32) {
         self.next_session = self.next_session.max(handle);
     }
@@ -153,8 +154,8 @@ impl Hsm {
         Ok(())
     }
 
-    /// Logs out and closes the session that [`Hsm::log_in_elsewhere`] opened. Returns `false` if no
-    /// one was logged in on it.
+    /// Ends the simulated login from another machine ([`Hsm::log_in_elsewhere`]) and closes its
+    /// session. Returns `false` if there was no such login.
     pub fn log_out_elsewhere(&mut self, at: LabTime) -> bool {
         let (closed, remaining): (Vec<Session>, _) = std::mem::take(&mut self.sessions)
             .into_iter()
@@ -173,7 +174,8 @@ impl Hsm {
         logged_out
     }
 
-    /// Performs an operation on the session that [`Hsm::log_in_elsewhere`] opened.
+    /// Performs an operation as the user who's logged in from another machine through
+    /// [`Hsm::log_in_elsewhere`].
     ///
     /// # Errors
     /// Returns [`HsmError::NotLoggedIn`] if there's no such session, or any error from
@@ -188,7 +190,7 @@ impl Hsm {
         Ok(())
     }
 
-    /// Returns the user who's currently logged in through [`Hsm::log_in_elsewhere`], if any.
+    /// Returns the user who's logged in from another machine ([`Hsm::log_in_elsewhere`]), if any.
     pub fn logged_in_elsewhere(&self) -> Option<&User> {
         self.sessions()
             .filter(|(client, _)| *client == Client::ELSEWHERE)

@@ -9,8 +9,8 @@ use sha2::{Digest, Sha256};
 use super::{Hsm, HsmError, Proof, SessionHandle, SignatureVerdict, User};
 
 impl Hsm {
-    /// Returns a new challenge for the client to sign. The session keeps the challenge's digest,
-    /// replacing any earlier one.
+    /// Creates a two-factor challenge for the client to sign. Its digest is stored in the session,
+    /// replacing the digest of any earlier challenge.
     pub(super) fn new_challenge(&mut self, at: LabTime, handle: SessionHandle) -> Vec<u8> {
         let user_name = self.logged_in(handle).map_or("", User::name);
         let record = self.build_record(at, handle, 0, 0, user_name);
@@ -19,8 +19,8 @@ impl Hsm {
         record
     }
 
-    /// Checks that `proof` is a valid signature over the session's challenge. Doesn't check which
-    /// key signed it.
+    /// Checks that `proof` is a valid signature over the session's two-factor challenge. This
+    /// doesn't check whose key made the signature.
     pub(super) fn check_challenge_signature(
         &self,
         handle: SessionHandle,

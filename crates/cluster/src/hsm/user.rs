@@ -40,7 +40,7 @@ impl UserType {
         }
     }
 
-    /// Compares two types, treating CO and PCO as the same.
+    /// Returns `true` if the two user types are the same. CO and PCO count as the same type.
     fn matches(self, other: Self) -> bool {
         self == other || (self.is_officer() && other.is_officer())
     }
@@ -175,7 +175,7 @@ impl User {
         }
     }
 
-    /// Returns the user's ID on this HSM, which may differ from its ID on the others.
+    /// Returns the user's ID on this HSM. The same user can have a different ID on other HSMs.
     pub fn id(&self) -> u32 {
         self.id
     }
@@ -185,7 +185,7 @@ impl User {
         self.user_type
     }
 
-    /// Returns the name with its original capitalization.
+    /// Returns the username with its original capitalization.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -216,7 +216,8 @@ impl User {
         self.password.as_ref().is_some_and(Secret::is_placeholder)
     }
 
-    /// Returns `true` if the user must sign a challenge to log in.
+    /// Returns `true` if the user has two-factor authentication and must sign a challenge to log
+    /// in.
     pub fn has_two_factor(&self) -> bool {
         self.two_factor.is_some()
     }
@@ -258,7 +259,8 @@ impl User {
         self.quorum_key = Some(key);
     }
 
-    /// Turns off two-factor authentication if it's on, which also unregisters the quorum key.
+    /// Turns off two-factor authentication and unregisters the quorum key. Does nothing if
+    /// two-factor authentication is already off.
     pub(super) fn end_two_factor(&mut self) {
         if self.two_factor.take().is_some() {
             self.quorum_key = None;

@@ -51,7 +51,7 @@ impl Hsm {
         Rc::make_mut(&mut self.users).insert(index, Rc::new(user));
     }
 
-    /// Returns an ID above every ID used so far, including those of deleted users.
+    /// Returns the ID for a new user. It's higher than any ID used so far, even by a deleted user.
     pub(super) fn next_user_id(&self) -> u32 {
         let highest = self
             .users

@@ -49,7 +49,7 @@ pub enum Flag {
 }
 
 impl Flag {
-    /// Returns `false` if the flag can never be set on a key of this class
+    /// Returns `true` if this flag can be set on a key of the given `class`
     /// (`docs/reference/cloudhsm-cli-keys.md` §9).
     pub fn applies_to(self, class: Class) -> bool {
         class.supports(self) && (self, class) != (Self::Derive, Class::Public)

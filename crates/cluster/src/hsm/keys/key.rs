@@ -85,8 +85,8 @@ pub struct Key {
     /// Whether this is a persistent token key or a temporary session key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub lifetime: Lifetime,
-    /// The simulated creation time, which determines when the key is automatically copied to HSMs
-    /// that don't have it.
+    /// The simulated time when the key was created. This determines when the key is automatically
+    /// copied to HSMs that don't have it.
     pub created: LabTime,
     /// The algorithm and key bytes. A public key's material has no private part.
     pub material: Rc<KeyMaterial>,
@@ -170,8 +170,8 @@ impl Key {
             .retain(|user| !user.eq_ignore_ascii_case(name));
     }
 
-    /// Returns `true` if `user` is a crypto user and the key is public, owned by that user, or
-    /// shared with that user.
+    /// Returns `true` if `user` can use this key. Only crypto users can use keys: any public key,
+    /// and any key that they own or that's shared with them.
     pub fn is_usable_by(&self, user: &User) -> bool {
         user.user_type() == UserType::Cu
             && (self.class == Class::Public

@@ -29,7 +29,7 @@ pub struct KeyCounts {
 }
 
 impl KeyCounts {
-    /// Counts the keys in `keys`, and how many of them are session keys.
+    /// Counts all of `keys`, and counts the session keys among them separately.
     pub fn of(keys: &[Rc<Key>]) -> Self {
         Self {
             total: keys.len(),
@@ -52,13 +52,13 @@ impl KeyList {
         &self.keys
     }
 
-    /// Returns the key counts. This avoids parsing the list if it has stored counts.
+    /// Returns the total and session key counts, without parsing the keys if saved counts exist.
     pub fn counts(&self) -> KeyCounts {
         self.stored_counts
             .unwrap_or_else(|| KeyCounts::of(self.as_slice()))
     }
 
-    /// Returns the number of keys. This avoids parsing the list if it has stored counts.
+    /// Returns the number of keys, without parsing them if saved counts exist.
     pub fn len(&self) -> usize {
         self.stored_counts
             .map_or_else(|| self.as_slice().len(), |counts| counts.total)

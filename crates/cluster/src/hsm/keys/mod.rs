@@ -50,7 +50,7 @@ impl Hsm {
         self.keys.as_slice()
     }
 
-    /// Returns the key list, which can be counted and compared without being parsed.
+    /// Returns the key list. Use this to count or compare saved keys without parsing them.
     pub fn key_list(&self) -> &KeyList {
         &self.keys
     }
@@ -101,8 +101,8 @@ impl Hsm {
     /// [`Hsm::usable_key`], this allows session keys from other sessions.
     ///
     /// # Errors
-    /// Fails if no crypto user is logged in, the key doesn't exist, or the user has no access to
-    /// it.
+    /// Fails if no crypto user is logged in, the key doesn't exist, or the user can't access the
+    /// key.
     pub fn readable_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
         let user = self.crypto_user(session)?;
         let key = self.key(handle).ok_or(HsmError::BadObjectHandle)?;
@@ -170,7 +170,8 @@ impl Hsm {
         self.keys = keys;
     }
 
-    /// Returns `true` if the key's handle is free, its owner exists here, and the HSM has room.
+    /// Returns `true` if this HSM can store `key`: the handle is free, the key's owner exists on
+    /// this HSM, and there's room for another key.
     pub fn can_import_key(&self, key: &Key) -> bool {
         self.check_import_key(key).is_ok()
     }
@@ -198,8 +199,8 @@ impl Hsm {
         true
     }
 
-    /// Removes the keys that satisfy `predicate`. If none match, this avoids copying the list,
-    /// which may be shared with undo snapshots.
+    /// Removes the keys that satisfy `predicate`. The key list may be shared with undo snapshots,
+    /// so it isn't copied unless a key matches.
     pub fn remove_keys(&mut self, predicate: impl Fn(&Key) -> bool) {
         if self.keys().iter().any(|key| predicate(key)) {
             self.keys.make_mut().retain(|key| !predicate(key));

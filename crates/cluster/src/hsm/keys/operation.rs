@@ -66,7 +66,8 @@ pub enum Source {
 pub struct MaskedKey(pub(super) Rc<Key>);
 
 impl MaskedKey {
-    /// Returns a copy with a new handle, for use in another cluster that assigns its own handles.
+    /// Returns a copy of the key with `handle` as its handle. Use this when copying a key to
+    /// another cluster, which assigns its own handles.
     #[must_use]
     pub fn with_handle(&self, handle: u32) -> Self {
         Self(Rc::new(Key {

@@ -11,7 +11,7 @@ use crate::hsm::{
 };
 
 impl Hsm {
-    /// Describes a key operation for the audit log, or returns `None` if it isn't logged.
+    /// Describes a key operation for the audit log. Returns `None` if the operation isn't logged.
     pub(in crate::hsm) fn key_audit_subject(
         &self,
         operation: KeyOperation,
@@ -144,7 +144,7 @@ impl Hsm {
         Ok(key)
     }
 
-    /// Returns a crypto user's name with its original capitalization, or `name` itself if there's
+    /// Returns a crypto user's name as it's capitalized on the HSM, or `name` unchanged if there's
     /// no such user.
     fn canonical_name(&self, name: &str) -> String {
         self.user(UserType::Cu, name)

@@ -272,7 +272,8 @@ impl Hsm {
         )
     }
 
-    /// Checks that a key's owner can make this change (`docs/reference/cloudhsm-cli-keys.md` §9).
+    /// Checks that the key's owner is allowed to apply `change` to its attributes
+    /// (`docs/reference/cloudhsm-cli-keys.md` §9).
     fn check_attribute(&self, key: &Key, change: &Change) -> Result<(), HsmError> {
         let is_hsm2m = self.policy.hsm_type != HsmType::Hsm1;
         let is_allowed = match *change {
@@ -312,7 +313,7 @@ impl Hsm {
         self.check_key_quorum(session, key, service)
     }
 
-    /// Looks up a key that the logged-in crypto user owns. Fails if it's only shared with them.
+    /// Looks up a key that the logged-in crypto user owns. A key shared with them doesn't count.
     fn owned_key(&self, session: SessionHandle, handle: u32) -> Result<&Key, HsmError> {
         let key = self.usable_key(session, handle)?;
         let user = self.actor(session)?;
