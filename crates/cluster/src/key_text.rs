@@ -12,7 +12,7 @@ use crate::hsm::{Attribute, AttributeValue, Class, Flag, Hsm, Key};
 pub const ALL_ATTRIBUTES: u32 = 512;
 
 /// The attributes in `listAttributes` order, as `(name, number, attribute)`. Names omit the
-/// `OBJ_ATTR_` prefix, and the [`Attribute`] is `None` if it isn't simulated.
+/// `OBJ_ATTR_` prefix. The third element is `None` for an [`Attribute`] that isn't simulated.
 const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
     ("CLASS", 0, Some(Attribute::Class)),
     ("TOKEN", 1, Some(Attribute::Token)),
@@ -45,8 +45,8 @@ const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
     ("ALL", ALL_ATTRIBUTES, None),
 ];
 
-/// The attribute numbers that `getAttribute` prints for [`ALL_ATTRIBUTES`], in order. KMU prints
-/// only the first 20.
+/// The attribute numbers in the order that `getAttribute` uses for [`ALL_ATTRIBUTES`]. KMU uses
+/// only the first 20 entries.
 pub const ATTRIBUTE_ORDER: [u32; 26] = [
     0, 256, 1, 2, 260, 261, 262, 263, 264, 266, 355, 259, 354, 3, 258, 353, 371, 288, 289, 290,
     134, 528, 370, 268, 357, 356,
@@ -107,8 +107,8 @@ pub const fn type_number(algorithm: Algorithm) -> u32 {
 /// Returns the name and formatted value of each attribute in `numbers`, skipping any that `key`
 /// doesn't have.
 ///
-/// Booleans, classes, and key types use eight hex digits if `numbers` has a single entry, and two
-/// otherwise.
+/// Booleans, classes, and key types are padded to eight hex digits if `numbers` has a single entry,
+/// or to two digits otherwise.
 pub fn attribute_values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
     // The width includes the `0x` prefix.
     let width = if numbers.len() > 1 { 4 } else { 10 };

@@ -28,8 +28,8 @@ const SIGILS: [char; 3] = ['<', '-', '#'];
 #[serde(transparent)]
 pub struct Salt {
     bytes: Hex,
-    /// Whether a [`stand_in`] is accepted in place of its password. Set this only during replay.
-    /// Otherwise, anyone could log in with a digest copied from a saved lab.
+    /// Whether a [`stand_in`] (an encoded password digest) is accepted as a password. Set this only
+    /// during replay. Otherwise, anyone could log in with a digest copied from a saved lab.
     #[serde(skip)]
     pub accepts_stand_ins: bool,
 }
@@ -77,8 +77,8 @@ pub struct Secret {
 impl Secret {
     /// Hashes a password and records its length and other properties.
     ///
-    /// During replay, `text` can also be a [`stand_in`], which yields the same secret as the
-    /// original password.
+    /// During replay, `text` can also be a [`stand_in`] (an encoded password digest), which yields
+    /// the same secret as the original password.
     pub fn new(salt: &Salt, text: &str) -> Self {
         if salt.accepts_stand_ins
             && let Some(secret) = Self::from_stand_in(text)
@@ -138,7 +138,7 @@ fn is_placeholder(text: &str) -> bool {
     text.starts_with('<') && text.ends_with('>')
 }
 
-/// Encodes a password as a single word that can be recorded and replayed in its place.
+/// Encodes a password as a single word that replaces the plaintext in recordings and replays.
 ///
 /// The word contains the password's digest and properties. The only plaintext it keeps is leading
 /// or trailing punctuation that affects parsing, such as a `-` or angle brackets.
@@ -160,7 +160,7 @@ pub fn stand_in(salt: &Salt, password: &str) -> String {
     )
 }
 
-/// Replaces the passwords in `line` with stand-ins.
+/// Replaces each password in `line` with a stand-in, which encodes the password's digest.
 ///
 /// `ranges` holds the byte range of each password, in ascending order. A password that's exactly
 /// `-h` is left alone, because that's a request for help.
@@ -175,7 +175,7 @@ pub fn with_stand_ins(salt: &Salt, line: &str, ranges: Vec<Range<usize>>) -> Str
     redacted
 }
 
-/// Prepares a recorded line for display by replacing each stand-in with asterisks.
+/// Prepares a recorded line for display by replacing each password stand-in with asterisks.
 pub fn mask_stand_ins(line: &str) -> String {
     let mut segments = line.split(STAND_IN_PREFIX);
     let mut output = segments.next().unwrap_or_default().to_owned();

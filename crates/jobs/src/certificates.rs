@@ -109,8 +109,8 @@ impl BodyFields {
     }
 }
 
-/// Parses every certificate or CSR in a file. Returns `None` if any is malformed or there are more
-/// than [`CERTIFICATES_MAX`].
+/// Parses every certificate or CSR in `file`. Returns `None` if any of them is malformed or if the
+/// file has more than [`CERTIFICATES_MAX`] of them.
 pub(super) fn read(file: &[u8], kind: Kind, is_pem: bool) -> Option<Vec<Certificate>> {
     if !is_pem {
         return Some(vec![decode(file, kind)?]);

@@ -4,8 +4,8 @@ use dojo_base::crypto::x509::{Certificate, Chain, ChainError, Extension};
 
 use crate::{certificates::is_signed_by, signature_algorithm};
 
-/// Builds the chain from `certificate` toward a trusted root and reports any problems with it.
-/// `now` is a Unix time in seconds.
+/// Builds a certificate chain from `certificate` toward a trusted root and reports any validation
+/// errors. `now` is a Unix time in seconds.
 pub(super) fn check(
     certificate: &Certificate,
     trusted: &[Certificate],
@@ -44,8 +44,8 @@ pub(super) fn check(
     }
 }
 
-/// Builds a chain by following issuers from `leaf` until it reaches a root or an issuer is missing.
-/// Trusted issuers are preferred.
+/// Builds a chain by following issuers from `leaf`, preferring trusted certificates. Stops at a
+/// root, or when the next issuer can't be found.
 fn build<'a>(
     leaf: &'a Certificate,
     trusted: &'a [Certificate],
@@ -53,7 +53,7 @@ fn build<'a>(
 ) -> Vec<&'a Certificate> {
     let mut chain = vec![leaf];
     let mut top = leaf;
-    // Each certificate is used at most once, so a cycle can't loop forever.
+    // Use each certificate at most once, so that the loop ends even if the issuers form a cycle.
     while !names_as_issuer(top, top)
         && let Some(next) = trusted
             .iter()

@@ -134,7 +134,7 @@ impl Kmu {
     }
 
     /// Validates the common key generation flags and checks that a user is logged in, without
-    /// contacting an HSM. If no one is, the error names the library call `function`.
+    /// contacting an HSM. `function` is the library call to name if the login check fails.
     fn check_flags(
         &mut self,
         function: &str,

@@ -28,8 +28,8 @@ const KEY_CLASSES: &[u32] = &[2, 3, 4];
 /// The PKCS #11 key type numbers that `findKey -t` accepts.
 const KEY_TYPES: &[u32] = &[0, 1, 3, 16, 18, 21, 31];
 
-/// How many attributes `getAttribute` writes when all are requested. They're taken from the start
-/// of [`key_text::ATTRIBUTE_ORDER`].
+/// The maximum number of attributes that `getAttribute` writes when asked for all of them. The
+/// command uses the first entries in [`key_text::ATTRIBUTE_ORDER`].
 const ATTRIBUTE_COUNT: usize = 20;
 
 /// The ID of `OBJ_ATTR_TOKEN`, the only attribute that `setAttribute` can change.

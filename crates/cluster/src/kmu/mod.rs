@@ -108,7 +108,7 @@ type Replay<'a> = replay::Replay<'a, RecordedResponse>;
 type CommandResult = Result<String, replay::Stop<Failure>>;
 
 impl Kmu {
-    /// Handles one event, ignoring any that KMU isn't waiting for.
+    /// Handles an event, such as a typed line or Ctrl-C. Ignores events that KMU isn't waiting for.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
         match (std::mem::replace(&mut self.state, State::Ready), event) {
             (_, Event::Interrupt) => self.exit(INTERRUPTED, CloseReason::Lost, context),
@@ -152,7 +152,8 @@ impl Kmu {
         }
     }
 
-    /// Reruns a suspended command if `event` satisfies its `need`. Otherwise, keeps waiting.
+    /// Reruns a suspended command if `event` provides the input described by `need`. Otherwise, the
+    /// command stays suspended.
     fn resume(
         &mut self,
         request: Request,
@@ -216,7 +217,7 @@ impl Kmu {
         }
     }
 
-    /// Returns the HSMs that the daemon knew about when the last command ran.
+    /// Returns the client daemon's list of HSMs as of the last command.
     pub fn servers(&self) -> &[Server] {
         self.connections.servers()
     }
@@ -338,8 +339,8 @@ impl Kmu {
         }
     }
 
-    /// Ends a command and goes back to the prompt. In `singlecmd` mode, runs the pending command
-    /// instead. KMU exits in that mode if the command failed or nothing is pending.
+    /// Ends a command and returns to the prompt. In `singlecmd` mode, KMU instead runs the command
+    /// queued after `loginHSM`, or exits if the last command failed or nothing is queued.
     fn finish_command(&mut self, succeeded: bool, context: &mut Context) -> Outcome {
         context.console.print("\n");
         let Some(words) = self.single_command.as_mut().map(std::mem::take) else {

@@ -14,11 +14,11 @@ use crate::{
 
 /// The definition of a KMU command: its name, help text, flags, and behavior.
 pub struct KmuCommand {
-    /// The name as it must be typed, such as `genSymKey`.
+    /// The command's case-sensitive name, such as `genSymKey`.
     pub name: &'static str,
     /// The one-line description in the command's help.
     pub description: &'static str,
-    /// The flags that the command accepts, in groups so that commands can share them.
+    /// The command's flags, split into groups that several commands can share.
     pub flags: &'static [&'static [Flag]],
     pub(super) run: fn(&mut Kmu, &Request, &mut Replay, &mut Context) -> CommandResult,
 }
@@ -389,7 +389,7 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
 }
 
 /// Splits the `singlecmd` arguments into two commands: `loginHSM` and the command that follows it.
-/// If they don't start with `loginHSM`, they all go in the first command and the second is empty.
+/// If `words` doesn't start with `loginHSM`, returns all of `words` and an empty second command.
 ///
 /// The second command is saved as plain text until it runs, so everything after a `-p` is dropped
 /// to avoid saving a password. Such a command later fails because its `-p` has no value.

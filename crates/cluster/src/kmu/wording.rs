@@ -36,7 +36,7 @@ pub type NodeStatus = (u32, Status);
 pub struct Failure {
     /// The error ID to report in events, such as `no-daemon`.
     pub reason: &'static str,
-    /// The complete output to print.
+    /// The failed command's full terminal output.
     pub text: String,
 }
 
@@ -72,7 +72,8 @@ impl Failure {
         }
     }
 
-    /// Like [`Failure::from_error`], but unindents the message unless the daemon is disconnected.
+    /// Formats `error` in the unindented style of `loginHSM` and `logoutHSM`. The error for a
+    /// disconnected daemon stays indented, as in [`Failure::from_error`].
     pub fn from_login_error(function: &str, error: DaemonError) -> Self {
         match error {
             DaemonError::NotConnected => Self::from_error(function, error),
@@ -152,13 +153,13 @@ pub fn success(function: &str, nodes: &[NodeStatus]) -> String {
     result(function, Ok(())) + &cluster_status(nodes)
 }
 
-/// Like [`success`], but in the unindented form that `loginHSM` and `logoutHSM` use.
+/// Formats the unindented [`success`] message that `loginHSM` and `logoutHSM` print.
 pub fn session_success(function: &str, nodes: &[NodeStatus]) -> String {
     unindented(&success(function, nodes)).replace("Cluster Error Status", "Cluster Status")
 }
 
 /// Formats the result of key generation. `keys` is either one symmetric key or a public key
-/// followed by its private key. `attest` adds the confirmation that `-attest` requests.
+/// followed by its private key. If `attest` is `true`, the output includes the attestation result.
 pub fn generated(function: &str, keys: &[Key], attest: bool, nodes: &[NodeStatus]) -> String {
     let handles = match keys {
         [public, private] => {
@@ -237,13 +238,14 @@ pub fn users(hsm: &Hsm) -> String {
     text + &result("ListUsers", Ok(()))
 }
 
-/// Formats the output of `getHSMInfo`. `lines` is CMU's version of the text, which differs only in
-/// its blank lines.
+/// Formats KMU's `getHSMInfo` output from `lines`, which is CMU's output for the same command. The
+/// two differ only in their blank lines.
 pub fn hardware(lines: &str) -> String {
     format!("\n{}", lines.replacen("\n\n", "\n", 1))
 }
 
-/// Formats the output of `Error2String`, or its help if `word` isn't a `0x`-prefixed hex number.
+/// Formats the output of `Error2String` for the error code `word`. Returns the command's help text
+/// if `word` isn't a `0x`-prefixed hex number.
 pub fn error_to_string(word: &str) -> String {
     let Some(number) = word
         .strip_prefix("0x")

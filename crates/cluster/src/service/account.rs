@@ -42,8 +42,8 @@ pub struct Account {
     pub groups: Vec<SecurityGroup>,
     /// The account's clusters and their AWS settings, oldest first.
     pub clusters: Vec<ClusterRecord>,
-    /// The current cluster's index in `clusters`. This is the first cluster initially, and after
-    /// that the one most recently changed or connected to.
+    /// The current cluster's index in `clusters`. The first cluster starts out as current. Changing
+    /// or connecting to another cluster makes that cluster current.
     #[serde(rename = "at_hand")]
     pub selected: usize,
     /// The backups in all Regions, oldest first.
@@ -92,7 +92,7 @@ pub struct ClusterRecord {
     /// The index of the pregenerated [`Identity`] (CSR and certificates) assigned to the cluster's
     /// first HSM, or `None` until that HSM is ready.
     pub(super) identity: Option<usize>,
-    /// Whether the automatic post-activation backup is done. Also `true` if none is needed.
+    /// Whether the automatic backup that follows activation has been taken or isn't needed.
     pub is_backed_up: bool,
 }
 
@@ -221,7 +221,7 @@ impl Account {
             .any(|rule| rule.allows(SSH_PORT, address, &[]) || rule.allows(RDP_PORT, address, &[]))
     }
 
-    /// Returns `true` if any HSM has this IP address, including one that's still being created.
+    /// Returns `true` if `address` belongs to any HSM, even an HSM that's still being created.
     pub fn has_hsm_at(&self, address: &str) -> bool {
         self.clusters.iter().any(|record| {
             record.cluster.hsm_at(address).is_some()
@@ -257,8 +257,8 @@ impl Account {
         self.era.versions().hsm_type
     }
 
-    /// Creates a record with default settings for the cluster ID `id`. Its `cluster` field is a
-    /// placeholder for the caller to fill in.
+    /// Creates a record with default settings for the cluster whose ID is `id`. The record's
+    /// `cluster` field is a placeholder for the caller to fill in.
     pub(super) fn new_record(&mut self, id: &str, created: LabTime, salt: &Salt) -> ClusterRecord {
         ClusterRecord {
             cluster: Cluster::none(),
@@ -328,8 +328,8 @@ impl ClusterRecord {
             .find(|subnet| subnet.zone == zone)
     }
 
-    /// Creates the security group for the cluster ID `id`. Its only rule lets instances in the same
-    /// group connect to the HSMs.
+    /// Creates the security group for the cluster whose ID is `id`. The group's only rule lets its
+    /// members connect to the HSMs.
     pub(super) fn new_group(&self, id: &str) -> SecurityGroup {
         SecurityGroup {
             id: self.security_group.clone(),

@@ -52,13 +52,13 @@ impl BackupList {
         }
     }
 
-    /// Returns the underlying `Lazy` value, so that the list can be saved without being parsed.
+    /// Returns the backups without parsing them, so that they can be saved as is.
     pub fn contents(&self) -> &Lazy<Vec<Backup>> {
         &self.backups
     }
 
-    /// Returns the saved summary if it's still current, which avoids parsing the list. Otherwise,
-    /// computes a new one.
+    /// Returns the backup count and the time of the next state change. Uses the saved summary if
+    /// it's still current, to avoid parsing the list.
     pub fn summary(&self) -> BackupSummary {
         self.stored_summary
             .unwrap_or_else(|| BackupSummary::of(self))

@@ -44,7 +44,7 @@ impl Account {
 }
 
 impl Call<'_> {
-    /// Looks up a backup in the request's Region by ID or ARN, and returns its index.
+    /// Returns the index of the backup in the request's Region whose ID or ARN is `name`.
     pub(super) fn find_backup(&self, name: &str) -> Option<usize> {
         self.account.backups.iter().position(|backup| {
             backup.region == self.region && (backup.id == name || backup.arn() == name)

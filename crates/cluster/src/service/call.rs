@@ -23,7 +23,7 @@ pub struct ApiError {
     pub message: String,
     /// A keyword for the cause, such as `wrong-state`. Lessons use it to match events.
     pub reason: &'static str,
-    /// The simulator's own explanation, for when the service's message doesn't give the cause.
+    /// An explanation that the simulator adds when the service's message doesn't give the cause.
     pub notice: Option<String>,
 }
 
@@ -34,8 +34,8 @@ const NOT_SIMULATED: &str = "NotSimulated";
 
 impl ApiError {
     /// Returns `true` if the request failed only because it needs a feature that isn't simulated.
-    /// The message names the feature. The real service might accept the request, so clients must
-    /// show this as a simulator notice instead of a service error.
+    /// In that case, `message` names the feature. The real service might accept the request, so
+    /// clients must show a simulator notice instead of a service error.
     pub fn is_not_simulated(&self) -> bool {
         self.code == NOT_SIMULATED
     }
@@ -68,7 +68,7 @@ pub struct Call<'a> {
     pub has_role: bool,
     /// The request's parameters, which haven't necessarily been validated.
     pub request: &'a Request,
-    /// Returns the output of a cryptographic job, or a [`Need`] if the job hasn't run yet.
+    /// A callback that returns a cryptographic job's output, or a [`Need`] if the job hasn't run.
     pub job: &'a mut dyn FnMut(Job) -> Result<JobOutput, Need>,
 }
 
@@ -139,7 +139,7 @@ pub(super) fn strings(value: &Value) -> Vec<&str> {
 }
 
 impl<'a> Call<'a> {
-    /// Returns a member of the request, or null if it's missing.
+    /// Returns the request parameter named `member`, or JSON null if it's missing.
     pub(super) fn get(&self, member: &str) -> &'a Value {
         debug_assert!(
             member.starts_with(char::is_uppercase),
@@ -152,7 +152,7 @@ impl<'a> Call<'a> {
         self.get(member).as_str()
     }
 
-    /// Returns the clusters in the request's Region. Only the lab's Region has any.
+    /// Returns the clusters in the request's Region. The list is empty outside the lab's Region.
     pub(super) fn clusters(&self) -> &[ClusterRecord] {
         if self.region == REGION {
             &self.account.clusters
@@ -211,8 +211,8 @@ impl<'a> Call<'a> {
         self.get("Filters").as_object().into_iter().flatten()
     }
 
-    /// Returns `true` if a resource matches all of the request's `Filters`. `attributes` pairs each
-    /// filter name with the resource's value for it.
+    /// Returns `true` if a resource matches all of the request's `Filters`. `attributes` describes
+    /// the resource as `(filter name, value)` pairs.
     pub(super) fn matches_filters(&self, attributes: &[(&str, &str)]) -> bool {
         self.filters().all(|(filter, accepted)| {
             attributes

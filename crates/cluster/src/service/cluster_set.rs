@@ -60,7 +60,8 @@ impl DerefMut for Clusters {
 }
 
 impl Clusters {
-    /// Returns the account, or `None` if the lab has a ready-made cluster and hasn't used `aws`.
+    /// Returns the AWS account, or `None` if the lab started with a ready-made cluster and the
+    /// learner hasn't used the AWS CLI yet.
     pub fn account(&self) -> Option<&Account> {
         self.account.as_deref()
     }
@@ -103,13 +104,12 @@ impl Clusters {
         self.all().find(|cluster| cluster.hsm_at(address).is_some())
     }
 
-    /// Selects the cluster with this ID. If there's none, the selection doesn't change.
+    /// Selects the cluster whose ID is `id`. Does nothing if there's no such cluster.
     pub fn select_id(&mut self, id: &str) {
         self.select(|cluster| cluster.id() == id);
     }
 
-    /// Selects a cluster that has an HSM at one of these addresses. If there's none, the selection
-    /// doesn't change.
+    /// Selects a cluster that has an HSM at any of `addresses`. Does nothing if no cluster matches.
     pub fn select_by_address<'a>(&mut self, addresses: impl Iterator<Item = &'a str> + Clone) {
         self.select(|cluster| {
             addresses

@@ -81,8 +81,8 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     record.cluster.set_state(ClusterState::CreateInProgress);
     let description = call.describe_cluster(&record, false);
 
-    // Switch to the new cluster only if there's no current one or it's being deleted. That way,
-    // creating a second cluster by mistake doesn't pull the lesson away from the first.
+    // Select the new cluster only if no cluster is selected or the selected cluster is being
+    // deleted. That way, the lesson stays on the first cluster if a second is created by mistake.
     if call
         .account
         .selected_record()

@@ -68,13 +68,13 @@ impl Call<'_> {
         (self.account.era >= Era::Y2026).then_some(value)
     }
 
-    /// Builds the API's `Cluster` object. `include_tags` is `false` for `CreateCluster`, whose
+    /// Builds the API's `Cluster` object. Set `include_tags` to `false` for `CreateCluster`, whose
     /// response omits the tags.
     pub(super) fn describe_cluster(&self, record: &ClusterRecord, include_tags: bool) -> Value {
         let cluster = &record.cluster;
         let state = cluster.state();
 
-        // Usable HSMs have no `HsmPhase`. Pass `Uninitialized`, which is also reported as `ACTIVE`.
+        // Usable HSMs have no `HsmPhase`, so pass `Uninitialized` to report them as `ACTIVE`.
         let usable_hsms = cluster.nodes().iter().map(|node| {
             let id = node.hsm().id();
             self.describe_hsm(

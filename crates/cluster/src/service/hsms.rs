@@ -137,8 +137,8 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
             let message = fill(inferred::API_HSM_STATE, &[("id", &hsm.id)]);
             return Err(invalid_request("wrong-state", message));
         }
-        // An uninitialized cluster's CSR belongs to this HSM, which holds the private key. Discard
-        // the CSR so that the next HSM gets a new one.
+        // In an uninitialized cluster, this HSM holds the private key for the cluster's CSR.
+        // Discard the CSR so that the next HSM gets a new one.
         if record.cluster.state() == ClusterState::Uninitialized {
             record.identity = None;
         }

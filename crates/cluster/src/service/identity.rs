@@ -5,8 +5,8 @@
 
 use crate::assets::section;
 
-/// The number of pregenerated identities per HSM type. It's one more than the cluster quota, so a
-/// new cluster can always get an unused identity.
+/// The number of pregenerated identities (a CSR and its certificates) per HSM type. This is one
+/// more than the cluster quota, so a new cluster can always get an unused identity.
 pub(super) const COUNT: usize = 5;
 
 /// Returns the section of `identities.pem` called `name`, such as `customer key`, or an empty

@@ -6,7 +6,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::{Account, Backup};
 use crate::{cloud::Cluster, hsm::Hsm};
 
-/// The maximum number of backups to save inline instead of as separate chunks.
+/// The maximum number of backups to store inline in a save instead of as separate chunks.
 ///
 /// A few backups are cheap to rewrite, and they compress better inline. Each separate chunk also
 /// adds a digest to the save, which would push a finished lesson over SCORM 1.2's storage limit.
@@ -33,7 +33,8 @@ impl ClusterImage {
         self.contents.get().clone()
     }
 
-    /// Takes the contents out so that they can be saved separately, leaving only the cluster ID.
+    /// Removes and returns the backup's contents so that they can be saved separately. The image
+    /// keeps only the cluster ID.
     pub fn detach(&mut self) -> Lazy<Cluster> {
         let mut placeholder = Cluster::none();
         placeholder.set_id(&self.id);
@@ -75,7 +76,7 @@ impl Backup {
 }
 
 impl Account {
-    /// Iterates over the snapshots used to restore HSMs that are still being created.
+    /// Iterates over the snapshots that pending HSMs will be restored from.
     pub fn pending_snapshots_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters
             .iter_mut()

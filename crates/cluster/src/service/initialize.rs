@@ -107,7 +107,8 @@ fn check_anchors(anchors: &[Certificate]) -> Result<(), Stop> {
     ))
 }
 
-/// Checks that the trust anchor issued the certificate. Dates are left to [`check_dates`].
+/// Checks that `certificate` was issued by a trust anchor. [`check_dates`] checks the validity
+/// periods separately.
 fn check_chain(
     call: &mut Call,
     certificate: &Certificate,
@@ -138,11 +139,12 @@ fn check_chain(
     }
 }
 
-/// Checks that all the certificates are valid now.
+/// Checks that `certificate` and every trust anchor are within their validity periods.
 ///
-/// A request from a real computer is checked against that computer's clock. Inside the lab, "now"
-/// is lab time, moved forward to the latest certificate start time if necessary. Lab time can be
-/// years behind real time, so an uploaded certificate would otherwise appear not to be valid yet.
+/// A request from a real computer is checked against that computer's clock. A request from inside
+/// the lab is checked against lab time or the latest certificate start time, whichever is later.
+/// Lab time can be years behind real time, so an uploaded certificate would otherwise be rejected
+/// as not yet valid.
 fn check_dates(
     call: &Call,
     certificate: &Certificate,
@@ -198,10 +200,10 @@ fn lab_seconds(call: &Call) -> u64 {
 
 impl ClusterRecord {
     /// Starts initializing the cluster with a signed certificate and a trust anchor, both in PEM
-    /// format. The caller is responsible for validating them.
+    /// format. The caller must validate both certificates first.
     pub fn start_initialization(&mut self, signed: &str, anchor: &str, now: LabTime) {
-        // People often keep a CA's private key in the same file as its certificate, and that key
-        // must not be saved.
+        // Extract only the certificates. People often keep a CA's private key in the same file as
+        // its certificate, and that key must not be saved.
         self.cluster.trust(&extract_certificates(anchor));
         self.cluster.set_certificate(&extract_certificates(signed));
         self.cluster.set_state(ClusterState::InitializeInProgress);

@@ -7,16 +7,16 @@ use regex_lite::Regex;
 /// A named field in a request or in one of its nested structures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// The name in the API, such as `ClusterId`.
+    /// The request member's API name, such as `ClusterId`.
     pub name: &'static str,
     /// The type and constraints of the member's value.
     pub shape: Shape,
     /// Whether the request must include this member.
     pub is_required: bool,
-    /// The earliest era in which the API has this member.
+    /// The first era (simulated year) in which this member is available.
     pub since: Era,
-    /// The unsimulated feature this member needs, if any. A request that sets such a member fails
-    /// with a simulator notice.
+    /// The name of the unsimulated feature that this member requires, if any. A request that sets
+    /// such a member fails with a simulator notice.
     pub missing_feature: Option<&'static str>,
 }
 
@@ -63,9 +63,9 @@ pub enum Shape {
 /// Inclusive limits on a number or a length.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
-    /// The lower limit, if there is one.
+    /// The inclusive minimum, or `None` if there's no lower limit.
     pub min: Option<i64>,
-    /// The upper limit, if there is one.
+    /// The inclusive maximum, or `None` if there's no upper limit.
     pub max: Option<i64>,
 }
 
@@ -144,7 +144,7 @@ impl Bounds {
 }
 
 impl Pattern {
-    /// Returns the regular expression as the service model spells it.
+    /// Returns the regular expression exactly as it appears in the AWS service model.
     pub fn source(self) -> &'static str {
         match self {
             Self::Regex(source) => source,

@@ -16,16 +16,16 @@ pub const REGION: &str = "us-west-2";
 pub const VPC: &str = "vpc-50ae0636";
 /// The VPC's CIDR block, which contains all of its subnets.
 pub const VPC_CIDR: &str = "10.0.0.0/16";
-/// The EC2 instance ID of the client instance.
+/// The client instance's EC2 instance ID.
 pub const INSTANCE: &str = "i-0c5d9e2a7b1f4836d";
 /// The ID of the VPC's default security group, initially attached to the client instance.
 pub const DEFAULT_GROUP: &str = "sg-1a7d3e58";
-/// The Availability Zones in the lab's Region. The last one has no subnet.
+/// The Availability Zones in the lab's Region. The last zone has no subnet.
 pub const ZONES: [&str; 4] = ["us-west-2a", "us-west-2b", "us-west-2c", "us-west-2d"];
 /// The inclusive range of TCP ports that an HSM listens on.
 pub const HSM_PORTS: (u16, u16) = (2223, 2225);
 
-/// The public Regions, separated by whitespace (`docs/reference/cluster-setup.md` §11.2).
+/// The public AWS Region names, separated by whitespace (`docs/reference/cluster-setup.md` §11.2).
 const REGIONS: &str = "\
     af-south-1 ap-east-1 ap-east-2 ap-northeast-1 ap-northeast-2 ap-northeast-3 ap-south-1
     ap-south-2 ap-southeast-1 ap-southeast-2 ap-southeast-3 ap-southeast-4 ap-southeast-5
@@ -49,7 +49,7 @@ pub struct Subnet {
     pub first_host: u8,
 }
 
-/// The VPC's subnets: three private ones, then the public one that contains the client instance.
+/// The VPC's three private subnets, followed by the public subnet that hosts the client instance.
 pub static SUBNETS: [Subnet; 4] = [
     Subnet {
         id: "subnet-fd54af9b",
@@ -121,7 +121,7 @@ pub struct Rule {
     pub ports: (i32, i32),
     /// Where the traffic may come from: a security group ID or a CIDR block.
     pub source: String,
-    /// The user's note about the rule.
+    /// An optional, user-supplied note that doesn't affect which traffic is allowed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
 }
@@ -169,8 +169,8 @@ pub fn cidr_contains(cidr: &str, address: &str) -> Option<bool> {
     Some(prefix(network)? == prefix(address)?)
 }
 
-/// Clears the host bits of a CIDR block, as EC2 does before storing it. Returns `None` if the block
-/// is malformed.
+/// Clears the host bits of `cidr`, as EC2 does when it stores a CIDR block. Returns `None` if
+/// `cidr` is malformed.
 pub(super) fn canonical_cidr(cidr: &str) -> Option<String> {
     let (address, prefix) = cidr.split_once('/')?;
     if prefix.starts_with('+') {

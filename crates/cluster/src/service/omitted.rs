@@ -156,8 +156,8 @@ const OMITTED_ON_WINDOWS: Omission = Omission {
 };
 
 impl Operation {
-    /// Returns the response fields that AWS includes but the simulator omits. Each is a path of
-    /// member names from the top level of the response, without list indexes.
+    /// Returns the response fields that AWS includes but the simulator omits. Each field is given
+    /// as a path of member names, starting at the top of the response and skipping list indexes.
     pub fn omitted_fields(&self, era: Era, has_windows_instance: bool) -> Vec<Vec<&'static str>> {
         let omissions = OMITTED
             .iter()

@@ -39,15 +39,15 @@ impl Service {
 
 /// An API operation's definition, as listed in the [operation table](super::table::OPERATIONS).
 pub struct Operation {
-    /// The service that offers the operation.
+    /// The AWS service that this operation belongs to.
     pub service: Service,
-    /// The name in the API, such as `CreateCluster`.
+    /// The operation's API name, such as `CreateCluster`.
     pub name: &'static str,
-    /// The request's members (parameters), in service model order.
+    /// The request's members (parameters), in the same order as in the AWS service model.
     pub members: &'static [Member],
     /// How the response is divided into pages, or `None` if it isn't paginated.
     pub paging: Option<Paging>,
-    /// The earliest era in which the API has this operation.
+    /// The first era (simulated year) in which this operation is available.
     pub since: Era,
     /// Handles a request that has passed validation. A paginated operation's handler returns every
     /// item, and `paging` then selects the requested page.
@@ -57,9 +57,9 @@ pub struct Operation {
 /// Calls an operation by its API name, such as `CreateCluster`. This is the entry point for all
 /// clients.
 ///
-/// Any pending changes that are due, such as HSM creation, are completed first. An operation that
-/// needs a cryptographic job stops without changing anything, and the client calls it again once
-/// [`Call::job`] has the result.
+/// Any pending changes that are due, such as HSM creation, are completed first. If the operation
+/// needs a cryptographic job, it stops without changing anything. The client must call it again
+/// once [`Call::job`] can return the job's output.
 ///
 /// # Errors
 ///

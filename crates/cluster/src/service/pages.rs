@@ -22,7 +22,7 @@ pub struct Paging {
     pub input_token: &'static str,
     /// The response member that holds the next page's continuation token.
     pub output_token: &'static str,
-    /// The request member that sets the page size.
+    /// The request member that sets the page size, such as `MaxResults`.
     pub limit: &'static str,
     /// The response member that indicates whether more pages follow, if the service has one.
     pub more_results: Option<&'static str>,
@@ -73,7 +73,8 @@ impl Paging {
         Ok(response)
     }
 
-    /// Returns the index in `items` where paging resumes for a continuation token's `position`.
+    /// Returns the index in `items` where the next page starts. `position` is the decoded
+    /// continuation token.
     fn start_index(&self, items: &[Value], position: &Position) -> usize {
         let is_first = |item: &Value| self.id_digest(item) == position.id_digest;
         // Try the token's index first. If a corrupt save has duplicate IDs, searching from the

@@ -27,21 +27,21 @@ const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
 /// How long a backup remains restorable after it's deleted, in microseconds.
 pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 
-/// The most a single describe call can advance the lab's clock, in microseconds. Every change takes
-/// longer than this, so the first poll always sees the change in progress.
+/// The maximum time that one describe call can add to the lab's clock, in microseconds. Every
+/// cluster or HSM change takes longer than this, so the first poll always sees it in progress.
 pub const POLL_STEP_MICROS: u64 = 110 * SECOND;
 
 /// An in-progress change to a cluster or an HSM. Changes sort by due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PendingChange {
-    /// When the change finishes.
+    /// The lab time when the change will finish.
     pub due: LabTime,
     /// A sentence for the learner about what will happen, such as `The HSM will be ready`.
     pub description: &'static str,
 }
 
 impl ClusterRecord {
-    /// Returns the pending change that will finish first, for either the cluster or its HSMs.
+    /// Returns the pending cluster or HSM change that will finish first.
     pub fn next_change(&self) -> Option<PendingChange> {
         let description = match self.cluster.state() {
             ClusterState::CreateInProgress => "The cluster will be created",
@@ -72,8 +72,8 @@ impl ClusterRecord {
         }
     }
 
-    /// Returns `true` if any HSM is `hsm1.medium` but the cluster isn't. Older saves didn't record
-    /// each HSM's type, so their HSMs all load as `hsm1.medium` and have to be corrected.
+    /// Returns `true` if any HSM's type is `hsm1.medium` but the cluster's type isn't. Older saves
+    /// didn't record each HSM's type, so their HSMs all load as `hsm1.medium` and need correcting.
     fn needs_kind_migration(&self) -> bool {
         let is_hsm1 = |node: &Node| node.hsm().policy().hsm_type == HsmType::Hsm1;
         self.kind() != HsmType::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
@@ -160,8 +160,8 @@ impl Account {
             .min()
     }
 
-    /// Returns `true` if [`Account::settle`] needs to run. That happens when a cluster or HSM
-    /// change is due, or when the current cluster needs its first backup or a save migration.
+    /// Returns `true` if [`Account::settle`] needs to run: a cluster or HSM change is due, or the
+    /// current cluster needs its first backup or has to be migrated from an older save format.
     pub fn is_due(&self, now: LabTime) -> bool {
         self.next_change().is_some_and(|change| change.due <= now)
             || self
@@ -169,7 +169,7 @@ impl Account {
                 .is_some_and(|record| record.needs_backup() || record.needs_kind_migration())
     }
 
-    /// Completes every change to clusters, HSMs, and backups that's due by `now`.
+    /// Completes all pending cluster, HSM, and backup changes that are due by `now`.
     pub fn settle(&mut self, now: LabTime, salt: &Salt) {
         for index in 0..self.clusters.len() {
             self.settle_cluster(index, now, salt);
@@ -255,8 +255,8 @@ impl Account {
                     .retain(|group| group.id != record.security_group);
             }
 
-            // Keep only the cluster's ID. Its users, keys, and certificates survive only in
-            // backups.
+            // Keep only the cluster's ID. Its users, keys, and certificates are gone unless they
+            // were backed up.
             let deleted = std::mem::replace(&mut record.cluster, Cluster::none());
             record.cluster.set_id(deleted.id());
             self.deleted_clusters.push(record);

@@ -8,7 +8,7 @@ use super::{
     progress::{BACKUP_RECOVERY_PERIOD, DAY},
 };
 
-/// Returns the first midnight UTC after `time`, which is when the purge next runs.
+/// Returns the first midnight (UTC) after `time`. Expired backups are purged daily at midnight.
 fn next_midnight(time: LabTime) -> LabTime {
     time.plus_micros(DAY - time.unix_micros() % DAY)
 }

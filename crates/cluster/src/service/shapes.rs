@@ -145,8 +145,8 @@ pub(super) mod ec2 {
         Member::optional("VirtualName", STRING),
         Member::optional("NoDevice", STRING),
     ]));
-    /// Tags to apply when an EC2 resource is created. These aren't simulated, so `ResourceType`
-    /// accepts any string instead of the service model's hundred or so values.
+    /// The shape of the tags to apply to a new EC2 resource. These tags aren't simulated, so
+    /// `ResourceType` accepts any string instead of the service model's hundred or so values.
     pub const TAG_SPECIFICATIONS: Shape = list(&Shape::Structure(&[
         Member::optional("ResourceType", STRING),
         Member::optional("Tags", list(&TAG)),

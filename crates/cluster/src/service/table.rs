@@ -29,7 +29,7 @@ const fn required(name: &'static str, shape: Shape) -> Member {
     Member::required(name, shape)
 }
 
-/// Converts the name of a command or option, such as `create-cluster`, to its name in the API.
+/// Converts a command or option name, such as `create-cluster`, to its API name (`CreateCluster`).
 #[deprecated = "operations and members have their API names; `kebab_case` converts the other way"]
 pub fn title(name: &str) -> String {
     let capitalized = |word: &str| {
@@ -178,12 +178,12 @@ const XKS_CREDENTIAL: Member = external(
 );
 const XKS_CONNECTIVITY: Member = external("XksProxyConnectivity", shapes::kms::XKS_CONNECTIVITY);
 
-/// Returns a member that applies only to external key stores (XKS), which aren't simulated.
+/// Creates an optional request member for external key stores (XKS), which aren't simulated.
 const fn external(name: &'static str, shape: Shape) -> Member {
     optional(name, shape).needs(kms::EXTERNAL_KEY_STORES)
 }
 
-/// Every operation, sorted by service and name.
+/// Every simulated AWS API operation, sorted by service and name.
 pub static OPERATIONS: &[Operation] = &[
     hsm(
         "CopyBackupToRegion",

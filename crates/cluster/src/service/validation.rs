@@ -17,8 +17,8 @@ use crate::inferred::{self, fill};
 /// A request value that violates a service model constraint.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Violation {
-    /// The path to the value within the request. For a missing or unknown member, this is the path
-    /// to the enclosing structure.
+    /// The path to the offending value within the request. For a missing or unknown member, this is
+    /// the path to the enclosing structure.
     pub path: Vec<Step>,
     /// The offending value, or null for a missing or unknown member.
     pub value: Value,
@@ -233,7 +233,7 @@ fn check_bounds(
 /// Validates a request and reports all of its violations in one error, as the real service does.
 pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
     // A cluster loaded from a state file can have an ID that doesn't match the API's pattern.
-    // Ignore violations for an existing cluster's ID so that it can still be used.
+    // Ignore violations for an existing cluster's ID so that the cluster stays usable.
     let names_a_cluster = |violation: &Violation| {
         let is_cluster_member = matches!(
             violation.path[..],

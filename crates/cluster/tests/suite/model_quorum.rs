@@ -22,7 +22,7 @@ const SESSIONS: usize = 3;
 /// The simulated time that each operation takes.
 const MICROS_PER_OPERATION: u64 = 50_000;
 
-/// The user service's index in [`Service::ALL`] and [`Model::m_values`].
+/// The index of the user management service in [`Service::ALL`] and [`Model::m_values`].
 const USER_SERVICE: usize = 0;
 const QUORUM_SERVICE: usize = 1;
 
@@ -60,7 +60,7 @@ enum Step {
     ChangePassword(Officer, Option<KeyId>),
 }
 
-/// Generates a step, along with the index of the session to run it in.
+/// Returns a strategy that generates `(session index, step)` pairs.
 fn step() -> impl Strategy<Value = (usize, Step)> {
     let officer = || 0..OFFICERS.len();
     let key = || 1..4u8;
@@ -154,7 +154,8 @@ impl Model {
         }
     }
 
-    /// Changes who's logged in to a session, which discards the session's tokens.
+    /// Logs `officer` in to `session`, or logs out if `None`. Either way, the session's tokens are
+    /// discarded.
     fn set_login(&mut self, session: usize, officer: Option<Officer>) {
         self.tokens.retain(|token| token.session != session);
         self.sessions[session] = officer;
@@ -292,7 +293,7 @@ impl Model {
             self.authorize_user_change(session)?;
         }
 
-        // A second factor doubles as the quorum key, so setting or removing it changes both.
+        // An officer's 2FA key is also their quorum key, so set or remove both together.
         if self.two_factor_keys[officer].is_some() || key.is_some() {
             self.quorum_keys[officer] = key;
         }
@@ -500,8 +501,8 @@ impl Harness {
         self.hsm.tokens().iter().map(to_model).collect()
     }
 
-    /// Returns the number of approvals that each service requires. The HSM reports 1 when a quorum
-    /// isn't enabled, which the model represents as `None`.
+    /// Returns the number of approvals that each service requires, or `None` if its quorum is
+    /// disabled. The HSM reports a disabled quorum as an M value of 1.
     fn m_values(&self) -> [Option<u32>; 2] {
         Service::ALL.map(|service| {
             let value = self.hsm.m_value(service);

@@ -238,7 +238,7 @@ pub(super) const INSTANCES: Filters = Filters {
 };
 
 impl Filters {
-    /// Keeps the resources that match `filter`, an object with `Name` and `Values`.
+    /// Removes any resources that don't match `filter`, a JSON object with `Name` and `Values`.
     pub fn apply(&self, filter: &Value, resources: &mut Vec<Value>) -> Result<(), Stop> {
         let name = filter["Name"].as_str().unwrap_or("null");
         let attribute = self.attribute(name)?;
@@ -275,8 +275,8 @@ impl Filters {
             match name {
                 "tag-key" => return Ok(Attribute::Path("Tags.Key")),
                 "tag-value" => return Ok(Attribute::Path("Tags.Value")),
-                // The service model lists the `tag:<key>` filter as just `tag`, so that name gets a
-                // hint instead of an invalid-filter error.
+                // The service model lists the `tag:<key>` filter as just `tag`. For a bare `tag`,
+                // show a hint instead of an invalid-filter error.
                 "tag" => {
                     return Err(not_simulated(
                         "an EC2 tag filter that has no key. Use Name=tag:<key>",

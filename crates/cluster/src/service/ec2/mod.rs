@@ -305,7 +305,8 @@ fn group_index(call: &Call, id: &str) -> Result<usize, Stop> {
     }
 }
 
-/// Handles `ModifyInstanceAttribute`. `Groups` replaces all of the instance's security groups.
+/// Handles `ModifyInstanceAttribute`. The request's `Groups` list replaces all of the instance's
+/// security groups.
 pub(super) fn modify_instance(call: &mut Call) -> ApiResult {
     let id = call.get_str("InstanceId").unwrap_or_default();
     if id != INSTANCE || call.region != REGION {

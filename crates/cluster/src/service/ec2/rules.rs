@@ -22,7 +22,7 @@ use crate::{
 /// The maximum number of inbound rules per security group.
 const RULES_MAX: usize = 60;
 
-/// The request members that specify a single rule, as an alternative to `IpPermissions`.
+/// The request parameters that specify a single rule, as an alternative to `IpPermissions`.
 const SINGLE_RULE_MEMBERS: [&str; 4] = ["IpProtocol", "FromPort", "ToPort", "CidrIp"];
 
 /// Converts a rule to an item in a response's `IpPermissions` list.

@@ -95,8 +95,8 @@ impl KmsKey {
 }
 
 impl KeyStore {
-    /// Derives deterministic pseudo-random bytes from a key's sequence `number` in this store. Each
-    /// `purpose`, such as `"id"`, yields different bytes.
+    /// Derives deterministic pseudo-random bytes for the key whose sequence number in this store is
+    /// `number`. Each `purpose`, such as `"id"`, yields different bytes.
     fn random_bytes(&self, purpose: &str, number: u32, salt: &Salt) -> Vec<u8> {
         salt.random_bytes(&format!("{purpose} {number} of {}", self.id))
             .to_vec()
@@ -132,8 +132,8 @@ impl KeyStore {
         self.kms_keys = Some(keys.collect());
     }
 
-    /// Deletes the keys whose waiting period is over. KMS can delete their key material only while
-    /// it's logged in, so a disconnected key store leaves the material behind in the cluster.
+    /// Deletes the KMS keys whose deletion waiting period is over. If the key store is
+    /// disconnected, their key material stays in the cluster, because KMS isn't logged in.
     pub(super) fn delete_due_keys(&mut self, cluster: Option<&mut Cluster>, now: LabTime) {
         let is_due = |key: &KmsKey| key.deletion_time().is_some_and(|time| time <= now);
         let labels: Vec<String> = self
@@ -160,7 +160,7 @@ impl KeyStore {
                 .collect();
             for handle in handles {
                 // Ignore errors. Another user's key may have the same label, and the HSM won't let
-                // KMS delete it.
+                // KMS delete that key.
                 _ = hsm.perform_elsewhere(now, &Operation::Key(KeyOperation::Delete(handle)));
             }
         }
@@ -299,8 +299,8 @@ pub fn create(call: &mut Call) -> ApiResult {
     Ok(response)
 }
 
-/// Creates a KMS key's backing key on one HSM as `kmsuser` and copies it to the other HSMs. Returns
-/// `None` if the first HSM rejects the key.
+/// Creates the HSM key that backs a KMS key. Creates it on one HSM as `kmsuser`, then copies it to
+/// the others. Returns `None` if KMS isn't logged in to any HSM or the HSM rejects the key.
 fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Option<()> {
     key.handle = cluster.next_key_handle();
     for flag in [Flag::Encrypt, Flag::Decrypt, Flag::Wrap, Flag::Unwrap] {

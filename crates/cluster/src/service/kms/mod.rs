@@ -96,8 +96,8 @@ impl KeyStore {
 }
 
 impl Account {
-    /// Deletes the KMS keys whose waiting period is over. Also fills in any key store fields that
-    /// are missing from an older save.
+    /// Deletes the KMS keys whose deletion waiting period is over. Also fills in any key store
+    /// fields that are missing from an older save.
     pub(super) fn settle_key_stores(&mut self, now: LabTime, salt: &Salt) {
         for store in &mut self.key_stores {
             let mut clusters = self.clusters.iter_mut().map(|record| &mut record.cluster);
@@ -112,7 +112,7 @@ impl Account {
 }
 
 /// Returns a digest of the cluster certificate. A cluster restored from a backup keeps the original
-/// certificate, so two clusters have the same lineage only if they share a backup history.
+/// certificate, so two clusters have the same digest only if they share a backup history.
 fn lineage(cluster: &Cluster) -> String {
     to_hex(&Sha256::digest(cluster.certificate().unwrap_or_default()))
 }

@@ -152,8 +152,8 @@ fn describe_store(call: &Call, store: &KeyStore) -> Value {
     }))
 }
 
-/// Returns the state that would result from connecting to `cluster`. KMS may use any HSM, so the
-/// login has to work on all of them.
+/// Returns the state a key store would be in after trying to connect to `cluster`. KMS may use any
+/// HSM, so the login has to work on all of them.
 fn try_connection(cluster: &Cluster, password: &Secret) -> ConnectionState {
     if cluster.nodes().is_empty() {
         return ConnectionState::InsufficientCloudhsmHsms;
@@ -283,8 +283,8 @@ pub fn update(call: &mut Call) -> ApiResult {
 
     let cluster_id = new_cluster.unwrap_or(&store.cluster).to_owned();
     let cluster = active_cluster(call, &cluster_id)?;
-    // In an older save, a key store has no lineage if its cluster was already deleted. Recover the
-    // lineage from one of that cluster's backups.
+    // In an older save, a key store has no lineage (cluster certificate digest) if its cluster was
+    // already deleted. Recover the lineage from one of that cluster's backups.
     let from_backup = || {
         let backup = call
             .account
