@@ -80,8 +80,9 @@ const LESSONS: &[&str] = &[
 /// The file that defines the coach notes and situations shared by all lessons.
 const SHARED_FILE: &str = "static/courses/shared.toml";
 
-/// The files and directories that can affect how an attempt replays. The front ends can't, so they
-/// aren't listed. A test checks that the list covers every file embedded by these sources.
+/// The files and directories that can affect how an attempt replays. The front ends are omitted
+/// because they have no effect on replay. A test checks that the list covers every file embedded by
+/// these sources.
 const SOURCES: [&str; 12] = [
     "Cargo.lock",
     "Cargo.toml",
@@ -113,7 +114,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         let lesson = load_lesson(id)?;
         let text = serde_json::to_string(&lesson)?;
         let digest: [u8; 32] = Sha256::digest(&text).into();
-        // With the digest in the name, an HTTP cache can't serve a lesson from another release.
+        // Put the digest in the file name so an HTTP cache can't serve another release's lesson.
         let name = format!(
             "{id}-{:02x}{:02x}{:02x}{:02x}.json",
             digest[0], digest[1], digest[2], digest[3]
@@ -194,7 +195,7 @@ pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// Loads a lesson from its TOML file. The Linux and Windows versions of a lesson share one file,
-/// whose name omits the `-linux` or `-windows` suffix.
+/// named after the lesson ID without its `-linux` or `-windows` suffix.
 fn load_lesson(id: &str) -> Result<Lesson, Box<dyn Error>> {
     let file = format!(
         "static/courses/{}.toml",

@@ -25,8 +25,8 @@ use rsa::{
     traits::PublicKeyParts,
 };
 
-/// The size limit for an encoded key. It allows RSA keys of up to 8,192 bits. Larger keys could
-/// take minutes to process.
+/// The size limit for an encoded key, large enough for 8,192-bit RSA. Larger keys could take
+/// minutes to process.
 pub(super) const MAX_KEY_BYTES: usize = 5_000;
 
 /// The maximum PBKDF2 iteration count allowed when decrypting a key.
@@ -79,8 +79,8 @@ impl PrivateKey {
     ///
     /// # Errors
     ///
-    /// Fails if the file isn't a supported key, or if the passphrase is needed but is missing or
-    /// wrong.
+    /// Fails if the file isn't a supported key, or if the key is encrypted and `passphrase` is
+    /// missing or wrong.
     pub fn read(file: &[u8], passphrase: Option<&str>) -> Result<Self, JobError> {
         let Some(block) = pem_blocks(file)
             .into_iter()
@@ -277,7 +277,7 @@ fn encode_block(block: &Pem) -> Vec<u8> {
     pem::encode_config(block, EncodeConfig::new().set_line_ending(LineEnding::LF)).into_bytes()
 }
 
-/// Encrypts a PKCS #8 key with PBKDF2 and AES-256-CBC and returns it as PEM.
+/// Encrypts a PKCS #8 key with AES-256-CBC under a PBKDF2-derived key. The result is PEM.
 fn encrypt_pkcs8(der: &[u8], encryption: &Encryption, prf: Pbkdf2Prf) -> Option<Vec<u8>> {
     let iv = <[u8; 16]>::try_from(encryption.iv.0.as_slice()).ok()?;
     let mut parameters =

@@ -28,7 +28,7 @@ use rsa::{
     sha2::{Sha224, Sha256, Sha384, Sha512},
 };
 
-/// Runs a job to completion. Invalid input is reported in the output.
+/// Runs a cryptographic job to completion. Errors from invalid input are part of the `JobOutput`.
 ///
 /// A [`Job::Search`] tests only a few candidate primes, so generating an RSA key takes a series of
 /// jobs.
@@ -138,8 +138,8 @@ fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, JobE
     PrivateKey::read(key, None)?.sign(padding, bytes)
 }
 
-/// Verifies a signature over `bytes` with the public key file `key`. Only RSA keys use `padding`,
-/// and they reject every signature if it's `None`.
+/// Verifies `signature` over `bytes`. `key` is the contents of a public key file. EC keys ignore
+/// `padding`. RSA keys reject every signature if `padding` is `None`.
 fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> JobOutput {
     match PublicKey::read(key) {
         Ok(key) => JobOutput::Verified {

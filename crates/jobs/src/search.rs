@@ -74,8 +74,8 @@ fn random_start(search: &RsaKeySearch, bits: NonZeroU32) -> BoxedUint {
         .map_or_else(|_| BoxedUint::from(3u8), |odd| odd.get())
 }
 
-/// Restarts the search for the current prime with a different seed. `tested` is how many candidates
-/// this job has tried, and is used to report progress.
+/// Restarts the search for the current prime with a different seed. `tested` is the number of
+/// candidates this job has tried, for progress reporting.
 fn reseed(search: &RsaKeySearch, tested: u32) -> JobOutput {
     let seed = search.seed.0.iter().map(|byte| byte.wrapping_add(1));
     JobOutput::SearchProgress {

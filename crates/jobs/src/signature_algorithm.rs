@@ -85,7 +85,7 @@ pub(super) enum Scheme {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct SignatureAlgorithm {
     pub scheme: Scheme,
-    /// The size of the SHA-2 digest: 256, 384, or 512.
+    /// The size of the SHA-2 digest, in bits: 256, 384, or 512.
     pub digest_bits: u16,
 }
 
@@ -111,8 +111,8 @@ pub(super) fn name(oid: ObjectIdentifier) -> String {
         .map_or(oid, |(name, ..)| (*name).to_owned())
 }
 
-/// Describes an unsupported algorithm for a notice to the learner, given its [`name`]. For RSA-PSS,
-/// the description makes clear that only the chosen hash functions are unsupported.
+/// Describes an unsupported algorithm to the learner, given its OpenSSL [`name`]. For RSA-PSS, the
+/// description makes clear that only the chosen hash functions are unsupported.
 pub(super) fn describe_unsupported(name: &str) -> String {
     if name == PSS_NAME {
         format!("{name} with these hash functions")
@@ -150,8 +150,8 @@ impl SignatureAlgorithm {
         simulated(Scheme::RsaPss { salt_bytes }, digest_bits)
     }
 
-    /// Returns the identifier to put in a new certificate, or `None` for RSA-PSS, which the
-    /// simulator can only verify.
+    /// Returns the algorithm identifier for a new certificate. Returns `None` for RSA-PSS, because
+    /// the simulator can verify RSA-PSS certificate signatures but not create them.
     pub fn identifier(self) -> Option<AlgorithmIdentifierOwned> {
         let (_, oid, _) = ALGORITHMS
             .iter()

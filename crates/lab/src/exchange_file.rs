@@ -3,7 +3,7 @@
 
 use dojo_base::saved::{self, Error, Value};
 
-/// The value of the `program` field, which marks a JSON file as written by HSM Dojo.
+/// The value of the `program` field that identifies a JSON file as an HSM Dojo file.
 pub const PROGRAM: &str = "hsm-dojo";
 
 /// The size limit for a result, task, or lesson file, in bytes.

@@ -13,8 +13,8 @@ use crate::keys::to_pem;
 /// The number of secret integers in a PKCS #1 private key: d, p, q, and the three CRT values.
 const RSA_SECRET_FIELDS: usize = 6;
 
-/// Encodes a public key or a private key reference as PEM. Returns `None` if the key doesn't
-/// support that format.
+/// Encodes `key` as PEM, either as a public key or as a reference to a private key in the HSM.
+/// Returns `None` if the key doesn't support that format.
 pub(super) fn write(key: &KeyMaterial, form: KeyFile) -> Option<Vec<u8>> {
     let public = &key.public.0;
     match form {
@@ -35,7 +35,7 @@ pub(super) fn write(key: &KeyMaterial, form: KeyFile) -> Option<Vec<u8>> {
 }
 
 /// Encodes a PKCS #1 or SEC 1 private key in which every secret value is replaced by `handle`.
-/// Returns `None` unless it's an RSA or ECDSA key.
+/// Returns `None` unless `key` is an RSA or ECDSA key.
 fn placeholder_private_key(key: &KeyMaterial, handle: u32) -> Option<Vec<u8>> {
     let handle = handle.to_be_bytes();
     let integer = |bytes: &[u8]| UintRef::new(bytes).ok()?.to_der().ok();

@@ -33,8 +33,8 @@ const CURVES: [Curve; 6] = [
 
 /// Generates a key. `length` is in bytes and applies only to symmetric keys.
 ///
-/// Returns `None` if the parameters are invalid or the algorithm is RSA. [`crate::search`]
-/// generates RSA keys instead.
+/// Returns `None` if the parameters are invalid or the algorithm is RSA. RSA keys are generated in
+/// [`crate::search`] instead.
 pub(super) fn generate(
     algorithm: Algorithm,
     length: usize,
@@ -113,7 +113,7 @@ pub(super) fn read(reading: ImportFormat, bytes: &[u8]) -> Option<KeyMaterial> {
     }
 }
 
-/// Decodes the first public key in a PEM file. Returns `None` if there isn't one or it's too large.
+/// Decodes the first public key in a PEM file. Returns `None` if the key is missing or too large.
 fn public_key_der(file: &[u8]) -> Option<Vec<u8>> {
     let der = pem::parse_many(file)
         .ok()?

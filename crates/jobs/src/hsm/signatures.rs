@@ -74,8 +74,8 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
             let Ok(signature) = ec::ecdsa::Signature::from_slice(signature) else {
                 return Some(false);
             };
-            // Both (r, s) and (r, -s) are valid ECDSA signatures, but `k256` accepts only the one
-            // with the lower s, so normalize it first.
+            // Both (r, s) and (r, -s) are valid ECDSA signatures, but `k256` accepts only the low-s
+            // form, so normalize the signature first.
             Some(key.verify_prehash(&digest, &signature.normalize_s()).is_ok())
         }),
         (Scheme::RsaPkcs(hash), Algorithm::Rsa) => {
@@ -136,11 +136,11 @@ fn digest(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     })
 }
 
-/// Adds leading zeros to a short digest, because the ECDSA crates reject one that's much shorter
+/// Left-pads `digest` with zeros, because the ECDSA crates reject digests that are much shorter
 /// than the curve's field size.
 ///
-/// The result is padded to one byte less than `field_bytes`. P-521 uses only one bit of its first
-/// byte, so a full-length digest would be truncated and change in value.
+/// Pads to only `field_bytes - 1` bytes. P-521 uses just one bit of a field element's first byte,
+/// so a digest padded to the full size would be truncated, changing its value.
 fn pad_digest(digest: Vec<u8>, field_bytes: usize) -> Vec<u8> {
     let padding = vec![0; (field_bytes - 1).saturating_sub(digest.len())];
     [padding, digest].concat()

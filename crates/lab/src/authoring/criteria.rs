@@ -20,9 +20,9 @@ use crate::{
 /// One condition in a task's goal, such as "`alice` is locked out on every HSM."
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TaskCriterion {
-    /// The ID of an entry in [`CRITERION_KINDS`].
+    /// The kind of condition, as an ID from [`CRITERION_KINDS`], such as `no-user`.
     pub kind: String,
-    /// The instructor's input, with one value per form field. [`TaskCriterion::goal`] validates it.
+    /// The instructor's input, one value per form field. [`TaskCriterion::goal`] validates these.
     pub values: Vec<String>,
 }
 
@@ -312,7 +312,8 @@ fn split_names(list: &str) -> impl Iterator<Item = &str> {
 }
 
 impl CriterionKind {
-    /// Returns a plain-text menu label: the kind's sentence with an ellipsis for each value.
+    /// Returns a plain-text menu label: the condition's description with an ellipsis in place of
+    /// each value.
     pub fn label(&self) -> String {
         self.format_sentence(self.fields.iter().map(|_| "…"))
             .replace('`', "")

@@ -12,11 +12,11 @@ use crate::{
     platform::packing,
 };
 
-/// The valid range for an exam's time limit.
+/// The valid range for an exam's time limit, in minutes.
 pub const EXAM_MINUTES: RangeInclusive<u32> = 1..=600;
 
-/// The maximum length of the data in a link, in characters. Browsers accept longer URLs, but many
-/// email and chat apps don't.
+/// The maximum length of the encoded handout in a link, in characters. Browsers accept longer URLs,
+/// but many email and chat apps don't.
 pub const LINK_MAX: usize = 7_500;
 
 const KIND: &str = "task";
@@ -101,14 +101,14 @@ impl Handout {
         })
     }
 
-    /// Encodes the handout as the part of a link that follows `task/`. Returns `None` if that would
-    /// be longer than [`LINK_MAX`].
+    /// Encodes the handout for use in a link, after `task/`. Returns `None` if the encoded text
+    /// would be longer than [`LINK_MAX`] characters.
     pub fn link(&self) -> Option<String> {
         let encoded = BASE64.encode(packing::pack(&self.write()));
         (encoded.len() <= LINK_MAX).then_some(encoded)
     }
 
-    /// Decodes the part of a link that follows `task/`.
+    /// Decodes a handout from a link. `encoded` is the text after `task/`.
     ///
     /// # Errors
     /// Returns a message for the user if the link is truncated or its contents are invalid.

@@ -25,7 +25,7 @@ const SHARED: (&str, &str) = (
     include_str!("../../../../static/courses/shared.toml"),
 );
 
-/// The size limit for a lesson file. It's several times the size of the largest built-in lesson.
+/// The size limit for a lesson file, set to several times the size of the largest built-in lesson.
 const MAX_FILE_BYTES: usize = 500_000;
 
 /// A custom lesson that has been parsed and validated.
@@ -83,12 +83,12 @@ fn error_at(file: &str, line: usize, message: &str) -> LessonError {
     }
 }
 
-/// Validates one version of a lesson by building its starting world, applying its initial changes,
-/// and checking its goals against the result.
+/// Validates one version of a lesson. Builds its starting world, applies its initial changes, and
+/// checks that its goals refer to valid addresses, faults, and names.
 fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, LessonError> {
     let LoadedLesson { lesson, lines, .. } = &authored;
     let custom = CustomLesson::from_lesson(lesson.clone()).map_err(|message| {
-        // The error message starts with the name of the invalid field, which determines the line
+        // The error message starts with the invalid field's name. Use that name to pick the line
         // number to report.
         let line = if message.starts_with("world") {
             None
@@ -126,8 +126,8 @@ fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, Le
     })
 }
 
-/// Checks the conditions in the lesson's steps, coach notes, and situations. Shared notes and
-/// situations, which have no line number in this file, are skipped.
+/// Validates the conditions in the lesson's steps, coach notes, and situations. Skips notes and
+/// situations from `shared.toml`, which have no line number in the lesson file.
 fn validate_goals(file: &str, authored: &LoadedLesson, world: &World) -> Result<(), LessonError> {
     let LoadedLesson { lesson, lines, .. } = authored;
     let check = |field: &str, goal: &Goal, line: usize| {

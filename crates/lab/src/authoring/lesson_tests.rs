@@ -26,8 +26,8 @@ use crate::{
 /// A function that runs a cryptographic job to completion.
 pub type RunJob = fn(&Job) -> JobOutput;
 
-/// The limit on how often a program can yield without waiting for a delay or a job. At the limit,
-/// the test assumes that the program is looping and sends Ctrl-C.
+/// How many times a program can yield without waiting for a delay or a job before the test assumes
+/// that it's stuck in a loop and sends Ctrl-C.
 const BUSY_TURNS_BEFORE_INTERRUPT: usize = 20;
 
 /// The maximum number of times that a test runs or resumes a program for one input.
@@ -74,13 +74,13 @@ pub struct LessonTests<'a> {
     pub failures: Vec<TestFailure>,
     /// The number of tests run so far, including failures.
     pub test_count: usize,
-    /// Whether to also test the shared coach notes and situations that the lesson uses. It's off by
-    /// default, because their examples are written for the built-in lessons.
+    /// Whether to also test the lesson's coach notes and situations that come from `shared.toml`.
+    /// Defaults to `false`, because their examples are written for the built-in lessons.
     pub include_shared: bool,
 }
 
 impl<'a> LessonTests<'a> {
-    /// Runs the lesson's solutions.
+    /// Starts a test run by checking each step's solution. Call `run_all` for the remaining tests.
     ///
     /// If `run_job` is `None`, programs can't generate keys or sign anything. Use
     /// [`LessonTests::skipped_job`] to find out whether that affected the results.
@@ -115,8 +115,8 @@ impl<'a> LessonTests<'a> {
         tests
     }
 
-    /// Runs the remaining tests, unless there's already a failure. When a solution is broken, most
-    /// other tests would fail for the same reason.
+    /// Runs the tests that `new` didn't run. Does nothing if a test has already failed, because a
+    /// broken solution would make most other tests fail for the same reason.
     #[must_use]
     pub fn run_all(mut self) -> Self {
         if self.failures.is_empty() {
@@ -256,7 +256,7 @@ impl<'a> LessonTests<'a> {
                     continue;
                 }
                 // The lab already applied the change when the step was completed, so applying it
-                // again can fail. If it does, retry on the state from before the step.
+                // again can fail. In that case, retry with the lab as it was before the step.
                 self.test(solved.clone(), *line, "changes:", |lab| {
                     lab.check_change(change)
                         .or_else(|error| before.check_change(change).map_err(|_| error))
@@ -266,7 +266,8 @@ impl<'a> LessonTests<'a> {
         }
     }
 
-    /// Runs every step's alternatives if `should_complete` is set, or its near misses otherwise.
+    /// Tests each step's alternative solutions if `should_complete` is `true`. Otherwise, tests its
+    /// near misses, the incorrect attempts that must not complete the step.
     fn step_scripts(&mut self, should_complete: bool) {
         let authored = &self.loaded.authored;
         let reachable_steps = authored.lesson.steps.iter().take(self.checkpoints.len());
@@ -315,8 +316,8 @@ impl<'a> LessonTests<'a> {
         None
     }
 
-    /// Returns the lab to run a script in and the script's remaining lines. If the script starts
-    /// with `^before STEP`, the lab is that step's checkpoint, which avoids rerunning earlier
+    /// Picks the lab to run a script in, and returns it with the lines left to run. If the script
+    /// starts with `^before STEP`, uses that step's checkpoint to avoid rerunning earlier
     /// solutions.
     fn starting_point<'b>(&self, lines: &'b [String]) -> (TestLab, &'b [String]) {
         let steps = &self.loaded.authored.lesson.steps;
@@ -439,8 +440,8 @@ impl TestLab {
             .map(|situation| situation.id.as_str())
     }
 
-    /// Returns `true` if all claims hold for the step, note, or situation `id`. Claims come from
-    /// the item's `states` field, which lists what its text assumes about the lab.
+    /// Returns `true` if the `states` conditions hold for the step, note, or situation `id`. These
+    /// conditions, or claims, are what the item's text assumes about the lab.
     fn claims_are_true(&self, claims: &[(String, Goal)], id: &str) -> bool {
         claims
             .iter()
@@ -505,8 +506,8 @@ impl TestLab {
         Ok(())
     }
 
-    /// Checks that the step's `states` conditions are met and that every placeholder of the form
-    /// `{server 10.0.3.11}` in its instructions and hints can be expanded.
+    /// Checks that the step's `states` conditions are met, and that every placeholder in its
+    /// instructions and hints, such as `{server 10.0.3.11}`, can be expanded.
     fn check_text(&self, step: &Step, claims: &[(String, Goal)]) -> TestResult {
         if !self.claims_are_true(claims, &step.id) {
             return Err("the `states` condition is false when the step begins.".to_owned());
@@ -581,7 +582,7 @@ impl TestLab {
         let name = format!("the situation \"{}\"", situation.id);
         script::run(self, example)?;
 
-        // If the situation applies only to certain steps, skip any optional steps before them.
+        // If the situation applies only to certain steps, skip optional steps to reach one of them.
         while let Some(step) = self.lab.current_step()
             && step.optional
             && !situation.steps.is_empty()

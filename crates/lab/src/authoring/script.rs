@@ -29,11 +29,12 @@ const START_CLI: [&str; 2] = [
     r#""C:\Program Files\Amazon\CloudHSM\bin\cloudhsm-cli.exe" interactive"#,
 ];
 
-/// The maximum number of lines that a script can run, including lines from expanded shortcuts.
+/// The maximum number of lines a script can run, including lines expanded from shortcuts such as
+/// `^start`.
 const MAX_LINES: usize = 5_000;
 
-/// The maximum nesting depth for shortcuts. It prevents infinite recursion, since a shortcut can
-/// run a step's solution, which can contain more shortcuts.
+/// The maximum nesting depth for script shortcuts. A shortcut can run a step's solution, which can
+/// contain more shortcuts, so a limit is needed to prevent infinite recursion.
 const MAX_DEPTH: usize = 10;
 
 const SHORTCUTS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, \
@@ -47,8 +48,8 @@ pub trait ScriptDriver {
     /// Sends `input` to a terminal and runs its program until the next prompt.
     fn enter(&mut self, terminal: TerminalId, input: Input);
 
-    /// Jumps straight to the start of a step, such as by restoring a snapshot. Returns `false` if
-    /// that isn't possible, in which case the script runs the earlier steps' solutions.
+    /// Jumps straight to the start of a step, for example by restoring a snapshot. Returns `false`
+    /// if the driver can't, in which case the script runs the earlier steps' solutions instead.
     fn jump_before(&mut self, _step: &str) -> bool {
         false
     }
@@ -71,7 +72,8 @@ pub fn attempt(driver: &mut impl ScriptDriver, lines: &[impl AsRef<str>]) -> Res
     Interpreter::new(driver).attempt(lines)
 }
 
-/// Expands the placeholders in `line`. The learner's chosen password becomes [`LEARNER_PASSWORD`].
+/// Expands the placeholders in `line`, substituting [`LEARNER_PASSWORD`] wherever the learner would
+/// type their own password.
 pub fn expand_line(lab: &Lab, line: &str) -> String {
     course::expand_placeholders(line, &scene(lab))
         .replace(course::PASSWORD_PLACEHOLDER, LEARNER_PASSWORD)
@@ -208,7 +210,7 @@ impl<'a> Interpreter<'a> {
         self.run(&[command])
     }
 
-    /// Starts CloudHSM CLI. If the lesson has steps that configure it, their solutions run first.
+    /// Starts CloudHSM CLI, after running the solutions to any lesson steps that configure it.
     fn start_cli(&mut self) -> Result<(), String> {
         for step in ["certificate", "configure"] {
             if let Some(solution) = self.solution(step) {

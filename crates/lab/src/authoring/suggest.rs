@@ -12,13 +12,13 @@ use crate::{
     host::World,
 };
 
-/// The maximum number of users or keys covered by suggestions. The cap keeps the list readable.
+/// The maximum number of users or keys to suggest conditions for, so that the list stays readable.
 const MAX_LISTED: usize = 40;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
-/// If there are any, it also suggests requiring exactly the same users as `solved`, so that
-/// learners can't add or delete other users along the way.
+/// If it finds any, it also suggests requiring exactly the users in `solved`, so that learners
+/// can't add or delete other users along the way.
 pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
     for criterion in [start, solved].into_iter().flat_map(candidates) {
@@ -27,8 +27,8 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         }
     }
 
-    // An `unlocked` condition also becomes true when a user is created, which the `user` condition
-    // already covers. Keep it only for users who were locked out in `start`.
+    // Creating a user also makes their `unlocked` condition true, but the `user` condition already
+    // covers that case. Keep `unlocked` only for users who were locked out in `start`.
     criteria.retain(|criterion| {
         criterion.kind != "unlocked" || is_locked_out(start, &criterion.values[0])
     });
@@ -73,8 +73,8 @@ fn users(world: &World) -> impl Iterator<Item = &User> {
         .filter(|user| user.user_type() != UserType::Au)
 }
 
-/// Lists possible goal conditions about the cluster, users, and keys in `world`. The caller filters
-/// out the ones that aren't true.
+/// Lists possible goal conditions about the cluster, users, and keys in `world`. They aren't
+/// necessarily true, so the caller must filter them.
 fn candidates(world: &World) -> Vec<TaskCriterion> {
     let mut criteria = vec![TaskCriterion::new("state", &[world.cluster.state().word()])];
 

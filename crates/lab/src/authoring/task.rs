@@ -10,7 +10,7 @@ use crate::{
     lab::{CustomLesson, Lab, TaskOptions},
 };
 
-/// The ID and label of each part of the interface that a task can hide from learners.
+/// The UI elements that a task can hide from learners, as `(ID, label)` pairs.
 pub const HIDEABLE: [(&str, &str); 5] = [
     ("history", "Terminal history"),
     ("faults", "Faults tab"),
@@ -19,8 +19,8 @@ pub const HIDEABLE: [(&str, &str); 5] = [
     ("picture", "Cluster diagram"),
 ];
 
-/// How many entries at the start of [`HIDEABLE`] are hidden in a new draft. A task hides these
-/// through its [`TaskOptions`], and hides the rest through its step's `hidden_views`.
+/// The number of leading [`HIDEABLE`] entries that a new draft hides. A task controls these entries
+/// through [`TaskOptions`], and the remaining entries through its step's `hidden_views`.
 const HIDDEN_BY_DEFAULT: usize = 2;
 
 const MAX_TITLE_CHARS: usize = 100;
@@ -34,12 +34,12 @@ pub struct Draft {
     /// The instructions. Blank lines separate paragraphs, lines that start with `- ` are list
     /// items, and indented lines are code.
     pub text: String,
-    /// The IDs of the entries in [`HIDEABLE`] that the instructor chose to hide.
+    /// The UI elements that the instructor chose to hide, as IDs from [`HIDEABLE`].
     pub hidden: Vec<String>,
     /// The conditions that must all be met to complete the task.
     #[serde(rename = "aims")]
     pub criteria: Vec<TaskCriterion>,
-    /// The exam time limit as typed by the instructor. It may not be a valid number.
+    /// The exam time limit in minutes, as typed by the instructor. It might not be a valid number.
     #[serde(default)]
     pub minutes: String,
 }
@@ -66,8 +66,8 @@ impl Draft {
         self.hidden.iter().any(|hidden| hidden == id)
     }
 
-    /// Builds a task that starts from the current state of `start`. It includes the saved terminal
-    /// `screens` unless the draft hides the terminal history.
+    /// Builds a task that starts from a snapshot of the lab `start`. The task includes `screens`,
+    /// the saved terminal contents, unless the draft hides the terminal history.
     ///
     /// # Errors
     /// Returns a message for the instructor if the draft is incomplete or invalid.

@@ -14,7 +14,7 @@ use crate::{
     lab::staging::{self, StagingError},
 };
 
-/// Checks the IP addresses, faults, and names that a goal refers to.
+/// Checks that the IP addresses, faults, and names in `goal` are valid. Doesn't evaluate the goal.
 pub(super) fn check_goal(goal: &Goal, world: &World) -> Result<(), String> {
     match goal {
         Goal::AllOf(goals) | Goal::AnyOf(goals) | Goal::NoneOf(goals) => {

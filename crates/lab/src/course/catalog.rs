@@ -25,7 +25,7 @@ pub struct Entry {
     pub title: &'static str,
     /// A one- or two-sentence description, shown in lesson lists.
     pub summary: &'static str,
-    /// The estimated time to complete the lesson.
+    /// The estimated time to complete the lesson, in minutes.
     pub minutes: u32,
     /// The operating system on the lesson's machines: `linux` or `windows`.
     pub host: &'static str,
@@ -37,16 +37,16 @@ pub struct Entry {
     pub steps: usize,
     /// The ID of the lesson to suggest after this one.
     pub next: Option<&'static str>,
-    /// The name of the lesson's JSON file. It includes part of the digest, so a cache can't serve
-    /// an outdated version.
+    /// The name of the lesson's JSON file. The name includes part of the file's digest, so a cache
+    /// can't serve an outdated version.
     pub file: &'static str,
-    /// The SHA-256 digest of the lesson's JSON file, which [`Entry::read`] checks.
+    /// The SHA-256 digest of the lesson's JSON file. [`Entry::read`] rejects any other contents.
     pub digest: [u8; 32],
 }
 
 impl Entry {
-    /// Returns `true` if the lesson is about key management. These lessons are identified by their
-    /// `active-cluster` preset, which no other lesson uses.
+    /// Returns `true` if the lesson is about key management. Only key management lessons use the
+    /// `active-cluster` preset, so this checks the preset.
     pub fn is_about_keys(&self) -> bool {
         self.world == "active-cluster"
     }
@@ -111,7 +111,8 @@ impl Exercise {
         Some(Self { entry, drill })
     }
 
-    /// Returns the ID that [`Exercise::find`] accepts for this exercise.
+    /// Returns the lesson or drill ID, such as `users` or `drill-easy-4711`. This is the inverse of
+    /// [`Exercise::find`].
     pub fn id(self) -> Cow<'static, str> {
         match self.drill {
             Some(drill) => drill.to_string().into(),
@@ -132,8 +133,8 @@ impl Exercise {
         self.drill.is_some()
     }
 
-    /// Parses the lesson from the contents of its JSON file. For a drill, it parses the template
-    /// and generates the drill from that.
+    /// Parses the lesson from the contents of its JSON file. For a drill, `text` is the template
+    /// lesson, and the drill is generated from it.
     ///
     /// # Errors
     /// Fails if `text` doesn't match the catalog entry.

@@ -25,8 +25,8 @@ pub struct Guide {
 }
 
 impl Guide {
-    /// Creates a guide for `step`. It doesn't choose any input until [`Guide::next_line`] is
-    /// called.
+    /// Creates a guide that demonstrates `step`. The lines to type aren't chosen until the first
+    /// call to [`Guide::next_line`].
     pub fn new(step: &Step) -> Self {
         Self {
             step_id: step.id.clone(),

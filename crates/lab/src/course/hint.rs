@@ -98,7 +98,8 @@ impl HintLadder {
             .collect()
     }
 
-    /// Returns the situation that the learner is in, if its explanation has been revealed.
+    /// Returns the situation that the learner must recover from, but only if the hint explaining it
+    /// has been revealed.
     pub fn explained_situation<'a>(&self, hints: &Hints<'a>) -> Option<&'a Situation> {
         hints
             .situation

@@ -28,10 +28,10 @@ use dojo_cluster::{
 use super::{Block, Document, Inline, Scene};
 use crate::host::account;
 
-/// Stands in for the ID of a user that doesn't exist on the HSM.
+/// The text shown in place of a user ID when the user doesn't exist on the HSM.
 const UNKNOWN_ID: &str = "<id>";
 
-/// Stands in for a password that the learner chose, which the lesson has no way to know.
+/// The text shown in place of a password that the learner chose, since the lesson can't know it.
 pub const PASSWORD_PLACEHOLDER: &str = "<YourPassword>";
 
 /// Expands placeholders such as `{server 10.0.3.11}`, leaving any other braces unchanged.
@@ -95,8 +95,9 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
     event.user.as_ref()
 }
 
-/// Returns how many more failed logins would lock the most recently rejected user out of an HSM.
-/// Ignores HSMs where the user is already locked out, and returns 0 if that's all of them.
+/// Returns how many attempts are left before an HSM locks out the user whose login failed most
+/// recently. Ignores HSMs where the user is already locked out. Returns 0 if the user is locked out
+/// everywhere.
 fn tries_left(scene: &Scene) -> Option<u32> {
     let (name, user_type) = last_failed_login(scene)?;
     let per_hsm = scene.world.cluster.nodes().iter().filter_map(|node| {

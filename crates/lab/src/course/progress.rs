@@ -50,7 +50,7 @@ pub enum StepState {
 }
 
 impl StepState {
-    /// Returns the state as it's spelled in the web app's `data-state` attribute.
+    /// Returns the value for the web app's `data-state` attribute, such as `todo`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Todo => "todo",
@@ -94,8 +94,8 @@ impl Progress {
 
     /// Returns a sentence for each unmet part of the current step's goal.
     ///
-    /// `requested` is `true` if the learner asked for this feedback. If not, the list is empty
-    /// until the learner attempts the step. It's also empty for optional steps and for steps that
+    /// `requested` is `true` if the learner asked for this feedback. Unrequested feedback is empty
+    /// until the learner attempts the step, and is always empty for optional steps and steps that
     /// end with **I'm done**.
     pub fn missing<'a>(
         &self,
@@ -134,7 +134,7 @@ impl Progress {
         cause: InputSource,
     ) -> Observation {
         if self.goals_digest != lesson.goals_digest {
-            // The saved indexes refer to event patterns in another version of the lesson.
+            // Discard the saved matches, which refer to another version of the lesson's goals.
             self.matched_events.clear();
             self.goals_digest.clone_from(&lesson.goals_digest);
         }
@@ -142,8 +142,8 @@ impl Progress {
         let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
         events.extend(self.new_audit_events(scene));
 
-        // Match events against every step before completing any. Otherwise, a pattern that's only
-        // active `after` a step could match the same event that completed that step.
+        // Match events against every step before completing any. Otherwise, one event could both
+        // complete a step and match a pattern that's only active `after` that step.
         let step_matches: Vec<(&Step, Vec<usize>)> = lesson
             .steps
             .iter()
@@ -185,7 +185,7 @@ impl Progress {
         self.new_audit_events(scene);
     }
 
-    /// Marks the step with ID `step` as skipped. Does nothing if it's required or already complete.
+    /// Marks the step with ID `step` as skipped, unless that step is required or already complete.
     pub fn skip(&mut self, lesson: &Lesson, step: &str) {
         if lesson.step(step).is_some_and(|step| step.optional) && !self.done.contains(step) {
             self.skipped.insert(step.to_owned());
@@ -227,8 +227,8 @@ impl Progress {
             .map(|(step, _)| step)
     }
 
-    /// Returns the steps just before the current one that were completed early. The lesson jumped
-    /// over them, so the learner hasn't seen their instructions.
+    /// Returns the run of steps, immediately before the current step, that were completed early.
+    /// The lesson jumped over them, so the learner hasn't seen their instructions.
     pub fn completed_early<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
         let mut done: Vec<&Step> = self
             .states(lesson)
@@ -273,7 +273,7 @@ impl Progress {
     }
 
     /// Records a step's newly matched event patterns, then completes the step if `can_complete` is
-    /// set and its goal is met. Returns `true` if this call completed it.
+    /// set and its goal is met. Returns `true` if the step is newly complete.
     fn update_step(
         &mut self,
         step: &Step,
@@ -322,8 +322,8 @@ impl Progress {
 }
 
 /// Returns the IDs of the coach notes to show. A note with `overrides` set explains the root cause,
-/// so it suppresses other notes about mistakes (those with a `takeaway`). Notes that warn of a dead
-/// end are always kept.
+/// so it suppresses the other notes about mistakes (notes with a `takeaway`). Notes that warn of a
+/// dead end are always kept.
 fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
     if notes.iter().any(|note| note.overrides) {
         notes.retain(|note| note.overrides || note.dead_end || note.takeaway.is_none());

@@ -61,7 +61,7 @@ impl Tally {
         self.0.keys().all(|name| *name == Counter::Millis.name())
     }
 
-    /// Adds `amount` to a total. Does nothing once the lesson is complete.
+    /// Adds `amount` to `counter`. Does nothing once the lesson is complete.
     pub fn add(&mut self, counter: Counter, amount: usize) {
         if self.get(Counter::Completed) == 0 && amount > 0 {
             let count = self.0.entry(counter.name()).or_default();

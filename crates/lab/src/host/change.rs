@@ -38,7 +38,7 @@ pub enum NodeChange {
 pub struct Unchanged {
     /// `true` if the HSM was already in the requested state, `false` if the change is impossible.
     pub already_in_state: bool,
-    /// An explanation for the user, without a final period.
+    /// Why nothing changed, worded for the user and without a final period.
     pub reason: String,
 }
 
@@ -56,7 +56,8 @@ impl World {
     /// without a final period.
     ///
     /// # Errors
-    /// Fails if there's no such HSM, the user can't log in, or the HSM is already in that state.
+    /// Fails if there's no such HSM, if `change` logs in a user that the HSM rejects, or if the HSM
+    /// is already in the requested state.
     pub fn change_hsm(&mut self, address: &str, change: NodeChange) -> Result<String, Unchanged> {
         let now = self.clock;
         let cluster = &mut self.cluster;
@@ -120,9 +121,9 @@ impl World {
         }
     }
 
-    /// Adds an HSM, restored from a backup of the first one. Returns a message with its IP address,
-    /// without a final period. As in a real cluster, the client's configuration isn't updated
-    /// (`docs/reference/lifecycle.md` §5.5).
+    /// Adds an HSM restored from a backup of the cluster's first HSM. Returns a message that gives
+    /// the new IP address and has no final period. As in a real cluster, the client's configuration
+    /// isn't updated (`docs/reference/lifecycle.md` §5.5).
     ///
     /// # Errors
     /// Fails if the cluster is full or not yet active, or if the learner is expected to add HSMs
@@ -133,7 +134,7 @@ impl World {
                 "in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'",
             ));
         }
-        // An empty cluster is exempt, so that an HSM removed before activation can be replaced.
+        // An empty cluster needn't be active, so an HSM removed before activation can be replaced.
         if self.cluster.state() != ClusterState::Active && !self.cluster.nodes().is_empty() {
             return Err(Unchanged::impossible(
                 "the cluster must be ACTIVE before you can add another HSM",
@@ -148,8 +149,9 @@ impl World {
         ))
     }
 
-    /// Adds a copy of the first HSM and returns its IP address. An empty cluster gets a copy of the
-    /// last HSM removed. Returns `None` if the cluster is full or there's nothing to copy.
+    /// Adds a copy of the first HSM and returns the copy's IP address. If the cluster is empty,
+    /// copies the most recently removed HSM. Returns `None` if the cluster is full or there's
+    /// nothing to copy.
     fn restore_hsm(&mut self) -> Option<String> {
         let source = self.cluster.clone_source()?;
         let nodes = self.cluster.nodes();

@@ -76,8 +76,8 @@ impl dojo_machine::World for World {
     }
 
     /// Mirrors CloudHSM CLI's environment variables into `derived`, storing the password as a
-    /// digest. The tool reads this copy instead of the shell's variables, because some saved labs
-    /// contain only the digest.
+    /// digest. CloudHSM CLI reads `derived` instead of the shell's variables, because some saved
+    /// labs contain only the digest.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
         if Environment::is_known_variable(name) {
             let mut environment = tools::decode_environment(derived);

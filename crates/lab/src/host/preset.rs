@@ -195,8 +195,8 @@ impl Preset {
         Self::ALL.into_iter().find(|preset| preset.id() == id)
     }
 
-    /// Returns the era (2023 or 2026) for an empty-account preset, or `None` if the preset has a
-    /// cluster.
+    /// Returns the era (2023 or 2026) if this preset is an empty AWS account, or `None` if it
+    /// starts with a cluster.
     pub const fn empty_account_era(self) -> Option<Era> {
         match self {
             Self::EmptyAccount => Some(Era::Y2026),
@@ -266,8 +266,8 @@ impl Preset {
         self.finish(cluster_world(flavour, seed, &self.cluster_spec(), software))
     }
 
-    /// Builds this preset's world with one HSM at each of these IP addresses, so that it matches an
-    /// existing configuration file.
+    /// Builds this preset's world with one HSM at each IP address in `addresses`. Use this to match
+    /// an existing configuration file.
     pub fn world_at(self, flavour: Flavour, seed: u64, addresses: &[String]) -> World {
         let spec = ClusterSpec {
             placements: addresses
@@ -405,8 +405,8 @@ impl World {
             .put(&home_copy, anchor, &machine.user, 0o644, LabTime::default());
     }
 
-    /// Makes the first certificate in `pem` the cluster's trust anchor, and writes `pem` over the
-    /// existing copies of `customerCA.crt` on the client instance.
+    /// Sets the cluster's trust anchor to the first certificate in `pem`. Also overwrites the
+    /// client instance's existing copies of `customerCA.crt` with `pem`.
     pub fn set_trust_anchor(&mut self, pem: &str) {
         self.cluster.trust(pem);
 

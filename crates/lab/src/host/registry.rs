@@ -65,7 +65,7 @@ mod lookup {
         code
     }
 
-    /// Adds a newly downloaded group of programs, so that lookups can find them.
+    /// Makes a newly downloaded group of programs available for lookup by ID.
     pub fn register(group: &'static [ProgramCode]) {
         GROUPS.with_borrow_mut(|groups| groups.push(group));
     }
@@ -75,7 +75,8 @@ mod lookup {
         GROUPS.with_borrow(Vec::len)
     }
 
-    /// Runs `simulate` and returns its result, or `None` if it needed a program that hasn't loaded.
+    /// Runs `simulate` and returns its result, or `None` if the simulation needed a program that
+    /// hasn't loaded yet.
     pub fn if_loaded<T>(simulate: impl FnOnce() -> T) -> Option<T> {
         let misses = MISSES.get();
         let result = simulate();

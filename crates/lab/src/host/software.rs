@@ -20,7 +20,7 @@ pub enum Software {
 }
 
 impl Software {
-    /// Every variant, in declaration order.
+    /// Every choice of client software, in declaration order.
     pub const ALL: [Self; 4] = [Self::Sdk3, Self::Sdk5, Self::Both, Self::None];
 
     /// Returns the ID used in a lesson's `client` field, such as `sdk-3`.
@@ -33,12 +33,13 @@ impl Software {
         }
     }
 
-    /// Looks up a variant by its [ID](Self::id).
+    /// Parses a client software [ID](Self::id), such as `sdk-3`. Returns `None` if it's unknown.
     pub fn find(id: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|software| software.id() == id)
     }
 
-    /// Returns the items for whichever SDKs are installed: `sdk_3`, `sdk_5`, both, or neither.
+    /// Returns the items from `sdk_3`, `sdk_5`, both, or neither, depending on which SDKs are
+    /// installed.
     pub(super) fn select<T: Clone>(self, sdk_3: &[T], sdk_5: &[T]) -> Vec<T> {
         match self {
             Self::Sdk3 => sdk_3.to_vec(),

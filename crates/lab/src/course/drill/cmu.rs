@@ -23,8 +23,8 @@ const OFFICER_NAMES: [&str; 4] = ["officer_2", "ines", "marek", "olga"];
 const START_CMU: &str =
     "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
-/// The problem kinds for every drill except easy ones. `Missing` is listed twice to make it more
-/// likely.
+/// The problem kinds for all but easy drills. `Missing` is listed twice so that it's picked more
+/// often.
 const ALL_KINDS: &[ProblemKind] = &[
     ProblemKind::Missing,
     ProblemKind::Missing,
@@ -95,8 +95,8 @@ impl Problem {
     /// Returns a sort key that orders problems so that each fix comes after its prerequisites.
     ///
     /// `configure` needs the certificate, and fixing users needs a connection to every HSM.
-    /// Leftover users are deleted last. If the learner has already deleted one, `deleteUser` fails
-    /// and CMU prompts for what to do, which would consume the next line of the solution.
+    /// Leftover users are deleted last, because `deleteUser` fails if the learner has already
+    /// deleted the user. CMU then prompts for what to do, consuming the next line of the solution.
     fn repair_order(self) -> u8 {
         match self {
             Self::Certificate(_) => 0,
@@ -140,7 +140,7 @@ impl CmuDrill {
         let first_name = prng.roll(CRYPTO_USER_NAMES.len());
         let mut user_count = 3 + prng.roll(2);
         if id.level == Some(Level::Hard) {
-            // A hard drill can have four problems, and each one needs its own user.
+            // A hard drill can have four problems, and each problem needs its own user.
             user_count = 4;
         }
 
@@ -159,8 +159,8 @@ impl CmuDrill {
             }
             Some(Level::Easy) => drill.add_problems(1, EASY_KINDS, &mut prng),
             Some(Level::Medium) => drill.add_problems(2, ALL_KINDS, &mut prng),
-            // `Coverage` and `Quorum` drills have their own generators. They reach this arm only if
-            // a caller passes their ID directly to `drill::lesson`.
+            // `Coverage` and `Quorum` drills have their own generators. Those levels reach this arm
+            // only if a caller passes such an ID directly to `drill::lesson`.
             Some(Level::Hard | Level::Coverage | Level::Quorum) => {
                 let count = 3 + prng.roll(2);
                 drill.add_problems(count, ALL_KINDS, &mut prng);
@@ -450,7 +450,7 @@ impl Drill for CmuDrill {
             .partition(|problem| matches!(problem, Problem::Leftover { .. }));
 
         // HSMs assign user IDs in sequence. Creating a leftover user first shifts the later IDs on
-        // its HSM, so they don't match the IDs on the other HSMs.
+        // that HSM, putting them out of step with the other HSMs.
         let mut changes = Vec::new();
         changes.extend(leftovers.into_iter().map(|problem| self.change(problem)));
         changes.push(create_user(None, &self.officer));
@@ -546,8 +546,8 @@ impl Drill for CmuDrill {
     }
 }
 
-/// Builds a goal that checks the password of `user`, skipping HSMs where the user doesn't exist.
-/// This keeps a missing user from also being reported as having the wrong password.
+/// Builds a goal that checks `user`'s password on each HSM where the user exists. Skipping the
+/// other HSMs keeps a missing user from also being reported as having the wrong password.
 fn password_matches_where_present(user: &User) -> Goal {
     let per_server = SERVERS.map(|address| {
         let on = Quantifier::At(address.to_owned());

@@ -4,7 +4,8 @@ use std::fmt;
 
 use super::{COVERAGE, QUORUM, TEMPLATE, prng::Prng};
 
-/// The exclusive upper bound for [`DrillId::random`]. IDs with larger numbers are still valid.
+/// The exclusive upper bound on the drill numbers that [`DrillId::random`] picks. IDs with larger
+/// numbers are still valid.
 const RANDOM_DRILLS: u64 = 100_000;
 
 /// A drill's difficulty or topic, which determines the kind and number of its problems.
@@ -34,7 +35,7 @@ impl Level {
         Self::Quorum,
     ];
 
-    /// Returns the level as it's spelled in a drill ID, such as `easy`.
+    /// Returns the level's name in drill IDs, such as `easy`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Easy => "easy",
@@ -45,7 +46,7 @@ impl Level {
         }
     }
 
-    /// Looks up a level by its spelling in a drill ID. The match is case-sensitive.
+    /// Parses a level name from a drill ID, such as `easy`. The match is case-sensitive.
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|level| level.name() == name)
     }
@@ -106,8 +107,8 @@ impl DrillId {
         title
     }
 
-    /// Seeds the generator for this drill. The seed includes the level, so drills with the same
-    /// number at different levels are unrelated.
+    /// Returns a random number generator seeded from the drill's level and number, so drills with
+    /// the same number at different levels are unrelated.
     pub(super) fn prng(self) -> Prng {
         let level = self.level.map_or(0, |level| level as u64 + 1);
         Prng::new((level << 32) | u64::from(self.number))

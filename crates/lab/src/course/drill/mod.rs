@@ -32,7 +32,7 @@ pub const QUORUM: &str = "drill-quorum";
 /// The HSMs' IP addresses, in their initial order in CMU's configuration file.
 const SERVERS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
-/// Returns `true` if `id` names a drill template, a built-in lesson used to generate drills.
+/// Returns `true` if `id` names one of the built-in lessons that serve as drill templates.
 pub fn is_template(id: &str) -> bool {
     [TEMPLATE, COVERAGE, QUORUM].contains(&id)
 }

@@ -10,7 +10,7 @@ impl Prng {
         Self(seed)
     }
 
-    /// Returns a number in `0..sides`.
+    /// Returns a pseudo-random number in `0..sides`.
     pub fn roll(&mut self, sides: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
@@ -28,7 +28,7 @@ impl Prng {
         self.roll(2) == 0
     }
 
-    /// Generates a password from a word and four digits, such as `Harbor4711`.
+    /// Generates a password made of a word and four digits, such as `Harbor4711`.
     pub fn password(&mut self) -> String {
         let word = self.choose(&PASSWORD_WORDS);
         format!("{word}{}", 1000 + self.roll(9000))

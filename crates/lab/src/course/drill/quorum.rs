@@ -20,8 +20,8 @@ const GET_TOKEN: &str = "getToken 3 officer1 officer1.token";
 /// The ID of the template step where the learner gets a quorum token.
 const TOKEN_STEP: &str = "look";
 
-/// Generates a quorum drill. `template::fill` replaces the template's world changes, so this
-/// function adds them back. They're needed to create the officers and enable quorum.
+/// Generates a quorum drill. The template's world changes create the officers and enable quorum, so
+/// they're added back after `template::fill` replaces them.
 pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
     let template_changes = template.changes.clone();
     let mut lesson = template::fill(template, id, &QuorumDrill::generate(id));

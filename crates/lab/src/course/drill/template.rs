@@ -30,8 +30,8 @@ pub(super) trait Drill {
     /// Returns the input lines that fix every problem.
     fn solution(&self) -> Vec<String>;
 
-    /// Returns the repair step's goal. Its messages say what kind of problem remains, but not which
-    /// user or HSM is affected.
+    /// Returns the goal for the drill's repair step. The goal's messages say what kind of problem
+    /// remains, but not which user or HSM is affected.
     fn goal(&self) -> Goal;
 
     /// Describes each problem in one sentence, for the summary at the end of the drill.
@@ -96,7 +96,7 @@ pub(super) fn initial_change(action: WorldChange) -> Change {
     }
 }
 
-/// Builds an initial change that puts `user` in the given state. `server` is an index into
+/// Builds a change that puts `user` in `state` when the drill starts. `server` is an index into
 /// [`SERVERS`], or `None` for every HSM.
 pub(super) fn user_change(server: Option<usize>, user: &User, state: UserState) -> Change {
     Change {
@@ -109,8 +109,8 @@ pub(super) fn user_change(server: Option<usize>, user: &User, state: UserState) 
     }
 }
 
-/// Builds an initial change that creates `user` on one HSM, or on all of them if `server` is
-/// `None`.
+/// Builds a change that creates `user` when the drill starts. `server` is an index into `SERVERS`,
+/// or `None` for every HSM.
 pub(super) fn create_user(server: Option<usize>, user: &User) -> Change {
     user_change(server, user, UserState::Password(user.password.clone()))
 }
@@ -119,12 +119,11 @@ pub(super) fn not(fact: Fact) -> Goal {
     Goal::NoneOf(vec![Goal::Fact(fact)])
 }
 
-/// Attaches `message` to `goal`. The learner sees it while the goal is unmet.
+/// Attaches a message for the learner to see while `goal` is unmet.
 pub(super) fn with_message(message: &str, goal: Goal) -> Goal {
     Goal::WithMessage(Box::new(goal), parse_inline(message))
 }
 
-/// Builds a goal that's met once the terminal is back at a command prompt.
 pub(super) fn at_command_prompt() -> Goal {
     with_message(
         "The terminal is still waiting for you to answer a prompt.",

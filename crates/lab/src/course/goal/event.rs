@@ -30,7 +30,8 @@ impl From<&ToolEvent> for MatchableEvent {
 }
 
 impl MatchableEvent {
-    /// Converts an audit log event. `address` is the IP address of the HSM that logged it.
+    /// Converts an audit log event so that goals can match it. `address` is the IP address of the
+    /// HSM that logged the event.
     pub fn from_audit_event(event: &AuditEvent, address: &str) -> Self {
         let mut fields = vec![
             ("response".to_owned(), event.response.code.to_string()),
@@ -47,7 +48,7 @@ impl MatchableEvent {
         }
     }
 
-    /// Returns `true` if the event matches the stream, the name, and every field in `pattern`.
+    /// Returns `true` if this event matches `pattern`'s stream, name, and all of its fields.
     pub fn matches(&self, pattern: &EventPattern, scene: &Scene) -> bool {
         let has_field = |(field, expected): &(String, String)| {
             self.fields.iter().any(|(name, actual)| {

@@ -188,7 +188,7 @@ impl Scene<'_> {
     /// Resolves a username as it's written in a lesson.
     ///
     /// A name that starts with `@`, such as `@deputy`, refers to the second crypto officer,
-    /// whatever the learner named it. `@deputy` resolves to `deputy` if that officer exists or if
+    /// whatever name the learner chose. `@deputy` resolves to `deputy` if that officer exists or if
     /// `admin` is the only officer. Otherwise, it resolves to the last officer other than `admin`.
     /// Names without `@` are returned unchanged.
     pub fn resolve_username<'a>(&'a self, name: &'a str) -> &'a str {
@@ -257,7 +257,7 @@ impl Scene<'_> {
     }
 
     /// Checks that the terminal's tool is logged in as a user who satisfies `predicate`. `on` says
-    /// which of the tool's servers must pass.
+    /// which of the tool's servers must have such a login.
     fn check_logins(&self, on: &Quantifier, predicate: &dyn Fn(&User) -> bool) -> bool {
         self.check_session(|session| {
             let results: Vec<_> = session
@@ -269,7 +269,8 @@ impl Scene<'_> {
         })
     }
 
-    /// Returns `true` if the tool in `session` is connected to the HSMs that `on` requires.
+    /// Returns `true` if the tool in `session` is connected to the required HSMs. `on` says which
+    /// HSMs are required, such as all or at least one.
     fn is_connected(&self, session: &Session, on: &Quantifier) -> bool {
         let servers = session.logins(self.world);
         let mut results = Vec::new();
@@ -281,8 +282,8 @@ impl Scene<'_> {
         on.is_met(&results)
     }
 
-    /// Returns `true` if `user` has registered a public key for `purpose`. If `file` is given, that
-    /// file in the learner's home directory must also contain the key.
+    /// Returns `true` if `user` has registered a public key for `purpose`. If `file` is given, it
+    /// names a file in the learner's home directory that must contain the same key.
     fn has_registered_key(&self, user: &User, purpose: KeyPurpose, file: Option<&str>) -> bool {
         let key = match purpose {
             KeyPurpose::Quorum => user.quorum_key(),
@@ -297,7 +298,7 @@ impl Scene<'_> {
         })
     }
 
-    /// Returns `true` if the SSH key on the laptop is accessible to anyone but the file's owner.
+    /// Returns `true` if the laptop's SSH key file has any group or other permission bits set.
     fn is_ssh_key_unprotected(&self) -> bool {
         let laptop = &self.world.laptop;
         laptop
@@ -307,7 +308,7 @@ impl Scene<'_> {
     }
 }
 
-/// Returns `true` if `user` is called `name`. Ignores case, as an HSM does.
+/// Compares usernames case-insensitively, as an HSM does.
 fn has_name(user: &User, name: &str) -> bool {
     user.name().eq_ignore_ascii_case(name)
 }
@@ -360,7 +361,7 @@ fn is_at_prompt(prompt: PromptName, session: &Session, world: &World) -> bool {
 }
 
 /// Returns `true` if two HSMs have users with the same names and types. Depending on `comparison`,
-/// their IDs or passwords must also match. If `name` is given, all other users are ignored.
+/// user IDs or passwords must also match. If `name` is given, only that user is compared.
 fn users_agree(left: &Hsm, right: &Hsm, comparison: Comparison, name: Option<&str>) -> bool {
     let is_match = |a: &User, b: &User| {
         if a.user_type() != b.user_type() || !has_name(a, b.name()) {

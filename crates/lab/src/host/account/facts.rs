@@ -142,10 +142,10 @@ fn contains_bytes(haystack: &[u8], needle: &[u8]) -> bool {
 
 /// Returns `true` for a CA certificate that isn't one of the simulated AWS or manufacturer CAs.
 ///
-/// Milestones are evaluated after every input, so this only searches for byte patterns. Parsing and
-/// signature checks are left to `initialize-cluster`.
+/// Milestones are evaluated after every input, so this function only searches for byte patterns.
+/// Parsing and signature checks are left to `initialize-cluster`.
 fn is_customer_ca(der: &[u8]) -> bool {
-    // The DER encoding of a basic constraints value starts with these bytes if it has `CA:TRUE`.
+    // A DER-encoded basic constraints value with `CA:TRUE` starts with one of these sequences.
     const CA: [u8; 5] = [0x30, 0x03, 0x01, 0x01, 0xff];
     const CA_WITH_PATH_LENGTH: [u8; 5] = [0x30, 0x06, 0x01, 0x01, 0xff];
 
@@ -154,7 +154,7 @@ fn is_customer_ca(der: &[u8]) -> bool {
 }
 
 /// Returns `true` if `file` is a certificate for the HSM's public key, as produced by signing the
-/// cluster's CSR. The HSM certificate that AWS provides has the same key, so it's excluded.
+/// cluster's CSR. The AWS-provided HSM certificate doesn't count, even though it has the same key.
 fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
     // The DER header and leading zero byte that precede a 2,048-bit RSA modulus.
     const MODULUS_PREFIX: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];

@@ -27,7 +27,7 @@ pub const ROOTS: [(&str, &str); 3] = [
     ("mrvl-rsa-LS2-AR-v1", "hsm2m.medium root"),
 ];
 
-/// Returns the PEM text of one of the [`ROOTS`], given its file name.
+/// Returns the PEM text of a certificate in [`ROOTS`]. `file` is its file name, including `.crt`.
 pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
     let (_, name) = ROOTS
         .iter()
@@ -74,8 +74,8 @@ impl World {
         }
     }
 
-    /// Iterates over the HSMs in every cluster. Chunked saving and loading use this to detach and
-    /// reattach each HSM's data.
+    /// Iterates over the HSMs in every cluster. Used to detach each HSM's data when a lab is saved
+    /// in chunks, and to reattach it when the lab is loaded.
     pub fn hsms_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.cluster.all_mut().flat_map(Cluster::hsms_mut)
     }

@@ -68,7 +68,7 @@ pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
     )
 }
 
-/// Returns the daemon's configuration file, which lists only the first server
+/// Generates the client daemon's configuration file, which lists only the first of `servers`
 /// (`docs/reference/host.md` §3.2). `sucess_rate_weight` is misspelled in the real file too.
 pub fn daemon(flavour: Flavour, servers: &[(String, String)]) -> String {
     let hostname = servers.first().map_or("", |(_, hostname)| hostname);

@@ -81,9 +81,9 @@ pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
 
 /// Selects the cluster for KMU to use and returns the daemon's state.
 ///
-/// `servers` lists the HSMs that KMU is already connected to, and is empty when KMU starts. Their
-/// cluster takes priority over the one in the daemon's configuration file. If `assume_running` is
-/// set, the daemon counts as running even if its service was never started.
+/// `servers` lists the HSMs that KMU is already connected to, and is empty when KMU starts. These
+/// HSMs take priority over the HSM in the daemon's configuration file. If `assume_running` is set,
+/// the daemon counts as running even if its service was never started.
 pub fn select_cluster(world: &mut World, assume_running: bool, servers: &[Server]) -> DaemonState {
     let machine = &world.instance;
     let is_running = assume_running

@@ -40,7 +40,7 @@ pub trait ClientFiles {
     fn break_issuing_certificate(&mut self, replace: bool, name: &str);
 
     /// Generates CMU and CloudHSM CLI configuration files for the HSMs at `addresses`, as
-    /// `(path, contents)` pairs. Skips a tool if this machine has no configuration file for it. If
+    /// `(path, contents)` pairs. Includes only files that already exist on this machine. If
     /// `addresses` is empty, CloudHSM CLI's file gets the placeholder address that it ships with.
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)>;
 

@@ -115,7 +115,7 @@ fn set_up_on_windows(machine: &mut Machine, at: LabTime) {
     }
 }
 
-/// Builds a client instance whose software is installed but not configured. The home directory
+/// Builds a client instance with `software` installed but not configured. The home directory
 /// contains the root certificates that AWS's guide tells users to download.
 pub fn unconfigured_instance(flavour: Flavour, era: Era, software: Software) -> Machine {
     let start = LabTime::default();
@@ -265,8 +265,8 @@ pub fn laptop(flavour: Flavour) -> Machine {
     machine
 }
 
-/// Builds a client instance with `software` installed and configured. `servers` has the name and IP
-/// address of each HSM.
+/// Builds a client instance with `software` installed and configured. `servers` lists the HSMs as
+/// `(server name, IP address)` pairs.
 pub fn configured_instance(
     flavour: Flavour,
     servers: &[(String, String)],

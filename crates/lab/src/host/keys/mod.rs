@@ -14,8 +14,7 @@ pub(super) use self::presets::finish_preset;
 pub(crate) use self::staging::from_description;
 pub use self::staging::sample_material;
 
-/// Returns `true` if the HSM has a key that meets all of the conditions, which are separated by
-/// spaces or commas.
+/// Returns `true` if `hsm` has a key that meets all `conditions`, a space- or comma-separated list.
 ///
 /// Each condition has the form `NAME=VALUE`. The name is a CloudHSM CLI attribute, `owner`,
 /// `shared` (a user that the key is shared with), or `quorum` (the approvals needed to use the
@@ -24,8 +23,7 @@ pub fn has_key(hsm: &Hsm, conditions: &str) -> bool {
     has_key_with(hsm, &split_conditions(conditions))
 }
 
-/// Like [`has_key`], but takes the conditions as a list, which allows values that contain spaces or
-/// commas.
+/// Like [`has_key`], but takes the conditions as a slice, so values can contain spaces or commas.
 pub fn has_key_with(hsm: &Hsm, conditions: &[&str]) -> bool {
     let count = conditions
         .iter()
@@ -65,7 +63,7 @@ pub(super) fn duplicate_check_value(hsm: &Hsm, conditions: &str) -> Option<Strin
     Some(format!("0x{}", to_hex(&unwanted.material.check_value.0)))
 }
 
-/// Validates a string of conditions for [`has_key`].
+/// Validates space- or comma-separated `NAME=VALUE` key conditions, as accepted by [`has_key`].
 ///
 /// # Errors
 /// Returns a message that describes the first invalid condition.
@@ -73,7 +71,7 @@ pub fn validate_conditions(conditions: &str) -> Result<(), String> {
     validate_condition_list(&split_conditions(conditions))
 }
 
-/// Validates a list of conditions for [`has_key_with`].
+/// Validates a list of `NAME=VALUE` key conditions, as accepted by [`has_key_with`].
 ///
 /// # Errors
 /// Returns a message that describes the first invalid condition.

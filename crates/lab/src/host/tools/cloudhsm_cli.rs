@@ -79,7 +79,7 @@ impl Interactive for Cli {
     fn password_ranges(&self, line: &str, view: View) -> Vec<Range<usize>> {
         let cluster = &lab_world(view.world).cluster;
         let passwords = cli::line::password_ranges(line);
-        // Learners sometimes type CMU commands here by mistake, so mask those passwords too.
+        // Learners sometimes type CMU commands here by mistake, so mask passwords in those too.
         if passwords.is_empty() && !cli::line::is_command(line) {
             cmu::passwords(line, cluster)
         } else {
