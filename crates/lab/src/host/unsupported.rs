@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::World;
 
-/// The maximum number of distinct summaries to keep. Calls that don't fit are only counted.
+/// The maximum number of distinct summaries to keep. Further calls are counted but not listed.
 const SUMMARIES_MAX: usize = 20;
 
 /// The maximum length of a summary in bytes, not counting a trailing `...`.
@@ -79,7 +79,7 @@ impl UnsupportedCalls {
 }
 
 impl World {
-    /// Records an unsupported call, given its "not simulated" `notice`.
+    /// Logs a command that triggered a "not simulated" notice. Only a summary of `notice` is kept.
     pub fn record_unsupported(&mut self, notice: &str) {
         let summary = summarize(notice, |word| self.is_user_password(word));
         self.unsupported.add(summary);
@@ -88,9 +88,9 @@ impl World {
 
 /// Returns the first sentence of a notice, which names what isn't simulated.
 ///
-/// The summary is truncated with `...` before the first word that could be a secret. That includes
-/// a user's password, the value of an option such as `--password`, and anything that doesn't look
-/// like a plain word or a command name, such as a URL.
+/// The summary is truncated with `...` before the first word that could be a secret: a user's
+/// password, the value of an option such as `--password`, or anything other than a plain word or
+/// command name (a URL, for example).
 fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
     let mut summary = String::new();
     let mut follows_secret_option = false;

@@ -34,7 +34,7 @@ pub struct World {
     pub whole: bool,
     /// A log of the commands that triggered a "not simulated" notice.
     pub unsupported: UnsupportedCalls,
-    /// The HSMs' certificates. The lab sets them only while programs run, and they aren't saved.
+    /// The HSMs' certificates. This field is set only while programs run, and it isn't saved.
     pub certificates: Option<Rc<Certificates>>,
     /// The real Unix time in seconds, from [`Lab::set_real_time`](crate::lab::Lab::set_real_time).
     /// The lab sets this field only while programs run, and it isn't saved.
@@ -121,8 +121,8 @@ impl World {
         }
     }
 
-    /// Estimates how many bytes of memory this world doesn't share with `other`, which is an
-    /// earlier or later snapshot of it.
+    /// Estimates how many bytes of this world's memory aren't shared with `other`, an earlier or
+    /// later snapshot of the same world.
     pub fn unshared_bytes(&self, other: &Self) -> usize {
         let mut bytes = self.laptop.files.unshared_bytes(&other.laptop.files)
             + self.instance.files.unshared_bytes(&other.instance.files);
@@ -184,8 +184,8 @@ impl World {
                 .is_some_and(|file| self.cluster.is_owned_by(file))
     }
 
-    /// Writes `text` to a file, or deletes the file if `text` is `None`, ignoring permissions. A
-    /// relative path starts at the learner's home directory on that machine.
+    /// Writes `text` to a file on machine `id`, or deletes the file if `text` is `None`. File
+    /// permissions are ignored, and a relative `path` starts at the learner's home directory.
     ///
     /// # Errors
     /// Fails if the path isn't valid for a file, the disk is full, or there's no file to delete.

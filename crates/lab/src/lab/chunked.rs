@@ -74,7 +74,8 @@ impl<S, T, O> Head<S, T, O> {
 }
 
 impl<S, T> Head<S, T> {
-    /// Serializes the head and lists its chunks. Falls back to `save_inline` if there are none.
+    /// Serializes the head and lists its chunks. If there are no chunks, `save_inline` supplies the
+    /// head's text instead.
     fn finish(self, writer: &ChunkWriter, save_inline: impl FnOnce() -> String) -> ChunkedSave
     where
         Self: Serialize,
@@ -107,7 +108,7 @@ struct Detached {
 }
 
 impl Detached {
-    /// Moves a state's audit logs and keys into chunks, along with its backups if they're too large
+    /// Moves a state's audit logs and keys into chunks. Backups are moved too if they're too large
     /// to stay inline.
     fn add(&mut self, state: &mut State, writer: &mut ChunkWriter) {
         let mut sealed = Vec::new();
@@ -134,8 +135,8 @@ impl Detached {
         self.accounts.push(account_chunks);
     }
 
-    /// Builds a head from these references and `state`, whose chunked data has been detached. Uses
-    /// the oldest format version that can represent the result.
+    /// Builds a save's main document (its head) from these chunk references. `state` must already
+    /// have its chunked data detached. Uses the oldest format version that can hold the result.
     fn into_head<'a, T>(
         self,
         start: &'a Start,
@@ -241,8 +242,8 @@ fn lab_head<'a>(
     detached.into_head(start, state, tally, custom_lesson)
 }
 
-/// Returns `true` if the world has enough keys or backups that it should be saved as a bundle.
-/// Saving it inline would repeat that data for every HSM and backup.
+/// Returns `true` if the world has enough keys or backups to need a bundle, which is a save with
+/// its chunks embedded. Saving inline would repeat that data for every HSM and backup.
 pub(super) fn needs_bundle(world: &World) -> bool {
     let mut nodes = world.cluster.all().flat_map(Cluster::nodes);
     world.account().is_some_and(Account::has_bulky_backups)
@@ -268,8 +269,8 @@ pub(super) fn write_bundle(
 }
 
 impl SavedLab {
-    /// Reads a saved lab from its head and chunks. The output of [`Lab::save`] is also accepted as
-    /// a head.
+    /// Reads a saved lab from its main document (`head`) and separately stored `chunks`. `head` can
+    /// also be the output of [`Lab::save`].
     ///
     /// # Errors
     /// Fails if the head isn't a valid saved lab, or if a chunk is missing or corrupted.
@@ -310,7 +311,8 @@ impl SavedLab {
 }
 
 impl Lab {
-    /// Saves the lab as a head and chunks. Use [`Lab::save_undo_chunked`] to save the undo history.
+    /// Saves the lab as a main document (the head) and separately stored chunks. Use
+    /// [`Lab::save_undo_chunked`] to save the undo history.
     pub fn save_chunked(&self, chunk_writer: &mut ChunkWriter) -> ChunkedSave {
         let head = lab_head(
             &self.start,

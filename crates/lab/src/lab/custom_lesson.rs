@@ -30,8 +30,8 @@ const BYTES_MAX: usize = 1_000_000;
 /// for the extra levels added when a saved lab or result embeds the lesson.
 const DEPTH_MAX: usize = 100;
 
-/// The maximum number of steps in a custom lesson. The same limit applies separately to its world
-/// changes, where each line in a `typed` list counts as one change.
+/// The maximum number of steps in a custom lesson, and also the maximum number of scripted changes.
+/// Each line in a `typed` list counts as one change.
 const ITEMS_MAX: usize = 200;
 
 /// A validated custom lesson or task. A task is a lesson that starts from a snapshot of its
@@ -65,7 +65,7 @@ struct Saved {
 /// Controls how much of a task's setup the learner can see.
 #[derive(Clone, Debug, Default)]
 pub struct TaskOptions {
-    /// The saved screens of the author's terminals. If `None`, the task starts in a fresh terminal.
+    /// The saved screen contents of the author's terminals, or `None` to start in a fresh terminal.
     pub screens: Option<Value>,
     /// Whether the learner can view and change the HSMs' faults.
     pub allows_faults: bool,
@@ -135,9 +135,8 @@ fn depth(json: &Value) -> usize {
     }
 }
 
-/// Checks that a lesson has a valid preset and operating system, unique step IDs, at least one
-/// required step, and at most [`ITEMS_MAX`] steps or changes. Returns the preset and operating
-/// system.
+/// Validates a lesson and returns its preset and operating system. Step IDs must be unique, at
+/// least one step must be required, and there can be at most [`ITEMS_MAX`] steps or changes.
 fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
     let presets = Preset::ALL
         .into_iter()
@@ -190,7 +189,7 @@ fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
 }
 
 impl CustomLesson {
-    /// Creates a custom lesson that starts from its preset.
+    /// Creates a custom lesson that starts from the preset named in `lesson.world`.
     ///
     /// # Errors
     /// Returns a message for the author if the lesson is too large or has an invalid field.
@@ -231,7 +230,7 @@ impl CustomLesson {
         .try_into()
     }
 
-    /// Returns the ID, which is [`CUSTOM_ID_PREFIX`] followed by a digest of the contents.
+    /// Returns the lesson's ID: [`CUSTOM_ID_PREFIX`] followed by a digest of the lesson's contents.
     pub fn id(&self) -> &str {
         &self.lesson.id
     }
@@ -290,8 +289,8 @@ impl Lab {
         self.custom_lesson.as_ref()
     }
 
-    /// Returns `true` if the learner can view and change the HSMs' faults, which is the case in the
-    /// sandbox and in tasks that allow it.
+    /// Returns `true` if the learner can view and change HSM faults. This is allowed only in the
+    /// sandbox and in tasks that enable it.
     pub fn allows_faults(&self) -> bool {
         self.lesson.is_none()
             || self

@@ -11,7 +11,8 @@ use crate::host::MachineId;
 pub const FILE_MAX: usize = 64 * 1024;
 
 impl Lab {
-    /// Handles [`Input::PutFile`] as an undoable change and reports the outcome in a notice.
+    /// Writes or deletes a file for [`Input::PutFile`] and reports the outcome in a notice. The
+    /// change can be undone.
     pub(super) fn put_file(
         &mut self,
         machine: MachineId,

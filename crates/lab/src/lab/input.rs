@@ -27,7 +27,7 @@ pub enum LineError {
 }
 
 impl LineError {
-    /// Validates a line, returning `None` if it's acceptable.
+    /// Returns why `line` must be rejected, or `None` if it's valid.
     pub fn check(line: &str) -> Option<Self> {
         let length = line.chars().count();
         if length > LINE_MAX {

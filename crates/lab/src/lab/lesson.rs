@@ -54,7 +54,7 @@ impl Lab {
             .situation(self.current_step()?, &self.state.scene(terminal))
     }
 
-    /// Returns the current step's hints that apply to this terminal. There are none during an exam.
+    /// Returns the current step's hints for `terminal`. No hints are available during an exam.
     pub fn hints(&self, terminal: TerminalId) -> Hints<'_> {
         match (self.lesson(), self.current_step()) {
             (Some(lesson), Some(step)) if !self.is_exam() => {
@@ -87,8 +87,8 @@ impl Lab {
             && self.step_feedback(terminal, true).is_empty()
     }
 
-    /// Returns the steps just before the current one that the learner completed early, without ever
-    /// seeing their instructions.
+    /// Returns the steps immediately before the current step that the learner completed early,
+    /// without seeing their instructions.
     pub fn steps_completed_early(&self) -> Vec<&Step> {
         match (self.lesson(), self.progress()) {
             (Some(lesson), Some(progress)) => progress.completed_early(lesson),
@@ -112,9 +112,9 @@ impl Lab {
 
     /// Explains why the current step isn't complete, with one sentence per unmet condition.
     ///
-    /// `requested` is `true` if the learner asked for the explanation. Otherwise, the list is empty
-    /// until they've attempted the step. During an exam, the conditions aren't revealed: a request
-    /// gets one generic sentence, and there's no unprompted feedback.
+    /// Set `requested` if the learner asked for the explanation. Without it, the list is empty
+    /// until they've attempted the step. During an exam, the conditions are hidden, so the list
+    /// holds one generic sentence if `requested` is set and is empty otherwise.
     pub fn step_feedback(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
         let sentences = self.unmet_conditions(terminal, requested);
         if !self.is_exam() || sentences.is_empty() {
@@ -209,15 +209,15 @@ impl Lab {
             .find(|note| note.dead_end && note.when.is_met(&scene, &|_| true))
     }
 
-    /// Adds to one of the attempt's counters. Does nothing in the sandbox.
+    /// Adds `amount` to `counter` in the current attempt's tally. Does nothing in the sandbox.
     pub(super) fn count(&mut self, counter: Counter, amount: usize) {
         if self.start.lesson.is_some() {
             self.tally.add(counter, amount);
         }
     }
 
-    /// Counts a line as a command, a learner-chosen passphrase, or a **Show me** line. Call this
-    /// before running the line, because the result depends on the current prompt.
+    /// Updates the tally if `input` is a command, a learner-chosen passphrase, or a line typed by
+    /// **Show me**. Call this before running the line, because it checks the current prompt.
     pub(super) fn count_line(&mut self, id: TerminalId, input: &Input) {
         let at_command = self
             .prompt(id)
@@ -246,7 +246,7 @@ impl Lab {
         }
     }
 
-    /// Skips a step as an undoable change. Does nothing if the step is required or complete.
+    /// Skips an optional step, unless it's already complete. The skip can be undone.
     pub(super) fn skip(&mut self, step: &str, console: &mut Console) {
         let Some(lesson) = self.lesson() else { return };
         let Some(skipped) = lesson.step(step) else {
@@ -266,9 +266,9 @@ impl Lab {
         }
     }
 
-    /// Runs after every input to update lesson progress, add coach notes, and append the effect
-    /// that the terminal now waits on, such as a prompt. Mistakes in lines typed by **Show me**
-    /// aren't counted against the learner.
+    /// Updates lesson progress and adds coach notes after each input. The returned effects also say
+    /// what the terminal is now waiting for, such as a line at a prompt. Mistakes in lines typed by
+    /// **Show me** aren't counted against the learner.
     pub(super) fn finish_input(
         &mut self,
         id: TerminalId,
@@ -319,7 +319,7 @@ impl Lab {
     }
 
     /// Copies the console's "not simulated" notices into the world's log of unsupported calls.
-    /// Reading them consumes `console`, so this returns a new one with the same contents.
+    /// Reading the notices consumes `console`, so this returns a new console with the same content.
     fn record_unsupported(&mut self, console: Console) -> Console {
         let (effects, events) = console.into_parts();
         let mut console = Console::default();

@@ -138,7 +138,8 @@ impl Lab {
         self.real_time = Some(unix_seconds);
     }
 
-    /// Supplies the HSMs' certificates. Until they're set, `getCert` asks the learner to retry.
+    /// Supplies the HSMs' certificates. Until they're set, CMU's `getCert` command asks the learner
+    /// to retry.
     pub fn set_certificates(&mut self, certificates: Rc<Certificates>) {
         self.certificates = Some(certificates);
     }
@@ -246,8 +247,8 @@ impl Lab {
     }
 
     /// Returns the effects that a front end needs when it starts displaying a terminal, such as the
-    /// current prompt. If the lesson can no longer be completed, they include the coach note that
-    /// explains why (except during an exam).
+    /// current prompt. If the lesson can no longer be completed, the list includes a coach note
+    /// explaining why (except during an exam).
     pub fn resume(&self, terminal: TerminalId) -> Vec<Effect> {
         let mut effects = Vec::new();
         if let Some(note) = self.dead_end(terminal)

@@ -33,7 +33,7 @@ pub struct Attempt {
     pub number: u32,
     /// The recorded inputs, oldest first.
     pub inputs: Vec<Rc<RecordingEntry>>,
-    /// The outcome as of the latest input.
+    /// A summary of the attempt's progress after the latest input.
     pub outcome: Outcome,
 }
 
@@ -60,8 +60,8 @@ pub struct RecordingEntry {
     pub terminal: TerminalId,
     /// The input to replay.
     pub input: RecordedInput,
-    /// How many times the input repeated after its first occurrence. This is how consecutive ticks
-    /// are merged into one entry.
+    /// How many times the input repeated after its first occurrence. Consecutive timer ticks are
+    /// merged into one entry with a repeat count.
     #[serde(rename = "again", default, skip_serializing_if = "is_default")]
     pub repeats: u32,
     /// Whether the input arrived before the front end had supplied the HSMs' certificates.
@@ -142,7 +142,7 @@ impl Attempt {
             return false;
         };
 
-        // This attempt may have repeated `other`'s last entry more times.
+        // The matching entry in this attempt may have a higher repeat count than `other`'s last.
         let with_same_repeats = RecordingEntry {
             repeats: last.repeats,
             ..RecordingEntry::clone(counterpart)
@@ -234,7 +234,7 @@ impl Lab {
         &self.attempts
     }
 
-    /// Summarizes how far the current attempt has gotten.
+    /// Returns the current attempt's lab time, tally, and completed steps.
     pub fn outcome(&self) -> Outcome {
         let mut completed_steps = self
             .progress()
@@ -305,8 +305,8 @@ impl Lab {
             self.resume_attempt(self.attempts.len() - 1);
         }
 
-        // Terminals can stay open across the switch. Record each extra one as newly opened, so that
-        // it also exists when this attempt is replayed on its own.
+        // Terminals can stay open across the switch. Record every terminal after the first as newly
+        // opened, so that it also exists when this attempt is replayed on its own.
         for id in self.terminals().skip(1).collect::<Vec<_>>() {
             let is_connected = self
                 .session(id)

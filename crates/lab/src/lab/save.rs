@@ -77,8 +77,8 @@ pub enum LoadError {
 }
 
 impl LoadError {
-    /// Returns the error for loading a lab of version `format` without its chunks, or `None` if
-    /// that version doesn't use chunks.
+    /// Returns the error to report when a lab in version `format` is loaded as a single document.
+    /// Returns `None` if that version doesn't use chunks.
     pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
             0..=SAVE_FORMAT => None,
@@ -257,8 +257,8 @@ impl Lab {
         )
     }
 
-    /// Serializes up to `steps_max` undo steps and as many redo steps as JSON, which
-    /// [`Lab::load_undo_history`] can load.
+    /// Serializes the undo history as JSON for [`Lab::load_undo_history`], keeping up to
+    /// `steps_max` steps each for undo and redo.
     pub fn save_undo_history(&self, steps_max: usize) -> String {
         write(
             &self.start,

@@ -23,15 +23,15 @@ use crate::{
 /// Simulated time between scripted commands, in microseconds.
 const TYPING_MICROS: u64 = 20_000_000;
 
-/// How many ticks a scripted command gets before it's interrupted. A custom lesson could contain an
-/// infinite loop.
+/// The maximum number of timer ticks before a scripted command is interrupted. This guards against
+/// an infinite loop in a custom lesson.
 const TICKS_MAX: usize = 100;
 
 /// The file name that current AWS documentation uses for the issuing certificate
 /// (`docs/reference/cloudhsm-cli.md` §14).
 const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
-/// Applies the lesson's changes that are due.
+/// Applies each of the lesson's scripted changes that `is_due` selects.
 ///
 /// `is_due` receives the ID of the step that triggers a change, or `None` if the change happens at
 /// the start of the lesson. A change is skipped if `is_completed` returns `true` for the ID of its

@@ -21,9 +21,9 @@ use crate::{
 pub struct Start {
     /// The ID of the lesson or drill, or `None` in the sandbox.
     pub lesson: Option<String>,
-    /// The scenario that the world is built from.
+    /// The built-in scenario used to create the initial world.
     pub preset: Preset,
-    /// The operating system of both machines.
+    /// The operating system on both the laptop and the client instance.
     pub flavour: Flavour,
     /// The seed for every pseudo-random value, such as cluster and HSM IDs.
     pub seed: u64,
@@ -191,7 +191,7 @@ impl State {
     }
 
     /// Opens every terminal that exists in `other` but not in `self`, so that undo never closes a
-    /// terminal. Each gets a fresh shell, because its old programs depend on `other`'s world.
+    /// terminal. Each gets a fresh shell, because its old programs depend on the world in `other`.
     pub fn reopen_terminals(&mut self, other: &Self) {
         for (id, session) in &other.sessions {
             if let Some(reopened) = session.reopened(&self.world) {

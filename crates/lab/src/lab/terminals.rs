@@ -65,7 +65,7 @@ impl Lab {
     }
 
     /// Opens a terminal that runs a tool without a shell. The front end serves the tool's file
-    /// requests, and `client` identifies the process that owns its HSM sessions.
+    /// requests, and `client` identifies the process that owns the tool's HSM sessions.
     ///
     /// If the tool needs no input, it has exited by the time this returns, and the last effect is
     /// its exit status.
@@ -91,7 +91,7 @@ impl Lab {
     }
 
     /// Opens a terminal with a shell on the client instance. `client` identifies the process that
-    /// owns its HSM sessions.
+    /// owns the terminal's HSM sessions.
     pub fn open_shell_as(&mut self, terminal: TerminalId, client: Client) {
         let session = Session::shell(client, MachineId::Instance, &self.state.world);
         self.state.sessions.insert(terminal, session);
@@ -127,14 +127,15 @@ impl Lab {
         self.record(id, RecordedInput::Open(machine));
     }
 
-    /// Chooses which terminal receives `line` from a lesson's solution, and strips its prefix.
+    /// Routes a line from a lesson's solution. Returns the terminal that should receive it, and the
+    /// line without its prefix.
     ///
     /// `$ ` marks a command for a shell on the client instance, and `> ` marks an answer to a
     /// program that's running there. If `terminal` can't take the line, for example because it's
-    /// running an HSM tool, the line goes to another terminal, and a command opens a new one if
-    /// necessary. A line without a prefix always goes to `terminal`.
+    /// running an HSM tool, the line goes to another terminal. For a command, a new terminal is
+    /// opened if necessary. A line without a prefix always goes to `terminal`.
     ///
-    /// Returns `None` for an answer that no program is waiting for.
+    /// Returns `None` if the line is an answer and no program is waiting for one.
     pub fn route_line<'a>(
         &mut self,
         terminal: TerminalId,
@@ -169,7 +170,7 @@ impl Lab {
         }
     }
 
-    /// Closes a terminal other than the first. Shorthand for [`Input::CloseTerminal`].
+    /// Closes `terminal`, unless it's the first terminal. Shorthand for [`Input::CloseTerminal`].
     pub fn close_shell(&mut self, terminal: TerminalId) {
         self.apply(self.world().clock, terminal, Input::CloseTerminal);
     }

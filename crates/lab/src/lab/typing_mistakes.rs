@@ -47,7 +47,7 @@ pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> V
     mistakes
 }
 
-/// Returns `true` if a line contains a placeholder such as `<cluster ID>`. If a space follows the
+/// Returns `true` if `line` contains a placeholder such as `<cluster ID>`. If a space follows the
 /// `<` or precedes the `>`, as in `sort < in > out`, the brackets are treated as redirections.
 fn has_placeholder(line: &str) -> bool {
     let inside = find_placeholder(line).map(|range| &line[range.start + 1..range.end - 1]);

@@ -32,7 +32,8 @@ pub(super) struct Snapshot {
 }
 
 impl Snapshot {
-    /// Returns `true` if restoring this snapshot stays within the current attempt.
+    /// Returns `true` if this snapshot belongs to the current attempt, so restoring it won't undo
+    /// or redo a reset.
     pub fn is_same_attempt(&self) -> bool {
         self.tally.is_none()
     }
@@ -226,7 +227,7 @@ impl Lab {
         }
     }
 
-    /// Returns the lab to its starting state and begins a new attempt.
+    /// Resets the lab to its starting state and begins a new attempt.
     pub(super) fn reset(&mut self, terminal: TerminalId, console: &mut Console) {
         self.record_outcome();
         let tally = std::mem::take(&mut self.tally);

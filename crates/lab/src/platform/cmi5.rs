@@ -160,7 +160,7 @@ impl Verb {
 /// An xAPI statement that's ready to send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statement {
-    /// The action that the statement reports, which determines how it's batched.
+    /// The action being reported. It determines how the statement is batched when the page closes.
     pub verb: Verb,
     /// A deterministic UUID, which lets the platform recognize a statement that's sent twice.
     pub id: String,
@@ -281,12 +281,12 @@ pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
     (singles, format!("[{}]", texts.join(",")))
 }
 
-/// The maximum number of bytes that a browser will send, across all requests, while a page closes.
+/// The maximum number of bytes that a browser will send, across all requests, as a page is closing.
 const MAX_CLOSING_BYTES: usize = 65_536;
 
-/// Returns the encoded record to send along with `statements` while the page closes. It includes
-/// the saved lab if that fits within the browser's limit. Returns `None` if the record is too large
-/// even without the lab.
+/// Returns the encoded progress record to send with `statements` as the page is closing. The record
+/// includes the saved lab if that fits within the browser's size limit. Returns `None` if the
+/// record is too large even without the lab.
 pub fn closing_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
     let (singles, batch) = closing_batch(statements);
     let singles_bytes: usize = singles.iter().map(|statement| statement.text.len()).sum();
@@ -371,7 +371,7 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
     context
 }
 
-/// Derives a deterministic UUID from the hash of `text`. It's formatted as a version 4 UUID.
+/// Derives a deterministic UUID, in version 4 format, from the hash of `text`.
 fn derive_uuid(text: &str) -> String {
     let mut bytes = [0; 16];
     bytes.copy_from_slice(&Sha256::digest(text)[..16]);

@@ -7,8 +7,8 @@ use crate::{
     view,
 };
 
-/// The longest description that a SCORM 2004 platform is required to accept. Longer text is
-/// truncated.
+/// The maximum description length that a SCORM 2004 platform must accept, in characters. Longer
+/// text is truncated.
 const MAX_TEXT_CHARS: usize = 250;
 
 const ELLIPSIS: &str = "...";

@@ -14,18 +14,19 @@ use miniz_oxide::{
 
 const MAX_COMPRESSION_LEVEL: i32 = 10;
 
-/// A negative window size selects raw DEFLATE, without the zlib header and checksum.
+/// The window size for compression. The negative sign selects raw DEFLATE, without the zlib header
+/// and checksum.
 const RAW_WINDOW_BITS: i32 = -15;
 
 /// The first byte of an uncompressed DEFLATE block that isn't the last in its stream.
 const STORED_BLOCK_HEADER: u8 = 0;
 
-/// The preset compression dictionary, which is the JSON of a newly started lab. With it, the output
-/// is about a quarter of the size it would otherwise be. Changing the dictionary would make all
-/// previously packed data unreadable.
+/// The preset compression dictionary: the JSON of a newly started lab. It shrinks the compressed
+/// output to about a quarter of its usual size. Changing the dictionary would make all previously
+/// packed data unreadable.
 const DICTIONARY: &[u8] = include_bytes!("sample.json");
 
-/// Compresses `text` into bytes that only [`unpack`] can read.
+/// Compresses `text` as raw DEFLATE with a preset dictionary. Use [`unpack`] to decompress it.
 pub fn pack(text: &str) -> Vec<u8> {
     let flags = create_comp_flags_from_zip_params(MAX_COMPRESSION_LEVEL, RAW_WINDOW_BITS, 0);
     let mut compressor = CompressorOxide::new(flags);

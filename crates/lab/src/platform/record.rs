@@ -59,12 +59,13 @@ impl Record {
         }
     }
 
-    /// Records that the learner did something, which makes this copy newer than the others.
+    /// Marks this copy of the record as newer than other copies. Call this after learner activity.
     pub fn bump_revision(&mut self) {
         self.revision += 1;
     }
 
-    /// Merges in the progress from `lab`. Returns `true` if the steps or the score changed.
+    /// Merges `lab`'s progress into this record. Returns `true` if the completed steps or the score
+    /// changed.
     pub fn observe(&mut self, lab: &Lab) -> bool {
         let old_steps = self.steps.clone();
         let old_score = self.score;
@@ -127,7 +128,7 @@ impl Record {
         self.sent.insert(key.to_owned());
     }
 
-    /// Records that the platform stored this record. If the platform later has no copy,
+    /// Marks this record as stored on the learning platform. If the platform later has no copy,
     /// [`Record::reconcile`] assumes that the learner's progress was reset.
     pub fn mark_stored(&mut self) {
         self.is_stored = true;

@@ -15,7 +15,7 @@ pub struct Report {
     /// The current step's ID, or `end` if no steps remain. It's never empty, because some platforms
     /// reject an empty string.
     pub step: String,
-    /// The encoded [`Record`], including the lab if it fits within the standard's limit.
+    /// The encoded [`Record`], including the saved lab if it fits the SCORM or cmi5 size limit.
     pub record: String,
     /// The encoded [`Record`] without the lab, for use when `record` is too large to send.
     pub record_without_lab: String,
@@ -30,7 +30,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// Takes a snapshot of a lab and its record. `seconds` is the time since launch.
+    /// Builds a progress report for the learning platform. `seconds` is the time since launch.
     pub fn new(standard: Standard, record: &Record, lab: &Lab, seconds: u64) -> Self {
         Self {
             progress: record.progress(lab),
@@ -50,7 +50,7 @@ impl Report {
 
     /// Returns whether the learner passed, or `None` if the lesson isn't complete yet.
     ///
-    /// `mastery` is the passing score, from 0 to 1. Without one, completing the lesson is enough.
+    /// `mastery` is the passing score, from 0 to 1. If it's `None`, any completed lesson passes.
     pub fn has_passed(&self, mastery: Option<f64>) -> Option<bool> {
         let score = f64::from(self.score?) / 100.0;
         Some(mastery.is_none_or(|mastery| score >= mastery))

@@ -30,8 +30,7 @@ impl Edition {
         }
     }
 
-    /// Returns this edition's name for an API function, given its SCORM 2004 name, such as
-    /// `Commit`.
+    /// Translates a SCORM 2004 API function name, such as `Commit`, to this edition's equivalent.
     pub fn function(self, name: &str) -> String {
         match (self, name) {
             (Self::Scorm2004, _) => name.to_owned(),

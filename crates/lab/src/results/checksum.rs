@@ -62,8 +62,8 @@ pub(super) fn first_change(tree: &Value) -> Option<String> {
         && !overall_matches
         && (0..sections.len()).any(is_intact)
     {
-        // Section names are part of the hashed data, so an unclear one can't be renamed without
-        // invalidating saved results. Reword it for display instead.
+        // Section names are hashed, so renaming an unclear section would invalidate saved results.
+        // Reword its name only for display.
         let (name, _) = &sections[index];
         return Some(name.replace("the end of its inputs", "the number of inputs"));
     }
@@ -80,8 +80,8 @@ fn section_digest(overall: &str, section: &Section) -> String {
     to_hex(&Sha256::digest(saved::write(&(overall, section)))[..SECTION_DIGITS / 2])
 }
 
-/// Divides a result into named sections. Each top-level field is a section, and so is each of an
-/// attempt's fields, claimed values, and inputs.
+/// Divides a result into named sections: one per top-level field, plus one for each field, claimed
+/// value, and input in every attempt.
 ///
 /// The names are hashed into the checksum, so rewording one would make every saved result look
 /// edited.

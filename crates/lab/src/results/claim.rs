@@ -23,7 +23,7 @@ pub struct Claim {
     pub reached: usize,
     /// The number of required steps in the lesson.
     pub steps: usize,
-    /// The title of the first required step that wasn't completed, or `None` if they all were.
+    /// The title of the first incomplete required step, or `None` if none remain.
     pub stopped_at: Option<String>,
     /// Elapsed simulated time, in seconds. It advances only while the lab is open.
     pub seconds: usize,
@@ -133,8 +133,8 @@ impl Claim {
         ))
     }
 
-    /// Returns the name and value of each field that's unaffected by rewording the lesson. `ids` is
-    /// optional, so it comes last to keep the other fields aligned when two lists are zipped.
+    /// Returns the name and value of each field that doesn't depend on the lesson's wording. The
+    /// optional `ids` field comes last, so the others line up when two claims' lists are zipped.
     fn comparable(&self) -> Vec<(&'static str, Value)> {
         let mut fields = vec![
             ("complete", json!(self.complete)),

@@ -55,7 +55,7 @@ pub struct CommonMistake {
 
 impl CheckedResult {
     /// Returns the graded attempt's status and a line of details, such as its time and counts. If
-    /// the file was edited or failed verification, its claims are omitted.
+    /// the file was edited or failed verification, the claimed outcome is left out.
     pub fn status_and_details(&self) -> [String; 2] {
         if self.verdict.is_invalid() {
             return ["Not accepted".to_owned(), String::new()];

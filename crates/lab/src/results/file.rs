@@ -29,7 +29,8 @@ pub struct DatedAttempt {
     pub began: String,
     /// When the last input was received, in ISO 8601 format and UTC.
     pub ended: String,
-    /// The [`VERSION`] that recorded the attempt, or a comma-separated list if there were several.
+    /// The [`VERSION`] of the build that recorded the attempt, or a comma-separated list if the
+    /// attempt spanned several builds.
     pub version: String,
     /// The starting state, recorded inputs, and outcome.
     pub attempt: Rc<Attempt>,
@@ -41,9 +42,10 @@ pub struct ResultFile {
     program: String,
     kind: String,
     format: u32,
-    /// The [`VERSION`] that saved the file. The attempts may have been recorded by other versions.
+    /// The [`VERSION`] of the build that saved the file. Other builds may have recorded the
+    /// attempts.
     pub version: String,
-    /// The name that the learner entered. Nothing verifies it.
+    /// The name that the learner entered. It isn't verified.
     pub name: String,
     /// When the file was saved, according to the learner's computer.
     pub date: String,
@@ -168,8 +170,9 @@ impl ResultFile {
 
     /// Returns the index of the attempt that's graded, or `None` if there are no attempts.
     ///
-    /// The first exam attempt is graded, using its latest entry if it has several. If there's no
-    /// exam, the last complete attempt is graded, or the last attempt if none is complete.
+    /// The first exam attempt is graded. If that attempt has several entries, the latest is used.
+    /// Without an exam, the last complete attempt is graded, or the last attempt if none is
+    /// complete.
     pub fn graded_index(&self) -> Option<usize> {
         let attempts = &self.attempts;
         if let Some(first_exam) = attempts.iter().find(|entry| entry.start.exam.is_some()) {

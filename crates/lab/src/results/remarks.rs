@@ -5,8 +5,8 @@ use time::Date;
 
 use super::{AttemptEntry, ResultFile, VERSION};
 
-/// How long after an exam's time limit an input is still considered on time. The web app checks the
-/// limit only periodically, so it can accept input slightly late.
+/// The grace period for input that arrives after an exam's time limit. The web app checks the limit
+/// only periodically, so it can accept input slightly late.
 const GRACE_SECONDS: i64 = 30;
 
 /// Returns notes for the instructor about anything unusual in a result. They don't affect the

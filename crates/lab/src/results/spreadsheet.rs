@@ -35,8 +35,8 @@ const HEADERS: [&str; 23] = [
 /// Characters that make a spreadsheet treat a cell as a formula, including their full-width forms.
 const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 
-/// Formats results as CSV, starting with a byte order mark so that spreadsheets detect UTF-8. It
-/// skips the same duplicate files as the class report.
+/// Formats results as CSV, starting with a byte order mark so that spreadsheets detect UTF-8.
+/// Duplicate result files are skipped, as they are in the class report.
 pub fn csv(results: &[CheckedResult]) -> String {
     // In some locales, spreadsheets treat an unquoted semicolon as a separator. Quote every field.
     let mut writer = WriterBuilder::new()

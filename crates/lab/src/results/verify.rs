@@ -136,11 +136,11 @@ pub async fn verify(
         .verdict
 }
 
-/// Verifies the result that was read from `file` and updates its wording to match the lesson.
+/// Verifies `parsed`, the result read from `file`, and updates its wording to match the lesson.
 ///
-/// Verification doesn't check free text, such as step titles and takeaways, so this replaces that
-/// text with the lesson's own. That also lets a class report group the same mistake across results
-/// saved before and after a lesson was reworded.
+/// Free text, such as step titles and takeaways, isn't verified, so it's replaced with the lesson's
+/// current wording. This also lets a class report group the same mistake across results saved
+/// before and after a lesson was reworded.
 pub async fn check(
     file: String,
     parsed: ParsedResult,
@@ -159,7 +159,8 @@ pub async fn check(
     }
 }
 
-/// Replays every attempt, replacing each confirmed claim with the one from its replay.
+/// Replays every attempt. If an attempt's claimed outcome is confirmed, it's replaced with the
+/// outcome computed by the replay.
 async fn replay_attempts(
     result: &mut ResultFile,
     built_in: Option<Rc<Lesson>>,
@@ -209,8 +210,8 @@ async fn replay_attempts(
                 return Verdict::NotReplayed(format!("attempt {number} {reason}"));
             }
             Err(ReplayError::Mismatch(mismatch)) => {
-                // A different version may simulate differently, so a mismatch fails verification
-                // only if this version both recorded the attempt and saved the file.
+                // Other builds may simulate differently, so a mismatch fails verification only if
+                // this build both recorded the attempt and saved the file.
                 if result.version != VERSION {
                     return Verdict::OtherVersion(result.version.clone());
                 }

@@ -15,7 +15,8 @@ use crate::host::{World, account::is_signed};
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
 
-/// The number of Availability Zones that have a subnet in the VPC. They come first in [`ZONES`].
+/// The number of Availability Zones where the VPC has a subnet. These zones are listed first in
+/// [`ZONES`].
 const ZONES_WITH_SUBNETS: usize = 3;
 
 /// An overview of the AWS account and its current cluster.
@@ -27,7 +28,7 @@ pub struct AccountView {
     pub network: String,
     /// The ID of the current cluster, or `None` if the account has no clusters.
     pub cluster: Option<String>,
-    /// The Availability Zones in which the VPC has a subnet.
+    /// The Availability Zones where the VPC has a subnet.
     pub zones: Vec<Zone>,
     /// Whether the cluster's security group lets the client instance reach the HSMs. It's `None`
     /// until the cluster has been created.

@@ -93,8 +93,8 @@ fn configure_address(address: &str, context: &mut ProgramContext) -> Result<(), 
     update_config(context.machine().cmu_config(), cmu_config, context)
 }
 
-/// Handles `--cmu`, which contacts one HSM and adds its whole cluster to CMU's configuration. The
-/// list starts with that HSM and wraps around in cluster order.
+/// Handles `--cmu`, which contacts one HSM and writes every HSM in its cluster to CMU's
+/// configuration. The server list starts with the contacted HSM and wraps around in cluster order.
 fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result<(), String> {
     validate_address(address)?;
     let world = lab_world_mut(context.world);
@@ -148,7 +148,7 @@ fn configure_from_daemon(daemon: &str, context: &mut ProgramContext) -> Result<(
     Ok(())
 }
 
-/// Checks that `address` could be an IP address or a hostname.
+/// Checks that `address` looks like an IP address or a hostname.
 fn validate_address(address: &str) -> Result<(), String> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | ':');
     if address.is_empty() || address.starts_with('-') || !address.chars().all(is_allowed) {

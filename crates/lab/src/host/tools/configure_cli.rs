@@ -219,7 +219,7 @@ const NOT_SIMULATED: [&str; 6] = [
     "default-retry-mode",
 ];
 
-/// Prints a "not simulated" notice and returns the exit status.
+/// Prints a "not simulated" notice, reports the rejected command, and returns exit status 1.
 fn reject_unsupported(notice: String, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(notice);
     context.report_rejection(TABLE.name, "not-yet");
@@ -285,8 +285,8 @@ fn resolve_addresses(matches: &Matches, context: &mut ProgramContext) -> Result<
     Ok(addresses)
 }
 
-/// Explains why the existing configuration file is invalid. Returns `None` if it's valid or can't
-/// be read.
+/// Explains why the existing configuration file is invalid. Returns `None` if the file is valid or
+/// unreadable.
 fn diagnose_config(context: &ProgramContext) -> Option<String> {
     let path = context.flavour().cli_config();
     let bytes = context.read(path).ok()?;
@@ -298,8 +298,8 @@ fn diagnose_config(context: &ProgramContext) -> Option<String> {
     })
 }
 
-/// Applies the options to the configuration file and leaves its other fields unchanged. This
-/// doesn't contact any HSM.
+/// Applies the command-line options to the configuration file without contacting any HSM. Other
+/// fields in the file are preserved.
 fn configure(
     matches: &Matches,
     addresses: &[String],

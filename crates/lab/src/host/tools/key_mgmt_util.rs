@@ -31,8 +31,8 @@ impl Run for KeyMgmtUtil {
         let mut console = Console::default();
         let has_no_shell = context.is_standalone();
         let world = lab_world_mut(context.world);
-        // A script that runs KMU directly has no emulated shell in which to start the daemon, so
-        // assume that it's running.
+        // A script that runs KMU directly has no emulated shell to start the daemon from, so assume
+        // that the daemon is running.
         let daemon = daemon::select_cluster(world, has_no_shell, self.kmu.servers());
         let cannot_start =
             matches!(event, Event::Started(_)) && daemon == kmu::DaemonState::Disconnected;

@@ -40,7 +40,7 @@ const AWS: InstalledProgram = InstalledProgram::linux("aws", &[aws_cli::PROGRAM]
 const AWS_ON_WINDOWS: InstalledProgram =
     InstalledProgram::windows("windows-aws", &[aws_cli::PROGRAM]);
 
-/// Each tool's command name in a shell, along with its program ID.
+/// Maps each tool's shell command name to its program ID.
 pub const INSTALLED: &[InstalledProgram] =
     &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, KMU, AWS, AWS_ON_WINDOWS];
 
@@ -160,7 +160,8 @@ pub fn decode_environment(derived: &Value) -> Environment {
     saved::from_value(derived).unwrap_or_default()
 }
 
-/// Encodes CloudHSM CLI's variables for a machine to store. The inverse of [`decode_environment`].
+/// Encodes CloudHSM CLI's environment variables as the opaque value that the machine keeps for each
+/// process. This is the inverse of [`decode_environment`].
 pub fn encode_environment(environment: &Environment) -> Value {
     if environment.is_empty() {
         Value::Null

@@ -56,7 +56,7 @@ const KEY_BYTES: usize = 16;
 pub struct ChunkKey(String);
 
 impl ChunkKey {
-    /// Computes the key for the chunk with this text.
+    /// Computes a chunk's key by hashing its `text`.
     pub fn of(text: &str) -> Self {
         let digest = Sha256::digest(text.as_bytes());
         Self(to_hex(&digest[..KEY_BYTES]))
@@ -88,7 +88,7 @@ pub struct HsmChunks {
     /// they're saved inline with the HSM.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub users: Vec<ChunkKey>,
-    /// The chunk that indexes the HSM's keys, along with key counts. `None` if the HSM has no keys.
+    /// The HSM's key index chunk and key counts, or `None` if the HSM has no keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<(ChunkKey, KeyCounts)>,
 }
@@ -119,7 +119,7 @@ pub struct AccountChunks {
 }
 
 impl AccountChunks {
-    /// Returns the chunk key of the backup list, or `None` if there are no backups.
+    /// Returns the backup list's chunk key, or `None` if there are no backups.
     pub fn backup_list(&self) -> Option<&ChunkKey> {
         self.backups.as_ref().map(|(list, _)| list)
     }
@@ -231,8 +231,8 @@ pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError
     }
 }
 
-/// Returns `roots` and everything they refer to, directly or indirectly. `references` is called
-/// once per chunk.
+/// Returns `roots` and every chunk they refer to, directly or indirectly. Calls `references` once
+/// per chunk to get its direct references.
 ///
 /// # Errors
 /// Returns the first error from `references`.

@@ -28,7 +28,7 @@ pub trait ChunkSource {
         count: usize,
     ) -> Result<Vec<Rc<AuditChunk>>, LoadError>;
 
-    /// Loads the users stored in these user page chunks.
+    /// Loads the users from each chunk in `pages`, in order.
     fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError>;
 
     /// Loads an HSM's keys from its key index chunk. The keys must match the saved `counts`.
@@ -133,7 +133,7 @@ impl<'a> ChunkReader<'a> {
         references(key, &self.fetch(key)?)
     }
 
-    /// Loads the HSM keys stored in these key page chunks.
+    /// Loads the HSM keys from each chunk in `pages`, in order.
     pub(in crate::lab) fn keys(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<Key>>, LoadError> {
         let mut keys = Vec::new();
         for name in pages {
@@ -146,7 +146,7 @@ impl<'a> ChunkReader<'a> {
         Ok(keys)
     }
 
-    /// Loads the backups in a backup list chunk, calling `contents` to load each one's cluster.
+    /// Loads the backups in the chunk `list`, calling `contents` to load each backup's cluster.
     ///
     /// # Errors
     /// Fails if the list is missing, corrupted, or doesn't match `summary`, or if `contents` fails.

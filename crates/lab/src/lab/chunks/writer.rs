@@ -80,7 +80,8 @@ impl ChunkWriter {
         self.stored.contains(key)
     }
 
-    /// Caches the pages that `reader` has parsed, so that the next save recognizes unchanged ones.
+    /// Caches the user and key pages that `reader` has parsed, so that the next save can recognize
+    /// unchanged pages.
     pub fn cache_pages(&mut self, reader: &ChunkReader<'_>) {
         for (key, page) in &reader.user_pages {
             self.user_pages.insert(key, page);
@@ -218,8 +219,8 @@ impl ChunkWriter {
         key
     }
 
-    /// Caches an audit log's new chunks and returns the last chunk's key. Reading starts after the
-    /// newest cached chunk, so earlier ones don't have to be in memory.
+    /// Caches an audit log's new chunks and returns the last chunk's key. Only chunks after the
+    /// newest cached chunk are read, so the rest don't have to be in memory.
     pub fn add_log(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
         let key_of = |chunk: &Rc<AuditChunk>| {
             self.logs_by_address
@@ -327,8 +328,8 @@ impl<T: Numbered> Pages<T> {
         (page.first().map_or(0, |first| first.number()), page.len())
     }
 
-    /// Returns a page's chunk key, caching the page if it's new. `text` serializes the page and is
-    /// called only for a new one.
+    /// Returns a page's chunk key. If the page isn't cached yet, this calls `text` to serialize it
+    /// and then caches it.
     fn key_for(&mut self, page: &[Rc<T>], text: impl FnOnce() -> String) -> ChunkKey {
         let mut similar = self
             .by_shape
