@@ -27,7 +27,7 @@ pub struct EventPattern {
     pub stream: Stream,
     /// An event name such as `user-created`, or an audit log opcode such as `CN_LOGIN`.
     pub name: String,
-    /// The ID of a step that must be completed first. If it's set, earlier events don't count.
+    /// The ID of a prerequisite step, if any. Events don't count until that step is complete.
     pub after: Option<String>,
     /// The `(field, value)` pairs that the event must have. Its other fields are ignored.
     pub fields: Vec<(String, String)>,
@@ -37,7 +37,7 @@ pub struct EventPattern {
 pub struct EventKind {
     /// The value of the `event` key in a lesson file, such as `user-created`.
     pub name: &'static str,
-    /// The fields that are specific to this event.
+    /// The names of this event's own fields, excluding origin fields such as `by` and `address`.
     pub fields: &'static [&'static str],
     /// Whether the event describes a change to an HSM. Such events have additional origin fields,
     /// such as `by` and `address`, that identify who made the change and on which HSM.
@@ -75,8 +75,8 @@ const fn change(name: &'static str, fields: &'static [&'static str]) -> EventKin
     }
 }
 
-/// Every event that programs report. `dojo_base::event` explains each one, and a test checks that
-/// the two lists agree.
+/// Every kind of event that a program can report. `dojo_base::event` documents each kind, and a
+/// test checks that this list matches that module.
 pub static EVENTS: &[EventKind] = &[
     event("connected", &[]),
     event("disconnected", &[]),
@@ -170,8 +170,8 @@ pub fn check_event<'a>(
     }
 }
 
-/// Returns a suffix that suggests a similar name, for an error about an unknown fact or event.
-/// Returns an empty string if no valid name is close.
+/// Suggests a valid fact or event name similar to `name`, as a suffix for an error message. Returns
+/// an empty string if no valid name is close.
 pub(crate) fn suggestion(name: &str) -> String {
     const EDIT_DISTANCE_MAX: usize = 2;
 

@@ -18,7 +18,7 @@ use crate::{
 /// Evaluates facts, which are conditions on the current state. The simulator implements this for a
 /// lab.
 pub trait FactSource {
-    /// Returns `true` if `fact` is currently true.
+    /// Returns `true` if `fact` holds in the lab's current state.
     fn is_true(&self, fact: &Fact) -> bool;
 }
 
@@ -251,8 +251,8 @@ pub enum Quantifier {
 }
 
 impl Quantifier {
-    /// Returns `true` if the required HSMs passed a check. `results` pairs each HSM's IP address
-    /// with whether it passed.
+    /// Returns `true` if a check passed on the HSMs that this quantifier requires. `results` has
+    /// one `(IP address, passed)` pair per HSM.
     pub fn is_met(&self, results: &[(&str, bool)]) -> bool {
         match self {
             Self::Everywhere => !results.is_empty() && results.iter().all(|(_, passed)| *passed),
@@ -264,7 +264,7 @@ impl Quantifier {
 
 /// The syntax of one kind of [`Fact`] in a lesson file.
 pub struct FactKind {
-    /// The value of the `fact` key, such as `cluster-state`.
+    /// The value of the `fact` key in a lesson file, such as `cluster-state`.
     pub name: &'static str,
     /// The names of the fact's required and optional fields.
     pub fields: &'static [&'static str],

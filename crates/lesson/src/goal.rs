@@ -78,8 +78,8 @@ impl Goal {
 
     /// Returns a message for each unmet part of the goal, in order and without duplicates.
     ///
-    /// For a list of alternatives, only the first is reported, because that's the one the lesson
-    /// teaches. See [`Self::is_met`] for the meaning of `happened`.
+    /// If the goal has alternatives, only the first is reported, because the lesson teaches that
+    /// approach. See [`Self::is_met`] for the meaning of `happened`.
     pub fn unmet_messages(
         &self,
         scene: &dyn FactSource,

@@ -22,7 +22,7 @@ pub struct Lesson {
     /// The operating system of the learner's computer and the client instance: `linux` or
     /// `windows`.
     pub host: String,
-    /// The ID of the lesson's starting preset, such as `three-hsms`.
+    /// The ID of the preset environment that the lesson starts in, such as `three-hsms`.
     pub world: String,
     /// The software on the client instance: `sdk-3`, `sdk-5`, `both`, or `none`.
     pub client: String,
@@ -58,10 +58,11 @@ pub struct Lesson {
 /// A change to the lesson's environment, along with when and where to apply it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Change {
-    /// The ID of the step whose completion triggers the change, or `None` to apply it at the start.
+    /// The ID of the step whose completion triggers the change, or `None` to apply the change when
+    /// the lesson starts.
     pub after: Option<String>,
-    /// The ID of the step whose completion clears this fault, if it's still pending. This applies
-    /// only to faults.
+    /// The ID of the step whose completion clears the fault if the fault is still pending. Only
+    /// changes that set a fault use this field.
     pub until: Option<String>,
     /// The IP address of the HSM to change, or `None` to change every HSM.
     pub server: Option<String>,
@@ -151,7 +152,7 @@ pub struct Step {
     pub title: String,
     /// Whether the learner can skip the step.
     pub optional: bool,
-    /// An optional warning that explains why the step can't be undone on a real cluster.
+    /// A warning that explains why the step can't be undone on a real cluster, if that's the case.
     pub irreversible: Option<String>,
     /// The step's main instructions, which are always shown.
     pub text: Document,
@@ -161,8 +162,8 @@ pub struct Step {
     /// or `picture` (the cluster diagram).
     #[serde(rename = "conceals")]
     pub hidden_views: Vec<String>,
-    /// Whether the step has an **I'm done** button. If so, the goal's unmet parts stay hidden until
-    /// the learner chooses that button.
+    /// Whether the step has an **I'm done** button. If so, the learner isn't told which parts of
+    /// the goal are unmet until they choose that button.
     #[serde(rename = "by_word")]
     pub needs_confirmation: bool,
     /// Hints, ordered from a gentle nudge to the exact command. A hint is skipped while its

@@ -10,7 +10,7 @@ use crate::host::World;
 /// Selects audit records. The default filter matches all of them.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AuditFilter<'a> {
-    /// If set, only records from the HSM at this index in the cluster match.
+    /// The index of the only HSM to show records from, or `None` to show records from every HSM.
     pub hsm: Option<usize>,
     /// Text to search for in the opcode, response, username, and user type, ignoring case.
     pub query: &'a str,
@@ -34,15 +34,15 @@ pub struct AuditColumns {
     pub time: String,
     /// The record's sequence number in its HSM's log, such as `0x2`.
     pub sequence: String,
-    /// The user or key that the operation affected, such as `app_user (AU)`. It's empty if the
-    /// record names neither.
+    /// The user or key that the operation affected, such as `app_user (AU)`, or an empty string if
+    /// the record names neither.
     pub subject: String,
     /// The response code and its name, such as `0 SUCCESS`.
     pub response: String,
 }
 
 impl AuditRow<'_> {
-    /// Formats the record for a table.
+    /// Formats the record's time, sequence number, subject, and response as table cells.
     pub fn columns(&self) -> AuditColumns {
         let AuditEvent {
             at,
@@ -102,7 +102,7 @@ pub fn audit<'a>(
     let query = filter.query.trim().to_ascii_lowercase();
     let logs: Vec<_> = nodes.iter().map(|node| node.hsm().audit_log()).collect();
 
-    // The number of records in each log that haven't been visited yet.
+    // The number of unvisited records in each log.
     let mut remaining: Vec<_> = logs
         .iter()
         .enumerate()

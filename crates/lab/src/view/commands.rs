@@ -49,8 +49,8 @@ pub struct CommandRow {
     pub params: Vec<(String, String)>,
 }
 
-/// Returns the simulated commands in `program`, keeping those whose syntax or description contains
-/// `query` (ignoring case). An unrecognized `program` is treated as CMU.
+/// Returns the simulated commands in `program` whose syntax or description contains `query`
+/// (ignoring case). An unrecognized `program` is treated as CMU.
 pub fn commands(program: &str, query: &str) -> Vec<CommandRow> {
     let mut rows = Vec::new();
     match program {

@@ -32,7 +32,7 @@ const MACHINE_HEIGHT: usize = 52;
 const BUS_Y: usize = MACHINE_HEIGHT + 8;
 /// The y coordinate of the first row of HSMs.
 const GRID_Y: usize = BUS_Y + 8;
-/// The width of the left margin that's reserved for the vertical line to additional rows of HSMs.
+/// The width of the left margin, which holds the vertical line that links multiple rows of HSMs.
 const TRUNK_WIDTH: usize = 8;
 const ROW_GAP: usize = 12;
 const COLUMN_GAP: usize = 6;
@@ -47,7 +47,7 @@ const CHAR_WIDTH: usize = 6;
 /// The width and height of the HSM icon at 100% scale.
 const ICON_SIZE: usize = 32;
 
-/// The maximum number of lines that a card can grow to when listing logged-in and locked-out users.
+/// The maximum number of user lines when a card grows to fit logged-in and locked-out users.
 const MAX_USER_LINES: usize = 3;
 /// The maximum number of user lines on the card in a single-HSM cluster. That card also lists users
 /// who aren't logged in or locked out.
@@ -82,16 +82,16 @@ pub struct Label {
 /// The box that represents a machine or an HSM in the diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Card {
-    /// The card's outline.
+    /// The card's position and size within the diagram.
     pub area: Area,
     /// The text on the card, positioned relative to the whole diagram.
     pub labels: Vec<Label>,
     /// The HSM's icon, or `None` for a machine.
     pub icon: Option<HsmIcon>,
-    /// SVG path data for the line that leads to this card from the laptop or the client instance.
-    /// It's empty for the laptop's own card.
+    /// SVG path data for the link to this card from the laptop or the client instance. The laptop's
+    /// own card has no link, so its path is empty.
     pub link: String,
-    /// Whether there's an open connection over the link.
+    /// Whether the link that leads to this card has an open connection.
     pub connected: bool,
 }
 
@@ -102,7 +102,7 @@ pub struct HsmIcon {
     pub x: usize,
     /// The y coordinate of the icon's top edge, in SVG user units.
     pub y: usize,
-    /// The icon's scale. At 100%, it's 32 units square.
+    /// The icon's scale as a percentage. At 100%, the icon is 32 SVG user units square.
     pub scale_percent: usize,
     /// Whether the HSM has been activated, which means that it no longer has a precrypto officer
     /// (PRECO).
@@ -116,9 +116,9 @@ pub struct HsmIcon {
 /// The laid-out cluster diagram, ready for a front end to render.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagram {
-    /// The overall width, which depends only on whether the layout is narrow or wide.
+    /// The width in SVG user units. It depends only on whether the layout is narrow or wide.
     pub width: usize,
-    /// The overall height, which grows with the number of HSMs and the text on their cards.
+    /// The height in SVG user units. It grows with the number of HSMs and the text on their cards.
     pub height: usize,
     /// The cards for the laptop and the client instance, followed by one per HSM in cluster order.
     pub cards: Vec<Card>,
@@ -470,7 +470,7 @@ fn user_label(lab: &Lab, hsm: &Hsm, user: &User, max_chars: usize) -> (&'static 
         login_origins(lab, hsm, user)
     };
 
-    // The ways to word the user's status, from longest to shortest.
+    // Alternative wordings of the user's status, from longest to shortest.
     let (class, statuses): (_, &[&str]) = if is_locked {
         ("locked", &[" locked"])
     } else if !is_logged_in(hsm, user) {
@@ -508,8 +508,8 @@ fn truncate(text: &str, max_chars: usize) -> String {
     }
 }
 
-/// Fits an IP address into `max_chars` characters. It first replaces leading octets that all of the
-/// HSMs share with an ellipsis, then truncates the end if that's not enough.
+/// Fits an IP address into `max_chars` characters. Leading octets common to all HSMs are replaced
+/// with an ellipsis first. If the address is still too long, its end is truncated.
 fn shorten_address(lab: &Lab, address: &str, max_chars: usize) -> String {
     let nodes = lab.world().cluster.nodes();
     if address.len() <= max_chars || nodes.len() <= 1 {

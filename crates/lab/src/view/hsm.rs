@@ -74,9 +74,8 @@ pub fn important_users(hsm: &Hsm, limit: usize) -> Vec<&User> {
 
 /// Summarizes an HSM's quorum state, or returns `None` if it doesn't use quorum authentication.
 ///
-/// If the HSM has any quorum tokens, the summary shows the newest one's approvals. Otherwise, it
-/// shows the highest M value (required approvals) if that's above 1, or else the number of
-/// registered quorum keys.
+/// The summary shows the first of these that applies: the newest quorum token's approvals, the
+/// highest M value (required approvals) if it's above 1, or the number of registered quorum keys.
 pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
     if let Some(token) = hsm.tokens().last() {
         return Some(format!(
@@ -114,8 +113,8 @@ pub(super) fn is_logged_in(hsm: &Hsm, user: &User) -> bool {
     hsm.logged_in_users().any(|other| other.id() == user.id())
 }
 
-/// Returns the number of each terminal where `user` is logged in, as a string. The list is empty if
-/// the lab has only one terminal, because there's no need to say which.
+/// Returns the terminal numbers where `user` is logged in. The list is empty if the lab has only
+/// one terminal, because the number would be redundant.
 fn login_terminals(lab: &Lab, hsm: &Hsm, user: &User) -> Vec<String> {
     if lab.terminals().count() < 2 {
         return Vec::new();

@@ -11,7 +11,7 @@ use dojo_cluster::{
 
 use crate::host::{World, keys::is_extractable};
 
-/// The usage attributes that the table shows, with their labels.
+/// The usage attributes shown in the key table, as `(flag, label)` pairs.
 const USAGES: [(Flag, &str); 7] = [
     (Flag::Sign, "sign"),
     (Flag::Verify, "verify"),
@@ -34,7 +34,8 @@ pub struct KeyRow<'a> {
     pub kind: String,
     /// The operations that the key's attributes allow, such as `sign` and `wrap`.
     pub uses: Vec<&'static str>,
-    /// A label for whether the key can be exported, such as `extractable`. Empty for public keys.
+    /// A label that says whether the key can be exported, such as `extractable`. The label is empty
+    /// for public keys.
     pub extractability: &'static str,
     /// A label that says which HSMs have the key, such as `on both HSMs`.
     pub location: String,

@@ -10,7 +10,7 @@ use dojo_cluster::{
 pub struct Pulse {
     /// The index of the HSM in the cluster.
     pub hsm: usize,
-    /// `false` if the HSM rejected the operation or locked a user out.
+    /// Whether the operation succeeded. Rejections and lockouts count as failures.
     pub succeeded: bool,
     /// A short description of the event, such as `user created`.
     pub label: &'static str,
@@ -23,7 +23,7 @@ pub struct Pulses {
     pub number: u64,
     /// The events to animate, at most one per HSM, in cluster order.
     pub list: Vec<Pulse>,
-    /// Whether the cluster's state also changed in this batch, typically to `ACTIVE`.
+    /// Whether the cluster's state changed, typically to `ACTIVE`, during this batch of events.
     pub activated: bool,
 }
 
@@ -92,7 +92,7 @@ fn latest_event(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
     None
 }
 
-/// The label for a rejected operation that doesn't have a more specific one.
+/// The fallback label for a rejected operation.
 const DENIED: &str = "request denied";
 
 /// Returns the label for an HSM's most recent audit event, or an empty string if it has none.

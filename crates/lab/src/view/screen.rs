@@ -26,7 +26,7 @@ const MAX_BYTES: usize = 4_000_000;
 /// The maximum number of blocks in a [`Page`]. A block belongs to page number `id / PAGE_BLOCKS`.
 pub const PAGE_BLOCKS: u64 = 64;
 
-/// The number of lines above which a block is considered long.
+/// A block with more than this many lines counts as long.
 ///
 /// Answering a prompt rerenders its whole block, so once a block is long, the next answer starts a
 /// new one. Starting a block after a long one also trims the scrollback.
@@ -52,9 +52,9 @@ pub struct Screen {
 /// A position in a [`Screen`]'s output, which undo can later rewind to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ScreenPosition {
-    /// The ID that the next block would get.
+    /// The screen's next unused block ID when this position was recorded.
     pub next_id: u64,
-    /// The number of lines in the last block.
+    /// The number of lines in the screen's last block when this position was recorded.
     pub line_count: usize,
 }
 
@@ -63,7 +63,8 @@ pub struct ScreenPosition {
 pub struct Block {
     /// An ID that increases with each new block. IDs can be reused after an undo.
     pub id: u64,
-    /// The block's lines, without line breaks. The last is empty if the output ends with a newline.
+    /// The block's lines, without line breaks. Output that ends with a newline leaves an empty last
+    /// line.
     pub lines: Vec<Text>,
 }
 
@@ -118,12 +119,12 @@ impl Block {
 }
 
 impl Screen {
-    /// Returns the pages, oldest first.
+    /// Returns the scrollback as pages (batches of blocks that render as a unit), oldest first.
     pub fn pages(&self) -> &[Rc<Page>] {
         &self.pages
     }
 
-    /// Returns the blocks, oldest first.
+    /// Returns the scrollback's blocks (commands with their output), oldest first.
     pub fn blocks(&self) -> impl DoubleEndedIterator<Item = &Rc<Block>> {
         self.pages.iter().flat_map(|page| page.iter())
     }
@@ -148,7 +149,7 @@ impl Screen {
         self.prompt.as_ref()
     }
 
-    /// Returns any output after the last line break. It appears on the same line as the prompt.
+    /// Returns any output after the last line break. That output shares a line with the prompt.
     pub fn partial_line(&self) -> Text {
         self.last()
             .and_then(|block| block.lines.last())
@@ -164,8 +165,8 @@ impl Screen {
             .any(|span| span.meaning == Meaning::Secret)
     }
 
-    /// Returns `true` if the block IDs are increasing and another one can be allocated. Check this
-    /// after loading a screen from saved data.
+    /// Returns `true` if the block IDs are increasing and a new ID can still be allocated. Check
+    /// this after loading a screen from saved data.
     pub fn is_valid(&self) -> bool {
         let ids_increase = self
             .blocks()
@@ -205,8 +206,7 @@ impl Screen {
         })
     }
 
-    /// Returns a copy that keeps only the last `max_lines` lines or fewer, sharing blocks where
-    /// possible.
+    /// Returns a copy with at most the last `max_lines` lines, sharing blocks where possible.
     #[must_use]
     pub fn tail(&self, max_lines: usize) -> Self {
         self.tail_with(max_lines, |block, first_line| {
@@ -220,8 +220,8 @@ impl Screen {
         })
     }
 
-    /// Builds a screen from the end of this one, keeping up to `max_lines` lines. `copy` is called
-    /// with each block to keep and the index of the first line to keep from it.
+    /// Builds a screen from at most the last `max_lines` lines. `copy` receives each retained block
+    /// and the index of that block's first retained line.
     fn tail_with(&self, max_lines: usize, copy: impl Fn(&Rc<Block>, usize) -> Rc<Block>) -> Self {
         let mut remaining = max_lines;
         let mut blocks = Vec::new();
@@ -248,7 +248,7 @@ impl Screen {
         }
     }
 
-    /// Returns the current end position, which [`Screen::up_to`] can later rewind to.
+    /// Returns the position at the end of the output. Pass it to [`Screen::up_to`] to rewind later.
     pub fn end(&self) -> ScreenPosition {
         ScreenPosition {
             next_id: self.next_id,

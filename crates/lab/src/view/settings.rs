@@ -155,8 +155,8 @@ struct SavedSettings {
 const FORMAT: u32 = 1;
 
 impl Settings {
-    /// Parses the output of [`Settings::to_json`]. Anything unknown or corrupted is ignored, which
-    /// leaves the affected settings at their defaults.
+    /// Parses the output of [`Settings::to_json`]. Unknown or corrupted data is ignored, so the
+    /// affected settings keep their defaults.
     pub fn read(text: &str) -> Self {
         let pairs = match saved::read(text) {
             Ok(SavedSettings { chosen, .. }) => chosen,

@@ -9,7 +9,8 @@ use crate::{
 /// The statistics and mistakes from a completed attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
-    /// Labeled values, such as `("Commands", "7")`. Zero counts and empty lists are omitted.
+    /// The attempt's statistics as `(label, value)` pairs, such as `("Commands", "7")`. Zero counts
+    /// and empty lists are omitted.
     pub stats: Vec<(&'static str, String)>,
     /// The learner's mistakes, as `(takeaway, number of occurrences)` pairs.
     pub mistakes: Vec<(String, usize)>,

@@ -5,14 +5,14 @@ use dojo_cluster::hsm::{Hsm, User, UserType};
 use super::hsm::is_logged_in;
 use crate::host::World;
 
-/// The maximum number of HSMs to list by IP address when describing how a user differs between
-/// them. Beyond this, the description gives only a count.
+/// The maximum number of HSMs to list by IP address when describing an out-of-sync user. If more
+/// HSMs differ, the description gives only a count.
 const MAX_LISTED_HSMS: usize = 3;
 
 /// A user's state on one HSM.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserCell {
-    /// The user's ID on this HSM. Other HSMs may have assigned a different one.
+    /// The user's ID on this HSM. The same user may have a different ID on another HSM.
     pub id: u32,
     /// The user's type on this HSM. Activation changes the precrypto officer (PRECO) to a crypto
     /// officer (CO) one HSM at a time, so the type can differ between HSMs.
@@ -150,8 +150,8 @@ fn list_hsms(addresses: &[&str]) -> String {
 
 /// Returns the users whose names contain `query` (ignoring case), in the order the HSMs list them.
 ///
-/// Users with the same name but different types get separate rows. Officer types are the exception,
-/// because activation turns the precrypto officer (PRECO) into a crypto officer (CO).
+/// Users with the same name but different types get separate rows. Officers with the same name
+/// share a row, because activation turns the precrypto officer (PRECO) into a crypto officer (CO).
 pub fn users<'a>(world: &'a World, query: &str) -> Vec<UserRow<'a>> {
     let nodes = world.cluster.nodes();
     let query = query.trim().to_ascii_lowercase();

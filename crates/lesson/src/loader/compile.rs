@@ -42,7 +42,7 @@ struct Assumptions {
 
 impl Source<'_> {
     /// Compiles the lesson in this file. `shared_file` holds the notes and situations that any
-    /// lesson can include. Errors in that file are reported at this lesson's `shared` list.
+    /// lesson can include. Errors in `shared_file` point to this lesson's `shared` list.
     pub(super) fn compile(
         &self,
         raw: &RawLesson,
@@ -182,7 +182,7 @@ impl Source<'_> {
         Ok(shared)
     }
 
-    /// Pairs each item with this file, so that errors in it can be traced to their source.
+    /// Pairs each item with this source file, so that errors can point to the item's definition.
     fn entries<'a, T>(&'a self, items: &'a [T]) -> impl Iterator<Item = Entry<'a, T>> {
         items.iter().map(|raw| Entry { source: self, raw })
     }
@@ -468,7 +468,7 @@ impl Source<'_> {
         Ok(goal)
     }
 
-    /// Trims `text`. Fails if it's empty or has control characters other than newlines.
+    /// Trims `text`. Fails if the result is empty or has control characters other than newlines.
     fn required_text(&self, text: &Spanned<String>, field: &str) -> Result<String, LessonError> {
         let trimmed = text.get_ref().trim();
         if trimmed.is_empty() {

@@ -15,8 +15,8 @@ use crate::{
 };
 
 impl RawChange {
-    /// Converts this entry to a `WorldChange`. Fails unless it sets exactly one kind of change.
-    /// `keys` lists the built-in key pairs that the entry can refer to by name.
+    /// Converts this entry to a `WorldChange`. Fails unless the entry sets exactly one kind of
+    /// change. `keys` lists the built-in key pairs that the entry can refer to by name.
     pub(super) fn to_world_change(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
         let mut changes = Vec::new();
         if let Some(fault) = &self.fault {
@@ -129,7 +129,7 @@ impl RawUser {
 
 impl RawGoal {
     /// Converts a step's goal, attaching the message that the learner sees for each unmet part.
-    /// The message is the author's `because` text, or a default if there isn't any.
+    /// Parts without `because` text get a default message.
     pub(super) fn to_goal_with_messages(&self) -> Result<Goal, String> {
         if let Some(because) = &self.because {
             let message = markdown::parse_paragraph(because)?;

@@ -67,7 +67,7 @@ pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Er
     Ok(())
 }
 
-/// Removes the entries whose `only` field names another host and applies overrides to the rest.
+/// Removes entries whose `only` field names a different host, then applies overrides to the rest.
 fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<(), Error> {
     for mut entry in std::mem::replace(entries, DeArray::new()) {
         if let DeValue::Table(table) = entry.get_mut() {
@@ -137,7 +137,7 @@ fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Err
 }
 
 /// Fails if `host` isn't in `hosts`, the lesson's supported hosts. Without this check, content for
-/// an unsupported host would be silently ignored, because the lesson is never loaded for it.
+/// an unsupported host would be silently ignored, because the loader skips that host.
 fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(), Error> {
     if hosts.contains(&host) {
         return Ok(());
@@ -161,7 +161,7 @@ struct Variables {
 }
 
 impl Variables {
-    /// Removes the `vars` table from `lesson` and keeps the values for `host`.
+    /// Removes the `vars` table from `lesson` and returns the variables with their `host` values.
     fn take(lesson: &mut DeTable, host: &'static str) -> Result<Self, Error> {
         let mut variables = Self {
             host,

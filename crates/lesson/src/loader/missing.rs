@@ -294,7 +294,7 @@ fn fact_is_true(fact: &Fact) -> Option<String> {
     })
 }
 
-/// Returns a program's product name, or its command name as Markdown code if it doesn't have one.
+/// Returns a program's product name, falling back to its command name formatted as Markdown code.
 fn display_name(program: &str) -> String {
     match program {
         "cloudhsm-cli" => "CloudHSM CLI".to_owned(),
@@ -306,8 +306,8 @@ fn display_name(program: &str) -> String {
 }
 
 /// Returns a suffix that says which HSMs a negative sentence applies to, such as " on every HSM".
-/// `Quantifier::Somewhere` needs none, because "Alice isn't locked out" already implies "on any
-/// HSM".
+/// `Quantifier::Somewhere` needs no suffix, because "Alice isn't locked out" already implies "on
+/// any HSM".
 fn negative_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),

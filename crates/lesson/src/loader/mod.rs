@@ -30,7 +30,7 @@ use crate::{Goal, Lesson};
 #[doc(hidden)]
 pub use crate::deprecated::loader::*;
 
-/// The newest version of the lesson format. Version 2 is version 1 plus per-host overrides.
+/// The newest version of the lesson format. Version 2 added per-host overrides.
 const FORMAT: u32 = 2;
 
 /// A compiled lesson, along with the tests and line numbers that authoring tools need.
@@ -40,15 +40,15 @@ pub struct LoadedLesson {
     pub lesson: Lesson,
     /// The tests for each step, in the same order as the steps.
     pub step_tests: Vec<StepTests>,
-    /// For each coach note, test input that triggers it when entered from the start of the lesson.
+    /// One test input sequence per coach note. Entering it in a fresh lesson must trigger the note.
     pub note_examples: Vec<Vec<String>>,
     /// For each coach note, input sequences that test for false positives. The last line of a
     /// sequence must not trigger the note.
     pub note_counterexamples: Vec<Vec<Vec<String>>>,
-    /// For each situation, test input that reaches it from the start of the lesson. A situation is
-    /// a state in which a step's solution won't work.
+    /// One test input sequence per situation (a state in which a step's solution won't work).
+    /// Entering the sequence in a fresh lesson must lead to that situation.
     pub situation_examples: Vec<Vec<String>>,
-    /// Tests that take other paths through the lesson and check which steps are completed.
+    /// Tests for alternative paths through the lesson. Each checks which steps end up complete.
     pub routes: Vec<Route>,
     /// The facts that each step's instructions assume, paired with the step's ID.
     pub step_assumptions: Vec<(String, Goal)>,
@@ -64,19 +64,19 @@ pub struct LoadedLesson {
 /// order as the corresponding list in the loaded lesson.
 #[derive(Clone, Debug)]
 pub struct LineNumbers {
-    /// The line of the `world` field.
+    /// The line number of the lesson's `world` field.
     pub world: usize,
-    /// The line of the `next` field, if the lesson has one.
+    /// The line number of the lesson's `next` field, if there is one.
     pub next: Option<usize>,
-    /// The first line of each entry in the `changes` list.
+    /// The starting line number of each entry in the `changes` list.
     pub changes: Vec<usize>,
-    /// The line of each step's `id` field.
+    /// The line number of each step's `id` field.
     pub steps: Vec<usize>,
-    /// The line of each situation's `id` field, or `None` if it comes from the shared file.
+    /// The line number of each situation's `id` field, or `None` for a shared situation.
     pub situations: Vec<Option<usize>>,
-    /// The line of each coach note's `id` field, or `None` if it comes from the shared file.
+    /// The line number of each coach note's `id` field, or `None` for a shared note.
     pub notes: Vec<Option<usize>>,
-    /// The first line of each entry in the `routes` list.
+    /// The starting line number of each entry in the `routes` list.
     pub routes: Vec<usize>,
 }
 
@@ -117,8 +117,8 @@ impl fmt::Display for LessonError {
 
 impl std::error::Error for LessonError {}
 
-/// Loads a lesson for the host named in its `host` field. The parameters are the same as for
-/// [`load_all`].
+/// Loads a lesson for the operating system in its `host` field. See [`load_all`] for the
+/// parameters.
 ///
 /// # Errors
 /// Returns the first error in any host's version of the lesson.
@@ -126,8 +126,8 @@ pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<LoadedLesson
     load_all(file, text, shared).map(|mut versions| versions.remove(0))
 }
 
-/// Loads a version of the lesson for each host that it supports, starting with the one in its
-/// `host` field.
+/// Loads a version of the lesson for each supported host (operating system), starting with the host
+/// named in the lesson's `host` field.
 ///
 /// `text` is the lesson's TOML source, and `file` is the name to use for it in errors. `shared` is
 /// a `(name, contents)` pair for the file that defines the shared notes and situations.

@@ -230,10 +230,10 @@ fn add_goal_fields(schema: &mut Schema) {
 }
 
 /// Adds the `linux` and `windows` override tables, plus a field called `extra_name`, to the
-/// `properties` object at the JSON pointer `pointer`.
+/// schema's `properties` object at `pointer` (a JSON Pointer).
 ///
-/// The loader removes these fields before it deserializes a lesson, so they can't be derived from
-/// its types.
+/// The loader removes these fields before deserializing a lesson, so their schemas can't be derived
+/// from the Rust types.
 fn add_host_fields(schema: &mut Schema, pointer: &str, extra_name: &str, extra_schema: Schema) {
     let properties = schema
         .pointer_mut(pointer)

@@ -19,7 +19,7 @@ impl Source<'_> {
         DeTable::parse(self.text).map_err(|error| self.toml_error(&error))
     }
 
-    /// Deserializes `tree`. It must come from this file, or errors will have the wrong line
+    /// Deserializes `tree`, which must come from this file so that errors have correct line
     /// numbers.
     pub fn deserialize<T: DeserializeOwned>(
         &self,
@@ -72,7 +72,7 @@ impl Source<'_> {
         }
     }
 
-    /// Returns the TOML key on the line that contains byte `offset`, if that line assigns one.
+    /// Returns the TOML key on the line containing byte `offset`, if that line is a key-value pair.
     fn key_at(&self, offset: usize) -> Option<&str> {
         let before = self.text.get(..offset).unwrap_or_default();
         let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);

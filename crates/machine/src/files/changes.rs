@@ -11,8 +11,8 @@ use super::{Contents, ENTRY_OVERHEAD, EXECUTE, Entry, FileError, Files, Path, QU
 const STICKY: u16 = 0o1000;
 
 impl Files {
-    /// Returns the approximate number of bytes that count toward [`QUOTA`]. The contents of
-    /// executables and unmodified built-in files aren't included.
+    /// Returns the approximate number of bytes that count toward [`QUOTA`]. This excludes the
+    /// contents of executables and of unmodified built-in files.
     pub fn used_bytes(&self) -> usize {
         let size = |entry: &Entry| match &entry.contents {
             Contents::Bytes(bytes) => ENTRY_OVERHEAD + bytes.len(),

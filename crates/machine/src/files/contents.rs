@@ -39,8 +39,8 @@ impl Contents {
         Self::Bytes(text.into().into_bytes().into())
     }
 
-    /// Returns the bytes that reading the entry produces. They're empty for a directory, or for an
-    /// asset whose text wasn't restored after loading.
+    /// Returns the entry's readable contents. The slice is empty for a directory, or for an asset
+    /// (a built-in file) whose text wasn't restored after deserializing.
     pub fn bytes(&self) -> &[u8] {
         match self {
             Self::Directory => &[],

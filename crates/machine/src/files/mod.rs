@@ -20,11 +20,11 @@ use dojo_base::clock::LabTime;
 pub use path::{Path, PathStyle};
 use serde::{Deserialize, Serialize};
 
-/// The maximum total size of a machine's files, in bytes. It's small because the simulator's entire
-/// state, including these files, has to fit in browser storage.
+/// The maximum total size of a machine's files, in bytes. The limit is small because the
+/// simulator's entire state, including these files, has to fit in browser storage.
 pub const QUOTA: usize = 1 << 20;
 
-/// The fixed cost of each entry, in bytes. It counts toward [`QUOTA`] along with the contents.
+/// The number of bytes that each entry counts toward [`QUOTA`], in addition to its contents.
 const ENTRY_OVERHEAD: usize = 256;
 
 /// The maximum length of a file name on either operating system, in bytes.
@@ -134,7 +134,7 @@ impl Files {
         self.style
     }
 
-    /// Estimates how many bytes of this file system's memory aren't shared with `other`, an earlier
+    /// Estimates the memory, in bytes, that this file system doesn't share with `other`, an earlier
     /// or later snapshot.
     pub fn unshared_bytes(&self, other: &Self) -> usize {
         if Rc::ptr_eq(&self.entries, &other.entries) {
@@ -158,7 +158,7 @@ impl Files {
     }
 
     /// Creates or replaces the entry at an absolute path, ignoring permissions and the quota.
-    /// Missing parent directories are created with the same owner and mode 755.
+    /// Missing parent directories are created with mode 755 and belong to `owner`.
     pub fn put(
         &mut self,
         path: &str,
@@ -333,7 +333,7 @@ impl Files {
     }
 
     /// Copies a file as `user`. The destination can be a directory, a new path, or an existing
-    /// file, which keeps its owner and mode.
+    /// file. An overwritten file keeps its owner and mode.
     ///
     /// # Errors
     /// Fails if the user can't read the source or write the destination, or if the disk is full.
@@ -502,7 +502,7 @@ impl Files {
         self.with_stored_case(&Path(key.split('/').map(str::to_owned).collect()))
     }
 
-    /// Returns the key prefix shared by all entries under the directory at `path`.
+    /// Returns the map key prefix shared by all entries under the directory at `path`.
     fn key_prefix(&self, path: &Path) -> String {
         if path.0.is_empty() {
             String::new()

@@ -19,8 +19,8 @@ pub enum PathStyle {
 pub struct Path(pub(super) Vec<String>);
 
 impl PathStyle {
-    /// Resolves a relative or absolute path against a working directory, without checking that it
-    /// exists.
+    /// Resolves a relative or absolute `path` against the working directory `directory`. The result
+    /// doesn't have to exist.
     pub fn resolve(self, directory: &Path, path: &str) -> Path {
         let components: Vec<&str> = match self {
             PathStyle::Linux => path.split('/').collect(),
@@ -105,7 +105,7 @@ impl Path {
         Path(self.0[..self.0.len().saturating_sub(1)].to_vec())
     }
 
-    /// Returns the path's components, outermost first. On Windows, the first one is the drive.
+    /// Returns the path's components from left to right. On Windows, the first is the drive.
     pub fn components(&self) -> &[String] {
         &self.0
     }

@@ -17,7 +17,7 @@ impl Files {
             .collect()
     }
 
-    /// Returns `true` if any text file whose name ends with `suffix` contains `text`.
+    /// Returns `true` if `text` appears in any text file whose name ends with `suffix`.
     pub fn has_text(&self, suffix: &str, text: &str) -> bool {
         self.entries
             .values()

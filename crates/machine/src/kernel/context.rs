@@ -45,8 +45,8 @@ pub struct PipelineStage {
     pub program: Program,
     /// The arguments, not including the program name.
     pub arguments: Vec<String>,
-    /// The user to switch to, as with `sudo`. If this is set, the process doesn't inherit its
-    /// parent's environment variables.
+    /// The user to run as, like `sudo`. If this is set, the process doesn't inherit its parent's
+    /// environment variables.
     pub user: Option<String>,
     pub streams: Streams,
     /// Environment variables to set for this command only.
@@ -84,7 +84,7 @@ pub struct ProgramContext<'a> {
     /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub(crate) clear_env: bool,
     /// Simulator-specific state that [`World::variable_set`] derives from environment variables.
-    /// Child processes inherit it, and it's saved with the variables.
+    /// This state is saved with the variables and inherited by child processes.
     pub derived: Value,
     /// The program's pending request to start other programs.
     pub(crate) launch: Option<Launch>,
@@ -180,7 +180,8 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Returns `true` if no more data will be written to `pipe`. It may still have unread data.
+    /// Returns `true` if no more data will be written to `pipe`. The pipe may still have unread
+    /// data.
     pub(crate) fn input_is_closed(&self, pipe: PipeId) -> bool {
         !self.pipes_with_writers.contains(&pipe) && !self.pipes.is_random(pipe)
     }
@@ -297,8 +298,8 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Forwards a tool's output from its separate `console`. Printed text goes to this program's
-    /// standard output or standard error. Other effects and events are passed on unchanged.
+    /// Forwards the output that a tool wrote to its own `console`. Printed text goes to this
+    /// program's standard output or standard error. Other effects and events pass through as is.
     pub fn forward_output(&mut self, console: Console) {
         let (effects, events) = console.into_parts();
         for effect in effects {
@@ -335,8 +336,8 @@ impl ProgramContext<'_> {
         self.is_installed_on(other, name) && !self.is_installed_on(self.machine, name)
     }
 
-    /// Shows a notice that a real command or feature isn't simulated. Returns exit status 127 for
-    /// the caller to use.
+    /// Shows a notice that the command or feature `name` isn't simulated. Returns 127, which the
+    /// caller should use as its exit status.
     pub fn report_unsupported(&mut self, name: &str) -> i32 {
         let available = installed::available_names(self.world.extension(), self.flavour())
             .into_iter()
@@ -359,7 +360,7 @@ impl ProgramContext<'_> {
         STATUS_NOT_FOUND
     }
 
-    /// Shows a notice and returns `true` if `bytes` isn't valid UTF-8.
+    /// If `bytes` isn't valid UTF-8, shows a notice and returns `true`.
     ///
     /// Call this before decoding input lossily, to warn the learner that the output may differ from
     /// the real program's. `reader` is the program name to use in the notice.
@@ -374,8 +375,8 @@ impl ProgramContext<'_> {
         is_invalid
     }
 
-    /// Shows a notice that the program `name` is available only on the laptop. Returns exit status
-    /// 127 for the caller to use.
+    /// Shows a notice that the program `name` is available only on the laptop. Returns 127, which
+    /// the caller should use as its exit status.
     pub fn report_other_machine(&mut self, name: &str) -> i32 {
         self.console.not_simulated(format!(
             "In {SIMULATOR}, {name} is only available on your local computer, but you're \
@@ -385,7 +386,8 @@ impl ProgramContext<'_> {
         STATUS_NOT_FOUND
     }
 
-    /// Requests a child shell that inherits this program's streams and runs as `user`, if given.
+    /// Requests a child shell that inherits this program's streams. If `user` is given, the shell
+    /// runs as that user.
     pub(crate) fn start_shell(
         &mut self,
         shell: Shell,
@@ -401,8 +403,8 @@ impl ProgramContext<'_> {
         }]));
     }
 
-    /// Requests a child process that inherits this program's streams. If `input` is given, it
-    /// replaces the child's standard input.
+    /// Requests a child process that inherits this program's streams. If `input` is given, the
+    /// child reads those bytes as its standard input instead.
     pub(crate) fn start_program(
         &mut self,
         program: &'static InstalledProgram,
