@@ -49,7 +49,7 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Returns the default variables on Windows (`docs/reference/host.md` §14).
+    /// Returns the default environment variables on Windows (`docs/reference/host.md` §14).
     fn windows_variables(&self) -> [(&'static str, String); 20] {
         let machine = self.machine();
         let home = machine.files.style().display(&machine.home);
@@ -85,7 +85,7 @@ impl ProgramContext<'_> {
         ]
     }
 
-    /// Returns the default variables on Linux (`docs/reference/host.md` §2).
+    /// Returns the default environment variables on Linux (`docs/reference/host.md` §2).
     fn linux_variables(&self) -> [(&'static str, String); 9] {
         let machine = self.machine();
         let style = machine.files.style();

@@ -26,7 +26,7 @@ enum Lookup {
 /// [`ProgramCode`](crate::ProgramCode) so that lookups work before that code has loaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InstalledProgram {
-    /// The stable ID that's used to save the program and look up its code.
+    /// A stable ID that identifies the program in saved sessions and is used to look up its code.
     pub id: &'static str,
     lookup: Lookup,
     /// The only machine that has the program, or `None` if both the laptop and the instance do.
@@ -106,7 +106,7 @@ impl InstalledProgram {
         }
     }
 
-    /// Returns `true` if the program is a cmd built-in.
+    /// Returns `true` if the program is built into the Windows `cmd` shell.
     pub const fn is_built_in(self) -> bool {
         matches!(self.lookup, Lookup::Name { built_in: true, .. })
     }
@@ -160,8 +160,8 @@ const WINDOWS: Names = Names {
         wscript xcopy",
 };
 
-/// Real PowerShell commands that aren't simulated. The simulated ones are listed in
-/// `programs::windows::cmdlets`.
+/// Real PowerShell commands that aren't simulated. See `programs::windows::cmdlets` for the
+/// supported commands.
 const MISSING_CMDLETS: &str = "add-type clc clear-content clear-variable compare compare-object \
     convertfrom-csv convertfrom-json convertto-csv convertto-json copy-itemproperty diff \
     enter-pssession epcsv export-csv fc find-module fl foreach foreach-object format-list \

@@ -52,7 +52,7 @@ impl LaunchError {
         }
     }
 
-    /// Returns the code that identifies this error in a rejection event, which lessons can match.
+    /// Returns the reason code for this error's rejection event. Lessons can match on the code.
     pub fn reason(self) -> &'static str {
         match self {
             Self::NotFound => "command-not-found",

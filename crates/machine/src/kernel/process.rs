@@ -15,7 +15,7 @@ pub type ProcessId = u32;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Process {
     pub id: ProcessId,
-    /// The process that started this one and is waiting for it.
+    /// The process that started this one and is waiting for it to exit, or `None` for the root.
     pub parent: Option<ProcessId>,
     pub program: Program,
     /// The user that the process runs as, or `None` for the machine's default user.
@@ -28,8 +28,8 @@ pub struct Process {
     /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub clear_env: bool,
     pub pending_event: Option<PendingEvent>,
-    /// Whether this is the last command in its pipeline. If so, its exit status becomes the
-    /// pipeline's.
+    /// Whether this is the last command in its pipeline, and so determines the pipeline's exit
+    /// status.
     pub is_last_stage: bool,
 }
 
@@ -167,8 +167,8 @@ pub struct SavedProcess {
 }
 
 impl SavedProcess {
-    /// Returns the default record for the process at `index`. Its parent is the previous process,
-    /// and all its streams are connected to the terminal.
+    /// Returns the default record for the process at `index`. The previous process is the parent,
+    /// and all streams are connected to the terminal.
     fn simple(index: usize) -> Self {
         let id = ProcessId::try_from(index).map_or(ProcessId::MAX, |index| index + 1);
         Self {

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{Extension, Flavour, shell::Shell};
 
-/// The program name shared by all shells. It's also their ID in saved sessions.
+/// The program name shared by all shells. It also identifies a shell in saved sessions.
 const SHELL: &str = "shell";
 
 /// A dyn-compatible interface for running, cloning, and saving any program's state.
@@ -131,8 +131,8 @@ impl Program {
         }
     }
 
-    /// Creates the program's initial state. Does nothing if it's already initialized or its code
-    /// hasn't loaded yet.
+    /// Creates the program's initial state. Does nothing if the state already exists or the
+    /// program's code hasn't loaded yet.
     pub fn load(&mut self, extension: &Extension) {
         if let Self::Other(installed, state @ None) = self
             && let Some(CodeKind::Other { new, .. }) = code_of(installed.id, extension)

@@ -46,7 +46,7 @@ pub trait Interactive {
         None
     }
 
-    /// Returns the byte ranges of any passwords in `line`, which are masked in saved output.
+    /// Returns the byte ranges of any passwords in `line`, so they can be masked in saved output.
     fn password_ranges(&self, _line: &str, _view: View) -> Vec<Range<usize>> {
         Vec::new()
     }

@@ -111,7 +111,7 @@ impl Pipe {
 /// would use up all available memory.
 pub(super) const PIPE_MAX: usize = 8 << 20;
 
-/// The number of 32-byte blocks that each refill adds to a random pipe.
+/// The number of 32-byte blocks that each refill adds to a pipe that emulates `/dev/urandom`.
 const RANDOM_BLOCKS: usize = 64;
 
 /// A session's open pipes. A pipe stays open as long as it has a reader.
@@ -144,13 +144,13 @@ impl Pipes {
         pipe
     }
 
-    /// Returns `true` if `pipe` was opened with [`Pipes::open_random`].
+    /// Returns `true` if `pipe` supplies endless random bytes. See [`Pipes::open_random`].
     pub fn is_random(&self, pipe: PipeId) -> bool {
         self.random.contains_key(&pipe)
     }
 
-    /// Adds more bytes to a random pipe. `random_bytes` must be a deterministic function of its
-    /// label argument.
+    /// Adds more random bytes to `pipe`, if it was opened with `open_random`. `random_bytes` must
+    /// always return the same bytes for a given label.
     pub fn refill(&mut self, pipe: PipeId, random_bytes: impl Fn(&str) -> [u8; 32]) {
         let Some(refills) = self.random.get_mut(&pipe) else {
             return;
@@ -162,7 +162,7 @@ impl Pipes {
         }
     }
 
-    /// Writes to a pipe, or returns `false` if it's closed or already full.
+    /// Writes `bytes` to `pipe`. Returns `false` if the pipe is closed or already full.
     ///
     /// A single write is allowed to overshoot [`PIPE_MAX`], so a program that writes all its output
     /// at once doesn't lose any.
@@ -176,7 +176,7 @@ impl Pipes {
         }
     }
 
-    /// Returns `true` if a pipe still has a reader but can't hold any more bytes.
+    /// Returns `true` if `pipe` still has a reader but can't hold any more bytes.
     pub fn is_full(&self, pipe: PipeId) -> bool {
         self.open
             .get(&pipe)

@@ -109,8 +109,8 @@ impl Cat {
         }
     }
 
-    /// Appends `byte` to `output`, using `^` and `M-` notation for tabs and nonprinting characters
-    /// if the options ask to show them.
+    /// Appends `byte` to `output`. Depending on the options, tabs and nonprinting characters are
+    /// shown in `^` and `M-` notation.
     fn format_byte(&self, byte: u8, output: &mut Vec<u8>) {
         match byte {
             b'\t' if self.shows_tabs => push_escaped(byte, output),

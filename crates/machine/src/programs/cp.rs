@@ -149,7 +149,8 @@ impl Cp {
         }
     }
 
-    /// Creates the directory `to` with the same mode as `from`, unless it already exists.
+    /// Creates the directory `to` with the same mode as `from`. Does nothing if `to` is already a
+    /// directory.
     fn create_directory(
         &self,
         from: &Location,

@@ -121,8 +121,8 @@ impl Cut {
         Ok(())
     }
 
-    /// Appends the selected `parts` of a line to `output`, joined by `separator` unless
-    /// `--output-delimiter` overrides it.
+    /// Appends the selected `parts` of a line to `output`. They're joined by the
+    /// `--output-delimiter` value if there is one, or by `separator` otherwise.
     fn select<'a>(
         &self,
         parts: impl Iterator<Item = &'a [u8]>,
@@ -140,7 +140,7 @@ impl Cut {
             }
 
             if let Some(previous_range) = previous_range {
-                // For bytes and characters, the output delimiter goes only between ranges.
+                // When cutting bytes or characters, the output delimiter goes only between ranges.
                 match &self.output_delimiter {
                     Some(delimiter) if self.unit == 'f' || previous_range != range => {
                         output.extend(delimiter.as_bytes());

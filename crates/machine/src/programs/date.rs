@@ -116,8 +116,8 @@ fn parse_offset(count: &str, unit: &str) -> Option<Duration> {
     }
 }
 
-/// Expands the `%` directives in `format`. `micros` is the fractional part of the current second,
-/// in microseconds, for `%N`.
+/// Expands the `%` directives in `format`. `micros` is the number of microseconds past the second,
+/// and is used for `%N`.
 fn format_date(format: &str, date: OffsetDateTime, micros: u64) -> String {
     let mut output = String::new();
     let mut rest = format.chars();

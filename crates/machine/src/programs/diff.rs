@@ -161,7 +161,8 @@ impl Filter for Diff {
 }
 
 impl Diff {
-    /// Normalizes a line by removing the differences that the options ignore.
+    /// Normalizes a line for comparison, so that options such as `-i` and `-w` can ignore
+    /// differences in case and whitespace.
     fn comparison_key(&self, line: &[u8]) -> Vec<u8> {
         let mut key = line.to_vec();
         if self.ignores_case {

@@ -58,8 +58,8 @@ fn fail(message: &str, context: &mut ProgramContext) -> i32 {
 }
 
 impl Dnf {
-    /// Parses the arguments and prints the planned transaction. Returns `Ok` if it needs the user's
-    /// confirmation, or `Err` with the exit status (possibly 0) if the command has finished.
+    /// Parses the arguments and prints the planned transaction. Returns `Ok` if the user needs to
+    /// confirm it, or `Err` with the exit status (possibly 0) if the command has finished.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
         let options = parse("dnf", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
@@ -83,8 +83,8 @@ impl Dnf {
             .iter()
             .map(|name| self.resolve_package(name, context))
             .collect::<Result<Vec<_>, _>>()?;
-        // The simulator offers only one package for Amazon Linux 2023, so every name that resolved
-        // refers to the same package.
+        // The simulator offers only one package for Amazon Linux 2023, so all resolved names refer
+        // to the same package.
         let Some(package) = packages.into_iter().flatten().next() else {
             context.print_line(NOTHING_TO_DO);
             return Err(0);
@@ -131,9 +131,9 @@ impl Dnf {
         )
     }
 
-    /// Resolves a name, URL, or file path to a package. Returns `Ok(None)` if there's nothing to do
-    /// (for example, it's already installed), or `Err` with the exit status if it can't be
-    /// installed.
+    /// Resolves a name, URL, or file path to a package. Returns `Ok(None)` if there's nothing to
+    /// do, as when the package is already installed. Returns `Err` with the exit status if the
+    /// package can't be installed.
     fn resolve_package(
         &self,
         name: &str,

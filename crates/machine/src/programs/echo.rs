@@ -35,8 +35,8 @@ impl SimpleProgram for Echo {
     }
 }
 
-/// Returns `true` for any combination of `-n`, `-e`, and `-E`. Other arguments that start with a
-/// dash are printed as text.
+/// Returns `true` if `argument` is any combination of `-n`, `-e`, and `-E`. `echo` treats other
+/// arguments as text, even if they start with a dash.
 fn is_option(argument: &str) -> bool {
     argument.strip_prefix('-').is_some_and(|letters| {
         !letters.is_empty() && letters.bytes().all(|letter| b"neE".contains(&letter))

@@ -57,7 +57,7 @@ fn evaluate(tokens: &[String]) -> Result<String, &'static str> {
     Ok(value)
 }
 
-/// Returns `true` for the values that `expr` treats as false.
+/// Returns `true` if `expr` treats `value` as false. In `expr`, "null" means the empty string.
 fn is_null_or_zero(value: &str) -> bool {
     value.is_empty() || value.parse() == Ok(0)
 }
@@ -201,8 +201,8 @@ fn calculate(left: i64, operator: &str, right: i64) -> Result<String, &'static s
         .ok_or("Numerical result out of range")
 }
 
-/// Matches `pattern` at the start of `text`. Returns the text of the first group, or the number of
-/// characters matched if the pattern has no groups.
+/// Matches `pattern` at the start of `text`. Returns the text of the first capture group. If the
+/// pattern has no groups, returns the number of characters matched instead.
 fn match_pattern(text: &str, pattern: &str) -> Result<String, &'static str> {
     let anchored = format!("^{}", pattern.strip_prefix('^').unwrap_or(pattern));
     let regex = translate(&anchored, Syntax::Basic)

@@ -114,7 +114,7 @@ impl Run for Find {
 }
 
 impl Find {
-    /// Validates the expression and lists every file under the starting paths.
+    /// Validates the expression and queues every file under the starting paths for evaluation.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let starts_expression =
             |word: &String| (word.len() > 1 && word.starts_with('-')) || word == "(" || word == "!";
@@ -188,7 +188,7 @@ impl Find {
         Outcome::Exited(self.status)
     }
 
-    /// Builds the next `-exec ... {} +` command line from the paths that were collected for it.
+    /// Builds the next `-exec ... {} +` command line and removes its paths from `batched_paths`.
     fn take_batched_command(&mut self) -> Option<Vec<String>> {
         let command_index = self.batched_paths.first()?.0;
         let (batch, remaining): (Vec<_>, Vec<_>) = self
@@ -206,10 +206,11 @@ impl Find {
         Some(command)
     }
 
-    /// Evaluates `predicate` for `file`. Returns `None` if it launched a command and has to wait.
+    /// Evaluates `predicate` for `file`. Returns `None` if evaluation must pause until an `-exec`
+    /// command exits.
     ///
-    /// `action_count` counts the actions reached in this pass. An action that already has an entry
-    /// in `action_results` doesn't run again.
+    /// Evaluation then restarts from the beginning, and any action that already has an entry in
+    /// `action_results` doesn't run again. `action_count` counts the actions reached in this pass.
     fn evaluate(
         &mut self,
         predicate: &Predicate,
@@ -277,8 +278,8 @@ impl Find {
         Some(is_match)
     }
 
-    /// Runs an action and records its result. Returns `None` if it launched a command, in which
-    /// case the result is recorded when the command exits.
+    /// Runs an action and records its result. If the action launches a command, this returns
+    /// `None`, and the result is recorded when the command exits.
     fn run_action(
         &mut self,
         action: &Predicate,
@@ -353,7 +354,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses the whole expression and appends `-print` if it has no action.
+    /// Parses the whole expression. If it contains no action, an implicit `-print` is appended.
     fn parse(&mut self) -> Result<Predicate, ParseError> {
         let predicate = if self.words.is_empty() {
             Predicate::Always
@@ -373,7 +374,7 @@ impl<'a> Parser<'a> {
         self.words.get(self.position).map(String::as_str)
     }
 
-    /// Consumes the next word if it's one of `spellings`. Returns `true` if it did.
+    /// Consumes the next word and returns `true` if it's one of `spellings`.
     fn eat(&mut self, spellings: &[&str]) -> bool {
         let is_next = self.peek().is_some_and(|word| spellings.contains(&word));
         if is_next {

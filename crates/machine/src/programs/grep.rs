@@ -220,8 +220,8 @@ impl Filter for Grep {
 }
 
 impl Grep {
-    /// Parses `-A`, `-B`, `-C`, and `-m`. Returns GNU `grep`'s error message for a non-numeric
-    /// value.
+    /// Parses `-A`, `-B`, `-C`, and `-m`. Fails with GNU `grep`'s error message if a value isn't a
+    /// number.
     fn parse_numeric_options(&mut self, options: &Options) -> Result<(), String> {
         let number = |letter| {
             options
@@ -296,7 +296,7 @@ impl Grep {
         self.wants_more()
     }
 
-    /// Handles a line that isn't selected, which may still be printed as context.
+    /// Handles a line that the search didn't select. The line may still be printed as context.
     fn skip_line(&mut self, line: &[u8], output: &mut Vec<u8>) -> Wants {
         if self.output_mode != OutputMode::Lines {
             return self.wants_more();
@@ -326,8 +326,8 @@ impl Grep {
         }
     }
 
-    /// Appends `text` to `output`, prefixed with the file name and line number if they're enabled.
-    /// `separator` is `:` for a selected line and `-` for a context line.
+    /// Appends `text` to `output`, prefixed with the file name and line number if the options call
+    /// for them. `separator` is `:` for a selected line and `-` for a context line.
     fn print_line(&mut self, number: usize, separator: char, text: &[u8], output: &mut Vec<u8>) {
         let has_gap = self.has_printed
             && (self.file.last_printed_line == 0 || number > self.file.last_printed_line + 1);
@@ -484,7 +484,8 @@ fn option_values(options: &Options, option: char) -> impl Iterator<Item = &str> 
         .map(|(_, value)| value.as_str())
 }
 
-/// Returns whichever of the conflicting options in `letters` comes last on the command line.
+/// Returns whichever option in `letters` comes last on the command line. Use this for options that
+/// override each other.
 fn last_of(options: &Options, letters: &str) -> Option<char> {
     options
         .occurrences
@@ -524,8 +525,8 @@ fn build_regex_source(patterns: &str, options: &Options) -> Result<String, Patte
     Ok(source)
 }
 
-/// Returns `true` if `pattern` has a class such as `[:space:]` outside of a bracket expression.
-/// Only `grep` rejects that mistake. Other programs treat it as a set of literal characters.
+/// Returns `true` if `pattern` has a class such as `[:space:]` outside a bracket expression. Only
+/// `grep` rejects this mistake. Other programs treat the class as a set of literal characters.
 fn has_bare_character_class(pattern: &str) -> bool {
     pattern.match_indices('[').any(|(offset, _)| {
         let before = &pattern[..offset];

@@ -302,8 +302,8 @@ impl Listing<'_, '_> {
         }
     }
 
-    /// Formats a modification time. A file more than six months old shows the year instead of the
-    /// time of day.
+    /// Formats a modification time. If it's more than six months ago, the year is shown instead of
+    /// the time of day.
     fn format_time(&self, modified: LabTime) -> String {
         const SIX_MONTHS_MICROS: u64 = 15_778_476 * 1_000_000;
 

@@ -89,8 +89,8 @@ impl SimpleProgram for Mktemp {
     }
 }
 
-/// Returns the directory to prepend to the template, with a trailing slash. It's empty if the user
-/// gave a template without `-t` or `-p`.
+/// Returns the directory to prepend to the template, with a trailing slash. Returns an empty string
+/// if the user gave a template without `-t` or `-p`.
 fn path_prefix(options: &Options, context: &ProgramContext) -> String {
     let uses_temp_dir = options.operands.is_empty() || options.has('t') || options.has('p');
     if !uses_temp_dir {

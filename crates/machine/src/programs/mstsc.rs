@@ -40,7 +40,8 @@ impl Run for Mstsc {
             }
         };
         context.console.notice(message);
-        // Report this as `ssh`, so that lessons can match the same event on Linux and Windows.
+        // Report the failure as an `ssh` rejection, so that lessons can match the same event on
+        // Linux and Windows.
         context
             .console
             .report(ToolEvent::rejected("ssh", "ssh", "no-such-host"));

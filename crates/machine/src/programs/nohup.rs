@@ -9,7 +9,7 @@ use crate::kernel::{
     streams::{Sink, Source},
 };
 
-/// The exit status when `nohup` itself fails, rather than the command it runs.
+/// The exit status for an error in `nohup` itself, as opposed to an error in the command it runs.
 const EXIT_ERROR: i32 = 125;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -210,7 +210,7 @@ fn parse_types(spec: &str) -> Option<Vec<OutputType>> {
 }
 
 impl OutputType {
-    /// Returns the number of characters in the widest possible value.
+    /// Returns the maximum width of a formatted value of this type, in characters.
     fn width(&self) -> usize {
         // Each array lists the widths of 1-, 2-, 4-, and 8-byte values.
         let widths = match self.kind {

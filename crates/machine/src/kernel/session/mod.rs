@@ -154,8 +154,8 @@ impl Session {
         session
     }
 
-    /// Returns a fresh session with the same number and initial shell, or `None` for a standalone
-    /// program.
+    /// Returns a fresh session with the same number and initial shell, or `None` if this session
+    /// was started without a shell.
     pub fn reopened(&self, world: &dyn World) -> Option<Self> {
         match self.first {
             FirstProgram::Shell(machine) => Some(Self::shell(self.number, machine, world)),
@@ -272,8 +272,8 @@ impl Session {
 
     /// Logs in to the instance without running `ssh` or `mstsc`.
     ///
-    /// This works only when the laptop's shell is in the foreground. Otherwise, a notice explains
-    /// why nothing happened.
+    /// This works only when the laptop's shell is in the foreground. Otherwise, it prints a notice
+    /// that explains why it can't connect.
     pub fn connect(&mut self, world: &mut dyn World, console: &mut Console) {
         if let Some(process) = self.processes.foreground()
             && let Program::Shell(shell) = &process.program

@@ -114,7 +114,7 @@ impl Session {
     }
 
     /// Returns `true` if any program is still waiting for its code to load. The whole session
-    /// pauses until it loads, so that other programs don't fill up their pipes in the meantime.
+    /// pauses during the wait, so that other programs don't fill up their pipes.
     pub(super) fn lacks_code(&self, world: &dyn World) -> bool {
         self.processes
             .iter()
@@ -199,7 +199,7 @@ impl Session {
         let index = self.processes.index(id)?;
         let pipe = match self.processes.0[index].streams.input {
             Source::Pipe(pipe) => pipe,
-            // A placeholder ID. The actions that use `pipe` never occur for terminal input.
+            // A placeholder that's never used, because terminal input can't trigger a pipe action.
             Source::Terminal => 0,
         };
 
@@ -233,8 +233,8 @@ impl Session {
 
                 let is_shell = self.processes.0[index].program.as_shell().is_some();
                 if is_shell && !line.ends_with(b"\n") {
-                    // `Event::Line` would hide the missing newline. A shell needs to know about it
-                    // because `read` fails on an unterminated line.
+                    // `Event::Line` would hide the missing newline. A shell needs to detect this
+                    // case because `read` fails on an unterminated line.
                     Event::Bytes(line)
                 } else {
                     let text = line.strip_suffix(b"\n").unwrap_or(&line);
@@ -254,8 +254,8 @@ impl Session {
         Some(event)
     }
 
-    /// Delivers one event to a process. Afterward, starts any programs it requested, or removes the
-    /// process if it exited.
+    /// Delivers one event to a process, then starts any programs that the process requested.
+    /// Removes the process if it exited.
     pub(super) fn step(
         &mut self,
         id: ProcessId,
@@ -449,8 +449,8 @@ impl Session {
 
     /// Returns a process's environment variables and the simulator state derived from them.
     ///
-    /// The environment starts with the nearest shell's exported variables. Each process between
-    /// that shell and this one then adds its own.
+    /// The environment starts with the nearest shell's exported variables. Each process below that
+    /// shell, down to process `id`, then adds its own variables.
     fn variables(&self, id: ProcessId, world: &dyn World) -> (Variables, Value) {
         let Some(shell) = self.processes.shell_of(id) else {
             return (Variables::new(), self.derived.clone());
@@ -478,8 +478,8 @@ impl Session {
         (variables, derived)
     }
 
-    /// Removes a process that has exited and notifies its parent. If it was the session's initial
-    /// shell, a new shell replaces it.
+    /// Removes a process that has exited and notifies its parent. If the process was the session's
+    /// initial shell, starts a new shell in its place.
     fn exit(&mut self, id: ProcessId, status: i32, world: &dyn World, console: &mut Console) {
         let Some(process) = self.processes.remove(id) else {
             return;

@@ -259,8 +259,8 @@ impl Session {
         Some(process.program.interactive().waiting(view))
     }
 
-    /// Returns the process that receives keyboard input: the first one that's waiting for it, or
-    /// the foreground process if none is.
+    /// Returns the process that receives keyboard input. This is the first process that's waiting
+    /// for the keyboard, with the foreground process as a fallback.
     pub(super) fn reader(&self, world: &dyn World) -> Option<ProcessId> {
         self.processes
             .iter()

@@ -5,7 +5,7 @@ use regex_lite::Regex;
 /// A `pattern { action }` pair. A program is a list of rules.
 pub struct Rule {
     pub pattern: Pattern,
-    /// The statements to run for each match. If this is `None`, the rule prints the record.
+    /// The statements to run when the rule's pattern matches, or `None` to print the input record.
     pub action: Option<Vec<Statement>>,
 }
 

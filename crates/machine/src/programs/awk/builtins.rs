@@ -84,8 +84,8 @@ impl Awk {
     }
 
     /// Replaces the contents of `array` with the `parts` from a `split` call and returns their
-    /// count. `text_len` is the original string's size in bytes, used to charge the work against
-    /// the interpreter's step limit.
+    /// count. `text_len` is the original string's size in bytes, which determines how much the call
+    /// counts toward the interpreter's step limit.
     fn fill_array(
         &mut self,
         array: &str,

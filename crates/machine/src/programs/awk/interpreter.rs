@@ -11,11 +11,12 @@ use super::{
     value::Value,
 };
 
-/// The step limit for one batch of input, which keeps a runaway program from hanging. Each loop
-/// iteration costs one step, and the cost of storing a value is proportional to its size.
+/// The maximum number of steps for one batch of input, so that a runaway program can't hang the
+/// simulator. Each loop iteration costs one step, and storing a value costs steps in proportion to
+/// its size.
 const MAX_STEPS: usize = 2_000_000;
 
-/// Storing this many bytes of a string counts as one step.
+/// The number of bytes of string data that a program can store for the cost of one step.
 pub const BYTES_PER_STEP: usize = 16;
 
 /// The maximum number of fields that a program can create by assigning to `NF` or a field.
@@ -53,7 +54,7 @@ pub fn element_entry(array: &str, key: &str, text: String) -> (String, Value) {
 }
 
 impl Awk {
-    /// Adds `steps` to the work done so far. Fails if the total exceeds [`MAX_STEPS`].
+    /// Adds `steps` to the interpreter's step count. Fails if the total exceeds [`MAX_STEPS`].
     pub(super) fn charge(&mut self, steps: usize) -> EvalResult {
         self.steps += steps;
         if self.steps > MAX_STEPS {
@@ -251,8 +252,8 @@ impl Awk {
         }
     }
 
-    /// Stores `value`. Assigning to `NF` or a field rebuilds `$0`, and assigning to `$0` splits it
-    /// into fields again.
+    /// Stores `value` at `location`. Assigning to `NF` or a field rebuilds `$0`, and assigning to
+    /// `$0` recomputes the fields.
     pub(super) fn set(&mut self, location: Location, value: Value) -> EvalResult {
         let text = value.to_text();
         self.charge(text.len() / BYTES_PER_STEP)?;

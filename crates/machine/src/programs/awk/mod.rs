@@ -208,8 +208,8 @@ fn is_assignment(operand: &str) -> bool {
 }
 
 impl Awk {
-    /// Sets the default separators, plus `ENVIRON`, `ARGV`, and `ARGC` if the program mentions
-    /// them.
+    /// Initializes the separator variables, such as `FS` and `RS`. Also sets `ENVIRON`, `ARGV`, and
+    /// `ARGC` if the program refers to them.
     fn init_special_variables(&mut self, operands: &[String], context: &ProgramContext) {
         for (name, separator) in DEFAULT_SEPARATORS {
             self.variables

@@ -118,7 +118,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Returns a syntax error for the current position. An unexpected `|` is reported as an
-    /// unsupported feature instead, because it's valid in `command | getline`.
+    /// unsupported feature instead, because `command | getline` is valid awk.
     fn syntax_error<T>(&self) -> ParseResult<T> {
         if self.rest().starts_with('|') {
             return Err(ParseError::Unsupported(
@@ -151,7 +151,7 @@ impl<'a> Parser<'a> {
         self.skip(&[' ', '\t', '\n', ';']);
     }
 
-    /// Consumes `token` if it comes next, ignoring leading spaces. Returns `true` if it did.
+    /// Skips spaces, then consumes `token` if it comes next. Returns `true` if `token` was found.
     fn eat(&mut self, token: &str) -> bool {
         self.skip_spaces();
         let is_next = self.rest().starts_with(token);

@@ -18,7 +18,8 @@ use crate::support::base64::encode;
 /// returns jq's error message.
 pub type Function = fn(Value, &[Value]) -> Result<Value, String>;
 
-/// Each function's name, number of arguments, and implementation.
+/// The jq built-ins that only need their input and argument values, as
+/// `(name, arity, implementation)` tuples.
 const FUNCTIONS: &[(&str, usize, Function)] = &[
     ("@base64", 0, |input, _| {
         Ok(String::from_utf8_lossy(&encode(to_text(&input).as_bytes(), 0)).into())
@@ -102,7 +103,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
             .ok_or("Paths must be specified as an array")?
             .iter()
             .collect();
-        // Delete in descending order, so that removing an element doesn't shift the remaining ones.
+        // Delete in descending order, so that each removal leaves the remaining paths valid.
         paths.sort_by(|left, right| compare(right, left));
         paths
             .into_iter()
@@ -306,8 +307,8 @@ fn contains(value: &Value, part: &Value) -> bool {
     }
 }
 
-/// Finds every occurrence of `needle`, including overlapping ones. For a string, the results are
-/// byte offsets. For an array, `needle` is either one element or a subarray.
+/// Finds every occurrence of `needle` in `haystack`, including overlapping ones. If `haystack` is a
+/// string, the results are byte offsets. If it's an array, `needle` can be an element or subarray.
 fn indices(haystack: &Value, needle: &Value) -> Result<Value, String> {
     match (haystack, needle) {
         (Value::Null, _) => Ok(Value::Null),
@@ -394,8 +395,8 @@ fn regex_matches(input: &Value, expression: &Value, flags: &Value) -> Result<Val
     Ok(json!({ "found": matches, "rest": text[last_end..] }))
 }
 
-/// Formats an array as one row for `@csv` or `@tsv`. `format` is the name to use in an error
-/// message, and `escape` is applied to each string.
+/// Formats an array as one row for `@csv` or `@tsv`, applying `escape` to each string. `format` is
+/// the format's name, for use in error messages.
 fn format_row(
     input: &Value,
     separator: &str,

@@ -153,7 +153,7 @@ impl Jq {
         self.filter.as_deref().unwrap_or(".")
     }
 
-    /// Records the options and the filter, and returns the input files.
+    /// Parses the command line, stores the options and filter, and returns the input file names.
     fn parse_arguments(
         &mut self,
         arguments: &[String],
@@ -222,8 +222,8 @@ impl Jq {
         ))
     }
 
-    /// Runs the filter on each complete value in the pending input. With `--slurp`, runs it once on
-    /// an array of all the values. `is_eof` means that no more input will follow.
+    /// Runs the filter on each complete value in the pending input. With `--slurp`, the filter runs
+    /// once on an array of all the values. `is_eof` means that no more input will follow.
     fn process_input(&mut self, is_eof: bool, context: &mut ProgramContext) -> Wants {
         let text = std::mem::take(&mut self.pending_input);
         let (line, column) = self.position;

@@ -10,13 +10,13 @@ use super::json::{COMPACT, MAX_DEPTH, number, to_json};
 /// The longest string that concatenation or repetition can produce, in bytes.
 const MAX_STRING_LEN: usize = 16 << 20;
 
-/// The maximum length an array can reach through assignment past its end.
+/// The maximum length that an array can grow to when a filter assigns to an index past its end.
 const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
 
 /// The maximum length of a value quoted in an error message, in bytes, including any `...`.
 const MAX_EXCERPT_LEN: usize = 14;
 
-/// Returns `true` for every value except `null` and `false`.
+/// Returns `true` if `value` is truthy in jq, where only `null` and `false` are falsy.
 pub fn is_true(value: &Value) -> bool {
     !matches!(value, Value::Null | Value::Bool(false))
 }
@@ -310,7 +310,7 @@ pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, Strin
     }
 }
 
-/// Returns `value` with the element at `path` removed, if it exists.
+/// Returns `value` without the element at `path`. A missing element is ignored.
 pub fn delete_path(value: Value, path: &[Value]) -> Result<Value, String> {
     let Some((key, rest)) = path.split_first() else {
         return Ok(Value::Null);

@@ -54,8 +54,8 @@ pub(super) fn base64(call: &mut Call) -> Result<(), Stop> {
 
 /// Returns `true` if OpenSSL would decode `input` rather than silently ignore it.
 ///
-/// With `-A` (`single_line`), the input must be exactly one line. Otherwise, the first line must
-/// end with a newline and not be too long.
+/// With `-A` (`single_line`), the input must be exactly one line. Otherwise, the first line must be
+/// at most `MAX_INPUT_LINE` bytes long and be followed by a newline.
 fn can_decode(input: &[u8], single_line: bool) -> bool {
     match input.iter().position(|byte| *byte == b'\n') {
         None => single_line,

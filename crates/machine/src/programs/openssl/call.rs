@@ -62,11 +62,11 @@ pub(super) enum Reply {
 /// The state that an `openssl` command keeps when it pauses and is later rerun from the start.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Progress {
-    /// When the command started. This also seeds its random bytes.
+    /// When the command started. This time also seeds the command's random bytes.
     pub started: LabTime,
     /// The state of RSA key generation, which searches for primes over several jobs.
     pub search: Option<RsaKeySearch>,
-    /// The new RSA key, once the search has finished.
+    /// The generated RSA key, or `None` until the search for primes has finished.
     pub key: Option<Bytes>,
     pub input: BufferedInput,
     pub input_has_ended: bool,
@@ -83,7 +83,8 @@ pub(super) struct Progress {
     pub waits_for: Option<Need>,
     #[serde(default, rename = "entries")]
     pub replies: Vec<Reply>,
-    /// Each finished job and its output. Jobs are deterministic, so the output can be reused.
+    /// The cryptographic jobs that have finished, as `(job, output)` pairs. Jobs are deterministic,
+    /// so these outputs can be reused when the command is rerun.
     #[serde(default, rename = "answers")]
     pub finished_jobs: Vec<(Job, JobOutput)>,
     /// The `-out` file or standard output, once [`Call::open_output`] has opened it.
@@ -142,7 +143,8 @@ impl<'a, 'b> Call<'a, 'b> {
         self.context.machine().era.versions().openssl >= OpenSsl::V3
     }
 
-    /// Returns when the command started, in Unix seconds. This doesn't change between replays.
+    /// Returns when the command started, in Unix seconds. The value stays the same when a paused
+    /// command is rerun.
     pub fn start_time(&self) -> u64 {
         self.progress.started.unix_micros() / MICROS_PER_SECOND
     }
@@ -190,7 +192,8 @@ impl<'a, 'b> Call<'a, 'b> {
         )
     }
 
-    /// Prints lines to standard error, unless an earlier run already printed them.
+    /// Prints `lines` to standard error, unless they were already printed before the command paused
+    /// and was rerun.
     ///
     /// On OpenSSL 3, this omits any library error lines in the 1.0.2 format, because we don't know
     /// how OpenSSL 3 words them.
@@ -206,15 +209,16 @@ impl<'a, 'b> Call<'a, 'b> {
         }
     }
 
-    /// Prints text to standard output, unless an earlier run already printed it.
+    /// Prints `text` to standard output, unless it was already printed before the command paused
+    /// and was rerun.
     pub fn print_stdout(&mut self, text: &str) {
         if self.count_write() {
             self.context.print(text);
         }
     }
 
-    /// Records an attempt to write output. Returns `true` if the caller should go ahead, or `false`
-    /// if an earlier run already performed this write.
+    /// Records an attempt to write output. Returns `true` if the caller should perform the write,
+    /// or `false` if an earlier run of this command already did.
     fn count_write(&mut self) -> bool {
         self.writes_seen += 1;
         let is_new = self.writes_seen > self.progress.writes_done;
@@ -311,13 +315,14 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Writes to the `-out` file or standard output. Call this only after the command has finished
-    /// waiting for input and jobs, because a replay would write the bytes again.
+    /// waiting for input and jobs. Each wait reruns the command, which would repeat the write.
     pub fn write(&mut self, bytes: &[u8]) {
         let output = self.progress.output.clone().unwrap_or_default();
         self.context.write_to(&output, bytes);
     }
 
-    /// Reads `file` and caches its contents, so later reads and replays see the same bytes.
+    /// Reads `file` and caches its contents, so that later reads return the same bytes even if the
+    /// command pauses and is rerun.
     pub fn read(&mut self, file: &str) -> Result<Vec<u8>, FileError> {
         if let Some(Bytes(bytes)) = self.progress.files.get(file) {
             return Ok(bytes.clone());
@@ -345,8 +350,8 @@ impl<'a, 'b> Call<'a, 'b> {
             .ok_or(Stop::Waiting(Need::Job(job)))
     }
 
-    /// Derives pseudo-random bytes from `label` and the command's start time, so that every replay
-    /// gets the same bytes.
+    /// Derives pseudo-random bytes from `label` and the command's start time, so that a paused
+    /// command gets the same bytes when it's rerun.
     pub fn random_bytes(&self, label: &str) -> [u8; 32] {
         self.context
             .world
@@ -367,7 +372,8 @@ impl<'a, 'b> Call<'a, 'b> {
         Err(Stop::Waiting(Need::Job(Job::Search(search))))
     }
 
-    /// Returns the next recorded reply, or waits for `need` if there isn't one.
+    /// Returns the user's next recorded reply to a prompt. If no replies are left, pauses the
+    /// command to wait for `need`.
     pub fn next_reply(&mut self, need: Need) -> Result<Reply, Stop> {
         self.replies.take(Some).cloned().ok_or(Stop::Waiting(need))
     }

@@ -41,8 +41,8 @@ pub(super) fn pem(label: &str, der: &[u8]) -> String {
 impl Call<'_, '_> {
     /// Parses every certificate or CSR in `file`, or in standard input if `file` is `None`.
     ///
-    /// Returns the inner `Err` if the file can't be opened, so that each command can report that in
-    /// its own way.
+    /// If the file can't be opened, returns `Ok(Err(_))` so that each command can report the error
+    /// in its own way.
     pub fn read_all(
         &mut self,
         file: Option<&str>,
@@ -109,7 +109,7 @@ impl Call<'_, '_> {
         Err(self.reject("no-certificate", &message))
     }
 
-    /// Reads the first CSR in the `-in` file, or in standard input.
+    /// Reads the first CSR from the `-in` file, or from standard input if there's no `-in`.
     pub fn read_request(&mut self, options: &Options) -> Result<Certificate, Stop> {
         let file = options.get("in");
         let first = self
@@ -230,7 +230,8 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Returns a random serial number of 64 bits in OpenSSL 1.0.2, or up to 159 bits in OpenSSL 3.
+    /// Returns a random serial number. It's 64 bits long on OpenSSL 1.0.2, and up to 159 bits long
+    /// on OpenSSL 3.
     pub fn random_serial(&self) -> Vec<u8> {
         let mut bytes = self.random_bytes("serial");
         if self.is_v3() {
@@ -243,7 +244,8 @@ impl Call<'_, '_> {
     }
 
     /// Parses each line as an X.509 extension, such as `basicConstraints=CA:TRUE`, and adds it to
-    /// `extensions` as `(is_critical, extension)`, replacing any existing one of the same type.
+    /// `extensions` as an `(is_critical, extension)` pair. A new extension replaces any existing
+    /// extension of the same type.
     pub fn add_extensions<'t>(
         &mut self,
         extensions: &mut Vec<(bool, Extension)>,
@@ -272,8 +274,8 @@ impl Call<'_, '_> {
     }
 }
 
-/// Returns the size in bits of the digest to sign with, such as 384 for `-sha384`. The last digest
-/// option wins, and the default is 256.
+/// Returns the signature digest's size in bits, such as 384 for `-sha384`. The last digest option
+/// wins, and the default is 256.
 pub(super) fn digest_bits(options: &Options) -> u16 {
     options
         .names()

@@ -35,8 +35,8 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. Index expressions,
-    /// such as `f` in `.a[f]`, are evaluated against `origin`, the whole path expression's input.
+    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. `origin` is the input
+    /// to the whole path expression. Index expressions, like `f` in `.a[f]`, use it as their input.
     pub(super) fn follow_path<'t>(
         &self,
         parts: &'t [(Part<Term<'t>>, Opt)],
@@ -88,8 +88,8 @@ impl Interpreter<'_> {
         Ok(())
     }
 
-    /// Calls the function or filter argument with this name and arity, searching from the innermost
-    /// scope outward. Falls back to the built-in functions.
+    /// Calls the function or filter parameter that matches `name` and the number of `arguments`.
+    /// The lookup searches from the innermost scope outward, then falls back to the built-ins.
     pub(super) fn call<'t>(
         &self,
         name: &'t str,
@@ -303,8 +303,8 @@ impl Interpreter<'_> {
     }
 }
 
-/// Builds a `{"start": ..., "end": ...}` object for each combination of slice bounds. That's how jq
-/// represents a slice in a path.
+/// Builds a `{"start": ..., "end": ...}` object for each combination of slice bounds. jq uses these
+/// objects to represent slices in paths.
 fn slice_keys(starts: &[Value], ends: &[Value]) -> Vec<Value> {
     let mut keys = Vec::new();
     for end in ends {

@@ -37,8 +37,8 @@ use super::{
 };
 use crate::kernel::context::Variables;
 
-/// The maximum amount of work for one input value. Evaluating a term costs one step, and copying a
-/// value costs its [`weight`].
+/// The maximum number of steps that a filter can take for one input value. Evaluating a term costs
+/// one step, and copying a value costs as many steps as its [`weight`].
 const MAX_STEPS: usize = 1_000_000;
 
 /// The maximum number of evaluations that can be in progress at once, which bounds stack use.
@@ -121,7 +121,7 @@ impl Item {
         self.derive(Value::Null)
     }
 
-    /// Creates an item for `value`, which was found at `key` in a container. Its path is the
+    /// Creates an item for `value`, which was found at `key` in a container. The item's path is the
     /// container's path (`parent`) plus `key`. Fails if `parent` is `Path::Computed`.
     fn child(parent: &Path, key: &Value, value: Value) -> Result<Self, Unwind> {
         let path = match parent {
@@ -172,8 +172,8 @@ pub struct Filter<'t> {
 impl Filter<'_> {
     /// Runs the filter on `input` and passes each result to `emit` as soon as it's produced.
     ///
-    /// `arguments` are the variables from `--arg` and `--argjson`, with `$` in their names, and
-    /// `environment` supplies `$ENV`.
+    /// `arguments` holds the variables from `--arg` and `--argjson`, and each name includes its
+    /// leading `$`. `environment` supplies `$ENV`.
     pub fn run(
         &self,
         input: Value,
@@ -213,7 +213,7 @@ struct Interpreter<'r> {
 }
 
 impl Interpreter<'_> {
-    /// Adds `steps` to the work done so far. Fails if the total exceeds [`MAX_STEPS`].
+    /// Adds `steps` to the filter's step count. Fails if the total exceeds [`MAX_STEPS`].
     fn charge(&self, steps: usize) -> EvalResult {
         self.steps.set(self.steps.get().saturating_add(steps));
         if self.steps.get() > MAX_STEPS {
@@ -257,7 +257,7 @@ impl Interpreter<'_> {
     }
 
     /// Calls `run` with the recursion depth increased by one. Fails if that would exceed
-    /// [`MAX_DEPTH`], or if the filter has used up its steps.
+    /// [`MAX_DEPTH`], or if the filter has reached its step limit.
     fn nested(&self, run: impl FnOnce() -> EvalResult) -> EvalResult {
         self.charge(1)?;
         if self.depth.get() >= MAX_DEPTH {
@@ -482,8 +482,8 @@ impl Interpreter<'_> {
         Ok(values)
     }
 
-    /// Evaluates `term` and returns its error value if it fails. Errors from `emit` belong to a
-    /// later stage of the pipeline, so they propagate instead of being caught.
+    /// Evaluates `term` and catches any error it raises, returning the error's value. Errors from
+    /// `emit` come from a later pipeline stage, so they propagate instead of being caught.
     fn catch_error<'t>(
         &self,
         term: &'t Term<'t>,
@@ -580,8 +580,8 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Evaluates the remaining `entries` of an object literal and adds them to `partial`. It emits
-    /// one object for each combination of keys and values.
+    /// Evaluates the remaining `entries` of an object literal and adds them to `partial`. Emits one
+    /// object for each combination of keys and values.
     fn object<'t>(
         &self,
         entries: &'t [(Term<'t>, Option<Term<'t>>)],
@@ -764,7 +764,7 @@ impl Interpreter<'_> {
         apply_function("delpaths", value, &[deleted.into()])
     }
 
-    /// Evaluates `path(term)`: returns the path to each result, as an array of keys.
+    /// Evaluates `path(term)`. Returns one path per result, each as an array of keys.
     fn collect_paths<'t>(
         &self,
         term: &'t Term<'t>,
@@ -821,8 +821,8 @@ impl Interpreter<'_> {
     }
 }
 
-/// Calls a built-in from [`functions`] with already evaluated arguments. An unknown `name` can only
-/// come from a format string (`@foo "..."`), so it's reported as an invalid format.
+/// Calls a built-in from [`functions`] with arguments that have already been evaluated. An unknown
+/// `name` can only come from a format string (`@foo "..."`), so it's reported as an invalid format.
 fn apply_function(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Unwind> {
     match functions::find(name, arguments.len()) {
         Some(function) => {
@@ -875,7 +875,7 @@ fn iterate(item: Item, emit: Emit) -> EvalResult {
     }
 }
 
-/// Returns `true` if `term` is a simple literal or a variable, which means it ignores its input.
+/// Returns `true` if `term` is a simple literal or a variable, and so doesn't depend on its input.
 fn is_constant(term: &Term) -> bool {
     match term {
         Term::Num(_) | Term::Var(_) => true,
@@ -884,7 +884,8 @@ fn is_constant(term: &Term) -> bool {
     }
 }
 
-/// Estimates the memory footprint of `value`. A number, Boolean, or `null` counts as one unit.
+/// Estimates the memory footprint of `value`, in units that count toward the step limit. A number,
+/// Boolean, or `null` counts as one unit.
 fn weight(value: &Value) -> usize {
     const STRING_BYTES_PER_UNIT: usize = 32;
 

@@ -11,8 +11,8 @@ use super::{Filter, PRELUDE, Term, Unwind};
 /// The maximum length of a filter, in bytes.
 const MAX_FILTER_LEN: usize = 1000;
 
-/// The highest [`estimate_nesting`] result allowed for a filter. The parser is recursive, so this
-/// keeps it from overflowing the stack.
+/// The maximum nesting depth of a filter, as measured by [`estimate_nesting`]. This limit keeps the
+/// recursive parser from overflowing the stack.
 pub(super) const MAX_NESTING: usize = 60;
 
 /// Parses `source` and calls `use_filter` with the result. A blank filter is the same as `.`.

@@ -57,15 +57,15 @@ pub fn parse_first(text: &str) -> Result<Value, ReadError> {
 /// Reads consecutive JSON values from input that may still be arriving.
 pub struct Reader<'t> {
     pub rest: &'t str,
-    /// The position in the whole input where `rest` starts.
+    /// Where `rest` starts, relative to the beginning of the input.
     pub position: Position,
     /// Whether the input ends after `rest`. If so, an unfinished value is a syntax error.
     pub is_eof: bool,
 }
 
 impl Reader<'_> {
-    /// Parses the next value and advances past it. If the value needs more input, this consumes
-    /// nothing, so the caller can try again later.
+    /// Parses the next value and advances past it. If the value is incomplete, nothing is consumed,
+    /// so the caller can retry when more input arrives.
     pub fn next(&mut self) -> Result<Value, ReadError> {
         let text = self.rest;
         let mut position = self.position;
@@ -159,8 +159,8 @@ impl PartialValue {
         }
     }
 
-    /// Handles one `character` inside a string, at byte offset `index` in `text`. Decodes the whole
-    /// string on reaching the closing quote.
+    /// Handles one `character` of a JSON string. `index` is the character's byte offset in `text`.
+    /// If it's the closing quote, the whole string is decoded.
     fn push_string_char(
         &mut self,
         text: &str,
@@ -187,7 +187,8 @@ impl PartialValue {
         self.set(Value::String(string.map_err(|_| "Invalid escape")?))
     }
 
-    /// Parses the number or keyword that ends at byte offset `end`, if one is being read.
+    /// Finishes parsing the current number or keyword, if any. `end` is the byte offset in `text`
+    /// where it ends.
     fn end_literal(&mut self, text: &str, end: usize) -> Result<(), &'static str> {
         let Some(start) = self.literal_start.take() else {
             return Ok(());
