@@ -129,7 +129,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
             return Err(1);
         }
 
-        // Both programs report unreadable files in their own format and still show the rest.
+        // `more` and `less` each print their own error for an unreadable file, then show the rest.
         let mut files = options.operands;
         files.retain(|file| file == "-" || self.check_readable(file, context));
         self.files.clone_from(&files);

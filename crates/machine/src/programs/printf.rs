@@ -163,8 +163,8 @@ impl Printer<'_> {
         Ok(())
     }
 
-    /// Consumes an argument as an integer. It can be decimal, hexadecimal (`0x1f`), octal (`017`),
-    /// or a character code (`'a`).
+    /// Consumes the next argument and parses it as an integer. The argument can be decimal,
+    /// hexadecimal (`0x1f`), octal (`017`), or a character code (`'a`).
     fn next_integer(&mut self) -> i64 {
         let Some(argument) = self.next_argument().map(str::to_owned) else {
             return 0;

@@ -9,7 +9,7 @@ use crate::{
 
 const PS_PID: u32 = 3241;
 
-/// The login shell's process ID, which must match the one in [`running::process_table`].
+/// The login shell's process ID. It must match the shell's entry in [`running::process_table`].
 const SHELL_PID: u32 = 3187;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

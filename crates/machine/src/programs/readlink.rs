@@ -52,7 +52,7 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
                     .files()
                     .check_can_enter(&path.parent(), &context.user)
             } else {
-                // Plain `readlink` succeeds only on a symbolic link, and those aren't simulated.
+                // Plain `readlink` succeeds only on symbolic links, which aren't simulated.
                 Err(FileError::Missing)
             };
             match result {

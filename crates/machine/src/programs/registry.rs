@@ -44,7 +44,7 @@ registry! {
         "dir" => windows::dir::Dir, cmd(&["dir"]);
         "type" => windows::r#type::Type, cmd(&["type"]);
     }
-    /// The code for every program that isn't in [`LINUX_CODE`] or [`WINDOWS_CODE`].
+    /// The code for the remaining programs, which aren't in [`LINUX_CODE`] or [`WINDOWS_CODE`].
     OTHER_CODE() {
         "awk" => FilterProgram<awk::Awk>, linux(&["awk", "gawk"]);
         "base64" => FilterProgram<base64::Base64>, linux(&["base64"]);

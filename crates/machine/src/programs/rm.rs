@@ -50,7 +50,7 @@ impl FileOperation for Rm {
         self.verbose = options.has('v');
         self.empty_directories = options.has('d');
 
-        // Whichever of `-f` and `-i` comes last wins.
+        // If both `-f` and `-i` are given, the last one wins.
         let last = options
             .occurrences
             .iter()

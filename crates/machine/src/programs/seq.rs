@@ -153,8 +153,7 @@ impl Seq {
         Ok(())
     }
 
-    /// Returns the unit that `next`, `step`, and `last` count in, such as 0.01 for two decimal
-    /// places.
+    /// Returns the scale factor for `next`, `step`, and `last`. With two decimal places, it's 0.01.
     fn unit(&self) -> Decimal {
         decimal::ONE / Decimal::from(10_u64.pow(self.decimal_places as u32))
     }

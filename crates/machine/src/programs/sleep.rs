@@ -47,7 +47,7 @@ impl Run for Sleep {
     }
 }
 
-/// Returns the sum of the duration arguments in microseconds. If there are none or one is invalid,
+/// Returns the sum of the duration arguments in microseconds. If a duration is missing or invalid,
 /// prints an error and returns the exit status as `Err`.
 fn total_micros(arguments: &[String], context: &mut ProgramContext) -> Result<u64, i32> {
     let durations = parse("sleep", arguments, &[], "", context)?.operands;

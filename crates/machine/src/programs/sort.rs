@@ -216,7 +216,7 @@ impl Sort {
             }
         };
 
-        // The global ordering options apply to every key that has none of its own.
+        // A key with no ordering options of its own inherits the global ones.
         let order: String = options
             .occurrences
             .iter()
@@ -244,8 +244,8 @@ impl Sort {
         Ok(())
     }
 
-    /// Evaluates each key for `line`. Unless `-u` or `-s` is set, the whole line is added as a
-    /// final tiebreaker.
+    /// Returns the values to sort `line` by, one per sort key. Unless `-u` or `-s` is set, the
+    /// whole line is added as a final tiebreaker.
     fn ranks(&self, line: &[u8]) -> Vec<Rank> {
         let line = line.strip_suffix(b"\n").unwrap_or(line);
         let whole_line = Key {
@@ -309,7 +309,7 @@ fn is_ordering_option(letter: char) -> bool {
 }
 
 impl Key {
-    /// Parses a key such as `2`, `2,2n`, or `1.3,1.5`.
+    /// Parses a `-k` sort key, such as `2`, `2,2n`, or `1.3,1.5`.
     fn parse(spec: &str) -> Result<Self, String> {
         let parse_position = |part: &str, error_prefix: &str| {
             let digits = part.trim_end_matches(is_ordering_option);

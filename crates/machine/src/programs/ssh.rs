@@ -105,7 +105,7 @@ enum HostKeyAnswer {
 }
 
 impl HostKeyAnswer {
-    /// Parses an answer. Entering the correct fingerprint counts as yes.
+    /// Parses the answer to the host key prompt. Entering the correct fingerprint counts as yes.
     fn parse(line: &str) -> Self {
         let line = line.trim();
         match line.to_ascii_lowercase().as_str() {
@@ -254,7 +254,7 @@ impl Ssh {
 }
 
 /// Returns the key file's mode if its permissions are too open, meaning that the current user owns
-/// it but other users have access.
+/// the file but other users can access it. Otherwise, returns `None`.
 fn unprotected_mode(key: &str, context: &ProgramContext) -> Option<u16> {
     let entry = context
         .files()

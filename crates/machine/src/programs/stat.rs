@@ -61,7 +61,7 @@ impl SimpleProgram for Stat {
     }
 }
 
-/// Expands the `%` directives in `format`. If one isn't supported, returns its letter as the error.
+/// Expands the `%` directives in `format`. Returns an unsupported directive's letter as `Err`.
 fn format_entry(
     format: &str,
     file: &str,

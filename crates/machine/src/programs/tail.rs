@@ -134,7 +134,7 @@ impl Filter for TailFilter {
 }
 
 impl TailFilter {
-    /// Prints any data appended to each file since it was last read.
+    /// Prints the data that was appended to each file since the last read.
     fn print_appended(&mut self, context: &mut ProgramContext) {
         for (file, offset) in &mut self.files {
             let contents = context.read(file).unwrap_or_default();

@@ -18,8 +18,8 @@ use crate::{
     },
 };
 
-/// The maximum number of arguments in a condition, which keeps the parser from overflowing the
-/// stack. Realistic conditions have only a handful.
+/// The maximum number of arguments in a condition. The limit keeps the parser from overflowing the
+/// stack. Realistic conditions have only a handful of arguments.
 const MAX_ARGUMENTS: usize = 100;
 
 const EXIT_INVALID: i32 = 2;
@@ -211,8 +211,8 @@ fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> 
         .ok()
 }
 
-/// Returns `true` if `path` exists. That includes `/` and devices such as `/dev/null`, which have
-/// no entry in the file system.
+/// Returns `true` if `path` exists. `/` and devices such as `/dev/null` count as existing, even
+/// though they have no entry in the file system.
 fn exists(path: &str, context: &ProgramContext) -> bool {
     find_entry(path, context).is_some()
         || path == "/dev/null"

@@ -117,8 +117,8 @@ impl Tr {
     }
 }
 
-/// Splits the operands into `SET1` and an optional `SET2`. Returns an error message if the operand
-/// count is wrong, which depends on whether `-d` and `-s` are given.
+/// Splits the operands into `SET1` and an optional `SET2`. Returns an error message if there are
+/// too many or too few operands. The number required depends on `-d` and `-s`.
 fn split_operands(
     operands: &[String],
     deletes: bool,

@@ -140,7 +140,7 @@ impl Uniq {
         Ok(())
     }
 
-    /// Returns the part of `line` that determines whether it's a duplicate.
+    /// Returns the part of `line` to compare when checking for duplicates.
     fn comparison_key(&self, line: &[u8]) -> Vec<u8> {
         let (skipped_fields, skipped_bytes) = self.skipped;
         let mut rest = line;

@@ -89,8 +89,8 @@ impl Watch {
             context.now().format("%a %b %e %T %Y")
         ));
 
-        // Pipe through `cat` so that the command's output isn't a terminal and it never starts a
-        // pager. This matches the real `watch`.
+        // Pipe through `cat` so that the command doesn't see a terminal and never starts a pager.
+        // This matches the real `watch`.
         let command = [
             "sh".to_owned(),
             "-c".to_owned(),

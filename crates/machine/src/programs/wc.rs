@@ -13,7 +13,8 @@ use crate::{
 /// The option letter for each count, in output order. The arrays in [`Wc`] use the same order.
 const COUNT_OPTIONS: [char; 5] = ['l', 'w', 'm', 'c', 'L'];
 
-/// The index of the longest-line count (`-L`). Its total is the maximum across inputs, not the sum.
+/// The index of the longest-line length (`-L`) in the count arrays. In the totals row, this column
+/// is the maximum across inputs, not the sum.
 const LONGEST_LINE_INDEX: usize = 4;
 
 /// The column width to use when the size of the input isn't known in advance.
@@ -126,8 +127,8 @@ fn accumulate(totals: &mut [usize; 5], counts: [usize; 5]) {
     }
 }
 
-/// Returns the width of each count column. It's the number of digits in the inputs' total size,
-/// which is enough for any byte, word, or line count. Falls back to [`DEFAULT_WIDTH`] if any input
+/// Returns the width of each count column: the number of digits in the total input size. That's
+/// wide enough for any byte, word, or line count. Falls back to [`DEFAULT_WIDTH`] if any input
 /// isn't a regular file.
 fn column_width(files: &[String], context: &ProgramContext) -> usize {
     let file_size = |file: &String| {

@@ -12,7 +12,8 @@ use crate::{
     },
 };
 
-/// Real `wget` options that aren't simulated: one word of short options, then the long options.
+/// The `wget` options that aren't simulated. The first word lists the short option letters, and the
+/// remaining words are long option names.
 const UNSUPPORTED_OPTIONS: &str = "\
     aABbdDeFiIklLmnNoprRStTUwxX ca-certificate header input-file no-check-certificate no-clobber \
     post-data recursive spider timeout timestamping tries user user-agent";

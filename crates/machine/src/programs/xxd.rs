@@ -186,7 +186,7 @@ impl Xxd {
         bytes.chunks(columns).enumerate().map(row).collect()
     }
 
-    /// Decodes a dump back into bytes, ignoring any offset and text columns.
+    /// Converts a hex dump back into bytes (`-r`), ignoring the offset and text columns.
     fn revert(&self, dump: &str) -> Vec<u8> {
         let mut digits = if self.is_plain {
             dump.to_owned()

@@ -20,7 +20,8 @@ use crate::{
     system::packages::{PREINSTALLED_AL2, Package},
 };
 
-/// Real `yum` options that aren't simulated: one word of short options, then the long options.
+/// The `yum` options that aren't simulated. The first word lists the short option letters, and the
+/// remaining words are long option names.
 const UNSUPPORTED_OPTIONS: &str =
     "cCdeRtvx disablerepo enablerepo exclude nogpgcheck releasever skip-broken";
 
@@ -179,7 +180,7 @@ impl Yum {
         selections
     }
 
-    /// Prints the message for an empty transaction and returns the exit status.
+    /// Tells the user that there's nothing to install or remove, and returns the exit status.
     fn report_nothing_to_do(&self, names: &[String], context: &mut ProgramContext) -> i32 {
         let is_preinstalled =
             |name: &String| PREINSTALLED_AL2.iter().any(|(package, _)| package == name);

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::support::wording;
 
-/// The `rsa` and `pkey` options that aren't simulated. Most of them select a cipher.
+/// The `rsa` and `pkey` options that aren't simulated. Many of them select a cipher.
 const UNSUPPORTED_OPTIONS: &str = "\
     aes128 aes192 aes-128-cbc aes-192-cbc camellia128 camellia192 camellia256 des des3 engine idea \
     pvk-none pvk-strong pvk-weak RSAPublicKey_in RSAPublicKey_out seed sgckey text text_pub";

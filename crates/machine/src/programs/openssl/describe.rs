@@ -31,7 +31,6 @@ pub(super) enum NameStyle {
 }
 
 impl NameStyle {
-    /// Returns [`Self::Version3`] for OpenSSL 3, and `self` otherwise.
     pub fn or_v3(self, is_v3: bool) -> Self {
         if is_v3 { Self::Version3 } else { self }
     }
@@ -76,7 +75,7 @@ fn escape_non_ascii(value: &str, prefix: &str) -> String {
     escaped
 }
 
-/// Formats a Unix timestamp like `May 12 14:10:31 2023 GMT`.
+/// Formats a Unix timestamp as a certificate date, such as `May 12 14:10:31 2023 GMT`.
 pub(super) fn date(seconds: u64) -> String {
     let date = i64::try_from(seconds)
         .ok()
@@ -85,7 +84,7 @@ pub(super) fn date(seconds: u64) -> String {
         .unwrap_or_else(|| "Bad time value".to_owned())
 }
 
-/// Formats bytes like `0a:1b:2c`.
+/// Formats `bytes` as colon-separated hex, such as `0a:1b:2c`.
 pub(super) fn colon_hex(bytes: &[u8]) -> String {
     bytes
         .iter()

@@ -16,20 +16,19 @@ const IV_LENGTH: usize = 16;
 
 /// Tells [`Call::read_key`] where to find a key and how to decode it.
 pub(super) struct KeyFile<'a> {
-    /// The path as typed, or `None` for standard input.
+    /// The key file's path as the user typed it, or `None` for standard input.
     pub file: Option<&'a str>,
     /// The value of `-inform` or `-keyform`, such as `DER`. The default is PEM.
     pub form: Option<&'a str>,
     pub is_public: bool,
-    /// The passphrase from `-passin`. If it's `None` and the key is encrypted, the user is
-    /// prompted.
+    /// The passphrase from `-passin`. Without one, OpenSSL prompts if the key is encrypted.
     pub passphrase: Option<String>,
-    /// How OpenSSL 1.0.2 refers to the key in error messages, such as `CA Private Key`.
+    /// The key's name in OpenSSL 1.0.2 error messages, such as `CA Private Key`.
     pub name: &'a str,
 }
 
 impl KeyFile<'_> {
-    /// Returns how OpenSSL 3 refers to the key in error messages.
+    /// Returns the key's name as it appears in OpenSSL 3 error messages.
     fn v3_name(&self) -> &'static str {
         if self.is_public {
             "public key"
@@ -46,7 +45,7 @@ pub(super) struct Key {
     pub kind: KeyKind,
     /// The key in DER format.
     pub bytes: Bytes,
-    /// The RSA modulus. It's only meaningful for an RSA key.
+    /// The modulus of an RSA key. Ignore this field for an EC key.
     pub modulus: Vec<u8>,
 }
 
@@ -137,7 +136,7 @@ impl Call<'_, '_> {
     /// Prompts for the passphrase of an encrypted key. Fails if the user cancels.
     fn prompt_to_decrypt(&mut self, source: &KeyFile) -> Result<String, Stop> {
         if self.is_v3() {
-            // OpenSSL 3 prompts only once and accepts any length.
+            // OpenSSL 3 prompts only once and accepts a passphrase of any length.
             let prompt = format!(
                 "Enter pass phrase for {}:",
                 source.file.unwrap_or("<stdin>")

@@ -56,7 +56,8 @@ const ECPARAM: OptionSpec = OptionSpec {
 };
 
 /// Returns the progress output for one step of RSA key generation: a dot per candidate tested, then
-/// plus signs if a prime was found. In that case, `found` holds the RSA key size in bits.
+/// plus signs if a prime was found. `found` is the RSA key size in bits if this step found a prime,
+/// and `None` otherwise.
 pub(super) fn progress_marks(tested: u32, found: Option<u32>, is_v3: bool) -> String {
     let dots = ".".repeat(tested as usize);
     let Some(bits) = found else { return dots };

@@ -22,10 +22,10 @@ pub(super) const PASSPHRASE_LENGTH: &str =
 /// The error for passing a non-RSA key to a command that needs an RSA key.
 pub(super) const NOT_AN_RSA_KEY: &str =
     "0607907F:digital envelope routines:EVP_PKEY_get1_RSA:expecting an rsa key:p_lib.c:287:";
-/// The error for signing input whose length doesn't match the selected digest algorithm.
+/// The error for an attempt to sign a digest whose length doesn't match the selected algorithm.
 pub(super) const INVALID_DIGEST_LENGTH: &str =
     "0408E08F:rsa routines:PKEY_RSA_SIGN:invalid digest length:rsa_pmeth.c:228:";
-/// The error for signing raw input that's too long for the RSA key.
+/// The error for an attempt to sign raw data that's too long for the RSA key.
 pub(super) const DATA_TOO_LARGE: &str =
     "0406C06E:rsa routines:RSA_padding_add_PKCS1_type_1:data too large for key size:rsa_pk1.c:74:";
 /// The error for signing a digest that's too long for the RSA key.
@@ -76,7 +76,8 @@ pub(super) fn error_lines(errors: &[&str]) -> String {
     lines.join("\n")
 }
 
-/// Returns the errors for a wrong passphrase, which depend on the format of the key in `file`.
+/// Returns the errors for a wrong passphrase. They depend on whether `file` holds a PKCS#8 key or a
+/// traditional one.
 pub(super) fn bad_decrypt(file: &[u8]) -> String {
     let is_pkcs8 = String::from_utf8_lossy(file).contains("BEGIN ENCRYPTED PRIVATE KEY");
     error_lines(if is_pkcs8 {
@@ -141,7 +142,8 @@ pub(super) fn bundle_open_error(file: &str, error: FileError) -> String {
     format!("{}\n{details}", bio_open_error(file, "r", error))
 }
 
-/// Like [`open_error`], but starts with a line such as `key.pem: No such file or directory`.
+/// Returns the errors for a file that can't be opened: a one-line summary with the file name and
+/// the reason, followed by the output of [`open_error`].
 pub(super) fn open_error_with_summary(file: &str, mode: &str, error: FileError) -> String {
     format!(
         "{file}: {}\n{}",
@@ -158,7 +160,8 @@ pub(super) fn open_error(file: &str, mode: &str, error: FileError) -> String {
     ])
 }
 
-/// Like [`open_error`], but for the commands that open files with OpenSSL's `BIO_new_file`.
+/// Returns the errors for a file that OpenSSL's `BIO_new_file` can't open. Commands that open files
+/// another way use [`open_error`].
 pub(super) fn bio_open_error(file: &str, mode: &str, error: FileError) -> String {
     let new_file = match error {
         FileError::Missing => "2006D080:BIO routines:BIO_new_file:no such file:bss_file.c:182:",

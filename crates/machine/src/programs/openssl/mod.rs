@@ -181,7 +181,7 @@ impl Openssl {
         }
     }
 
-    /// Records the output of the pending job. For an RSA key search, this also prints progress.
+    /// Records the output of the pending job. During RSA key generation, this also prints progress.
     fn record_job_output(&mut self, output: JobOutput, context: &mut ProgramContext) {
         let Some(Need::Job(job)) = self.progress.waits_for.take() else {
             return;

@@ -93,7 +93,7 @@ impl Options {
             .map(|(_, value)| value.as_str())
     }
 
-    /// Returns the names of all the options, in command-line order.
+    /// Returns the names of the options that the user passed, in command-line order.
     pub fn names(&self) -> impl DoubleEndedIterator<Item = &str> {
         self.entries.iter().map(|(name, _)| name.as_str())
     }

@@ -100,8 +100,8 @@ impl Call<'_, '_> {
         }
     }
 
-    /// Prompts for a new passphrase and its confirmation, as OpenSSL's PEM library does. If the
-    /// length is invalid or the two don't match, the user doesn't get to try again.
+    /// Prompts twice for a new passphrase, as OpenSSL's PEM library does. If the length is invalid
+    /// or the two entries don't match, the user doesn't get to try again.
     ///
     /// The inner `Err` holds the library's error messages, which the caller may print.
     pub fn prompt_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {

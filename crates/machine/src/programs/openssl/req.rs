@@ -31,7 +31,7 @@ const REQ: OptionSpec = OptionSpec {
     usage: "req [options] <infile >outfile",
 };
 
-/// The options in [`REQ`] that OpenSSL 1.0.2 doesn't have.
+/// The `openssl req` options that OpenSSL 3 accepts but 1.0.2 doesn't.
 const V3_OPTIONS: [&str; 2] = ["addext", "noenc"];
 
 pub(super) fn req(call: &mut Call) -> Result<(), Stop> {

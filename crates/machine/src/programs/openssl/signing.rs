@@ -66,8 +66,8 @@ fn digest_length(name: &str) -> Option<usize> {
     digest(name, &[]).map(|digest| digest.len())
 }
 
-/// Runs `openssl dgst` or a shortcut such as `openssl sha256`. It prints the digest of each file,
-/// or signs or verifies a single file.
+/// Runs `openssl dgst` or a shortcut such as `openssl sha256`. The command prints each file's
+/// digest, signs a single file, or verifies a single file's signature.
 pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&DGST)?;
     let key_file = ["verify", "prverify", "sign"]
@@ -232,8 +232,8 @@ fn max_signature_size(key: &Key) -> usize {
     }
 }
 
-/// Verifies a signature with `key`. If `key` is private, its public key is extracted first. The
-/// `job` closure receives the public key and returns the verification job to run.
+/// Verifies a signature with `key`, first extracting the public key if `key` is private. The `job`
+/// closure receives the public key and returns the verification job to run.
 fn verify_signature(
     call: &mut Call,
     key: Key,

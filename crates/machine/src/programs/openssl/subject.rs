@@ -80,7 +80,7 @@ const FIELDS: [Field; 7] = [
     },
 ];
 
-/// The prompts for a CSR's extra attributes. Setting these isn't simulated, so the user has to
+/// The prompts for a CSR's extra attributes. The attributes aren't simulated, so the user has to
 /// leave them blank.
 const EXTRA_PROMPTS: [&str; 2] = ["A challenge password []:", "An optional company name []:"];
 
@@ -91,7 +91,8 @@ const V1_ERROR_FOOTER: &str = "problems making Certificate Request";
 /// attributes.
 type Rdns = Vec<Vec<(String, String)>>;
 
-/// Gets the subject from `-subj`, from the defaults if `-batch` is given, or by prompting.
+/// Returns the subject given with `-subj`. Without that option, uses the defaults if `-batch` is
+/// set, and otherwise prompts for each field.
 pub(super) fn read_subject(call: &mut Call, options: &Options) -> Result<Name, Stop> {
     let mut rdns = match options.get("subj") {
         Some(subject) => parse_subject(call, subject)?,

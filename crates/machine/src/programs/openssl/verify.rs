@@ -27,7 +27,7 @@ const VERIFY: OptionSpec = OptionSpec {
 /// The exit status if any certificate fails verification.
 const FAILED: i32 = 2;
 
-/// The OpenSSL 1.0.2 error code for an invalid CA certificate. OpenSSL 3 uses a different one.
+/// The OpenSSL 1.0.2 error code for an invalid CA certificate. OpenSSL 3 uses a different code.
 const V1_INVALID_CA: u8 = 24;
 
 pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
@@ -71,8 +71,8 @@ pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
     }
 }
 
-/// Reads the certificates in a `-CAfile` or `-untrusted` bundle, which must contain at least one.
-/// Returns an empty list if `file` is `None`.
+/// Reads the certificates in a `-CAfile` or `-untrusted` bundle. Fails if the bundle has no
+/// certificates. Returns an empty list if `file` is `None`.
 fn load_bundle(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, Stop> {
     let Some(file) = file else {
         return Ok(Vec::new());
@@ -87,8 +87,8 @@ fn load_bundle(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, 
     }
 }
 
-/// Prints the result for one certificate and reports it as an event. Returns `true` if this version
-/// of OpenSSL accepts the chain.
+/// Prints one certificate's verification result and emits a matching tool event. Returns `true` if
+/// the machine's OpenSSL version accepts the chain.
 fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     let is_v3 = call.is_v3();
     let errors: String = chain
@@ -135,8 +135,8 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
     is_valid
 }
 
-/// Returns OpenSSL's numeric code and message for a certificate chain error. For OpenSSL 3, the
-/// message includes the space that follows the colon in the output.
+/// Returns OpenSSL's numeric code and message for a certificate chain error. OpenSSL 3 prints a
+/// space before the message, so the returned text starts with a space in that version.
 fn describe_error(error: ChainError, is_v3: bool) -> (u8, String) {
     let message = match error {
         ChainError::NoIssuer => "unable to get issuer certificate",

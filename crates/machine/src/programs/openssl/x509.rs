@@ -126,8 +126,8 @@ fn format_fingerprint(certificate: &Certificate, options: &Options, is_v3: bool)
     format!("{label} Fingerprint={hex}\n")
 }
 
-/// Issues a certificate for the CSR. It's signed by the CA given with `-CA`, or self-signed with
-/// the `-signkey` key.
+/// Issues a certificate for the CSR. The certificate is either signed by the `-CA` issuer or
+/// self-signed with the `-signkey` key.
 fn sign_request(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
     let days = call.days(options)?;
     let is_v3 = call.is_v3();
@@ -258,8 +258,8 @@ fn collect_extensions(
     Ok(extensions)
 }
 
-/// Returns the new certificate's serial number and the path of the CA's serial number file, if it
-/// uses one. That file holds the last number issued, so the caller must update it.
+/// Returns the new certificate's serial number, plus the path of the CA's serial file if one was
+/// used. The serial file holds the last number issued, so the caller must update it.
 fn choose_serial(call: &mut Call, options: &Options) -> Result<(Vec<u8>, Option<String>), Stop> {
     if let Some(serial) = call.explicit_serial(options)? {
         return Ok((serial, None));

@@ -247,7 +247,7 @@ impl Sed {
         wants
     }
 
-    /// Moves the next pending line into the pattern space. Returns `false` if there isn't one.
+    /// Moves the next pending line into the pattern space. Returns `false` if no lines are pending.
     fn read_line(&mut self) -> bool {
         let Some(mut line) = self.pending_lines.pop_front() else {
             return false;
@@ -550,8 +550,8 @@ fn transliterate(line: &str, pairs: &[(char, char)]) -> String {
         .collect()
 }
 
-/// Converts a character offset in the combined script to `(expression, offset)`: the 1-based number
-/// of the `-e` expression that contains it, and the offset within that expression.
+/// Converts a character offset in the combined script to `(expression, offset)`, where `expression`
+/// numbers the `-e` expressions from 1 and `offset` is relative to that expression.
 fn locate_error(scripts: &[String], mut offset: usize) -> (usize, usize) {
     for (index, script) in scripts.iter().enumerate() {
         let length = script.chars().count();

@@ -289,7 +289,8 @@ impl Parser {
     }
 
     /// Consumes the text up to and including the next unescaped `delimiter`, and returns it without
-    /// the delimiter. Returns `None` if it's unterminated. With `is_regex`, expands `\n` and `\t`.
+    /// the delimiter. Returns `None` if the delimiter is missing. If `is_regex` is set, `\n` and
+    /// `\t` are expanded.
     fn delimited(&mut self, delimiter: char, is_regex: bool) -> Option<String> {
         let mut text = String::new();
         loop {
@@ -307,8 +308,8 @@ impl Parser {
     }
 
     /// Consumes the `/first/second/` part of an `s` or `y` command, with any delimiter. Returns
-    /// `None` if it's unterminated. `\n` and `\t` are always expanded in `first`, and also in
-    /// `second` if `is_second_regex` is set.
+    /// `None` if a delimiter is missing. `\n` and `\t` are always expanded in `first`. In `second`,
+    /// they're expanded only if `is_second_regex` is set.
     fn delimited_pair(&mut self, is_second_regex: bool) -> Option<(String, String)> {
         let delimiter = self.next()?;
         let first = self.delimited(delimiter, true)?;
@@ -465,8 +466,8 @@ impl Parser {
         let regex = self.regex(&pattern, ignores_case)?;
         let replacement = parse_replacement(&replacement)?;
 
-        // Make sure that each `\N` refers to a group that exists. Count the groups in `last_regex`,
-        // because `regex` may be empty (`//`), which reuses the previous pattern.
+        // Make sure that each `\N` refers to a group that exists. Count the groups in `last_regex`
+        // rather than `regex`, because an empty pattern (`//`) reuses the previous pattern.
         let group_count = self.last_regex.as_ref().map_or(1, Regex::captures_len);
         for part in &replacement {
             if let ReplacementPart::Group(group) = part
@@ -499,7 +500,7 @@ impl Parser {
     }
 }
 
-/// Splits the replacement of an `s` command into literal text and references to groups.
+/// Splits an `s` command's replacement string into literal text and capture group references.
 fn parse_replacement(source: &str) -> ParseResult<Vec<ReplacementPart>> {
     let mut parts = Vec::new();
     let mut text = String::new();

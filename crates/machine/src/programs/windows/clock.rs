@@ -48,8 +48,8 @@ impl Run for Time {
     }
 }
 
-/// Handles an event for `date` or `time`. `short` and `long` are the current date or time in two
-/// formats: `/t` prints `short`, and `long` appears above the prompt for a new value.
+/// Handles an event for the `date` or `time` command. `short` is the current date or time as `/t`
+/// prints it, and `long` is the form shown above the prompt for a new value.
 fn handle_event(
     command: &str,
     short: &str,

@@ -165,7 +165,7 @@ impl Copy {
         Ok(())
     }
 
-    /// Concatenates `files`, a list such as `a.txt+b.txt`, into the target.
+    /// Concatenates the files in a list such as `a.txt+b.txt` and writes the result to the target.
     fn concatenate(
         &mut self,
         files: &str,

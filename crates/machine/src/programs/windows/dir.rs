@@ -236,7 +236,6 @@ fn file_count_row(count: usize, bytes: u64) -> String {
     format!("{count:>16} File(s) {:>14} bytes\n", with_commas(bytes))
 }
 
-/// Returns a file's size in bytes, or `None` for a directory.
 fn size(entry: &Entry) -> Option<u64> {
     (!entry.is_directory()).then(|| entry.size())
 }

@@ -54,8 +54,8 @@ impl SimpleProgram for Fc {
     }
 }
 
-/// Formats the report for `fc /b`: the offset and both values of each differing byte, followed by a
-/// note if one file is longer.
+/// Formats the report for `fc /b`. Each row shows an offset where the files differ and each file's
+/// byte at that offset. If one file is longer, a note follows the rows.
 fn diff_bytes(left: &[u8], right: &[u8], left_name: &str, right_name: &str) -> String {
     let mut rows: Vec<String> = left
         .iter()

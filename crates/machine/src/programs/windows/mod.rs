@@ -44,7 +44,7 @@ impl Arguments {
     ///
     /// # Errors
     ///
-    /// Reports any switch that isn't in `supported` and fails with the exit status.
+    /// If a switch isn't in `supported`, reports it and returns the exit status as `Err`.
     fn parse(
         command: &str,
         arguments: &[String],
@@ -123,7 +123,7 @@ fn find_recursively(path: &str, context: &ProgramContext) -> Vec<String> {
 ///
 /// # Errors
 ///
-/// Fails with the exit status if operands were given but none matches a readable file.
+/// Returns the exit status as `Err` if operands were given but none matches a readable file.
 fn readable_files(
     operands: &[String],
     context: &mut ProgramContext,

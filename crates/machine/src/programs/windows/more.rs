@@ -9,8 +9,8 @@ use crate::{
     support::filter::{Filter, Wants},
 };
 
-/// The real `more` pauses after this many lines. For longer output, the simulator shows a notice
-/// instead of pausing.
+/// How many lines the real `more` prints before it pauses. For longer output, the simulator shows a
+/// notice instead of pausing.
 const PAGE_LINES: usize = 29;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

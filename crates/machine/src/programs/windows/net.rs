@@ -50,7 +50,7 @@ fn list_running(context: &mut ProgramContext) -> i32 {
     0
 }
 
-/// Starts the named service if `start` is `true`, or stops it otherwise. Returns the exit status.
+/// Starts or stops the named service and returns the exit status.
 fn set_running(name: &str, start: bool, context: &mut ProgramContext) -> i32 {
     let Some(service) = context.service(name) else {
         return fail("The service name is invalid.", 2185, context);

@@ -9,7 +9,7 @@ use crate::{
     support::filter::{Filter, Wants},
 };
 
-/// The limit on how much input `sort` buffers. Exceeding it is an error.
+/// How much input `sort` can buffer before it fails with an error.
 const MAX_INPUT_BYTES: usize = 16 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -31,7 +31,7 @@ impl Target {
         }
     }
 
-    /// Returns the destination path for the source `file`. A relative target gives a relative path.
+    /// Returns the destination path for the source `file`. The path is relative if the target is.
     pub fn path_for(&self, file: &str) -> String {
         let name = file.rsplit(['\\', '/', ':']).next().unwrap_or_default();
         if !self.is_directory {

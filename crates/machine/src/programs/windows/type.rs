@@ -56,8 +56,8 @@ impl SimpleProgram for Type {
     }
 }
 
-/// Writes `bytes` to standard output. A pipe or file gets them unchanged. A terminal gets decoded
-/// text that always ends in a newline, since cmd adds one before its next prompt.
+/// Writes `bytes` to standard output, unchanged if the output is a pipe or file. On a terminal,
+/// decodes the text and makes sure it ends in a newline, since cmd adds one before its next prompt.
 fn print(bytes: &[u8], context: &mut ProgramContext) {
     if context.streams.output != Sink::Terminal {
         return context.write(bytes);

@@ -152,7 +152,7 @@ impl Shell {
         status
     }
 
-    /// Runs `let`, which evaluates each arithmetic expression and succeeds if the last is nonzero.
+    /// Runs `let`, which evaluates each expression and succeeds if the last result is nonzero.
     fn run_let(&mut self, expressions: &[String], context: &mut ProgramContext) -> i32 {
         let mut last = 0;
         for expression in expressions {
@@ -167,7 +167,8 @@ impl Shell {
         i32::from(last == 0)
     }
 
-    /// Sets options or positional parameters. With no arguments, lists the exported variables.
+    /// Runs `set`, which changes shell options or positional parameters. With no arguments, it
+    /// lists the exported variables.
     fn run_set(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         match arguments.first().map(String::as_str) {
             Some("--") => self.bash.arguments = arguments[1..].to_vec(),
@@ -466,7 +467,7 @@ impl Shell {
         self.status
     }
 
-    /// Runs `exec`. Instead of being replaced by the program, the shell runs it and then exits.
+    /// Runs `exec`. The program doesn't really replace the shell: the shell runs it and then exits.
     fn run_exec(
         &mut self,
         arguments: &[String],

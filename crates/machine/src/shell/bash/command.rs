@@ -90,7 +90,7 @@ impl Shell {
     }
 
     /// Pushes a frame for a function call. `variables` holds the assignments before the function's
-    /// name, as in `NAME=value func`. They stay exported until the function returns.
+    /// name, as in `NAME=value func`. Those variables stay exported until the function returns.
     fn call_function(
         &mut self,
         body: Script,
@@ -112,8 +112,8 @@ impl Shell {
     }
 
     /// Runs a built-in or program with the redirected `streams`, then restores the shell's own
-    /// streams. If the command starts a script or is a `read` that has to wait, the redirections
-    /// stay in place until it finishes.
+    /// streams. If the command starts a script or has to wait in `read`, the redirections stay in
+    /// place until the script or `read` finishes.
     fn run_with_streams(
         &mut self,
         name: &str,
@@ -132,9 +132,9 @@ impl Shell {
         } else if name == "exec" && arguments.is_empty() {
             // A bare `exec` makes its redirections permanent.
         } else if self.bash.frames.len() < depth {
-            // The command ended a script, and popping its frame already restored the streams.
+            // The command ended a script. Popping the script's frame already restored the streams.
         } else if self.bash.pending_read.is_some() {
-            // `read` needs the redirections until its line arrives.
+            // Keep the redirections in place until `read` receives a line.
             self.bash
                 .frames
                 .push(Frame::restoring(Script::default(), outer));

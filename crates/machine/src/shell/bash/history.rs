@@ -3,7 +3,7 @@
 use super::{Bash, Shell};
 use crate::kernel::context::ProgramContext;
 
-/// The maximum number of history entries. It's small because every saved session includes them.
+/// The maximum number of history entries. It's small because history is part of each saved session.
 const HISTORY_MAX: usize = 100;
 
 /// The maximum length of a line after history expansion, in bytes. Matches a terminal's limit on
@@ -53,8 +53,8 @@ impl Bash {
 }
 
 impl Shell {
-    /// Expands the history references in `line`, and echoes the result if it changed. If a
-    /// reference can't be expanded, prints an error and returns `None`.
+    /// Expands the history references in `line`, and echoes the expanded line if anything changed.
+    /// If a reference can't be expanded, prints an error and returns `None`.
     pub(super) fn expand_history(
         &self,
         line: &str,

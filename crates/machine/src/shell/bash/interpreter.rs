@@ -24,7 +24,7 @@ use crate::{
 /// The number of steps that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
 const STEPS_PER_TURN: usize = 500;
 
-/// The maximum depth of the call stack, which limits recursive functions and scripts.
+/// The maximum depth of the call stack. This limits recursion in functions and scripts.
 pub const FRAMES_MAX: usize = 200;
 
 /// An entry on the call stack: a running script, its position, and what to restore when it ends.
@@ -85,7 +85,7 @@ impl Frame {
         }
     }
 
-    /// Returns `true` if this frame is a function or sourced file, which `return` can exit.
+    /// Returns `true` if `return` can exit this frame, meaning it's a function or a sourced file.
     pub fn can_return(&self) -> bool {
         self.saved_arguments.is_some()
     }
@@ -168,7 +168,7 @@ impl Shell {
     }
 
     /// Handles a step that couldn't finish. Undoes the step's variable assignments, then either
-    /// starts the command substitution that it needs or reports its error.
+    /// starts the command substitution that the step needs or reports the error.
     pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
         let changes = std::mem::take(&mut self.bash.undo_log);
         self.restore_variables(changes, context);
@@ -524,7 +524,7 @@ impl Shell {
             .any(|frame| !frame.loops.is_empty())
     }
 
-    /// Prepares a copy of this shell that runs `script` as a child process.
+    /// Creates a pipeline stage that runs `script` in a subshell (a copy of this shell).
     fn subshell(&self, script: Script, streams: Streams) -> PipelineStage {
         let mut shell = self.clone();
         // `set -e` doesn't apply inside a command substitution or a condition.

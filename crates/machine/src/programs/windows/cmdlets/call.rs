@@ -12,8 +12,8 @@ use crate::{kernel::context::ProgramContext, support::wildcards::matches};
 /// The width of the PowerShell window, in characters. Error messages wrap to fit it.
 const COLUMNS: usize = 120;
 
-/// The maximum length of [`ErrorRecord::target`] in an error message, in characters. A longer
-/// target is abbreviated.
+/// The maximum number of characters to show for the path or name that caused an error
+/// ([`ErrorRecord::target`]). Anything longer is abbreviated.
 const MAX_TARGET_CHARS: usize = 40;
 
 /// The number of characters to keep at each end when abbreviating an error's target path or name.

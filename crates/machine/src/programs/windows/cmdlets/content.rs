@@ -190,7 +190,8 @@ fn number(params: &Parameters, name: &str) -> Option<usize> {
     params.get(name)?.parse().ok()
 }
 
-/// Returns the first `first` lines or the last `last` lines. If both are given, `first` wins.
+/// Returns the head or tail of `lines`. `first` and `last` are line counts, and `first` wins if
+/// both are given.
 fn head_or_tail(lines: &[String], first: Option<usize>, last: Option<usize>) -> &[String] {
     let count = lines.len();
     match (first, last) {

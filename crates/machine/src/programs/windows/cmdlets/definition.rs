@@ -59,8 +59,8 @@ impl Parameters {
         self.switches.contains(&switch)
     }
 
-    /// Returns the value of a mandatory parameter. If it's missing, the real PowerShell prompts for
-    /// it. That prompt isn't simulated, so this fails with `CmdletError::Unsupported`.
+    /// Returns the value of a mandatory parameter. The real PowerShell prompts for a missing value,
+    /// but that prompt isn't simulated, so this fails with `CmdletError::Unsupported` instead.
     pub fn require(&self, name: &str) -> Result<&str, CmdletError> {
         self.get(name).ok_or_else(|| {
             CmdletError::Unsupported(format!(

@@ -20,7 +20,7 @@ impl From<ErrorRecord> for CmdletError {
 /// A PowerShell error message and the details printed below it.
 pub struct ErrorRecord {
     pub message: String,
-    /// The first item on the `CategoryInfo` line, such as `ObjectNotFound`.
+    /// The error category that starts the `CategoryInfo` line, such as `ObjectNotFound`.
     pub category: &'static str,
     /// The path or name that caused the error, or empty if there isn't one.
     pub target: String,
@@ -72,8 +72,8 @@ impl ErrorRecord {
         )
     }
 
-    /// Converts a file system error. Anything other than a missing path or a full disk is reported
-    /// as access denied.
+    /// Converts a file system error to a PowerShell error. Anything other than a missing path or a
+    /// full disk is reported as access denied.
     pub fn from_file_error(path: &str, error: FileError) -> Self {
         match error {
             FileError::Missing => Self::new(

@@ -292,8 +292,8 @@ fn entries_by_directory<'a>(
     groups
 }
 
-/// Returns the path to copy or move `from` to. If `to` is a directory, the path is inside it.
-/// Otherwise, it's `to` itself.
+/// Returns the destination path for copying or moving `from`. If `to` is a directory, appends the
+/// file name of `from` to it. Otherwise, returns `to` unchanged.
 fn destination_path(from: &Path, to: &Path, context: &ProgramContext) -> Path {
     match context.files().check_can_enter(to, &context.user) {
         Ok(()) => to.join(from.name().unwrap_or_default()),

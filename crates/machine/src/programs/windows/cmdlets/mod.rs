@@ -30,7 +30,7 @@ use crate::kernel::{
     streams::Source,
 };
 
-/// The limit on a cmdlet's buffered pipeline input. Exceeding it causes an out-of-memory error.
+/// How much pipeline input a cmdlet can buffer before it fails with an out-of-memory error.
 const MAX_INPUT_BYTES: usize = 16 << 20;
 
 const TABLES: [&[Definition]; 4] = [content::TABLE, files::TABLE, packages::TABLE, system::TABLE];

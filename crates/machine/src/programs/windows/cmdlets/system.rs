@@ -107,7 +107,7 @@ fn selected_services(
     }
     let names = match (params.get("Name"), &params.input) {
         (Some(names), _) => names,
-        // The input is a table from `Get-Service`, which has the name in its second column.
+        // The input is a `Get-Service` table, with the service name in the second column.
         (None, Some(list)) => {
             let names = list
                 .lines()

@@ -75,7 +75,8 @@ fn sequence<T: ToString>(
     }
 }
 
-/// Collects words, failing as soon as they exceed `WORDS_MAX` or `EXPANSION_BYTES_MAX`.
+/// Collects `words`, failing as soon as their count exceeds `WORDS_MAX` or their total size exceeds
+/// `EXPANSION_BYTES_MAX`.
 fn collect_limited(words: impl Iterator<Item = String>) -> Result<Vec<String>, Halt> {
     let mut collected = Vec::new();
     let mut bytes = 0;

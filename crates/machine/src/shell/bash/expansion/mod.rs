@@ -74,7 +74,7 @@ enum Segment {
 }
 
 impl Segment {
-    /// Creates a segment that's neither split nor globbed.
+    /// Creates a segment that's exempt from field splitting and globbing.
     fn literal(text: String) -> Self {
         Self::Text {
             text,
@@ -83,8 +83,8 @@ impl Segment {
         }
     }
 
-    /// Creates a segment for the value of a parameter or command substitution, which is split and
-    /// globbed unless it's quoted.
+    /// Creates a segment for the result of a parameter expansion or command substitution. Unless
+    /// `quoted` is set, the text is subject to field splitting and globbing.
     fn substituted(text: String, quoted: bool) -> Self {
         Self::Text {
             text,
@@ -129,7 +129,7 @@ impl Field {
 pub struct Expander<'a, 'b> {
     pub shell: &'a mut Shell,
     pub context: &'a mut ProgramContext<'b>,
-    /// The number of command substitutions that this step has reached so far.
+    /// How many command substitutions have been encountered so far while expanding this step.
     pub substitutions_used: usize,
 }
 
@@ -142,7 +142,7 @@ impl<'a, 'b> Expander<'a, 'b> {
         }
     }
 
-    /// Fully expands a command argument, which can produce any number of fields.
+    /// Applies every expansion to a command argument. The result can have any number of fields.
     pub fn expand_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
         let mut fields: Vec<String> = Vec::new();
         let mut total_bytes = 0;
@@ -173,8 +173,8 @@ impl<'a, 'b> Expander<'a, 'b> {
         Ok(fields)
     }
 
-    /// Expands a word without brace expansion, field splitting, or globbing. Used for assignment
-    /// values and redirection targets, for example.
+    /// Expands a word into a single string, without brace expansion, field splitting, or globbing.
+    /// This is how assignment values and redirection targets are expanded.
     pub fn expand_string(&mut self, word: &str) -> Result<String, Halt> {
         let text = join(self.segments(word)?).text;
         if text.len() > EXPANSION_BYTES_MAX {
@@ -280,8 +280,8 @@ impl<'a, 'b> Expander<'a, 'b> {
         Ok(())
     }
 
-    /// Returns the stored output of the next command substitution, or [`Halt::NeedsOutput`] if it
-    /// hasn't run yet.
+    /// Returns the stored output of the next command substitution. Fails with [`Halt::NeedsOutput`]
+    /// if the command hasn't run yet.
     fn substitute_command(&mut self, command: String) -> Result<String, Halt> {
         let output = self
             .shell
@@ -295,8 +295,8 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     /// Returns the value of `$?` and reports a [`ToolEvent::StatusRead`] event.
     ///
-    /// Running a command substitution changes the shell's status and restarts the step. A `$?` that
-    /// precedes one, as in `echo $? $(false)`, therefore uses the status saved before it ran.
+    /// Running a command substitution changes the shell's status and restarts the step. So in
+    /// `echo $? $(false)`, the `$?` expands to the status saved before the substitution ran.
     fn read_last_status(&mut self) -> i32 {
         let bash = &self.shell.bash;
         let next = self.substitutions_used;
@@ -353,7 +353,7 @@ fn is_only_all_arguments(pieces: &[WordPieceWithSource]) -> bool {
     matches!(&only.piece, WordPiece::ParameterExpansion(expression) if is_all_arguments(expression))
 }
 
-/// Joins each line that ends with an unescaped backslash to the next line.
+/// Removes each unescaped backslash at the end of a line, joining that line to the next.
 fn remove_line_continuations(text: &str) -> String {
     let mut joined = String::with_capacity(text.len());
     for line in text.split_inclusive('\n') {

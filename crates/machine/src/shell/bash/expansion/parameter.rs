@@ -10,8 +10,8 @@ use crate::shell::pattern::{
     Pattern,
 };
 
-/// The size limit for `${name/pattern/replacement}`, in bytes. It's checked against the largest
-/// possible result before anything is replaced.
+/// The maximum size of the result of `${name/pattern/replacement}`, in bytes. The worst-case size
+/// is checked against this limit before anything is replaced.
 const REPLACEMENT_BYTES_MAX: usize = EXPANSION_BYTES_MAX * 16;
 
 const RANDOM_MULTIPLIER: u64 = 0x5851_f42d_4c95_7f2d;
