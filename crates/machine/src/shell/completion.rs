@@ -44,7 +44,7 @@ fn expects_command(text: &str) -> bool {
 }
 
 /// Returns the paths in `parent` whose file names start with `prefix`. `parent` is the directory as
-/// the user typed it, so it's either empty or ends with a separator.
+/// the user typed it, so it's either empty or a path that ends with a separator.
 fn complete_path(parent: &str, prefix: &str, directory: &Path, machine: &Machine) -> Vec<String> {
     let style = machine.files.style();
     let entries = machine

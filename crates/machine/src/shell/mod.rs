@@ -225,14 +225,14 @@ impl Shell {
         self.bash.variables.remove(name).is_some()
     }
 
-    /// Takes the child process's user, which older saves stored on the shell, so that the caller
-    /// can move it to the child. Returns `None` unless the shell came from such a save.
+    /// Takes the child process's user name so that the caller can move it to the child. Only older
+    /// saves stored this name on the shell, so any other shell returns `None`.
     pub fn take_program_user(&mut self) -> Option<String> {
         self.program_user.take()
     }
 
-    /// Returns `true` if the shell is capturing output through `pipe`, or will read from it again
-    /// once a redirection ends.
+    /// Returns `true` if the shell is capturing output through `pipe`, or will resume reading from
+    /// `pipe` when an active redirection ends.
     pub fn reads_from(&self, pipe: PipeId) -> bool {
         self.bash.captures(pipe)
             || self.cmd.captures(pipe)

@@ -27,10 +27,11 @@ pub fn encode(bytes: &[u8], width: usize) -> Vec<u8> {
     }
 }
 
-/// Decodes `input` up to the first error. Returns the bytes and whether all the input was valid.
+/// Decodes `input` up to the first error. Returns the decoded bytes and whether all of the input
+/// was valid.
 ///
-/// Newlines are always skipped, and `ignore_garbage` also skips other characters that aren't
-/// Base64. More data may follow a padded group.
+/// Newlines are always skipped. If `ignore_garbage` is `true`, so are other non-Base64 characters.
+/// Decoding continues after `=` padding.
 pub fn decode(input: &[u8], ignore_garbage: bool) -> (Vec<u8>, bool) {
     let encoded: Vec<u8> = input
         .iter()

@@ -2,12 +2,12 @@
 
 use super::decimal::{self, Decimal};
 
-/// The largest supported width or precision.
+/// The largest supported width or precision in a `printf`-style conversion.
 const WIDTH_MAX: usize = 4096;
 
 const DEFAULT_PRECISION: usize = 6;
 
-/// The unsupported feature to report when [`Conversion::is_too_wide`] returns `true`.
+/// The feature description to report as unsupported if [`Conversion::is_too_wide`] returns `true`.
 pub const TOO_WIDE: &str = "formats with a width or precision over 4096";
 
 /// A parsed conversion specification: `%[flags][width][.precision]specifier`.

@@ -8,11 +8,11 @@ const PLACES: usize = 15;
 /// A fixed-point number, in units of 10⁻¹⁵.
 pub type Decimal = i128;
 
-/// The number 1 as a [`Decimal`], which is also the factor for converting from integers.
+/// The number 1 as a [`Decimal`]. Multiply an integer by this to convert it to fixed point.
 pub const ONE: Decimal = 10_i128.pow(PLACES as u32);
 
-/// Parses the number at the start of `text`, after any whitespace, and returns it with the
-/// remaining text. The number is 0 if there are no digits, and it saturates on overflow.
+/// Parses the number at the start of `text`, skipping leading whitespace. Returns the number and
+/// the remaining text. The number is 0 if there are no digits, and it saturates on overflow.
 pub fn parse_prefix(text: &[u8]) -> (Decimal, &[u8]) {
     let text = text.trim_ascii_start();
     let is_negative = text.starts_with(b"-");

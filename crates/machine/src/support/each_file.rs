@@ -112,7 +112,7 @@ impl<W: FileOperation> Run for EachFile<W> {
 }
 
 impl<W: FileOperation> EachFile<W> {
-    /// Removes the next file from the queue and applies the operation to it if `confirmed` is set.
+    /// Dequeues the next file. Applies the operation to that file only if `confirmed` is `true`.
     fn process_next(&mut self, confirmed: bool, context: &mut ProgramContext) {
         let Some(file) = self.files.pop_front() else {
             return;

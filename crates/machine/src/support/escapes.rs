@@ -12,8 +12,8 @@ pub enum EscapeDialect {
     Format,
 }
 
-/// Expands the escapes in `text`. Returns the bytes and a flag that's `false` if a `\c` escape
-/// ended the output early.
+/// Expands the backslash escapes in `text`. Returns the bytes and whether output should continue,
+/// which is `false` after a `\c` escape.
 pub fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
     let mut output = Vec::with_capacity(text.len());
     let mut rest = text;

@@ -116,7 +116,7 @@ impl Translator<'_> {
         };
 
         match character {
-            // These operators need a backslash in basic syntax and are bare in extended syntax.
+            // These are operators only if escaped in basic syntax, or unescaped in extended syntax.
             '(' | ')' | '{' | '|' | '+' | '?' if is_escaped != self.extended => {
                 self.operator(character)
             }

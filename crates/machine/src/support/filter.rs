@@ -106,7 +106,7 @@ pub trait Filter {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32>;
 
-    /// Returns `true` if the program decodes its input as UTF-8 and therefore can't pass invalid
+    /// Returns `true` if the program decodes its input as UTF-8. Such a program can't pass invalid
     /// bytes through unchanged.
     fn decodes_input(&self) -> bool {
         false
@@ -128,8 +128,8 @@ pub trait Filter {
     /// Called at the end of each input.
     fn end_input(&mut self, _context: &mut ProgramContext) {}
 
-    /// Called after all input has been processed. Returns the exit status, which is overridden if a
-    /// file couldn't be read.
+    /// Called after all input has been processed. Returns the exit status. If a file couldn't be
+    /// read, the status for that error is used instead.
     fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         0
     }

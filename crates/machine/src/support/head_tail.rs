@@ -22,8 +22,9 @@ pub struct HeadTailRange {
 }
 
 impl HeadTailRange {
-    /// Parses the options common to `head` and `tail`, plus the program's `extra` ones. Returns the
-    /// range and all the parsed arguments. See [`parse`] for the format of `unsupported`.
+    /// Parses the options common to `head` and `tail`, plus the program-specific options in
+    /// `extra`. Returns the range of input to print and all the parsed arguments. See [`parse`] for
+    /// the format of `unsupported`.
     ///
     /// # Errors
     /// Prints a message and returns the exit status if the arguments are invalid.

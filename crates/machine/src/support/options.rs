@@ -10,12 +10,13 @@ use crate::kernel::context::ProgramContext;
 /// The definition of a command-line option: its short and long names, and whether it takes a value.
 #[derive(Clone, Copy)]
 pub struct Opt {
-    /// The short option, which also identifies the option in [`Options`].
+    /// The short option's letter, which is also the key for looking up the option in [`Options`].
     pub letter: char,
     /// The long option without its dashes, or an empty string if there's no long form.
     pub name: &'static str,
     pub arity: Arity,
-    /// Whether `letter` is only an identifier and isn't accepted on the command line.
+    /// Whether the option has no short form. If so, `letter` is only a lookup key and isn't
+    /// accepted on the command line.
     pub is_long_only: bool,
 }
 
@@ -72,7 +73,7 @@ pub struct Options {
 }
 
 impl Options {
-    /// Returns `true` if the option appears at least once.
+    /// Returns `true` if the option `letter` was given at least once.
     pub fn has(&self, letter: char) -> bool {
         self.get(letter).is_some()
     }
@@ -115,8 +116,8 @@ pub fn parse(
         .map_err(|error| error.report(program, context))
 }
 
-/// Like [`parse`], but stops at the first operand, for programs that run another command. The
-/// operands are that command and its arguments.
+/// Parses arguments like [`parse`], but stops at the first operand. This is for programs that run
+/// another command: the returned operands are that command and its arguments.
 pub fn parse_before_command(
     program: &str,
     arguments: &[String],

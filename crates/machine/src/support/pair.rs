@@ -13,8 +13,8 @@ pub struct InputPair {
 }
 
 impl InputPair {
-    /// Returns the two files to compare. If exactly one operand is a directory, the other operand's
-    /// file name is appended to it, so `diff a.txt dir` compares `a.txt` with `dir/a.txt`.
+    /// Returns the two files to compare. If exactly one operand is a directory, it's joined with
+    /// the other operand's file name, so `diff a.txt dir` compares `a.txt` with `dir/a.txt`.
     ///
     /// # Errors
     /// Returns the message to print if there aren't exactly two operands.

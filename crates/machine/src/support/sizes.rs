@@ -3,7 +3,7 @@
 const KIB: u64 = 1 << 10;
 const MIB: u64 = 1 << 20;
 
-/// Formats a size in bytes as `ls -h` does: rounded up, with one decimal place for values below 10.
+/// Formats a byte count as `ls -h` does: rounded up, with one decimal place for values below 10.
 ///
 /// This uses only integers because float formatting adds a lot to the binary's size.
 pub fn human_readable(size: u64) -> String {

@@ -22,7 +22,7 @@ pub struct Target {
 }
 
 impl Target {
-    /// Takes the destination from `-t` or the last operand, and returns the source operands.
+    /// Sets the destination from `-t` or the last operand, and returns the source operands.
     ///
     /// # Errors
     /// Prints a message and returns the exit status if an operand is missing, or if the destination

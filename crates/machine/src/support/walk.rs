@@ -4,9 +4,9 @@ use crate::{files::FileError, kernel::context::ProgramContext};
 
 /// A file or directory found while walking a directory tree.
 pub struct WalkEntry {
-    /// The entry's path, which begins with the starting path as it was typed.
+    /// The entry's path, prefixed with the walk's starting path exactly as typed.
     pub path: String,
-    /// The number of levels below the starting path, which has depth 0.
+    /// How many levels this entry is below the starting path. The starting path has depth 0.
     pub depth: usize,
     /// The error, if this entry is an unreadable directory or a nonexistent starting path.
     pub error: Option<FileError>,

@@ -21,7 +21,7 @@ pub fn archive(name: &str) -> Contents {
     }
 }
 
-/// Returns the name and text of the file inside an archive, or `None` if the path isn't an archive.
+/// Returns the name and text of the file inside `archive`, or `None` if that path isn't an archive.
 pub(crate) fn member(archive: &str, context: &ProgramContext) -> Option<(String, &'static str)> {
     let entry = context
         .files()

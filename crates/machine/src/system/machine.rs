@@ -41,9 +41,9 @@ pub struct Machine {
     /// The working directory of a new shell.
     #[serde(rename = "start")]
     pub initial_directory: Path,
-    /// The file system. Software counts as installed if its executables exist in it.
+    /// The machine's file system. Software counts as installed if its executables exist here.
     pub files: Files,
-    /// The time of the most recent remote login, which the Linux login banner shows.
+    /// The time of the most recent remote login, for display in the Linux login banner.
     pub last_login: Option<LabTime>,
     /// The services that have been started or stopped since boot.
     #[serde(default, skip_serializing_if = "Services::is_unchanged")]
@@ -80,8 +80,8 @@ impl Machine {
         }
     }
 
-    /// Sets the machine's era, upgrading the Linux instance to Amazon Linux 2023 if the era uses
-    /// it.
+    /// Sets the machine's era. If that era uses Amazon Linux 2023, this also upgrades the Linux
+    /// instance.
     #[must_use]
     pub fn with_era(mut self, era: Era) -> Self {
         self.era = era;

@@ -13,7 +13,8 @@ use crate::{
     files::{Contents, Path, PathStyle},
 };
 
-/// The prefix that marks a [`Contents::Program`] as a package file. The package's name follows it.
+/// The name prefix that marks a [`Contents::Program`] as a package file. The package's name follows
+/// the prefix.
 const NAME_PREFIX: &str = "package ";
 
 /// The size reported for every package file, in bytes.
@@ -33,13 +34,13 @@ pub struct Package {
     pub url: &'static str,
     /// The install directory for the package's programs.
     pub directory: &'static str,
-    /// The name and size in bytes of each program. The package counts as installed if the first one
-    /// exists.
+    /// The package's programs, as `(name, size in bytes)` pairs. The package counts as installed if
+    /// the first program exists.
     pub programs: &'static [(&'static str, u64)],
     /// A larger package that includes the same programs. If the larger package is installed, this
     /// one is left out of the list of installed packages.
     pub included_in: Option<&'static Package>,
-    /// Installs everything other than the programs, such as configuration files.
+    /// A function that installs everything except the programs, such as configuration files.
     pub set_up: fn(&mut Machine, LabTime),
 }
 
@@ -71,7 +72,8 @@ impl Package {
         }
     }
 
-    /// Identifies the package in a downloaded file, or returns `None` if it isn't a known package.
+    /// Identifies a package from its downloaded file. Returns `None` if `contents` isn't a known
+    /// package.
     pub(crate) fn find_in_file(contents: &Contents, context: &ProgramContext) -> Option<Self> {
         let Contents::Program { name, .. } = contents else {
             return None;

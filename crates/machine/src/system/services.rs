@@ -13,9 +13,9 @@ use crate::ProgramContext;
 pub struct Service {
     /// The name used in commands such as `systemctl start`.
     pub name: &'static str,
-    /// The description on Linux, or the display name on Windows.
+    /// The service's description on Linux, or its display name on Windows.
     pub title: &'static str,
-    /// The process that the service runs, or `None` for a system service that starts at boot.
+    /// The service's background process. This is `None` for system services, which start at boot.
     pub daemon: Option<Daemon>,
 }
 
@@ -132,8 +132,8 @@ impl ProgramContext<'_> {
             .filter_map(|service| service.daemon)
     }
 
-    /// Starts or stops a service. When a service from the simulator's `Extension` starts, this also
-    /// calls `World::service_started`.
+    /// Starts or stops `service`. Starting a simulator-provided service also calls
+    /// `World::service_started`.
     pub(crate) fn set_service_running(&mut self, service: &Service, running: bool) {
         let start_time = running.then(|| self.now());
         let services = &mut self.world.machine_mut(self.machine).services;

@@ -79,7 +79,7 @@ enum Mode {
 }
 
 impl Mode {
-    /// Returns the original shell's mode if this is a subshell, or `self` otherwise.
+    /// Returns the mode of a subshell's nearest non-subshell ancestor, or `self` in any other mode.
     fn original(&self) -> &Self {
         match self {
             Self::Subshell(parent) => parent.original(),
@@ -123,7 +123,7 @@ pub(super) struct Bash {
     here_delimiter: Option<String>,
     /// The state of the pseudo-random number generator for `$RANDOM`.
     random: u64,
-    /// The enabled `set` options, one letter each.
+    /// The letters of the enabled `set` options, such as `e` for `set -e`.
     pub options: String,
     /// Whether `set -e` applies to the most recent step, as it does to a command or pipeline.
     #[serde(rename = "may_end")]
@@ -155,7 +155,7 @@ pub(super) struct Bash {
 }
 
 impl Bash {
-    /// Returns `true` if this is the default state, which doesn't need to be saved.
+    /// Returns `true` if the shell is still in its default state and doesn't need to be saved.
     pub fn is_new(&self) -> bool {
         *self == Self::default()
     }
@@ -186,7 +186,7 @@ impl Bash {
         self.pending_input = Some(text.into());
     }
 
-    /// Turns a copy of a shell into a subshell that runs only `script`.
+    /// Turns this copy of the parent shell into a subshell that runs only `script`.
     fn become_subshell(&mut self, script: Script) {
         self.mode = match std::mem::take(&mut self.mode) {
             subshell @ Mode::Subshell(_) => subshell,
@@ -199,7 +199,7 @@ impl Bash {
         self.has_yielded = false;
     }
 
-    /// Returns `true` if a `set` option is enabled, such as `'e'` for `set -e`.
+    /// Returns `true` if the `set` option `letter` is enabled, such as `'e'` for `set -e`.
     fn has_option(&self, letter: char) -> bool {
         self.options.contains(letter)
     }
@@ -471,7 +471,8 @@ impl Shell {
 }
 
 /// Parses the complete commands that come before a syntax error. Returns `None` if there are none,
-/// or if finding them would exceed `RECOVERY_BYTES_MAX` or `RECOVERY_LINES_MAX`.
+/// if `text` exceeds `RECOVERY_BYTES_MAX`, or if no command ends within `RECOVERY_LINES_MAX` lines
+/// of the error.
 fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
     if text.len() > RECOVERY_BYTES_MAX {
         return None;
@@ -489,7 +490,7 @@ fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
 }
 
 /// Reports `ToolEvent::DocumentEndMissed` if the last line of an unterminated here-document looks
-/// like a mistyped delimiter, such as one with extra spaces, quotes, or the wrong case.
+/// like a mistyped delimiter. For example, it may have extra spaces, quotes, or the wrong case.
 fn report_mistyped_delimiter(text: &str, delimiter: &str, context: &mut ProgramContext) {
     let last_line = text.rsplit('\n').next().unwrap_or_default();
     let word = last_line.trim().trim_matches(['\'', '"']);

@@ -10,7 +10,7 @@ use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_
 use super::{compiler, script::Script, variables::is_identifier_char};
 
 /// The maximum nesting depth of brackets or compound commands. The parser recurses for each level,
-/// so this prevents a stack overflow.
+/// so this limit prevents a stack overflow.
 const NESTING_MAX: usize = 40;
 
 /// The maximum number of consecutive opening parentheses. `((` can start either an arithmetic
@@ -102,7 +102,7 @@ fn is_redirection(operator: &str) -> bool {
     )
 }
 
-/// Returns the maximum nesting depth of parentheses and braces in `text`, even inside quotes.
+/// Returns the maximum nesting depth of parentheses and braces in `text`, counting quoted ones too.
 fn bracket_depth(text: &str) -> usize {
     let mut depth = 0_usize;
     let mut deepest = 0;
@@ -136,8 +136,8 @@ fn has_open_expansion_on_here_document_line(text: &str) -> bool {
 
 /// Works around two `brush-parser` bugs by rewriting the lines that start a here-document.
 ///
-/// Whitespace after `<<` can make the parser loop forever, so it's removed. A `${NAME}` later on
-/// the same line makes the parser panic, so it's changed to `$NAME`.
+/// Removes whitespace after `<<`, which can make the parser loop forever. Also changes any
+/// `${NAME}` later on the line to `$NAME`, because the braces make the parser panic.
 ///
 /// # Errors
 ///
@@ -236,7 +236,7 @@ fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
 }
 
 /// Checks that each reserved word, such as `then` or `done`, is valid in the enclosing compound
-/// command. Without this check, the parser would treat a stray one as incomplete input.
+/// command. Without this check, the parser would treat a misplaced word as incomplete input.
 ///
 /// # Errors
 ///

@@ -116,8 +116,8 @@ impl Shell {
         self.set_variable(name, value, context);
     }
 
-    /// Undoes a series of changes, newest first. Each entry is a variable's name and previous
-    /// state, which is `None` if it was unset.
+    /// Undoes variable changes, newest first. Each entry in `changes` is a variable's name and its
+    /// previous state (`None` if the variable was unset).
     pub(super) fn restore_variables(
         &mut self,
         changes: Vec<(String, Option<Variable>)>,

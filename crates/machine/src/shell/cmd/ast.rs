@@ -39,7 +39,7 @@ impl Node {
         }
     }
 
-    /// Creates a pipeline, or returns the command itself if there's only one.
+    /// Joins `commands` into a pipeline. A single command is returned unchanged.
     pub fn pipeline(mut commands: Vec<Self>) -> Self {
         if commands.len() == 1 {
             commands.remove(0)
@@ -48,9 +48,8 @@ impl Node {
         }
     }
 
-    /// Returns the text that cmd echoes before running this node as a loop body, or `None` if it
-    /// isn't echoed. Nodes containing an `@` command, a pipeline, an `if`, or a `for` aren't
-    /// echoed.
+    /// Returns the text that cmd echoes before running this node as a loop body. Returns `None` if
+    /// the node contains an `@` command, a pipeline, an `if`, or a `for`.
     pub fn echo_text(&self) -> Option<String> {
         match self {
             Self::Command(text) if text.starts_with('@') => None,

@@ -13,7 +13,7 @@ use super::{
 const CALL_DEPTH_MAX: usize = 100;
 
 impl Interpreter<'_, '_> {
-    /// Starts the batch file at `path`, whose contents are `text`. `name` and `tail` are the
+    /// Starts running `text`, the contents of the batch file at `path`. `name` and `tail` are the
     /// command name and arguments as typed. If one batch file starts another without `call`, the
     /// first one ends, and control never returns to it.
     pub fn start_batch(&mut self, name: &str, path: String, text: &str, tail: &str) {
@@ -66,7 +66,7 @@ impl Interpreter<'_, '_> {
         }));
     }
 
-    /// Undoes the effects of `echo off` and `setlocal` in a batch file that has finished.
+    /// Undoes the effects of `echo off` and `setlocal` once `batch` has finished.
     pub fn end_batch(&mut self, batch: Batch) {
         self.shell.cmd.echo_off = batch.saved_echo_off;
         self.shell.cmd.delayed_expansion = batch.saved_delayed_expansion;
@@ -117,8 +117,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Jumps to a label in the current batch file. At the prompt, this only discards the rest of
-    /// the command line.
+    /// Jumps to `label` in the current batch file. Outside a batch file, `goto` only discards the
+    /// rest of the command line.
     pub fn run_goto(&mut self, label: &str) {
         let Some(mut batch) = self.unwind_to_batch() else {
             return;

@@ -191,7 +191,7 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Runs `set /a`. The result is printed at the prompt, but not in a batch file.
+    /// Runs `set /a`, which evaluates an expression. Prints the result, except in a batch file.
     fn evaluate_arithmetic(&mut self, tail: &str) {
         let expression = tail.replace('"', "");
         match arithmetic::evaluate(&expression, &mut Expander::new(self.shell, self.context)) {
@@ -212,8 +212,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Saves the variables so that `endlocal` or the end of the batch file can restore them. Only
-    /// one level is saved per batch file, and the command has no effect at the prompt.
+    /// Saves the variables so that they can be restored by `endlocal` or when the batch file ends.
+    /// Only one level is saved per batch file, and `setlocal` has no effect outside a batch file.
     fn run_setlocal(&mut self, tail: &str) {
         let cmd = &mut self.shell.cmd;
         let variables = cmd.variables.clone();
@@ -242,7 +242,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Implements `call`, which runs a command, batch file, or label and then returns to the
-    /// caller. `call` expands `%` variables a second time, on top of the expansion before parsing.
+    /// caller. `%` variables were already expanded before parsing, but `call` expands them again.
     fn run_call(&mut self, tail: &str) {
         let batch = self.shell.cmd.current_batch().cloned();
         let parameters = batch

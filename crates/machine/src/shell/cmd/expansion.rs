@@ -122,7 +122,7 @@ fn batch_parameter<'a>(
 }
 
 /// Expands a `for` variable such as `%i` or `%~nxi`. `text` starts after the `%`. Returns the value
-/// and the remaining text, or `None` if it isn't an active loop variable.
+/// and the remaining text, or `None` if `text` doesn't start with an active loop variable.
 fn for_variable<'a>(text: &'a str, variables: &ForVariables) -> Option<(String, &'a str)> {
     let mut chars = text.chars();
     if let Some(value) = variables.get(&chars.next()?) {

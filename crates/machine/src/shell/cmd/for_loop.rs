@@ -15,7 +15,7 @@ use crate::support::wording;
 const TOKEN_MAX: usize = 31;
 
 impl LineOptions {
-    /// Parses the quoted options of `for /f`, ignoring any that it doesn't recognize.
+    /// Parses the quoted option string of `for /f`, ignoring unrecognized options.
     fn parse(text: &str) -> Self {
         let mut options = Self {
             delimiters: " \t".to_owned(),
@@ -25,8 +25,8 @@ impl LineOptions {
             has_back_quotes: false,
         };
 
-        // The value of `delims=` can include a space, so it can't be split off at whitespace like
-        // the other options. It runs until ` tokens=` or the end of the text.
+        // Unlike the other options, `delims=` doesn't end at whitespace, because its value can
+        // include a space. It runs until ` tokens=` or the end of the text.
         if let Some((before, rest)) = text.split_once("delims=") {
             let (delimiters, after) = rest.split_at(rest.find(" tokens=").unwrap_or(rest.len()));
             options.delimiters = delimiters.to_owned();
@@ -188,9 +188,9 @@ impl Interpreter<'_, '_> {
         values
     }
 
-    /// Starts a `for /f` loop. `set` is a literal string if it's in double quotes, a command if
-    /// it's in single quotes, and otherwise a list of files. With `usebackq`, single quotes mark a
-    /// string and backquotes mark a command.
+    /// Starts a `for /f` loop. `set` is a string in double quotes, a command in single quotes, or
+    /// an unquoted list of files. With `usebackq`, single quotes mark a string and backquotes mark
+    /// a command.
     fn start_line_loop(&mut self, options: LineOptions, variable: char, set: &str, body: Node) {
         let (command_quote, string_quote) = if options.has_back_quotes {
             ('`', '\'')

@@ -42,7 +42,7 @@ use crate::{
     support::wording::{self, INCORRECT_SYNTAX, PATH_NOT_FOUND},
 };
 
-/// The number of tasks that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
+/// How many tasks the shell runs before yielding. Yielding lets Ctrl-C stop a busy loop.
 const TASKS_PER_TURN: usize = 500;
 
 /// Handles an event, then runs the shell until it has to wait again or exits.
@@ -68,8 +68,8 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
     interpreter.resume()
 }
 
-/// Returns the value of an environment variable, or of a dynamic one such as `%CD%`. Returns `None`
-/// if it's unset.
+/// Returns the value of an environment variable or a dynamic variable such as `%CD%`. Returns
+/// `None` if the variable is unset.
 pub(super) fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> Option<String> {
     if let Some(value) = shell.cmd.get(name) {
         return (!value.is_empty()).then(|| value.to_owned());
@@ -406,7 +406,8 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
     }
 
-    /// Prints `message` to standard error, then fails the command as [`Self::reject`] does.
+    /// Prints `message` to standard error, marks the current command as failed, and sets
+    /// `%ERRORLEVEL%` to `status`. `command` and `reason` go into an event that lessons can match.
     fn fail(&mut self, command: &str, reason: &'static str, status: i32, message: &str) {
         self.context.print_error_line(message);
         self.reject(command, reason, status);
@@ -443,7 +444,8 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
     }
 
-    /// Handles the answer to one of the shell's own prompts. `answer` is `None` at end of input.
+    /// Handles the answer to a prompt from the shell itself, such as `set /p`. `answer` is `None`
+    /// at end of input.
     fn handle_answer(&mut self, prompt: PendingPrompt, answer: Option<&str>) {
         match prompt {
             PendingPrompt::Variable(name, _) => match answer {
@@ -471,8 +473,8 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
     }
 
-    /// Pops tasks up to and including the innermost [`Task::Batch`] and returns its batch file,
-    /// restoring streams and `for` variables along the way. If no batch file is running, this
+    /// Pops tasks up to and including the innermost [`Task::Batch`] and returns its batch file.
+    /// Streams and `for` variables are restored along the way. If no batch file is running, this
     /// empties the stack and returns `None`.
     fn unwind_to_batch(&mut self) -> Option<Batch> {
         while let Some(task) = self.shell.cmd.tasks.pop() {

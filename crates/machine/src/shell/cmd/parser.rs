@@ -113,7 +113,7 @@ impl Parser {
         is_next
     }
 
-    /// Returns `true` at the end of a line or of the enclosing group.
+    /// Returns `true` if the parser is at the end of a line or the enclosing group.
     fn is_at_end(&self) -> bool {
         match self.peek() {
             None | Some('\n') => true,
@@ -462,7 +462,8 @@ impl Parser {
         })
     }
 
-    /// Parses a `for` loop's optional switch (`/l`, `/f`, `/d`, or `/r`) and any argument to it.
+    /// Parses a `for` loop's optional switch (`/l`, `/f`, `/d`, or `/r`) and the switch's argument,
+    /// if it has one.
     fn for_switch(&mut self) -> Result<ForKind, ParseError> {
         Ok(match self.word()?.to_ascii_lowercase().as_str() {
             "/?" => return Err(UNSUPPORTED_HELP),
@@ -527,7 +528,7 @@ fn unexpected(token: String) -> ParseError {
 }
 
 /// Removes and returns a trailing file descriptor, such as the `2` in `dir 2>nul`. `text` is the
-/// command before the redirection operator. The digit must be a word by itself.
+/// command before the redirection operator. Returns `None` unless its last word is a single digit.
 fn pop_descriptor(text: &mut String) -> Option<u8> {
     let digit = text.chars().next_back()?.to_digit(10)?;
     let before = &text[..text.len() - 1];

@@ -36,7 +36,7 @@ const POWERSHELL_BANNER: &str =
     "Windows PowerShell\nCopyright (C) Microsoft Corporation. All rights reserved.\n";
 
 impl Interpreter<'_, '_> {
-    /// Starts the program that `line` names, or reports why it can't run.
+    /// Starts the program named in `line`, or reports why it can't run.
     pub fn start_program(&mut self, line: &CommandLine) {
         let name = line.command.to_ascii_lowercase();
         let tail = line.tail.trim();
@@ -71,7 +71,7 @@ impl Interpreter<'_, '_> {
         if matches!(name.as_str(), "copy" | "move") && self.shell.cmd.is_in_batch() {
             arguments.insert(0, "/y".to_owned());
         }
-        // `find` requires quotes around its search string. If the line has none, pass only the
+        // `find` requires quotes around its search string. If there are no quotes, pass only the
         // switches, as if the search string were missing.
         if is_find && !tail.contains('"') {
             arguments.retain(|argument| argument.starts_with('/'));
@@ -162,8 +162,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Finds the file that `command` names. A bare name is looked up in the working directory and
-    /// then in `%PATH%`.
+    /// Resolves `command` to a file. A bare name is looked up in the working directory and then in
+    /// `%PATH%`.
     pub fn find_file(&self, command: &str) -> Option<(Path, Contents)> {
         let files = self.context.files();
         let style = files.style();

@@ -41,14 +41,15 @@ pub struct Cmd {
     /// The directory stack for `pushd` and `popd`.
     #[serde(rename = "folders")]
     pub directories: Vec<Path>,
-    /// Whether `echo off` is in effect, which hides the prompt and stops echoing batch commands.
+    /// Whether `echo off` is in effect. If so, the prompt is hidden and batch commands aren't
+    /// echoed.
     #[serde(rename = "is_quiet")]
     pub echo_off: bool,
     /// Whether delayed variable expansion (`!NAME!`) is enabled.
     #[serde(rename = "is_delayed", skip_serializing_if = "std::ops::Not::not")]
     pub delayed_expansion: bool,
-    /// Whether the last command failed, which is what `&&` and `||` test. It's separate from
-    /// `%ERRORLEVEL%` because many built-ins leave that unchanged when they succeed.
+    /// Whether the last command failed. `&&` and `||` test this flag instead of `%ERRORLEVEL%`,
+    /// because many built-ins don't reset `%ERRORLEVEL%` when they succeed.
     pub has_failed: bool,
     /// Whether the shell is waiting to be resumed. It pauses after every `TASKS_PER_TURN` tasks so
     /// that Ctrl-C can stop a busy loop.
@@ -64,7 +65,7 @@ impl Cmd {
         self.powershell.is_some()
     }
 
-    /// Returns `true` if this is the default state, which doesn't need to be saved.
+    /// Returns `true` if the shell is still in its default state and doesn't need to be saved.
     pub fn is_new(&self) -> bool {
         *self == Self::default()
     }
@@ -218,12 +219,12 @@ pub enum Task {
 /// A running batch file or `call :label` subroutine.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Batch {
-    /// The command name or label as it was typed, which is the value of `%0`.
+    /// The value of `%0`: the command name or label as typed.
     pub name: String,
     pub lines: Rc<[String]>,
     /// The index of the next line to run.
     pub next: usize,
-    /// The file's full path, followed by the arguments with their quotes intact.
+    /// The batch file's full path, followed by its arguments with their quotes intact.
     pub arguments: Vec<String>,
     /// The value of [`Cmd::echo_off`] to restore when the file ends.
     #[serde(rename = "was_quiet")]
@@ -266,8 +267,8 @@ impl PendingPrompt {
 /// A running `for` loop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ForLoop {
-    /// The loop variable. If an iteration has several values, they're assigned to consecutive
-    /// letters starting with this one, such as `%a`, `%b`, and `%c`.
+    /// The loop variable's letter. If an iteration has several values, they're assigned to
+    /// consecutive letters starting with this one, such as `%a`, `%b`, and `%c`.
     pub variable: char,
     pub values: LoopValues,
     pub body: Node,

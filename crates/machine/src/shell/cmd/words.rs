@@ -40,7 +40,7 @@ pub enum SplitRules {
 }
 
 /// Returns the length of the command name in bytes. The name ends at the first unquoted delimiter
-/// or `/`. Other punctuation can also end the names of a few built-ins, as in `cd..` and `echo.`.
+/// or `/`. For a few built-ins, it can also end at other punctuation, as in `cd..` and `echo.`.
 fn command_end(text: &str) -> usize {
     let (name, rest) = split_leading_letters(text);
     let allows_punctuation = ["cd", "echo", "md", "rd"]

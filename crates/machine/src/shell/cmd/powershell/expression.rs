@@ -12,10 +12,10 @@ use crate::{
     },
 };
 
-/// The maximum length of a word in bytes, after its variables are expanded.
+/// The maximum length of a word after variable expansion, in bytes.
 const WORD_MAX: usize = 2 << 20;
 
-/// The prefix that makes a variable name refer to an environment variable.
+/// The prefix that marks an environment variable, as in `$env:PATH`.
 const ENV_PREFIX: &str = "env:";
 
 const UNSUPPORTED_OPERATORS: &str = "expressions with operators";
@@ -83,8 +83,8 @@ impl<'a> Assignment<'a> {
 }
 
 impl Interpreter<'_, '_> {
-    /// Evaluates a literal, a variable, or a comma-separated list of them. The items in a list are
-    /// joined with newlines.
+    /// Evaluates a literal, a variable, or a comma-separated list of literals and variables. List
+    /// items are joined with newlines.
     pub(super) fn evaluate_expression(&self, expression: &str) -> Result<String, &'static str> {
         let mut quote = None;
         let is_unquoted_comma = |character: char| {
@@ -127,7 +127,7 @@ impl Interpreter<'_, '_> {
         Ok(())
     }
 
-    /// Sets a variable to the output that a command has written to `pipe`.
+    /// Sets the variable `name` to the command output in `pipe`, without trailing newlines.
     pub fn assign_output(&mut self, name: &str, pipe: PipeId) {
         let bytes = self.context.pipes.take(pipe);
         let output = String::from_utf8_lossy(&bytes);
@@ -211,7 +211,7 @@ impl Interpreter<'_, '_> {
         Ok(words)
     }
 
-    /// Expands the variable at the start of `text`, which follows a `$`. Returns its value and the
+    /// Expands a variable reference, where `text` starts after the `$`. Returns the value and the
     /// remaining text. `is_quoted` is `true` inside double quotes, where a `.` after the name is
     /// literal text instead of property access.
     fn expand_variable<'a>(

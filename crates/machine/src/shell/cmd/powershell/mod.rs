@@ -39,8 +39,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Parses `text` and schedules it to run. Incomplete input is an error if `is_final` is `true`.
-    /// Otherwise, the shell waits for another line.
+    /// Parses `text` and schedules it to run. If `text` is incomplete, the shell waits for another
+    /// line, or reports an error if `is_final` is `true`.
     pub fn schedule_powershell(&mut self, text: String, is_final: bool) {
         if let Some(powershell) = &mut self.shell.cmd.powershell {
             powershell.line.clone_from(&text);
@@ -96,7 +96,7 @@ impl Interpreter<'_, '_> {
         self.fail("", "syntax", 1, &message);
     }
 
-    /// Runs one pipeline stage, which is an assignment, an expression, or a command.
+    /// Runs one pipeline stage, which can be an assignment, an expression, or a command.
     pub fn run_powershell_command(&mut self, text: &str) {
         if let Err(feature) = self.try_powershell_command(text) {
             self.report_unsupported_in_powershell(feature);
@@ -223,8 +223,8 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Runs a file from the file system. Unlike cmd, PowerShell only runs a file in the working
-    /// directory if it's given as a path, such as `.\setup.bat`.
+    /// Runs the file named by `command`. Unlike cmd, PowerShell won't run a file in the working
+    /// directory by its bare name. It requires a path, such as `.\setup.bat`.
     fn invoke_file(&mut self, call: &Call, command: &str, arguments: Vec<String>) {
         let Some((path, contents)) = self.find_file(command) else {
             self.report_not_recognized(call, command, false);
@@ -246,8 +246,8 @@ impl Interpreter<'_, '_> {
     }
 
     /// Prints PowerShell's error for an unknown command, or shows a notice if the command is real
-    /// but isn't simulated. `exists_here` means the working directory has a file with that name, so
-    /// the error also suggests running it as `.\name`.
+    /// but isn't simulated. If `exists_here` is `true`, the working directory has a file with that
+    /// name, and the error suggests running it as `.\name`.
     fn report_not_recognized(&mut self, call: &Call, command: &str, exists_here: bool) {
         let name = command.to_ascii_lowercase();
         if self.shell.is_unsimulated(name.trim_end_matches(".exe")) {

@@ -16,7 +16,7 @@ use crate::shell::{
 const UNSUPPORTED_BRACKETS: ParseError =
     ParseError::Unsupported("syntax that uses parentheses, brackets, or braces");
 
-/// Parses `text` into a `Node::List` with one node per statement, even if there's only one.
+/// Parses `text` into a `Node::List` of statements. Even a single statement is wrapped in a list.
 pub fn parse(text: &str) -> Result<Node, ParseError> {
     let parser = Parser {
         chars: text.chars().peekable(),
@@ -201,8 +201,8 @@ fn is_word_start(text: &str) -> bool {
     text.is_empty() || text.ends_with(' ')
 }
 
-/// Returns the quote that's open after `character`, given the one that was `open` before it. `None`
-/// means the text is unquoted.
+/// Returns the quoting state after reading `character`, where `open` is the previous state. Each
+/// state is the opening quote character, or `None` outside quotes.
 pub fn next_quote(open: Option<char>, character: char) -> Option<char> {
     match open {
         Some(quote) if quote == character => None,
