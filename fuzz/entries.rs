@@ -84,8 +84,8 @@ fn load(text: &str) -> Result<Lab, LoadError> {
     Ok(lab)
 }
 
-/// Loads `data` as a saved lab. If it loads, checks that the lab handles a range of inputs and
-/// views without panicking, and that it can be saved and reloaded.
+/// Loads `data` as a saved lab. If that succeeds, checks that sending the lab various inputs and
+/// computing its views doesn't panic, and that the lab can be saved and reloaded.
 pub fn lab(data: &[u8]) {
     let Ok(mut lab) = load(&String::from_utf8_lossy(data)) else {
         return;
@@ -107,7 +107,7 @@ pub fn lab(data: &[u8]) {
     );
 }
 
-/// Parses `data` as a state file's world. If that succeeds, checks that running CMU doesn't panic
+/// Parses `data` as a serialized `World`. If that succeeds, checks that running CMU doesn't panic
 /// and that the resulting world can be saved and reloaded.
 pub fn world(data: &[u8]) {
     let Ok(world) = saved::read::<World>(&String::from_utf8_lossy(data)) else {
@@ -311,7 +311,7 @@ fn check_signing(key: Bytes, kind: KeyKind, digest: Bytes) {
         signature,
     });
 
-    // The RSA library derives a public key of any size, but won't read one under 1,024 bits.
+    // The RSA library can derive a public key of any size, but can't parse keys under 1,024 bits.
     if !matches!(kind, KeyKind::Rsa(..1_024)) {
         assert_eq!(
             output,
@@ -376,7 +376,7 @@ fn node_change(choice: usize) -> NodeChange {
         5 => return NodeChange::Remove,
         6 => return NodeChange::LogOut,
         other => {
-            // An HSM can only return errors that have an error code, so pick from those.
+            // An HSM can only return an error that has a code, so choose among those.
             let errors: Vec<_> = HsmError::ALL
                 .iter()
                 .filter(|error| error.code().is_some())

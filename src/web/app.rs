@@ -28,7 +28,7 @@ pub struct AppProps {
     pub certificates: Option<Rc<Certificates>>,
 }
 
-/// The root component. It owns the settings and loads the chunks that the current page needs.
+/// The root component. It owns the settings and loads the code chunks that the current page needs.
 #[function_component]
 pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let route = use_route();
@@ -152,7 +152,7 @@ fn masthead(notice: Html, settings_dialog: Html) -> Html {
     }
 }
 
-/// Sets the window title and clears the status message when the learner goes to another page.
+/// Updates the window title and clears the status message whenever the learner changes pages.
 #[hook]
 fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
     let previous = use_mut_ref(|| (String::new(), String::new()));

@@ -93,7 +93,7 @@ pub fn list(tag: &'static str, class: &str, name: &str, items: Vec<Html>) -> Htm
     }
 }
 
-/// Renders a dropdown from `(value, label, selected)` tuples. `name` is its accessible name.
+/// Renders a dropdown from `(value, label, selected)` tuples. `name` is the dropdown's ARIA label.
 pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callback<Event>) -> Html {
     // Set `selected` on the option, because a `value` on the `<select>` is lost when the options
     // change.

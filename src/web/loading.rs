@@ -86,10 +86,11 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
         .find(|chunk| !deferred::is_loaded(*chunk))
 }
 
-/// Downloads `chunk` and returns a placeholder to show in the meantime, or `None` if there's no
-/// chunk to download.
+/// Downloads `chunk` and returns a placeholder to show in the meantime. Returns `None` if `chunk`
+/// is `None`.
 ///
-/// The download starts after a short delay unless `immediately` is set, and is retried if it fails.
+/// Unless `immediately` is set, the download starts after a short delay. A failed download is
+/// retried.
 #[hook]
 pub fn use_chunk(chunk: Option<Chunk>, immediately: bool) -> Option<Html> {
     // Setting this state re-renders the calling component, which then requests the next chunk.

@@ -24,7 +24,7 @@ pub trait World: Any {
     /// Returns the current simulated time.
     fn now(&self) -> LabTime;
 
-    /// Moves the simulated clock forward.
+    /// Moves the simulated clock forward by `micros` microseconds.
     fn advance(&mut self, micros: u64);
 
     /// Derives 32 deterministic pseudo-random bytes from `label`.
@@ -39,8 +39,8 @@ pub trait World: Any {
         Port::Silent
     }
 
-    /// Returns the contents of the named file in an [`archive`](crate::archive), or `None` if the
-    /// name is unknown.
+    /// Returns the text to extract from an [`archive`](crate::archive) that contains a file called
+    /// `name`, or `None` if the name is unknown.
     fn archived(&self, _name: &str) -> Option<&'static str> {
         None
     }
@@ -53,11 +53,10 @@ pub trait World: Any {
         None
     }
 
-    /// Called when an environment variable is set or removed. A removed variable has an empty
-    /// value.
+    /// Called when an environment variable is set or removed. On removal, `value` is empty.
     ///
-    /// The simulator can use `derived` to store its own data about the variables. It's saved with
-    /// the shell and inherited by child processes.
+    /// The simulator can use `derived` to store its own data about the variables. That data is
+    /// saved with the shell and inherited by child processes.
     fn variable_set(&self, _name: &str, _value: &str, _derived: &mut Value) {}
 }
 
@@ -76,13 +75,13 @@ pub enum Port {
 pub struct Extension {
     /// The programs that the simulator adds to this crate's built-in ones.
     pub programs: &'static [InstalledProgram],
-    /// Looks up a program's code by ID. It must cover this crate's programs and the extension's.
+    /// Looks up a program's code by ID. Must handle both built-in and extension programs.
     ///
     /// Returns `None` if the code hasn't loaded yet, in which case a session that starts the
     /// program waits for it. Shells are the exception: a shell can show its prompt before its code
     /// has loaded, but the code must load before the shell receives any input.
     pub code: fn(&str) -> Option<&'static ProgramCode>,
-    /// Additional services, each paired with the operating system that it runs on.
+    /// Additional services, as `(operating system, service)` pairs.
     pub services: &'static [(Flavour, Service)],
     /// The packages that can be downloaded and installed.
     pub packages: &'static [Package],
@@ -90,8 +89,7 @@ pub struct Extension {
     pub refuses_download: fn(&str) -> bool,
     /// Additional Linux accounts, as `(username, UID)` pairs.
     pub accounts: &'static [(&'static str, u32)],
-    /// The file name of the SSH key for logging in to the instance. The file is in the laptop's
-    /// home directory.
+    /// The name of the SSH key file in the laptop's home directory, used to log in to the instance.
     pub key_file: &'static str,
 }
 
@@ -122,7 +120,7 @@ pub struct Machines {
 }
 
 impl Machines {
-    /// Creates a laptop and an instance that run the given operating system.
+    /// Creates a world whose laptop and instance both run the given operating system.
     pub fn new(flavour: Flavour) -> Self {
         Self {
             clock: LabTime::default(),

@@ -8,7 +8,7 @@ use dojo_lab::lab::LoadError;
 /// A [`StateError`] together with the file it applies to, displayed as `PATH: message`.
 #[derive(Debug)]
 pub struct FileError {
-    /// The path of the state file, which is empty for [`StateError::EmptyPath`].
+    /// The state file's path. For [`StateError::EmptyPath`], the path is empty.
     pub path: PathBuf,
     /// Why the file can't be used.
     pub error: StateError,

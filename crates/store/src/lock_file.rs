@@ -103,7 +103,7 @@ impl LockFile {
 
 /// Returns `true` if a process holds the lock at `path`, or if the check fails.
 ///
-/// Deletes the lock file if it's unlocked, since that means a killed process left it behind.
+/// If the lock file exists but is unlocked, a killed process left it behind, so it's deleted.
 pub(super) fn is_locked(path: &Path) -> bool {
     if !path.exists() {
         return false;

@@ -75,8 +75,8 @@ impl Origin {
     /// Builds the world in its initial state.
     ///
     /// The `activation` and `new-client` presets start with a precrypto officer (PRECO), which only
-    /// a cluster's first HSM can have. With more than one HSM address, this uses the `three-hsms`
-    /// preset instead, whose cluster is already active.
+    /// a cluster's first HSM can have. If there are multiple HSM addresses, those presets are
+    /// replaced with `three-hsms`, whose cluster is already active.
     pub fn world(&self) -> World {
         let with_addresses =
             |preset: Preset| preset.world_at(self.flavour, self.seed, &self.addresses);

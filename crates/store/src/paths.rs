@@ -30,7 +30,7 @@ pub fn is_same_file(a: &Path, b: &Path) -> bool {
     resolve(a) == resolve(b)
 }
 
-/// Returns a path to `to` that's suitable for storing in the file `from`.
+/// Returns the path that the file at `from` should store to refer to the file at `to`.
 ///
 /// The path is relative if both files are somewhere inside `project`, so that a copy of the project
 /// is independent of the original. Otherwise, or if `project` is the root directory, the path is

@@ -34,9 +34,9 @@ pub struct SharedWorld {
     /// The options used to create the world, or `None` if the file was saved by a release that
     /// didn't record them.
     pub origin: Option<Origin>,
-    /// The path of the file that describes this world's installation, if it has one. An
-    /// installation holds the client's configuration directory. A relative path is resolved against
-    /// the state file's directory.
+    /// The path of the settings file for this world's installation, if it has one. An installation
+    /// provides a real directory that stands in for `/opt/cloudhsm/etc`. A relative path is
+    /// resolved against the state file's directory.
     pub installation: Option<PathBuf>,
 }
 

@@ -52,8 +52,8 @@ use crate::{
 /// The maximum size of a state file, in bytes. It applies to both reading and saving, so anything
 /// that's saved can be opened again.
 pub const BYTES_MAX: u64 = 1 << 30;
-/// The first bytes of every state file. A large file that starts differently is rejected without
-/// being read.
+/// The first bytes of every state file. A large file without this prefix is rejected before the
+/// rest of it is read.
 const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
 /// How many times to retry locking a file that contains a lab. A shell holds that lock until it
 /// exits, so wait only long enough for a short command to finish.
@@ -166,10 +166,10 @@ impl StateFile {
         Self { bytes_max, ..self }
     }
 
-    /// Fails if any keys or backups turned out to be corrupted.
+    /// Fails if corrupted keys or backups have been found in the state file.
     ///
-    /// They're parsed on first use, so call this after using a world and before showing the result.
-    /// Saving does its own check.
+    /// Keys and backups are parsed on first use, so call this after running a command and before
+    /// showing its result. Saving performs this check automatically.
     pub fn ensure_intact(&self) -> Result<(), FileError> {
         if self.corruption.is_set() {
             Err(self.journal_error(journal::Error::Corrupted))
@@ -232,8 +232,8 @@ impl StateFile {
 
     /// Checks that the current user can both write to the file and replace it.
     ///
-    /// Saving renames a new file over the old one, which would bypass the old file's permissions,
-    /// so they're checked here. A read-only file is rejected even for root.
+    /// The permissions need an explicit check, because saving renames a new file over the old one
+    /// and would bypass them. A read-only file is rejected even for root.
     fn check_writable(&self) -> Result<(), FileError> {
         // If this fails, reading or writing the file will report the problem.
         let Ok(metadata) = fs::metadata(&self.path) else {
@@ -416,7 +416,7 @@ impl StateFile {
         Ok(shared)
     }
 
-    /// Parses a journal's world line. The resulting world is missing the data stored in chunks.
+    /// Parses the journal line that holds the world. The result lacks the data stored in chunks.
     fn parse_world(&self, world_line: &str) -> Result<SharedWorld, FileError> {
         match parse(world_line) {
             Ok(State::World(shared)) => Ok(*shared),
@@ -477,7 +477,8 @@ impl StateFile {
             .map_err(|error| self.write_error(error))
     }
 
-    /// Rejects a save that couldn't be opened again, or that was computed from corrupted data.
+    /// Rejects a save if it's too large or too deeply nested to reopen, or if it was computed from
+    /// corrupted data.
     fn check_reopens(&self, file_bytes: u64, is_too_deep: bool) -> Result<(), FileError> {
         self.ensure_intact()?;
         if file_bytes > self.bytes_max {
@@ -531,7 +532,7 @@ impl FileLock<'_> {
         self.file.read()
     }
 
-    /// Registers this process as a user of the state file until the returned slot is dropped.
+    /// Marks the state file as in use by this process until the returned slot is dropped.
     pub fn register_process(&self) -> Result<ProcessSlot, FileError> {
         for client in (FIRST_PROCESS_CLIENT..Client::ELSEWHERE.0).map(Client) {
             let lock = LockFile::try_acquire(&self.file.slot_path(client)).map_err(|error| {
@@ -549,7 +550,7 @@ impl FileLock<'_> {
     /// state, use [`replace`](Self::replace).
     pub fn save(&self, state: &State) -> Result<(), FileError> {
         match state {
-            // The journal updates its cache before writing, so a failed write leaves it stale.
+            // The journal updates its cache before writing, so the cache is stale if a write fails.
             State::World(shared) => self
                 .file
                 .write_world(shared)

@@ -41,8 +41,8 @@ pub enum LabAddress {
 }
 
 impl LabAddress {
-    /// Returns the address of the lesson or drill with this ID, or `None` if this version doesn't
-    /// have the lesson or its preset.
+    /// Returns the address of the lesson or drill with this ID, or `None` if this version of the
+    /// app doesn't include the lesson or its preset.
     ///
     /// Any well-formed custom lesson ID is accepted, even if the browser doesn't have that lesson.
     pub fn lesson(id: &str) -> Option<Self> {
@@ -162,7 +162,7 @@ impl LabAddress {
         }
     }
 
-    /// Returns the lab's name for the window title.
+    /// Returns the lab's display name, as shown in the window title.
     pub fn title(self) -> String {
         match self {
             Self::Lesson { exercise, .. } => exercise.title().into_owned(),
@@ -188,8 +188,8 @@ impl LabAddress {
         }
     }
 
-    /// Returns `true` if the lab can be saved in the browser. The only exception is the sandbox
-    /// with the `big` preset, which is too large for browser storage.
+    /// Returns `true` if the lab can be saved in the browser. Only the sandbox with the `big`
+    /// preset can't be, because it's too large for browser storage.
     pub fn is_storable(self) -> bool {
         !matches!(
             self,

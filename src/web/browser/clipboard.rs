@@ -6,7 +6,7 @@ use web_sys::Clipboard;
 
 use super::promise::when_settled;
 
-/// Copies `text` to the clipboard, then calls `on_done` with whether the copy succeeded.
+/// Copies `text` to the clipboard, then calls `on_done` with `true` if the copy succeeded.
 pub fn copy(text: &str, on_done: impl FnOnce(bool) + 'static) {
     let Some(clipboard) = clipboard() else {
         return on_done(false);

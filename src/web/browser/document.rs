@@ -223,7 +223,7 @@ pub fn set_input_value(input: &HtmlInputElement, text: &str) {
     }
 }
 
-/// Returns the value of the `<input>` with this ID, or an empty string if it doesn't exist.
+/// Returns the value of the `<input>` with this ID, or an empty string if there's no such input.
 pub fn input_value(id: &str) -> String {
     element_as::<HtmlInputElement>(id).map_or_else(String::new, |input| input.value())
 }

@@ -56,7 +56,7 @@ pub async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> 
     exchange_file::decode_text(&Uint8Array::new(&bytes).to_vec())
 }
 
-/// Reads a file as text and passes it to `on_done`, or passes `None` if the read fails.
+/// Reads `file` as text and calls `on_done` with the contents, or with `None` if the read fails.
 pub fn read_text(file: &File, on_done: impl FnOnce(Option<String>) + 'static) {
     let blob: &web_sys::Blob = file.as_ref();
     when_settled(blob.text().unchecked_into(), |text| {

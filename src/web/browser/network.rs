@@ -9,7 +9,7 @@ use super::promise::when_settled;
 
 const TIMEOUT_MILLIS: u32 = 30_000;
 
-/// Fetches a text file, relative to the page's URL, and passes the result to `on_done`.
+/// Fetches `file` as text and passes the result to `on_done`. The path is relative to the page URL.
 ///
 /// The error is the HTTP status code, or `None` if the request timed out or the network failed.
 pub fn fetch_text(file: &str, on_done: impl FnOnce(Result<String, Option<u16>>) + 'static) {

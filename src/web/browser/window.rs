@@ -5,8 +5,8 @@ use web_sys::{Event, UrlSearchParams, VisualViewport};
 
 use super::set_root_style;
 
-/// The minimum window width, in CSS pixels, for focusing the terminal automatically. On narrower
-/// screens, focusing it would open the on-screen keyboard.
+/// The minimum width of a wide window, in CSS pixels. In narrower windows, the terminal isn't
+/// focused automatically, because that would open the on-screen keyboard.
 pub const WIDE_MIN_WIDTH: f64 = 768.0;
 
 /// Returns the time since the page was opened, in microseconds.
@@ -36,7 +36,7 @@ pub fn hash() -> String {
         .unwrap_or_default()
 }
 
-/// Returns a parameter from the URL's query string. Parameters after the `#` don't count.
+/// Returns the value of the URL query parameter `name`. Ignores parameters after the `#`.
 pub fn query_parameter(name: &str) -> Option<String> {
     let search = web_sys::window()?.location().search().ok()?;
     UrlSearchParams::new_with_str(&search).ok()?.get(name)
@@ -57,8 +57,8 @@ pub fn replace(url: &str) {
     }
 }
 
-/// Returns the base URL for shared links. It omits the fragment and the query string, which can
-/// contain a learning platform's parameters.
+/// Returns the base URL for shared links: the current URL without its fragment or query string. The
+/// query string is removed because it can contain a learning platform's parameters.
 pub fn base_url() -> String {
     let url = web_sys::window()
         .and_then(|window| window.location().href().ok())

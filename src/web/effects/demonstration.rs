@@ -57,7 +57,7 @@ impl Pace {
     }
 }
 
-/// Types and submits each line of the running demonstration, stopping if the learner takes over.
+/// Types and submits each line of a "Show me" demonstration, stopping if the learner takes over.
 #[hook]
 pub fn use_demonstration(handle: &LabHandle) {
     let current_line = handle.model().demonstration().and_then(|demonstration| {
@@ -158,8 +158,8 @@ fn is_stop_key(event: &KeyboardEvent) -> bool {
     let is_character = key.chars().count() == 1;
 
     if browser::is_field_focused() {
-        // List the keys to ignore, because on-screen keyboards don't report which key was pressed.
-        // Enter is ignored because the terminal handles it.
+        // On-screen keyboards don't report which key was pressed, so stop on any key except these.
+        // Enter is excluded because the terminal handles it.
         is_character
             || !matches!(
                 key.as_str(),

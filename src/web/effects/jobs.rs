@@ -21,16 +21,16 @@ use crate::{
     },
 };
 
-/// How long the worker has to start up or finish a job. This doubles with each failure.
+/// How long to wait for the worker to start or to finish a job. Doubles after each failure.
 const TIMEOUT_MILLIS: u32 = 10_000;
 
 /// How long to wait before restarting a failed worker. This doubles with each failure.
 const RESTART_DELAY_MILLIS: u32 = 1_000;
 
-/// The upper limit for both the timeout and the restart delay.
+/// The upper limit for both the worker's timeout and its restart delay.
 const BACKOFF_MAX_MILLIS: u32 = 60_000;
 
-/// Renders an invisible component that runs the lab's jobs for as long as it's mounted.
+/// Renders an invisible component that runs the lab's cryptographic jobs while it's mounted.
 pub fn jobs(handle: &LabHandle) -> Html {
     html! { <Jobs handle={handle.clone()} /> }
 }
@@ -88,7 +88,7 @@ impl RunnerState {
     }
 
     fn backoff(&self, millis: u32) -> u32 {
-        // Eight doublings are well past the limit, and capping the shift prevents overflow.
+        // Cap the shift to prevent overflow. Eight doublings already exceed `BACKOFF_MAX_MILLIS`.
         (millis << self.failures.min(8)).min(BACKOFF_MAX_MILLIS)
     }
 }

@@ -13,8 +13,8 @@ struct ScrollTrigger {
     layout: &'static str,
 }
 
-/// Scrolls to the current step, or to the result once the lesson is complete, whenever the step or
-/// the pane layout changes.
+/// Scrolls to the current step whenever the step or the pane layout changes. Once the lesson is
+/// complete, scrolls to the result instead.
 ///
 /// Set `is_visible` if the lesson pane is selected. If the pane is hidden, scrolling is retried
 /// when `is_visible` changes.

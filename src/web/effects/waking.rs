@@ -14,8 +14,7 @@ pub fn delay_speedup(handle: &LabHandle) -> u64 {
     }
 }
 
-/// Keeps a timer running that dispatches [`Action::Wake`] when the next sleeping program is due to
-/// wake up.
+/// Schedules a timer to dispatch [`Action::Wake`] when the next sleeping program is due to wake up.
 #[hook]
 pub fn use_wake_timer(handle: &LabHandle) {
     let handle = handle.clone();

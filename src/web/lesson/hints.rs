@@ -15,8 +15,8 @@ use crate::{
 
 const LIST_ID: &str = "hints";
 
-/// Renders the hints that the learner has revealed so far, followed by whichever of the "Hint,"
-/// "I'm done," and "Show me" buttons apply to `step`.
+/// Renders the hints that the learner has revealed so far, followed by the buttons that apply to
+/// `step` ("Hint," "I'm done," or "Show me").
 pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     let model = handle.model();
     let ladder = model.hints();

@@ -108,8 +108,8 @@ fn other_tab_warning(handle: &LabHandle) -> Vec<Html> {
     ]
 }
 
-/// Renders the body of a coach note. If no command can recover from the learner's mistake
-/// (`is_dead_end`), the note also offers to undo or start over.
+/// Renders the body of a coach note. `is_dead_end` means that no command can fix the learner's
+/// mistake, so the note also offers to undo or start over.
 fn coach_note(handle: &LabHandle, text: &Document, is_dead_end: bool) -> Vec<Html> {
     let mut children = vec![text_element("p", "eyebrow", "Coach"), prose(handle, text)];
     if is_dead_end {

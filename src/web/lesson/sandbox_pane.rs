@@ -20,7 +20,7 @@ const INTRO: &str = "Experiment freely on the client instance, with no steps to 
     is saved separately for each scenario, but work in the \"big\" scenario isn't saved. To reset \
     a scenario, choose \"Start over.\"";
 
-/// Renders the pane that replaces the lesson pane in a lab with no lesson.
+/// Renders the sandbox pane, which takes the lesson pane's place when the lab has no lesson.
 pub fn sandbox_pane(handle: &LabHandle) -> Html {
     let current = handle.address();
     let tools = view::installed_tools(handle.model().lab().world());

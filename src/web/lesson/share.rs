@@ -20,8 +20,8 @@ use crate::{
 pub struct ShareFormProps {
     /// Builds the task or lesson to share, or returns an error message for the instructor.
     pub build: Callback<(), Result<Rc<CustomLesson>, String>>,
-    /// A number that changes whenever the task or lesson is edited. When it changes, the form
-    /// clears its status message and link, which are now outdated.
+    /// A number that changes whenever the task or lesson is edited. The form uses it to clear an
+    /// outdated status message and link.
     pub revision: u64,
     /// The initial text of the exam time limit field.
     #[prop_or_default]

@@ -27,8 +27,8 @@ pub fn step_list(handle: &LabHandle) -> Html {
     list("ol", "steps", "Steps", items.collect())
 }
 
-/// Renders the instructions for steps that the learner completed before reaching them, so that
-/// those instructions aren't missed.
+/// Renders the instructions for steps that were completed ahead of time, which the learner would
+/// otherwise miss.
 pub fn steps_completed_early(handle: &LabHandle) -> Html {
     let steps = handle.model().lab().steps_completed_early();
     steps

@@ -22,13 +22,14 @@ use crate::{
 
 const TITLE_ID: &str = "task-title";
 
-/// The ID of the row that contains the "Create task" button. It gets focus when the form closes.
+/// The ID of the row with the "Create task" button. The row is focused when the form closes.
 const CLOSED_FORM_ID: &str = "task-closed";
 
 const VISIBILITY_WARNING: &str = "Anyone with the task file or link can inspect it to see the \
     goal, the faults, and the files in the lab.";
 
-/// Renders the form, or the button that opens it. Renders nothing if the lab is too large to save.
+/// Renders the task creation form, or the button that opens it. Renders nothing if the lab is too
+/// large to save.
 pub fn task_form(handle: &LabHandle) -> Html {
     html! {
         if handle.address().is_storable() {

@@ -183,7 +183,7 @@ fn default_values(kind: &CriterionKind) -> Vec<String> {
         .collect()
 }
 
-/// Renders a drop-down list of `choices`, or an empty text field if there aren't any.
+/// Renders a drop-down list of `choices`, or a blank text field if `choices` is empty.
 fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callback<String>) -> Html {
     if choices.is_empty() {
         return text_field(label, "", on_change);
@@ -201,7 +201,7 @@ fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callbac
     group("div", "field", children)
 }
 
-/// Validates the condition entered in the picker. It's returned as a one-item list because
+/// Builds and validates the condition entered in the picker. Returns a one-item list because
 /// `on_add` also handles "Capture goal from lab," which can add several conditions at once.
 fn new_criterion(kind_id: &str, values: &[String]) -> Result<Vec<TaskCriterion>, String> {
     let values: Vec<_> = values.iter().map(String::as_str).collect();

@@ -13,14 +13,14 @@ use crate::{
     },
 };
 
-/// The delay before the first download attempt, so that it doesn't hold up the first prompt.
+/// How long to wait before fetching the certificates, to avoid delaying the first shell prompt.
 const INITIAL_DELAY_MS: u32 = 1_000;
 
 /// The longest delay between retries.
 const MAX_DELAY_MS: u32 = 60_000;
 
-/// Fetches the HSM certificates in the background, retrying until it succeeds, and passes them to
-/// `on_loaded`.
+/// Fetches the HSM certificates in the background and passes them to `on_loaded`. Retries until the
+/// download succeeds.
 pub fn fetch_certificates(on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
     fetch_after(INITIAL_DELAY_MS, on_loaded);
 }

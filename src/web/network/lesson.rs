@@ -95,7 +95,7 @@ impl Loader {
         exercise.read(text).ok().map(Rc::new)
     }
 
-    /// Parses and caches the server's response.
+    /// Parses and caches the lesson file in the server's response.
     ///
     /// On failure, the error holds the HTTP status code, or `None` if the server didn't respond. A
     /// successful response that isn't a valid lesson is an error with status 200.
@@ -118,8 +118,8 @@ impl Loader {
     }
 }
 
-/// Returns the lesson for `route`, fetching it if necessary, or `None` if the route doesn't refer
-/// to a lesson in the catalog.
+/// Returns the lesson for `route`, fetching it if necessary. Returns `Ok(None)` if the route
+/// doesn't refer to a lesson in the catalog.
 ///
 /// # Errors
 ///
@@ -173,9 +173,9 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     Err(error_page(exercise, failure, retry))
 }
 
-/// Starts downloading a lesson. When the download ends, this triggers a render by calling
-/// `set_failure` (with `None` on success). That call is skipped if the learner has navigated away,
-/// which is detected by comparing `visit` with `loader.visit`.
+/// Starts downloading a lesson. When the download ends, calls `set_failure` (with `None` on
+/// success) to trigger a render. The call is skipped if `visit` no longer matches `loader.visit`,
+/// which means that the learner has navigated away.
 fn start_fetch(
     exercise: Exercise,
     visit: u32,

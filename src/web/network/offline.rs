@@ -17,7 +17,7 @@ use crate::web::{
     elements::{button, text_element},
 };
 
-/// The delay before registering the service worker, so that it doesn't hold up the first prompt.
+/// How long to wait before registering the service worker, to avoid delaying the first prompt.
 const START_DELAY_MS: u32 = 1_000;
 
 /// How long "Ready to work offline" stays on the screen.
@@ -26,7 +26,7 @@ const READY_MESSAGE_MS: u32 = 10_000;
 /// How often to resend the message that tells a new service worker to take over.
 const UPDATE_RETRY_MS: u32 = 1_000;
 
-/// The last line of `static/sw.js`, used to check that the server sent the right file in full.
+/// The last line of `static/sw.js`. It's used to detect a wrong or truncated service worker script.
 const SIGNATURE: &str = "// hsm-dojo";
 
 /// The service worker status to show in the header.
@@ -234,7 +234,7 @@ fn watch_controller(
     .forget();
 }
 
-/// Reports `status` for a newly installed service worker, after checking that the worker is ours.
+/// Checks that a newly installed service worker belongs to this app, then reports `status`.
 ///
 /// A server might send another app's worker, a truncated file, or an empty one. In that case, the
 /// worker is unregistered before it can handle the app's requests.

@@ -22,7 +22,7 @@ use crate::{
 /// the display skip a second.
 const TICK_MILLIS: u32 = 250;
 
-/// When the countdown warns the learner, in minutes remaining. Sorted in ascending order.
+/// The countdown's warning thresholds, in minutes remaining. Sorted in ascending order.
 const WARNING_MINUTES: [u64; 2] = [1, 5];
 
 const RULES: [&str; 4] = [
@@ -42,7 +42,7 @@ const RETAKE_WARNING: &str = "This exercise has already been taken as an exam in
 #[derive(Clone, PartialEq, Properties)]
 pub struct ExamPageProps {
     pub address: LabAddress,
-    /// The exam's total time limit, as opposed to the time remaining.
+    /// The exam's total time limit, in minutes.
     pub minutes: u32,
     pub lesson: Rc<Lesson>,
     /// The lab page to show while the exam is in progress.
@@ -81,8 +81,8 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
     }
 }
 
-/// Redirects to any in-progress exam on the same lesson as `address`. Returns `page` if there isn't
-/// one, or if `address` is itself an exam in progress.
+/// Redirects to an exam if one is in progress for the same lesson as `address`. Returns `page` if
+/// there's no such exam, or if `address` is itself an exam in progress.
 ///
 /// Practicing the lesson or reading an earlier result would give the learner an unfair advantage.
 pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {

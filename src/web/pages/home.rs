@@ -100,8 +100,8 @@ fn other_starting_points() -> Html {
 
 /// Renders a link to a drill at each level, followed by the learner's recent results.
 ///
-/// The drills are random unless the learner enters a number. Random drills get short numbers, so
-/// they're easy to share with others who want the same drill.
+/// The drills are random unless the learner enters a drill number. Random drills get short numbers
+/// so that they're easy to share.
 fn drills_section(
     progress: &SavedProgress,
     seed: u64,

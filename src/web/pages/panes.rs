@@ -19,7 +19,7 @@ impl Pane {
     /// Every pane, from left to right.
     pub const ALL: [Self; 3] = [Self::Lesson, Self::Terminal, Self::Cluster];
 
-    /// Returns the CSS class that the lab page has while this pane is selected.
+    /// Returns the CSS class to apply to the lab page while this pane is selected.
     pub const fn class(self) -> &'static str {
         match self {
             Self::Lesson => "show-lesson",
@@ -28,7 +28,7 @@ impl Pane {
         }
     }
 
-    /// Returns the pane's HTML `id`, which is used to focus it and in ARIA attributes.
+    /// Returns the pane's HTML `id`, for use in ARIA attributes and for moving focus.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Lesson => "pane-lesson",

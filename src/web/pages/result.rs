@@ -23,7 +23,7 @@ const PRIVACY_NOTICE: &str = "The result file includes all your attempts at this
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct ResultPageProps {
-    /// The lesson, drill, or task to show the result for.
+    /// The lesson, drill, or task whose result is shown.
     pub lesson: Rc<Lesson>,
 }
 

@@ -88,7 +88,8 @@ pub fn splitter(handle: &LabHandle, side: Side) -> Html {
     }
 }
 
-/// Measures a pane's rendered width as a percentage of the page. It can differ from the setting.
+/// Measures a pane's actual width as a percentage of the page width. The result can differ from the
+/// width in the settings.
 ///
 /// Returns `None` before the first render.
 fn rendered_width(side: Side) -> Option<u8> {
@@ -97,7 +98,7 @@ fn rendered_width(side: Side) -> Option<u8> {
     width_at(&splitter, center, side)
 }
 
-/// Returns a pane's width, as a percentage, if its splitter were at viewport coordinate `x`.
+/// Returns the percentage width that a pane would have with its splitter at viewport position `x`.
 fn width_at(splitter: &Element, x: f64, side: Side) -> Option<u8> {
     let page = splitter.parent_element()?.get_bounding_client_rect();
     let from_left = (x - page.left()) / page.width();

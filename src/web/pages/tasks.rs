@@ -132,7 +132,7 @@ pub fn TaskLinkPage(TaskLinkPageProps { link }: &TaskLinkPageProps) -> Html {
     error_page("This link doesn't work", &explanation)
 }
 
-/// Decodes the task in a link. The query string can add a time limit if the task doesn't have one.
+/// Decodes the task in `link`. If the task has no time limit, the link's query string can set one.
 fn parse_link(link: &str) -> Result<Handout, String> {
     let (encoded, query) = link.split_once('?').unwrap_or((link, ""));
     let handout = Handout::read_link(encoded)?;

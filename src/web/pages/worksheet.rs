@@ -22,13 +22,13 @@ const FIELDS: [(&str, &str, &str); 8] = [
     ("sheet-witnesses", "Witnesses", ""),
 ];
 
-/// A sentinel default in [`FIELDS`] that's replaced by the cluster ID from the URL. The app's own
-/// links never include an ID, because its clusters aren't real.
+/// A placeholder value in [`FIELDS`] that's replaced with the cluster ID from the URL. The app's
+/// own links never include an ID, because its clusters are only simulated.
 const CLUSTER_FROM_URL: &str = "here";
 
 const PASSWORD_LABEL: &str = "Password (write by hand)";
 
-/// A blank for the learner to fill in by hand. It replaces empty values in the downloaded file.
+/// A line for the learner to fill in by hand, used in place of empty values in the downloaded file.
 const BLANK_LINE: &str = "________________________________________";
 
 const WHY_IT_MATTERS: [&str; 4] = [

@@ -137,8 +137,8 @@ impl ChunkCache {
         Ok(spans.ok_or(Error::Corrupted)?.into_iter().collect())
     }
 
-    /// Gives `writer` the pages (batches of users or keys) that have been parsed so far, so that it
-    /// can skip serializing the unchanged ones.
+    /// Shares the already parsed pages (batches of users or keys) with `writer`, so that unchanged
+    /// pages aren't serialized again.
     pub fn share_pages(&self, writer: &mut ChunkWriter) {
         writer.cache_pages(&self.reader.borrow());
     }

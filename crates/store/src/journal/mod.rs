@@ -75,7 +75,7 @@ use serde::{Deserialize, Serialize};
 pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
 /// The format version in [`HEADER`].
 pub(super) const FORMAT: u32 = 4;
-/// How many chunks compaction keeps from the end of each audit log (32,768 records).
+/// How many of each audit log's newest chunks are kept during compaction (32,768 records).
 const LOG_CHUNKS_KEPT: usize = 512;
 /// A sanity limit on an audit log's chunk count. A footer that exceeds it is treated as corrupted.
 const LOG_CHUNKS_MAX: usize = 1 << 20;
@@ -114,8 +114,8 @@ struct SplitWorld {
     world_line: String,
 }
 
-/// Returns the chunk keys for each HSM's users and key page index, including HSMs that are still
-/// being created.
+/// Returns the keys of the chunks that hold each HSM's users and its index of key pages. Includes
+/// HSMs that are still being created.
 fn users_and_keys<'a>(hsms: &'a [HsmChunks], account: &'a AccountChunks) -> BTreeSet<&'a ChunkKey> {
     hsms.iter()
         .chain(&account.pending)
@@ -194,8 +194,8 @@ impl Journal {
         })
     }
 
-    /// Reads the latest save and returns its world line. After parsing that line, pass the world to
-    /// [`Journal::attach`] to complete it.
+    /// Reads the latest save and returns its world line: the JSON for everything that isn't in a
+    /// chunk. Parse that line, then pass the world to [`Journal::attach`] to restore the rest.
     pub fn read(&mut self, file: &File, scope: Scope) -> Result<String, Error> {
         if !self.last.as_ref().is_some_and(|last| last.is_in(file)) {
             *self = Self::default();
@@ -248,8 +248,8 @@ impl Journal {
         Ok(())
     }
 
-    /// Restores the data stored in chunks to `world`, which was parsed from the line returned by
-    /// [`Journal::read`].
+    /// Fills in the parts of `world` that are stored in chunks. `world` must have been parsed from
+    /// the line returned by [`Journal::read`].
     ///
     /// Keys and backups are parsed on first use. If that fails, `corruption` is set.
     pub fn attach(&mut self, world: &mut World, corruption: &CorruptionFlag) -> Result<(), Error> {

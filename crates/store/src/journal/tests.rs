@@ -120,7 +120,7 @@ fn save_size_does_not_grow_with_log() {
     let mut compactions = 0;
     for round in 0..600 {
         add_records(&mut world, IPS[round % 3], 16);
-        // Skip measuring the early rounds, while the file is still becoming a journal.
+        // Don't measure the early rounds, since the file may not be a journal yet.
         if round <= 100 {
             save(&file, &world);
             continue;
@@ -398,8 +398,8 @@ fn changing_one_of_many_users_appends_one_page() {
     }
 }
 
-/// Writes each of `texts` to the state file and checks that it's reported as corrupted and left
-/// unchanged.
+/// Writes each of `texts` to the state file, then checks that reading the file reports corruption
+/// and doesn't modify it.
 #[track_caller]
 fn assert_corrupted(directory: &Directory, texts: &[String]) {
     for text in texts {

@@ -165,7 +165,7 @@ fn command_parses_only_keys_and_backups_it_uses() {
     back_up_twice(&mut world);
     save(&directory.file(), &world);
 
-    // Each command's flags say whether it parses the keys, the backup list, and backup contents.
+    // Each case is a command and whether it parses `[keys, backup list, backup contents]`.
     let cases = [
         (
             "aws cloudhsmv2 describe-clusters".to_owned(),
@@ -372,9 +372,9 @@ proptest! {
         ..ProptestConfig::default()
     })]
 
-    /// After each step, compares the reloaded world with a reference world, `expected`. Once saved,
-    /// lazily parsed values are compared by digest only, so `expected` is never saved. This forces
-    /// a comparison of the actual contents.
+    /// After each step, compares the reloaded world with a reference world, `expected`. The test
+    /// never saves `expected`, because its lazily parsed values would then be compared by digest
+    /// instead of by content.
     #[test]
     fn every_step_reopens_from_state_file_browser_chunks_and_lab_file(
         steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
