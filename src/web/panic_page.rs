@@ -18,7 +18,7 @@ use super::{
 /// The query string that tells the app, at startup, to reset the lab named in the URL fragment.
 const RESET_QUERY: &str = "?aside";
 
-/// The session storage key that holds the route of the lab that crashed.
+/// The session storage key for the crashed lab's route.
 ///
 /// Any site could link to a URL with `RESET_QUERY`, so the app resets a lab only if the crash
 /// page stored its route here first.
@@ -86,7 +86,7 @@ fn offer_download(document: &Document, page: &Element) -> Option<()> {
     child(document, page, "p", storage::EXPORT_WARNING)?;
     let url = browser::file_url(&storage::export_everything(Vec::new()));
     let download = link(document, page, "Download saved work", &url)?;
-    // Dropping the URL would revoke it, and the link has to work until the page is closed.
+    // Dropping `url` would revoke the object URL, but the link must work until the page is closed.
     std::mem::forget(url);
     download
         .set_attribute("download", "hsm-dojo-everything.json")
@@ -132,7 +132,7 @@ pub fn reset_lab_if_requested() -> Option<()> {
     if let Route::Lab(address) = Route::parse(&hash)
         && offered.as_ref() == Some(&hash)
     {
-        // If there's no room for the recovery copy, the lab is left as it is.
+        // If there's no room for the recovery copy, the lab isn't reset.
         _ = storage::clear_lab(address, RecoveryReason::Crash);
     }
 

@@ -84,8 +84,8 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     } else {
         "in-sandbox"
     };
-    // A lesson can feature one section of the cluster panel, such as the audit log. Projector view
-    // keeps that section on screen.
+    // A lesson can feature one section of the cluster panel, such as the audit log. That section
+    // stays on screen in projector view.
     let featured_section = lesson
         .and_then(|lesson| lesson.featured_view.as_deref())
         .filter(|section| !lab.conceals(section));
@@ -164,7 +164,8 @@ fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>)
     });
 }
 
-/// Reports whether a lesson is in progress, so that the app doesn't interrupt it with an update.
+/// Tells the parent component whether a lesson is in progress, so that an app update doesn't
+/// interrupt the lesson.
 #[hook]
 fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     let lab = handle.model().lab();
@@ -175,8 +176,8 @@ fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     });
 }
 
-/// Opens the lab on the first render. Returns the lab's handle and a record of what was in storage.
-/// That record determines whether and when the lab is saved.
+/// Opens the lab on the first render. Returns the lab's handle and the state of its storage entry
+/// at that time. The entry's state determines whether and when the lab is saved.
 #[hook]
 fn use_lab(
     address: LabAddress,

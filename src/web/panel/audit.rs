@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// How many records are shown at first, and how many each click on "Show earlier" adds.
+/// The number of records shown initially. Each click on "Show earlier" adds this many more.
 const PAGE_SIZE: usize = 200;
 
 /// The ID of the empty element after the last record, which auto-scroll keeps in view.
@@ -85,9 +85,8 @@ fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
     view::audit(handle.model().lab().world(), &filter, limit)
 }
 
-/// Returns the index of the HSM to filter by, or `None` to show every HSM's records.
-///
-/// If the selected index is out of range because an HSM was removed, this returns `None`.
+/// Returns the index of the HSM to filter by, or `None` to show every HSM's records. Also returns
+/// `None` if the selected index is out of range because an HSM was removed.
 fn selected_hsm(handle: &LabHandle) -> Option<usize> {
     let model = handle.model();
     let hsm_count = model.lab().world().cluster.nodes().len();

@@ -86,8 +86,8 @@ pub fn show_message(handle: &LabHandle, message: String) {
     handle.dispatch(Action::Panel(PanelChange::Status(message)));
 }
 
-/// Renders a placeholder if the current step hides `section` to avoid giving away the answer.
-/// Returns `None` if the section is visible.
+/// Renders a placeholder for `section` if the current lesson step hides it because it would give
+/// away the answer. Returns `None` if the section is visible.
 ///
 /// The sections that a step can hide are `users`, `audit`, and `picture` (the cluster diagram).
 pub fn concealed_placeholder(handle: &LabHandle, section: &str) -> Option<Html> {

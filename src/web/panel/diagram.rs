@@ -22,11 +22,11 @@ const KEYHOLE_PATH: &str = "M13 20a3 3 0 1 1 5 2.2V28h-4v-5.8A3 3 0 0 1 13 20z";
 /// The X that covers the keyhole when a user is locked out.
 const CROSS_PATH: &str = "M10 17l12 12m0-12l-12 12";
 
-/// The gap between the cards and the frame that flashes around the whole diagram.
+/// The gap, in SVG units, between the cards and the frame that flashes around the whole diagram.
 const FRAME_GAP: usize = 4;
 
-/// The gap between the cards and the edge of the SVG. It's larger than [`FRAME_GAP`] because half
-/// of the frame's stroke falls outside the frame.
+/// The gap, in SVG units, between the cards and the edge of the image. It's larger than
+/// [`FRAME_GAP`] because half of the frame's stroke falls outside the frame.
 const MARGIN: usize = 6;
 
 /// The number of machine cards (the local computer and the client instance). They come first in the
@@ -129,7 +129,8 @@ fn gate_icon(gate: HsmIcon) -> Html {
     html! { <g {transform}>{ outline }{ keyhole }{ cross }</g> }
 }
 
-/// Renders each HSM's latest event as a pulse that travels along the link and flashes on the card.
+/// Renders each HSM's latest event as a pulse that travels along the line to the HSM's card and
+/// then flashes on the card.
 ///
 /// If the events activated the cluster, the `frame` around the whole diagram also flashes. Each
 /// batch of events gets a new Yew key, which recreates the elements so that the animation plays

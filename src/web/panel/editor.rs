@@ -75,8 +75,8 @@ pub fn program_editor(handle: &LabHandle, editing: &EditRequest) -> Vec<Html> {
     ]
 }
 
-/// Renders the text area, which starts with `text` and keeps the learner's edits until `key`
-/// changes.
+/// Renders the editor's text area with `text` as its initial contents. The learner's edits are kept
+/// until `key` changes.
 pub fn text_area(
     key: String,
     path: &str,

@@ -25,7 +25,7 @@ const ADD_HSM_ID: &str = "add-hsm";
 /// The maximum number of users in the "Logged in elsewhere" list.
 const MAX_USERS: usize = 12;
 
-/// The choices for how many consecutive operations a failing HSM rejects.
+/// The number of consecutive operations that an HSM can be set to fail, one per dropdown option.
 const FAILURE_COUNTS: [u8; 2] = [1, 3];
 
 const INTRO: &str = "Inject a fault to see how the CloudHSM tools respond. A tool doesn't notice a \
@@ -127,7 +127,7 @@ fn login_options(node: &Node) -> Vec<SelectOption> {
     options
 }
 
-/// Parses a dropdown value such as `CO admin` into a login. Any other value means log out.
+/// Parses a dropdown value such as `CO admin` as a login. Any other value is treated as a logout.
 fn parse_login(value: &str) -> NodeChange {
     if let Some((type_name, name)) = value.split_once(' ')
         && let Some(user_type) = parse_user_type(type_name)

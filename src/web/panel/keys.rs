@@ -12,7 +12,7 @@ use crate::{
     },
 };
 
-/// How many keys are shown at first, and how many each click on "Show more" adds.
+/// The number of keys shown initially. Each click on "Show more" adds this many more.
 const PAGE_SIZE: usize = 50;
 
 /// The search field appears when there are more keys than this.

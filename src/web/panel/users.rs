@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The target number of table cells per page, so clusters with more HSMs show fewer users per page.
+/// The target number of table cells per page. With more HSMs, each page shows fewer users.
 const CELLS_PER_PAGE: usize = 1_000;
 const MIN_PAGE_SIZE: usize = 25;
 const MAX_PAGE_SIZE: usize = 200;
@@ -215,7 +215,7 @@ fn badges(cell: &UserCell) -> Vec<Html> {
     badges
 }
 
-/// Formats a user's failed logins against the lockout limit, such as "2 of 6".
+/// Formats a user's failed login count and the lockout threshold, such as "2 of 6".
 fn failed_logins(cell: &UserCell) -> String {
     format!("{} of {}", cell.failures, cell.lockout_threshold)
 }

@@ -20,8 +20,8 @@ use crate::{
     web::browser,
 };
 
-/// The total time allowed for the launch requests, and separately for the exit requests. It's short
-/// because the learner is waiting.
+/// The timeout for all of the launch requests combined. The exit requests get the same amount of
+/// time. It's short because the learner is waiting.
 const FOREGROUND_TIMEOUT_MS: u32 = 8_000;
 
 /// The timeout for each background request, such as a progress report.
@@ -91,7 +91,8 @@ pub fn connect(on_launch: Box<dyn FnOnce(LaunchResult)>) {
     }
 }
 
-/// Fetches the token, the launch data, and the saved record. Returns `None` if any of that fails.
+/// Fetches the auth token, launch data, and saved progress record. Returns `None` if any of these
+/// steps fails.
 async fn open_session(launch: Launch) -> Option<LaunchedLesson> {
     let signal = AbortSignal::timeout_with_u32(FOREGROUND_TIMEOUT_MS);
     let token_request = Request {
@@ -117,8 +118,8 @@ async fn open_session(launch: Launch) -> Option<LaunchedLesson> {
     let (_, body) = get(state_url(&launch, "LMS.LaunchData")).await?;
     let data = LaunchData::read(&body)?;
 
-    // Section 11 requires fetching the learner's preferences. They're ignored because the app has
-    // only one language and no audio.
+    // Section 11 of the cmi5 spec requires fetching the learner's preferences. They're ignored
+    // because the app has only one language and no audio.
     let agent = url_encode(&launch.actor);
     _ = get(format!(
         "{}agents/profile?profileId=cmi5LearnerPreferences&agent={agent}",
@@ -269,8 +270,8 @@ impl Session {
             });
         }
 
-        // If the session is ending, leave interactions (mistakes and drill results) for the next
-        // one. They could push the final requests over the browser's `keepalive` size limit.
+        // If the session is ending, save interactions (mistakes and drill results) for the next
+        // session. They could push the final requests over the browser's `keepalive` size limit.
         if !is_ending && let Some(report) = report {
             for interaction in &report.interactions {
                 pending.push(PendingStatement {
@@ -308,8 +309,8 @@ impl Session {
         )
     }
 
-    /// Queues the requests that end the session, unless they've already been queued. The last one
-    /// contains `terminated`.
+    /// Queues the requests that end the session, unless they've already been queued. The last
+    /// request contains the `terminated` statement.
     fn close(&self, report: Option<&Report>) {
         if self.is_closing() {
             return;
@@ -409,7 +410,7 @@ impl Connection for Session {
         yew::platform::spawn_local(async move {
             let signal = AbortSignal::timeout_with_u32(FOREGROUND_TIMEOUT_MS);
             while let Some(request) = self.next_closing_request() {
-                // A request without a response stays in the queue, so `leave` tries it once more.
+                // If there's no response, keep the request queued so that `leave` can retry it.
                 if request.send(&signal).await.is_none() {
                     break;
                 }

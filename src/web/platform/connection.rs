@@ -9,8 +9,8 @@ use crate::platform::Report;
 pub struct Receipt {
     /// Whether the platform accepted the entire report.
     pub is_accepted: bool,
-    /// The keys of items that the platform received and that must be sent only once, such as
-    /// interactions. Later reports must omit them.
+    /// The keys of the send-once items, such as interactions, that the platform received. Later
+    /// reports must omit these items.
     pub delivered: Vec<String>,
 }
 
@@ -47,6 +47,6 @@ pub struct LaunchedLesson {
     pub is_for_credit: bool,
     /// The passing score, from 0 to 1, if the platform sets one.
     pub mastery: Option<f64>,
-    /// Where the "Back to course" link goes. Only cmi5 provides this.
+    /// The URL for the "Back to course" link. Only cmi5 platforms provide one.
     pub return_url: Option<String>,
 }

@@ -30,7 +30,7 @@ pub fn connect_if_packaged(fetch: Fetch, render: fn()) {
     };
     let connect = move || match deferred::learner_pages() {
         Some(pages) => (pages.connect_platform)(&standard, render),
-        // The chunk failed to load, which the app will report once it renders.
+        // The chunk failed to load. The app reports the error once it renders.
         None => render(),
     };
     fetch(Chunk::Rest, Box::new(connect));

@@ -25,7 +25,7 @@ const NEW_ATTEMPT: &str = "The learning platform started a new attempt at this l
 /// Marks the browser's saved work as belonging to `learner`.
 ///
 /// If the saved work belongs to a different learner, it's first moved to recovery copies. If
-/// there's no room for those, storage is disabled until the page is reloaded.
+/// there's no room for the copies, storage is disabled until the page is reloaded.
 pub fn switch_learner(learner: &str) {
     let digest = learner_digest(learner);
     let Ok(storage) = BrowserStorage::open() else {
@@ -45,7 +45,8 @@ pub fn switch_learner(learner: &str) {
     _ = storage.write(LEARNER_KEY, &digest);
 }
 
-/// Hashes a learner ID, because it may be a real name and other people can read browser storage.
+/// Hashes a learner ID for storage. The ID may be a real name, and other people can read browser
+/// storage.
 fn learner_digest(learner: &str) -> String {
     to_hex(&Sha256::digest(learner)[..8])
 }
@@ -61,14 +62,15 @@ pub fn learner_seed(learner: Option<&str>) -> u64 {
         .unwrap_or(0)
 }
 
-/// Reads a lesson's record from browser storage. Returns `None` if it's missing or unreadable.
+/// Reads a lesson's progress record from browser storage, or returns `None` if it's missing or
+/// unreadable.
 pub fn load(address: LabAddress) -> Option<Record> {
     let storage = BrowserStorage::open().ok()?;
     let text = storage.read(&storage_key(address)).ok()??;
     saved::read(&text).ok()
 }
 
-/// Writes a lesson's record to browser storage.
+/// Writes a lesson's progress record to browser storage.
 ///
 /// Errors are ignored. This runs after the lab is saved, so the learner has already been warned if
 /// storage is full or blocked.
@@ -82,13 +84,13 @@ fn storage_key(address: LabAddress) -> String {
     PLATFORM_PREFIX.to_owned() + &address.name()
 }
 
-/// Merges the browser's and the platform's records of a lesson, and arranges for the newer lab to
-/// be opened. Returns the merged record and any warning for the learner.
+/// Merges a lesson's progress records from the browser and the platform, and arranges for the newer
+/// copy of the lab to be opened. Returns the merged record and any warning for the learner.
 ///
 /// # Errors
 ///
 /// Returns a message for the learner if the platform's data can't be loaded. In that case, the
-/// caller must not overwrite it.
+/// caller must not overwrite that data.
 pub fn resume(
     address: LabAddress,
     platform_data: Option<String>,

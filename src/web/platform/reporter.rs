@@ -27,7 +27,7 @@ use crate::{
     },
 };
 
-/// How long to wait before sending a report that isn't urgent. Each one may cost a network request.
+/// The delay before sending a non-urgent report, since each report may cost a network request.
 const REPORT_DELAY_MS: u32 = 15_000;
 
 const NOT_RESPONDING: &str = "The learning platform isn't responding, but you can keep working. \
@@ -93,8 +93,8 @@ thread_local! {
     static REPORTER: RefCell<Option<Reporter>> = const { RefCell::new(None) };
 }
 
-/// Connects to the platform using the named standard, navigates to the launched lesson, and then
-/// calls `render`.
+/// Connects to the learning platform using `standard` (a SCORM edition or cmi5), navigates to the
+/// launched lesson, and then calls `render`.
 pub fn connect(standard: &str, render: fn()) {
     let Some(standard) = Standard::from_name(standard) else {
         render();
@@ -183,8 +183,8 @@ fn leave() {
     }
 }
 
-/// Adds the link that exits the lesson. If the platform is slow, a second click follows the link
-/// without waiting.
+/// Adds the "Back to course" link, which ends the session and then goes to `return_url`. If the
+/// platform is slow to respond, a second click follows the link without waiting.
 fn add_exit_link(return_url: String) {
     let Some(link) = browser::add_nav_link("Back to course", &return_url) else {
         return;
@@ -285,8 +285,8 @@ impl Reporter {
         }
     }
 
-    /// Starts the lesson without a platform connection, using the record in browser storage. A
-    /// later session reports the progress made in the meantime.
+    /// Starts the lesson without a platform connection, using the record in browser storage. Any
+    /// progress made while disconnected is reported in a later session.
     fn start_disconnected(&mut self, learner: Option<&str>) {
         if let Some(learner) = learner {
             records::switch_learner(learner);
@@ -297,8 +297,8 @@ impl Reporter {
         }
     }
 
-    /// Updates the record from the launched lesson's lab and schedules a report. Returns `true` if
-    /// the report should be sent immediately.
+    /// Updates the progress record from `lab`, which must be the launched lesson's lab, and
+    /// schedules a report. Returns `true` if the report should be sent immediately.
     fn observe(&mut self, lab: &LabHandle) -> bool {
         if !self.is_for_credit {
             return false;
@@ -414,8 +414,8 @@ impl Reporter {
         Some((connection, report))
     }
 
-    /// Records the outcome of a report. If the report failed and the previous one didn't, returns
-    /// the lab so that the caller can show a warning in it.
+    /// Records the outcome of sending a report. If this report failed but the previous one didn't,
+    /// returns the lab so that the caller can show a warning there.
     fn finish_send(&mut self, receipt: Receipt) -> Option<LabHandle> {
         self.is_sending = false;
 

@@ -13,14 +13,14 @@ use crate::platform::{Edition, Element, Interaction, Report};
 const SEARCH_RETRIES: u32 = 12;
 const SEARCH_INTERVAL_MS: u32 = 250;
 
-/// How many levels of nested frames to search.
+/// The maximum number of nested frames to climb when searching for the API object.
 const FRAME_DEPTH_MAX: usize = 50;
 
 /// The error codes that a platform returns for a data model element that it doesn't implement. Both
 /// SCORM editions make some elements optional.
 const UNSUPPORTED_ELEMENT: [&str; 2] = ["401", "402"];
 
-/// The error code for an element that has no value yet.
+/// The SCORM error code for a data model element that has no value yet.
 const VALUE_NOT_INITIALIZED: &str = "403";
 
 struct Scorm {

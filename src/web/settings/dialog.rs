@@ -59,7 +59,7 @@ pub struct SettingsDialog<'a> {
     pub on_import: &'a Callback<()>,
 }
 
-/// Renders the Settings button and its dialog, which shows `placeholder` until its contents load.
+/// Renders the Settings button and dialog. The dialog shows `placeholder` until its contents load.
 ///
 /// This uses a native `<dialog>` so that the browser traps focus and restores it afterward.
 pub fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html {

@@ -20,7 +20,8 @@ const STORAGE_HELP: &str = "Your work is saved in this browser and isn't sent an
 
 /// Renders the export and import buttons, followed by any recovery copies.
 ///
-/// An import reports its result in `status`, and emits `on_import` if it succeeds.
+/// When the learner imports a file, the result is shown in `status`. If the import succeeds,
+/// `on_import` is also emitted.
 pub fn saved_work_section(
     status: &UseStateHandle<String>,
     in_lab: bool,

@@ -81,8 +81,8 @@ pub enum Action {
 
 impl Action {
     /// Returns `true` if this action means that the learner has taken control, for example by
-    /// submitting a line. That stops any running demonstration. Timers, hints, and notes don't
-    /// count.
+    /// submitting a line. Such an action stops any running demonstration. Actions for timers,
+    /// hints, and notes don't count.
     pub fn is_learner_action(&self) -> bool {
         !matches!(
             self,

@@ -28,7 +28,7 @@ pub struct Demonstration {
 }
 
 impl Demonstration {
-    /// Creates a demonstration of `step` that hasn't picked its first line yet.
+    /// Creates a demonstration of `step` in `terminal`. The first line isn't selected yet.
     pub fn new(terminal: TerminalId, step: &Step) -> Self {
         Self {
             terminal,

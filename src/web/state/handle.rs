@@ -55,7 +55,7 @@ impl LabHandle {
         self.settings
     }
 
-    /// Changes and saves one setting.
+    /// Sets the setting named `setting` to `value` and saves the change.
     pub fn change_setting(&self, setting: &str, value: &str) {
         self.on_settings_change
             .emit(self.settings.with(setting, value));
@@ -66,7 +66,7 @@ impl LabHandle {
         self.terminal
     }
 
-    /// Returns this handle's terminal, falling back to the first terminal if it was just closed.
+    /// Returns this handle's terminal. If that terminal was just closed, returns the first one.
     pub fn terminal(&self) -> &Terminal {
         let terminals = self.model.terminals();
         // The first terminal can't be closed, so the list is never empty.

@@ -160,8 +160,8 @@ impl Model {
         }
     }
 
-    /// Records where each screen ends if the lab has an undo snapshot newer than `previous`. Undo
-    /// truncates the screens to those positions.
+    /// If the lab has an undo snapshot newer than `previous`, records the end position of each
+    /// screen. Undo truncates the screens to those positions.
     ///
     /// Call this before applying the input's effects, while the screens still match the snapshot.
     fn record_new_snapshot(&mut self, previous: Option<u64>) {

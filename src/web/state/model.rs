@@ -130,7 +130,7 @@ impl Model {
             .to_history(&self.lab, self.active_terminal)
     }
 
-    /// Returns the notes, oldest first.
+    /// Returns the messages shown next to the terminal, oldest first.
     pub fn notes(&self) -> &[Note] {
         self.notes.list()
     }
@@ -190,7 +190,8 @@ impl Model {
         Some(due.micros().saturating_sub(self.lab.world().clock.micros()))
     }
 
-    /// Returns `true` while a program is waiting for a job that the web worker has failed to run.
+    /// Returns `true` while a program is waiting for a cryptographic job that the web worker
+    /// couldn't run.
     pub fn is_stuck(&self) -> bool {
         self.terminals.iter().any(Terminal::is_stuck)
     }
@@ -207,7 +208,7 @@ impl Model {
         self.takeover_count
     }
 
-    /// Returns the step that the learner should do next, if any.
+    /// Returns the lesson step that the learner should complete next, if any.
     pub fn current_step(&self) -> Option<&course::Step> {
         self.lab.current_step()
     }
@@ -229,8 +230,8 @@ impl Model {
         Rc::make_mut(&mut self.lab)
     }
 
-    /// Handles an action. UI-only actions take effect immediately, while those that involve the lab
-    /// wait until the programs they need have loaded.
+    /// Handles an action. UI-only actions take effect immediately. Actions that involve the lab are
+    /// queued until the emulated programs they need have loaded.
     fn handle(&mut self, timed: TimedAction) {
         if timed.action.is_learner_action() {
             self.stop_demonstration();

@@ -55,7 +55,7 @@ pub struct Notes {
 }
 
 impl Notes {
-    /// Returns the notes, oldest first.
+    /// Returns the visible notes, oldest first.
     pub fn list(&self) -> &[Note] {
         &self.list
     }

@@ -38,7 +38,7 @@ impl PanelTab {
 /// The cluster panel's selections, filters, and search text. None of it is saved.
 #[derive(Clone, Debug, Default)]
 pub struct PanelState {
-    /// The selected tab.
+    /// The tab that the cluster panel is showing.
     pub tab: PanelTab,
     /// Whether the panel is expanded. If this is `None`, the selected tab determines the width.
     pub wide: Option<bool>,
@@ -61,7 +61,7 @@ pub struct PanelState {
     pub files_machine: Option<MachineId>,
     /// The path of the file that's open in the Files tab, or an empty string if there is none.
     pub files_open: String,
-    /// Whether the open file is in the editor instead of the viewer.
+    /// Whether the Files tab shows the open file in the editor instead of the viewer.
     pub files_editing: bool,
 }
 

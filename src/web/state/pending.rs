@@ -96,7 +96,7 @@ impl Model {
         !self.pending.actions.is_empty()
     }
 
-    /// Returns how many lines were typed in a terminal but haven't reached its program yet.
+    /// Returns the number of lines typed in terminal `id` that haven't reached its program yet.
     pub fn queued_lines(&self, id: TerminalId) -> usize {
         let terminal = self.terminals.iter().find(|terminal| terminal.id == id);
         let queued_in_terminal = terminal.map_or(0, Terminal::queued_lines);

@@ -47,7 +47,8 @@ impl Model {
         true
     }
 
-    /// Resumes the paused demonstration if it was paused in terminal `id`, or else discards it.
+    /// Resumes the paused demonstration if it was paused in terminal `id`. Otherwise, discards the
+    /// demonstration.
     pub(super) fn resume_demonstration(&mut self, id: TerminalId) {
         self.demonstration = self
             .paused_demonstration
@@ -62,7 +63,8 @@ impl Model {
         }
     }
 
-    /// Submits the demonstration's current line, unless `number` refers to an earlier one.
+    /// Submits the demonstration's current line. Does nothing if `number` isn't that line's
+    /// sequence number.
     ///
     /// The learner didn't type the line, so it isn't added to the command history.
     pub(super) fn submit_demonstrated_line(&mut self, micros: u64, number: u64) {
@@ -86,7 +88,7 @@ impl Model {
         self.apply(micros, id, input);
     }
 
-    /// Picks the demonstration's next line once its terminal is prompting for one.
+    /// Picks the demonstration's next line once its terminal is prompting for input.
     pub(super) fn continue_demonstration(&mut self) {
         let Some(current) = &mut self.demonstration else {
             return;
@@ -146,8 +148,9 @@ impl Model {
         self.notes.notify(FILL_IN_PASSWORD);
     }
 
-    /// Ends the demonstration after its last line. If the step only needs the learner to click "I'm
-    /// done," confirms it for them. If the step is incomplete for any other reason, shows a note.
+    /// Ends the demonstration after its last line. If all that remains is to click "I'm done," this
+    /// confirms the step for the learner. If the step is incomplete for any other reason, this
+    /// shows a note.
     fn end_demonstration(&mut self, id: TerminalId) {
         let demonstrated = self
             .demonstration

@@ -7,10 +7,11 @@ use crate::{
     view::{SAVED_LINES, Screen, ScreenPosition},
 };
 
-/// The maximum number of undo steps whose screens survive a reload. Redo has the same limit.
+/// The maximum number of undo steps whose terminal output is saved across reloads. The same limit
+/// applies to redo steps.
 const SAVED_MAX: usize = 12;
 
-/// How many copies of cleared screens are kept for undo.
+/// The maximum number of cleared-screen backups to keep for undo.
 const CLEARED_MAX: usize = 10;
 
 /// The output of each terminal, as `(terminal ID, screen)` pairs.
@@ -19,7 +20,8 @@ pub type Screens = Vec<(TerminalId, Screen)>;
 /// The data that's saved with a lab's screens so that undo and redo work after a reload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ScreenHistory {
-    /// The terminal that was displayed. Defaults to 0 for records saved without this field.
+    /// The terminal that was displayed when the lab was saved. Defaults to 0 for records saved
+    /// without this field.
     #[serde(rename = "shown", default)]
     pub active_terminal: TerminalId,
     /// Where the screens ended at each undo snapshot, most recent first. Each entry is a flat list
@@ -76,8 +78,8 @@ impl SnapshotScreens {
         }
     }
 
-    /// Backs up the last lines of each screen before a clear, so that undoing to snapshot `number`
-    /// can restore them.
+    /// Backs up the last lines of each screen before a screen is cleared, so that undoing to
+    /// snapshot `number` can restore those lines.
     pub fn back_up(&mut self, number: u64, current: &Screens) {
         if let Some(entry) = self.find_mut(number)
             && entry.screens.is_empty()

@@ -12,7 +12,7 @@ use crate::{
 /// A request to put text in a terminal's input field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fill {
-    /// Increases with each request, so that the same text can be requested twice in a row.
+    /// The request's sequence number. It distinguishes consecutive requests with the same text.
     pub number: u64,
     /// The text that replaces the field's contents.
     pub text: String,
@@ -53,7 +53,7 @@ impl Terminal {
         }
     }
 
-    /// Returns the program's wake-up time, if it's sleeping.
+    /// Returns when the terminal's program should wake up, or `None` if it isn't sleeping.
     pub fn due(&self) -> Option<LabTime> {
         self.due
     }
@@ -103,7 +103,7 @@ impl Terminal {
         &mut histories[index].1
     }
 
-    /// Switches to a program's command history.
+    /// Switches to the command history of the program that `key` identifies.
     pub fn select_history(&mut self, key: HistoryKey) {
         self.history_key = key;
     }
@@ -123,8 +123,8 @@ impl Terminal {
         self.queued.extend(lines);
     }
 
-    /// Takes the next queued line if the program is prompting. A valid line at a command prompt is
-    /// also added to the history.
+    /// Takes the next queued line if the program is prompting. At a command prompt, this also adds
+    /// the line to the history if it's valid.
     pub fn next_line(&mut self) -> Option<String> {
         let kind = self.screen.prompt()?.kind;
         let line = self.queued.pop_front()?;
@@ -140,8 +140,8 @@ impl Terminal {
         self.queued.clear();
     }
 
-    /// Forgets the timer or job that the program was waiting for. Call this before each input,
-    /// because the input's effects report what the program is waiting for next.
+    /// Clears the timer or job that the program was waiting for. Call this before applying each
+    /// input, because the resulting effects specify what the program will wait for next.
     pub fn clear_wait(&mut self) {
         self.due = None;
         self.job = None;
@@ -173,8 +173,8 @@ impl Terminal {
         self.submitted_lines += 1;
     }
 
-    /// Recalls a line from the command history into the input field. `step` moves to an older or
-    /// newer line and returns it.
+    /// Recalls a line from the command history into the input field. The `step` callback moves to
+    /// an older or newer history entry and returns its text.
     pub fn recall(&mut self, step: impl FnOnce(&mut History) -> Option<String>) {
         if let Some(text) = step(self.history_mut()) {
             self.fill = Fill {

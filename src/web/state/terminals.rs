@@ -37,7 +37,8 @@ impl Model {
         });
     }
 
-    /// Loads the shells' saved histories so that the arrow keys can recall them after a reload.
+    /// Loads the shells' saved histories so that the arrow keys can recall earlier commands after a
+    /// reload.
     pub(super) fn restore_histories(&mut self) {
         for terminal in &mut self.terminals {
             let Some(session) = self.lab.session(terminal.id) else {

@@ -53,7 +53,7 @@ pub fn save_attempts(
 ) -> Result<(), StorageError> {
     for attempt in lab.attempts() {
         let is_saved = already_saved.iter().any(|saved| Rc::ptr_eq(attempt, saved));
-        // An exam counts as started once the learner has seen it, even without any input.
+        // An exam counts as started once the learner sees it, even if they haven't typed anything.
         let has_started = !attempt.inputs.is_empty() || lab.is_exam();
         if is_saved || !has_started {
             continue;

@@ -15,7 +15,7 @@ use web_sys::Storage;
 use super::{keys::is_app_key, unsaved::drop_unsaved};
 use crate::web::browser;
 
-/// Set by [`close`] to keep this page from using storage again.
+/// Whether [`close`] has disabled storage until the page is reloaded.
 static CLOSED: AtomicBool = AtomicBool::new(false);
 
 /// Why a storage operation failed.
@@ -143,8 +143,8 @@ impl BrowserStorage {
         keys.filter(|key| is_app_key(key)).collect()
     }
 
-    /// Returns the result of [`BrowserStorage::keys`], cached on the first call so that a save has
-    /// to list the keys only once. The cache doesn't reflect later writes or removals.
+    /// Returns HSM Dojo's storage keys. The list is cached on the first call so that a save only
+    /// has to enumerate storage once. The cache doesn't reflect later writes or removals.
     pub fn cached_keys(&self) -> &BTreeSet<String> {
         self.cached_keys.get_or_init(|| {
             // Use `extend` instead of `collect`, which sorts its input and would add another copy
@@ -163,8 +163,8 @@ impl BrowserStorage {
             .collect()
     }
 
-    /// Returns the length of a value in UTF-16 code units, or 0 if there is none. The value isn't
-    /// copied into WebAssembly memory, so this is cheap even for large records.
+    /// Returns the length of the value under `key` in UTF-16 code units, or 0 if it's missing. The
+    /// value isn't copied into WebAssembly memory, so this is cheap even for large records.
     pub fn length(&self, key: &str) -> u32 {
         let text = Reflect::get(&self.storage, &JsValue::from_str(key)).unwrap_or_default();
         text.dyn_into::<JsString>().map_or(0, |text| text.length())
@@ -198,7 +198,7 @@ pub fn request_persistence() {
         return;
     }
 
-    // The API doesn't exist without HTTPS. If the request is denied, there's nothing more to do.
+    // This API is only available over HTTPS. If the request is denied, there's nothing more to do.
     if let Ok(promise) = window.navigator().storage().persist() {
         browser::when_settled(promise, drop);
     }

@@ -79,7 +79,8 @@ impl<'a> ChunkStore<'a> {
         Ok(())
     }
 
-    /// Undoes [`Self::write_missing`], so that a failed save doesn't use up the remaining space.
+    /// Removes the chunks that [`Self::write_missing`] added, so that a failed save doesn't use up
+    /// the remaining space.
     pub fn remove_new(&self, chunks: &[ChunkKey]) {
         for chunk in chunks {
             let key = self.storage_key(chunk);
@@ -104,7 +105,7 @@ impl<'a> ChunkStore<'a> {
 
 /// Returns the chunks that belong to the record under `key`, as `(storage key, value)` pairs.
 ///
-/// The list is empty for an undo history record, because the lab owns its chunks.
+/// The list is empty for an undo history record, because those chunks belong to the lab's record.
 pub fn owned_chunks(storage: &BrowserStorage, key: &str) -> Vec<(String, String)> {
     if let Some(name) = key.strip_prefix(LAB_PREFIX) {
         ChunkStore::for_lab(storage, name).records()

@@ -6,8 +6,8 @@ use super::{fallback_store, keys::CUSTOM_LESSON_PREFIX, lab_record::remove_lab};
 use crate::{authoring::Handout, lab::CustomLesson, web::addresses::LabAddress};
 
 thread_local! {
-    /// The most recently requested lesson. Pages request their lesson on every render, so caching
-    /// it avoids parsing it each time.
+    /// The most recently requested lesson. Pages request their lesson on every render, so this
+    /// cache avoids repeated parsing.
     static CACHE: RefCell<Option<Rc<CustomLesson>>> = const { RefCell::new(None) };
 }
 
@@ -42,7 +42,7 @@ pub fn custom_lesson(address: LabAddress) -> Option<Rc<CustomLesson>> {
     Some(lesson)
 }
 
-/// Returns a custom lesson's time limit in minutes, or `None` unless it was last shared as an exam.
+/// Returns a custom lesson's time limit in minutes if it was most recently shared as an exam.
 pub fn shared_exam_minutes(address: LabAddress) -> Option<u32> {
     read(address)?.exam_minutes
 }

@@ -14,7 +14,7 @@ use crate::{
 /// A task's starting point: the lab state and terminal output that learners begin with.
 #[derive(Clone, Debug)]
 pub struct TaskStart {
-    /// The sandbox as it was when the instructor chose the starting point.
+    /// The sandbox as it was when the instructor chose the task's starting point.
     pub lab: Lab,
     /// The sandbox's terminal output at the starting point, in its saved JSON form.
     pub screens: Value,

@@ -12,9 +12,9 @@ use super::{
 };
 use crate::{course::drill::DrillId, web::addresses::LabAddress};
 
-/// Calls `write`, evicting one record at a time and retrying until it succeeds. If it never does,
-/// the evicted records are restored. `address` is the lab being saved, whose undo history and
-/// screens are evicted last.
+/// Calls `write`, and after each failure evicts one record and retries. If `write` never succeeds,
+/// the evicted records are restored. `address` is the lab being saved. Its undo history and screens
+/// are evicted last.
 pub fn write_with_eviction(
     storage: &BrowserStorage,
     address: LabAddress,

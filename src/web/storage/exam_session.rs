@@ -54,7 +54,7 @@ impl ExamSession {
         Some(limit.saturating_sub(elapsed))
     }
 
-    /// Starts the exam's clock, unless another tab already has.
+    /// Starts the exam's clock, unless it was already started (for example, in another tab).
     pub fn start(address: LabAddress) {
         if Self::of(address).is_none() {
             let session = Self {

@@ -45,7 +45,8 @@ pub fn lab_file(lab: &str, screens: Option<&str>) -> String {
     with_screens().unwrap_or_else(|| lab.to_owned())
 }
 
-/// Adds the lab's stored attempts to a lab file, so the learner can continue them after an import.
+/// Adds the lab's stored attempts to an exported lab file, so that the learner can continue those
+/// attempts after importing it.
 pub fn with_attempts(file: String, lab: &Lab) -> String {
     let attempts = attempts_in(lab);
     match saved::parse(&file) {
@@ -57,8 +58,8 @@ pub fn with_attempts(file: String, lab: &Lab) -> String {
     }
 }
 
-/// Builds a records file from everything in storage plus `overrides`. An override replaces the
-/// stored record with the same key.
+/// Builds an "Export everything" file from all stored records plus `overrides`. An override
+/// replaces the stored record with the same key.
 pub fn export_everything(overrides: Vec<(String, String)>) -> String {
     let mut records: Vec<_> = BrowserStorage::open()
         .map(|storage| storage.all())

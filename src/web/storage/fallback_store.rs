@@ -66,8 +66,8 @@ pub fn write<T: Serialize>(key: &str, value: &T) {
     }
 }
 
-/// Like [`write()`], but if the existing record under `key` is unreadable, first moves it to a
-/// recovery copy. If the move fails, the old record stays and the new value is kept in memory.
+/// Writes a value like [`write()`], but first moves the existing record to a recovery copy if it's
+/// unreadable. If the move fails, the old record stays and the new value is kept in memory.
 pub fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
     let is_unreadable = read_text(key).is_some_and(|text| parse::<T>(&text).is_none());
     if is_unreadable {

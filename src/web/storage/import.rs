@@ -38,8 +38,8 @@ use crate::{
 /// Storage records as `(key, value)` pairs.
 type Records = Vec<(String, String)>;
 
-/// The maximum number of records in an imported file. A real export can't reach it: browser storage
-/// holds about 5 million characters, and each record takes more than 500, including its key.
+/// The maximum number of records in an imported file. A real export never has this many: browser
+/// storage holds about 5 million characters, and each record uses more than 500, including its key.
 const RECORDS_MAX: usize = 10_000;
 
 /// The validated contents of an exported file, ready to pass to [`import()`].
@@ -150,8 +150,8 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
         exam_minutes: address.exam(),
     });
 
-    // Split the lab into chunks, which store repeated data only once. A lab that fit in storage
-    // before it was exported might not fit as a single document.
+    // Split the lab into chunks so that repeated data is stored only once. Otherwise, a lab that
+    // fit in storage before it was exported might no longer fit.
     let mut writer = ChunkWriter::default();
     let chunked = lab.save_chunked(&mut writer);
     let chunks = chunked
@@ -248,7 +248,7 @@ pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
     result
 }
 
-/// Stores the contents of a records file, merging its progress with the existing progress.
+/// Stores the contents of an "Export everything" file, merging its progress with existing progress.
 ///
 /// A stored lab gets a recovery copy before it's replaced. If a lab in the file is unreadable, it's
 /// saved only as a recovery copy. Other unreadable records are reported when they're first used.
@@ -341,7 +341,8 @@ fn restore_record(
     storage.write(key, text)
 }
 
-/// Makes a recovery copy of one of an unreadable lab's records, including the record's chunks.
+/// Makes a recovery copy of a record that belongs to an unreadable lab. The copy includes the
+/// record's chunks.
 fn back_up_unreadable_record(
     storage: &BrowserStorage,
     records: &Records,

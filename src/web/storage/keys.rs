@@ -44,7 +44,7 @@ pub const SCREENS_PREFIX: &str = "hsm-dojo.1.screen.";
 
 pub const UNDO_PREFIX: &str = "hsm-dojo.1.trail.";
 
-/// The prefix for the chunks of a lab and its undo history.
+/// The key prefix for the chunks that store a lab and its undo history.
 pub const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
 
 /// The key prefix for "pieces," the records that hold a lab's older terminal output.

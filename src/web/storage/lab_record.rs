@@ -57,8 +57,8 @@ pub struct LabRecords<'a> {
     pub chunks: &'a [(String, String)],
 }
 
-/// Replaces a lab's records. First makes recovery copies of the stored lab and of any unsaved
-/// version in memory.
+/// Replaces a lab's records, after making recovery copies of the stored lab and any unsaved version
+/// in memory.
 ///
 /// # Errors
 ///
@@ -279,7 +279,7 @@ fn is_learner_work(key: &str) -> bool {
     !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER_KEY].contains(&key)
 }
 
-/// Removes a lab's stored chunks unless `lab` still uses them or they're listed in `undo_chunks`.
+/// Removes a lab's stored chunks, except those that `lab` still uses or that are in `undo_chunks`.
 pub fn remove_unused_chunks(
     storage: &BrowserStorage,
     address: LabAddress,

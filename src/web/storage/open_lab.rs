@@ -26,7 +26,7 @@ use crate::{
 
 /// A restored or newly created lab, with everything that the lab page needs to show and save it.
 pub struct OpenedLab {
-    /// The lab, with attempt recording already started.
+    /// The restored or newly created lab. It's already recording the learner's attempt.
     pub lab: Lab,
     /// Each terminal's restored output. A terminal that isn't listed starts out empty.
     pub screens: Vec<(TerminalId, Screen)>,
@@ -53,7 +53,7 @@ pub struct OpenedRecord {
 }
 
 thread_local! {
-    /// A lab queued by [`open_next`]. The next [`open_lab()`] call for its address opens it.
+    /// A lab queued by [`open_next`], waiting for the next [`open_lab()`] call with its address.
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
 }
 
@@ -259,8 +259,8 @@ impl OpenedLab {
         }
     }
 
-    /// Moves an unusable record to a recovery copy and warns the learner. If the record can't be
-    /// moved, saving is disabled so that it isn't overwritten.
+    /// Moves an unusable record to a recovery copy and warns the learner. If the move fails, saving
+    /// is disabled so that the record isn't overwritten.
     fn set_aside(&mut self, storage: &BrowserStorage, key: &str, description: &str, cause: &str) {
         let (warning, was_moved) = set_aside_unreadable(storage, key, description, cause);
         self.warnings.push(warning);

@@ -29,7 +29,7 @@ pub struct SavedProgress {
 /// The learner's progress in one lesson, combined across all attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LessonRecord {
-    /// Whether any single attempt completed all of the required steps.
+    /// Whether the learner has ever completed all of the required steps in a single attempt.
     pub complete: bool,
     /// The IDs of the steps that were completed in any attempt.
     pub done: BTreeSet<String>,
@@ -73,7 +73,8 @@ impl AttemptSummary {
 }
 
 impl SavedProgress {
-    /// Returns the progress in a lesson or drill, which is empty if it hasn't been started.
+    /// Returns the progress record for lesson or drill `id`, or an empty record if the learner
+    /// hasn't started it.
     pub fn lesson(&self, id: &str) -> LessonRecord {
         self.lessons.get(id).cloned().unwrap_or_default()
     }
@@ -200,7 +201,7 @@ fn write_progress(
     storage.write(PROGRESS_KEY, &saved::write(&book))
 }
 
-/// Parses a progress record. The error is a message for the learner.
+/// Parses a progress record. On failure, returns an error message for the learner.
 pub fn parse_progress(text: &str) -> Result<SavedProgress, String> {
     let tree = saved::parse(text).map_err(corrupted_message)?;
     check_format(&tree, FORMAT)?;

@@ -35,7 +35,7 @@ pub enum RecoveryReason {
 /// A recovery copy's metadata, as listed in the Settings dialog. It excludes the copied data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecoveryCopy {
-    /// The copy's storage key.
+    /// The browser storage key that the copy is saved under.
     pub key: String,
     /// Why the copy was made, as indicated by the key's suffix.
     pub reason: RecoveryReason,
@@ -77,7 +77,7 @@ impl RecoveryReason {
 }
 
 impl RecoveryCopy {
-    /// Returns the copy's key without the standard prefixes, as a display name like `progress.1`.
+    /// Returns a display name such as `progress.1`: the copy's key without the standard prefixes.
     pub fn title(&self) -> &str {
         let rest = self.key.strip_prefix(RECOVERY_PREFIX).unwrap_or(&self.key);
         rest.strip_prefix(RECORD_PREFIX).unwrap_or(rest)
