@@ -36,7 +36,7 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
     page.submit("pwd").await;
     let (result, _) = download_result(&page, ID, "Ann").await;
 
-    // Summarize each attempt as `(hints, commands, whether its first inputs are missing)`.
+    // Summarize each attempt as `(hints, commands, starts_with_gap)`. A gap marks missing inputs.
     let summarize = |entry: &hsm_dojo::results::AttemptEntry| {
         (
             entry.claim.hints,

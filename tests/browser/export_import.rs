@@ -20,7 +20,7 @@ const LESSON: &str = "#/lesson/activate-linux";
 const SCREEN: &str = "hsm-dojo.1.screen.sandbox.activation.linux";
 const UNDO: &str = "hsm-dojo.1.trail.sandbox.activation.linux";
 
-/// Clicks a button and returns the name and contents of the file that it would have downloaded.
+/// Clicks `button` and intercepts the download. Returns the file's name and contents.
 async fn capture_download(page: &TestPage, button: &str) -> (String, String) {
     let captured = js_sys::Object::new();
     let capture_blob = Function::new_with_args(
@@ -471,7 +471,8 @@ fn full_export(records: &[(&str, &str)]) -> String {
     )
 }
 
-/// Clears storage, runs `line` in a lesson and in the sandbox, and returns the sorted records.
+/// Clears storage, then runs `line` in both a lesson and the sandbox. Returns the resulting storage
+/// records, sorted.
 async fn save_two_labs(line: &str) -> Vec<(String, String)> {
     let page = TestPage::fresh(LESSON).await;
     page.submit(line).await;

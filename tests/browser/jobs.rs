@@ -99,7 +99,6 @@ impl MockWorkers {
         self.latest_property("isRunning").is_truthy()
     }
 
-    /// Waits until the app has started `count` workers in total.
     async fn wait_for_count(&self, count: u32) {
         wait_until("a worker", || self.list.length() == count).await;
     }
@@ -124,7 +123,7 @@ impl MockWorkers {
             .unwrap();
     }
 
-    /// Sends a job's output to the app. Pass `None` to signal that the worker has started.
+    /// Sends a job's output to the app. Pass `None` to signal that the worker is ready.
     fn respond(&self, output: Option<JobOutput>) {
         self.dispatch("message", &saved::write(&output));
     }

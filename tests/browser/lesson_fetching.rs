@@ -101,7 +101,8 @@ async fn failed_fetch_shows_reason_and_can_be_retried() {
     );
     drop(offline);
 
-    // If the server sends anything but the expected lesson, the page suggests reloading instead.
+    // If the server sends anything but the expected lesson, the page suggests a reload rather than
+    // a retry.
     for (response, status) in [
         (
             "Promise.resolve(new Response('gone', { status: 404 }))",

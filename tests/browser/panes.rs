@@ -127,7 +127,7 @@ async fn side_panes_can_be_hidden_and_shown() {
     let page = page.reload().await;
     assert_eq!(view(), "cluster");
 
-    // Clicking the current step above the terminal reopens the lesson pane.
+    // Clicking the step banner above the terminal reopens the lesson pane.
     page.click_element(".step-banner").await;
     assert_eq!(view(), "all");
 }

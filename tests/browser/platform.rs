@@ -43,7 +43,8 @@ struct Launch {
 }
 
 impl Launch {
-    /// Launches the lesson for `learner`. `data` holds the values already stored on the platform.
+    /// Launches the lesson for `learner`. `data` holds the SCORM values that the learning platform
+    /// has already stored.
     ///
     /// `fails` selects the calls that fail, as described for [`MOCK_API`].
     async fn new(learner: &str, data: JsValue, fails: &str) -> Self {

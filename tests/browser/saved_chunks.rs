@@ -49,7 +49,7 @@ struct HeadlessLab {
 }
 
 impl HeadlessLab {
-    /// Creates the lab and starts CMU in it.
+    /// Creates a sandbox lab without a UI and starts CMU in it.
     fn start() -> Self {
         let mut headless = Self {
             lab: Lab::new(sandbox_address().start(1), None),
@@ -484,7 +484,7 @@ async fn save_lists_storage_keys_at_most_twice() {
     wait_until("the deferred save", || read_record(UNDO) != before).await;
 
     // A save should list the storage keys only twice: once for the lab and once for the other
-    // records. The extra 4 allows for chunks that the save adds.
+    // records. Allow 4 extra keys per listing for chunks that the save adds.
     assert!(
         read_counter("keysRead") <= 2 * (key_count + 4),
         "{} for {key_count} keys",

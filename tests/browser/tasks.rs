@@ -72,7 +72,7 @@ async fn task_keeps_learners_work_and_hides_authors_history() {
     assert_eq!(read_record(LAB), learners_lab);
     page.close().await;
 
-    // An exported lab includes its task, so importing works even if the browser doesn't have it.
+    // An exported lab includes its task, so it can be imported in a browser that lacks the task.
     let page = TestPage::fresh(&format!("#/lesson/{id}")).await;
     assert_eq!(page.text("h1"), "Task not found in this browser");
 

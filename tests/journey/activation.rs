@@ -49,7 +49,7 @@ fn optional_step_stays_skipped_until_it_is_done() {
     page.assert_no_errors();
 }
 
-/// Types every line of the lesson, reloading the page at each prompt.
+/// Enters every command in the activation lesson, reloading the page at each prompt.
 fn activate_with_reloads(lesson: &Lesson) {
     let page = open_lesson(lesson);
     reload_and_check(&page);
@@ -122,8 +122,9 @@ pub fn reload_and_check(page: &Page) {
     assert_eq!(page.steps(), steps, "at {prompt:?}");
 }
 
-/// Asserts that the output exactly matches the full transcript and contains AWS's documented lines
-/// in order. Pass each password as it should appear on screen, which is `MASK` after a reload.
+/// Asserts that the output exactly matches the full transcript and contains the lines from AWS's
+/// documentation in order. Pass each password as it should appear on screen (`MASK` after a
+/// reload).
 pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_password: &str) {
     let command_line = format!("{}{}", lesson.instance_prompt, lesson.cmu_command);
     let gap = lesson.prompt_gap;

@@ -76,7 +76,7 @@ fn accessibility_tree_contains_each_output_line_once() {
     let tree_text: String = text_nodes.into_iter().map(|(_, text)| text).collect();
     let output = page.output();
 
-    // The accessibility tree omits some whitespace, so compare the text without any.
+    // The accessibility tree omits some whitespace, so ignore whitespace in the comparison.
     let strip_whitespace = |text: &str| text.split_whitespace().collect::<String>();
     assert_eq!(
         strip_whitespace(&tree_text),
@@ -163,7 +163,7 @@ fn step_titles(page: &Page) -> Vec<String> {
 
 /// Asserts that each step after the first was announced once, when it became current.
 ///
-/// The last step is optional, so the lesson's completion is announced along with it.
+/// The last step is optional, so its announcement also says that the lesson is complete.
 fn assert_progress(announcements: &[Announcement], titles: &[String]) {
     let total = titles.len();
     let mut expected = Vec::new();

@@ -17,7 +17,8 @@ use crate::{
 /// Lines to enter, each paired with the prompt that follows it.
 type Lines = &'static [(&'static str, &'static str)];
 
-// How to get from CMU's main prompt to each of its other prompts.
+// The `(line, expected prompt)` pairs that lead from CMU's main prompt to each of its other
+// prompts.
 const TO_CONFIRM_PROMPT: Lines = &[("changePswd PRECO admin Kiyomizu7", CONFIRM_PROMPT)];
 const TO_RETRY_PROMPT: Lines = &[
     ("changePswd PRECO admin Kiyomizu7", CONFIRM_PROMPT),

@@ -9,8 +9,8 @@ use crate::{
 pub const SANDBOX_ROUTE: &str = "#/sandbox?preset=single";
 /// CMU's prompt in server mode.
 const SERVER_PROMPT: &str = "server0>";
-/// A CMU command that saves the manufacturer's certificate. That certificate comes from
-/// `assets.pem`, so the command fails until the app has downloaded the file.
+/// A CMU command that saves the manufacturer's certificate. The command fails until the app has
+/// downloaded `assets.pem`, which contains that certificate.
 const GET_CERT: &str = "getCert manufacturer.crt 1";
 
 /// Waits until the server has sent `assets.pem`, ignoring the first `skip_requests` requests.

@@ -26,7 +26,7 @@ static MACHINE_LOCK: RwLock<()> = RwLock::new(());
 
 /// How many times to try connecting to a newly started driver before giving up.
 const CONNECT_ATTEMPTS_MAX: usize = 2_000;
-/// The maximum number of attempts to launch a driver or virtual display that exits during startup.
+/// How many times to try launching a driver or virtual display if it keeps exiting during startup.
 const LAUNCH_ATTEMPTS_MAX: usize = 5;
 const POLL_INTERVAL: Duration = Duration::from_millis(25);
 
@@ -100,8 +100,8 @@ impl BrowserKind {
         }
     }
 
-    /// Returns the driver's path from its environment variable, or its default name if that's
-    /// unset.
+    /// Returns the driver's path from an environment variable such as `CHROMEDRIVER`. Falls back to
+    /// the driver's default program name if the variable is unset.
     fn driver_program(self) -> OsString {
         let (variable, name) = match self {
             Self::Chromium => ("CHROMEDRIVER", "chromedriver"),
@@ -179,7 +179,8 @@ impl Browser {
         Self::open_with("normal", share_machine())
     }
 
-    /// Waits for all other browsers to close, then opens one. No others can start until it closes.
+    /// Waits for all other browsers to close, then opens a browser that runs alone until it's
+    /// dropped.
     pub fn open_exclusive() -> Self {
         Self::open_with("normal", Box::new(lock_machine()))
     }
@@ -232,7 +233,7 @@ impl Browser {
         self.kind
     }
 
-    /// Runs `action` on the browser session and blocks until it finishes. Panics if it fails.
+    /// Runs `action` on the browser session, blocking until it finishes. Panics if `action` fails.
     #[track_caller]
     pub fn with_session<T>(
         &self,
@@ -335,7 +336,8 @@ fn start_virtual_display() -> (Process, u32) {
     Process::start(&mut command, |line| line.parse().ok())
 }
 
-/// Starts a driver that can't pick its own port or report when it's listening.
+/// Starts a driver on a free port and waits until it accepts connections. This is for drivers that
+/// can't pick their own port or report when they're listening.
 ///
 /// The driver listens on `127.0.0.2`, which nothing else uses, so another program can't take the
 /// chosen port before the driver binds it.

@@ -25,7 +25,8 @@ pub struct Lesson {
     pub title: &'static str,
     /// The shell prompt on the learner's own computer.
     pub laptop_prompt: &'static str,
-    /// The lines that connect to the client instance, each paired with the prompt that follows it.
+    /// The commands and responses that connect to the client instance, as `(input, next prompt)`
+    /// pairs.
     pub connect_lines: &'static [(&'static str, &'static str)],
     /// The shell prompt on the client instance.
     pub instance_prompt: &'static str,

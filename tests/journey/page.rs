@@ -26,7 +26,7 @@ const POLL_ROUNDS_MAX: usize = 20;
 /// How many times to try clicking a covered or hidden element. Each try takes about a second.
 const BLOCKED_CLICKS_MAX: usize = 30;
 
-/// An upper bound on the number of focusable elements on a page.
+/// An upper bound on the number of focusable elements on a page, used to limit Tab presses.
 const TAB_STOPS_MAX: usize = 80;
 
 /// The role of a text node in Chromium's accessibility tree.
@@ -233,7 +233,7 @@ impl Page {
         self.reload();
     }
 
-    /// Resizes the viewport without reloading the page.
+    /// Resizes the viewport to `width` by `height` CSS pixels without reloading the page.
     pub fn resize(&self, width: u32, height: u32) {
         let metrics =
             json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
@@ -521,8 +521,8 @@ impl Page {
         self.await_response(line, prompt, || self.type_text(line + Key::Enter));
     }
 
-    /// Calls `send_line`, then waits until the scrollback has changed and `prompt` is showing.
-    /// `line` is used only in the timeout message.
+    /// Calls `send_line`, then waits until the scrollback has changed and the terminal shows
+    /// `prompt`. `line` is used only in the timeout message.
     #[track_caller]
     fn await_response(&self, line: &str, prompt: &str, send_line: impl FnOnce()) {
         let before = self.output();
@@ -673,8 +673,8 @@ impl Page {
         self.click_on(&format!("page.button({})", json!(name)));
     }
 
-    /// Clicks the `name` button that shares a note, dialog, or form with the `neighbor` button. Use
-    /// this when several buttons have the same name.
+    /// Clicks the button named `name` that's in the same note, dialog, or form as the button named
+    /// `neighbor`. Use this when several buttons have the same name.
     #[track_caller]
     pub fn click_beside(&self, neighbor: &str, name: &str) {
         self.click_on(&format!(
@@ -686,8 +686,8 @@ impl Page {
 
     /// Waits until the JavaScript `expression` evaluates to an element, then clicks that element.
     ///
-    /// The driver doesn't scroll to an element that's inside the viewport but behind a sticky bar.
-    /// If the click is blocked, this scrolls the element to the center and tries again.
+    /// If the click is blocked, scrolls the element to the center and retries. The driver doesn't
+    /// do that itself for an element that's inside the viewport but behind a sticky bar.
     #[track_caller]
     fn click_on(&self, expression: &str) {
         let script = script_returning(expression);
@@ -841,8 +841,8 @@ impl Page {
             .collect()
     }
 
-    /// Finds a node in the accessibility tree and returns the role and name of each descendant, in
-    /// document order.
+    /// Finds the accessibility node with the given `role` and `name`. Returns its descendants as
+    /// `(role, name)` pairs, in document order.
     #[track_caller]
     pub fn accessible_descendants(&self, role: &str, name: &str) -> Vec<(String, String)> {
         let tree = self.accessibility_tree();
@@ -880,8 +880,8 @@ impl Page {
         self.site.requests()
     }
 
-    /// Returns every error that the console has logged, including panics, missing files, and
-    /// Content Security Policy violations.
+    /// Returns every error logged to the console, including panics, missing files, and Content
+    /// Security Policy violations.
     pub fn console_errors(&self) -> Vec<String> {
         let new_errors: Vec<String> = match self.browser.kind() {
             BrowserKind::Chromium => {
@@ -902,7 +902,7 @@ impl Page {
         self.console_errors.borrow().clone()
     }
 
-    /// Asserts that the console has logged no errors and that every request succeeded.
+    /// Asserts that no errors were logged to the console and that every request succeeded.
     #[track_caller]
     pub fn assert_no_errors(&self) {
         assert_eq!(
@@ -927,8 +927,8 @@ impl Page {
         serde_json::from_value(value).expect("the script's result should have the requested type")
     }
 
-    /// Runs `script` as a function body in the page and returns its result. Like code run from the
-    /// browser's developer tools, it's exempt from the page's Content Security Policy.
+    /// Runs `script` as a function body in the page and returns its result. The script is exempt
+    /// from the page's Content Security Policy, like code run from the browser's developer tools.
     #[track_caller]
     pub fn execute(&self, script: &str, arguments: Vec<Value>) -> Value {
         self.browser

@@ -112,8 +112,9 @@ impl Saver {
         self.is_history_dirty
     }
 
-    /// Writes the attempts, the progress, and the lab. Screens, undo history, and large labs are
-    /// left for [`Saver::flush`]. Returns actions that report any conflict or storage error.
+    /// Saves the learner's attempts, progress, and lab. Writing the screens, the undo history, or a
+    /// large lab is deferred to [`Saver::flush`]. Returns actions that report any conflict or
+    /// storage error.
     pub fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
         self.handle = handle.clone();
         let model = handle.model();
@@ -142,7 +143,8 @@ impl Saver {
         }
 
         if wants_takeover && !self.take_over() {
-            // The recovery copy didn't fit. Ask again, since the learner may free up some space.
+            // The recovery copy didn't fit. Offer the takeover again, since the learner may free up
+            // some space.
             return vec![Action::OtherTabTookOver, Action::Notify(NO_ROOM_FOR_BOTH)];
         }
 
@@ -237,7 +239,7 @@ impl Saver {
     }
 
     /// Gives up ownership of the lab if its main record has changed since this tab last read or
-    /// wrote it. `stored` is the record that's in storage now.
+    /// wrote that record. `stored` is the main record currently in storage.
     fn update_ownership(&mut self, stored: Option<&str>) -> Option<Action> {
         if stored == self.last_seen_head.as_deref() {
             return None;
@@ -296,8 +298,8 @@ impl Saver {
         let model = self.handle.model();
         _ = save_screens(&storage, address, &model.screens(), model.screen_history());
 
-        // If the new undo history doesn't fit, keep the chunks that the old one refers to. Either
-        // way, remove unused chunks to make room for the next save.
+        // If the new undo history doesn't fit, keep the chunks that the old history refers to.
+        // Either way, remove unused chunks to make room for the next save.
         let undo_chunks = save_undo(&storage, address, model.lab(), &mut self.chunk_writer)
             .ok()
             .or_else(|| stored_undo_chunks(&storage, address));

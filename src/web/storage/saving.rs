@@ -53,7 +53,7 @@ struct SavingProps {
     record: OpenedRecord,
 }
 
-/// Renders an invisible component that keeps the lab saved while the component is mounted.
+/// Renders an invisible component that autosaves the lab for as long as the component is mounted.
 pub fn saving(handle: &LabHandle, record: &OpenedRecord) -> Html {
     html! { <Saving handle={handle.clone()} record={record.clone()} /> }
 }
@@ -188,7 +188,8 @@ impl SharedSaver {
         });
     }
 
-    /// Returns listeners for the page being hidden or closed, and for writes from other tabs.
+    /// Registers listeners that save when the page is hidden or closed, and that detect writes from
+    /// other tabs.
     fn listen(&self) -> Vec<EventListener> {
         let Some(window) = web_sys::window() else {
             return Vec::new();

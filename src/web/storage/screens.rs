@@ -88,7 +88,8 @@ fn masked_tails(screens: &[(TerminalId, Screen)]) -> Vec<(TerminalId, Screen)> {
 
 /// Saves the last lines of each screen, with passwords masked.
 ///
-/// New pieces are written before the main record, and unused pieces are removed after it.
+/// Older output is stored in separate records, called pieces. This writes any new pieces first,
+/// then the main record, and then removes the pieces that are no longer used.
 ///
 /// # Errors
 ///
@@ -149,7 +150,7 @@ fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
 }
 
 /// Loads the terminal output for the lab called `name`. `text` is the JSON for the output's main
-/// record. The error is a message for the learner.
+/// record. On failure, returns a message for the learner.
 pub fn read_screens(
     storage: &BrowserStorage,
     name: &str,

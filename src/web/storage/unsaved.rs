@@ -24,7 +24,7 @@ thread_local! {
     static UNSAVED: RefCell<Vec<UnsavedLab>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Keeps a lab in memory, replacing any earlier one at the same address.
+/// Keeps an unsaved lab in memory, replacing any in-memory lab with the same address.
 pub fn keep_unsaved(lab: UnsavedLab) {
     drop_unsaved_lab(lab.address);
     UNSAVED.with_borrow_mut(|labs| labs.push(lab));
@@ -38,12 +38,12 @@ pub fn has_unsaved() -> bool {
     UNSAVED.with_borrow(|labs| !labs.is_empty())
 }
 
-/// Discards the in-memory lab at `address`, once it has been saved, replaced, or removed.
+/// Discards the in-memory lab at `address`. Call this once the lab is saved, replaced, or removed.
 pub fn drop_unsaved_lab(address: LabAddress) {
     UNSAVED.with_borrow_mut(|labs| labs.retain(|lab| lab.address != address));
 }
 
-/// Discards every lab and other record that exists only in memory.
+/// Discards all labs and other records that exist only in memory.
 pub fn drop_unsaved() {
     fallback_store::clear_memory();
     custom_lessons::clear_cache();

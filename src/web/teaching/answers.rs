@@ -19,7 +19,7 @@ const DRILLS_MAX: usize = 100;
 const LEAD: &str = "Choose a drill's level and enter its number to see what's wrong with the \
     cluster in that drill. Keep in mind that learners can open this page too.";
 
-/// The page where an instructor looks up drills by level and number.
+/// The answer key page, where an instructor looks up what's wrong with each drill's cluster.
 #[function_component]
 pub fn AnswerKey() -> Html {
     let id_prefix = use_state_eq(|| "drill-easy-".to_owned());
@@ -94,8 +94,8 @@ fn parse_numbers(text: &str) -> Option<Vec<u32>> {
     (1..=DRILLS_MAX).contains(&numbers.len()).then_some(numbers)
 }
 
-/// Renders a card that lists what's wrong with the cluster in drill `id`. `template` is the lesson
-/// file for the drill's level.
+/// Renders a card that lists what's wrong with the cluster in drill `id`. `template` is the text of
+/// the lesson file for the drill's level.
 fn answer_card(id: &str, template: &str) -> Option<Html> {
     let drill = Exercise::find(id)?.read(template).ok()?;
     let findings = bullet_list(

@@ -189,8 +189,8 @@ fn progress_message(files: &Files) -> String {
     format!("{verified} of {} verified.", view::pluralize(total, "file"))
 }
 
-/// Renders warnings about unreadable files and unverified results, followed by the class report's
-/// remarks.
+/// Renders warnings about unreadable files and unverified results, followed by any remarks from the
+/// class report.
 fn warning_list(class: &ClassReport, files: &Files) -> Html {
     let mut warnings = files.errors.clone();
     for index in class.included_results() {

@@ -37,8 +37,8 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
     }
 }
 
-/// Parses a lesson file. If the lesson has both Linux and Windows versions, the file's `host` field
-/// determines which is returned.
+/// Parses a lesson file. If the lesson has both Linux and Windows versions, returns the version
+/// named by the file's `host` field.
 ///
 /// # Errors
 ///

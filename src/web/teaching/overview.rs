@@ -19,7 +19,7 @@ const LOCAL_LINK_HINT: &str = "This link points to a file on your computer. Ask 
     their own copy of HSM Dojo, then add the last part of this link (starting with the #) to the \
     end of the URL in their browser.";
 
-/// The "For instructors" page, with one section for each tool.
+/// The "For instructors" overview page, with a section for each teaching tool.
 #[function_component]
 pub fn Overview() -> Html {
     let children = vec![

@@ -21,7 +21,7 @@ use crate::{
 /// How long to wait for the worker to start or to finish a job before giving up.
 const WORKER_TIMEOUT_MS: u32 = 60_000;
 
-/// How long a replay may run before it yields to the browser.
+/// How long a replay may block the main thread before it yields to the browser.
 const TIME_SLICE_MICROS: u64 = 50_000;
 
 /// The callback that's waiting for the worker's next message, if any. It receives `None` if the

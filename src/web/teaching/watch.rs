@@ -91,7 +91,8 @@ fn get_method(object: &JsValue, name: &str) -> Option<Function> {
     Reflect::get(object, &name.into()).ok()?.dyn_into().ok()
 }
 
-/// Calls a JavaScript method and awaits its result. Returns `None` if it's missing or fails.
+/// Calls the JavaScript method `name` on `object` and awaits the result. Returns `None` if the
+/// method is missing or the call fails.
 async fn call_method(object: &JsValue, name: &str) -> Option<JsValue> {
     let result = get_method(object, name)?.call0(object).ok()?;
     JsFuture::from(Promise::resolve(&result)).await.ok()
@@ -180,7 +181,7 @@ pub fn start(source: Source) {
 }
 
 /// Updates the authoring page after a lesson file loads or fails to load. If the lesson's lab is
-/// open, it also switches to the new version or shows the error.
+/// open, also switches the lab to the new version or shows the error there.
 fn publish(name: &str, versions: Result<Rc<[LessonFile]>, String>, auto_reloads: bool) {
     STATE.with_borrow_mut(|state| {
         let revision = state.watched.as_ref().map_or(0, |file| file.revision + 1);
@@ -248,7 +249,7 @@ pub fn prepare_lab(version: &LessonFile) -> LabAddress {
     address
 }
 
-/// Copies the saved lab at `from` to `to`, switching it to `version` of the lesson.
+/// Copies the saved lab from address `from` to address `to`. The copy uses `version` as its lesson.
 ///
 /// Does nothing if `to` already has a saved lab or if `version` has a different starting scenario.
 fn copy_progress(from: LabAddress, to: LabAddress, version: &LessonFile) {

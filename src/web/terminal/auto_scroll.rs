@@ -40,7 +40,8 @@ impl ScrollState {
         }
     }
 
-    /// Records the scroller's heights, and scrolls to the bottom unless auto-scrolling is paused.
+    /// Records the content and viewport heights, then scrolls to the bottom unless auto-scrolling
+    /// is paused.
     fn sync(&self, scroller: &Element) {
         self.heights.set(Heights::of(scroller));
         if self.is_following.get() {

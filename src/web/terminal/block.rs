@@ -11,7 +11,7 @@ use crate::view::Block;
 /// styled element per line.
 pub const MAX_STYLED_LINES: usize = 1_000;
 
-/// Long output is split into segments of this many lines, which the browser lays out on demand.
+/// The number of lines in each segment of long output. The browser lays out segments on demand.
 const SEGMENT_LINES: usize = 1_000;
 
 #[derive(Clone, Properties)]

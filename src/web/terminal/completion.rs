@@ -25,7 +25,7 @@ pub fn complete(line: &str, candidates: Vec<String>) -> Option<Completion> {
     }
 
     // Matching can be case-insensitive, so the candidates' common prefix may be shorter than the
-    // typed word. Replace the word only if that makes it longer.
+    // typed word. Replace the word only if the prefix is longer.
     let completed = if prefix.len() > word.len() {
         prefix
     } else {

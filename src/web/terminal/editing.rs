@@ -89,7 +89,7 @@ pub fn has_selection(input: &HtmlInputElement) -> bool {
     input.selection_start().ok().flatten() != input.selection_end().ok().flatten()
 }
 
-/// Limits a selection offset to the line's length. A missing offset means the end of the line.
+/// Clamps a selection offset to `len`, the line's length. Returns `len` if `offset` is `None`.
 fn clamp_offset(offset: Option<u32>, len: usize) -> usize {
     offset.map_or(len, |offset| (offset as usize).min(len))
 }
@@ -100,7 +100,7 @@ fn place_caret(input: &HtmlInputElement, index: usize) {
     _ = input.set_selection_range(index, index);
 }
 
-/// Returns the offset of the last word in `text`, ignoring trailing spaces.
+/// Returns the UTF-16 offset where the last word in `text` starts, ignoring trailing spaces.
 fn last_word_start(text: &[u16]) -> usize {
     let is_space = |unit: &u16| *unit == u16::from(b' ');
     let word_end = text

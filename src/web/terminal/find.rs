@@ -106,7 +106,7 @@ fn arrow_button(
     }
 }
 
-/// Moves `index` to the `target` match, scrolls there, and returns a status such as "3 of 12".
+/// Sets `index` to the `target` match and scrolls to it. Returns a status such as "3 of 12".
 ///
 /// The search runs again on every call, because the output might have changed.
 fn go_to_match(terminal: TerminalId, index: &mut usize, target: Target) -> String {
@@ -139,7 +139,8 @@ fn go_to_match(terminal: TerminalId, index: &mut usize, target: Target) -> Strin
     }
 }
 
-/// Returns the last [`MAX_MATCHES`] matches for `query` from top to bottom, ignoring ASCII case.
+/// Searches a terminal's output for `query`, ignoring ASCII case. Returns up to [`MAX_MATCHES`] of
+/// the most recent matches, oldest first.
 ///
 /// Returns `None` if `query` is empty or the output isn't in the DOM.
 fn find_matches(terminal: TerminalId, query: &str) -> Option<Vec<Range>> {
@@ -164,8 +165,8 @@ fn find_matches(terminal: TerminalId, query: &str) -> Option<Vec<Range>> {
     Some(matches.split_off(excess))
 }
 
-/// Creates a DOM range within a text node whose value is `text`. `start` and `len` are measured in
-/// bytes and converted to the DOM's UTF-16 offsets.
+/// Creates a DOM range within the text node `node`, whose contents are `text`. `start` and `len`
+/// are in bytes, and are converted to the DOM's UTF-16 offsets.
 fn text_range(
     document: &Document,
     node: &Node,

@@ -82,7 +82,7 @@ pub fn handle_search_key(
     }
 }
 
-/// Returns the message to show below the prompt, which is empty if no search is in progress.
+/// Returns the search status to show below the prompt, or an empty string if `search` is `None`.
 pub fn search_status(handle: &LabHandle, search: Option<&HistorySearch>) -> String {
     let Some(search) = search else {
         return String::new();

@@ -94,7 +94,7 @@ fn pager_key(name: &str) -> Option<&'static str> {
     })
 }
 
-/// Submits a typed character immediately if the running program reads single keys.
+/// Submits a typed character without waiting for Enter if the running program reads single keys.
 ///
 /// The character comes from the input's value, because key events from on-screen keyboards don't
 /// identify the key.

@@ -5,7 +5,7 @@ use crate::lab::{FIRST_TERMINAL, TerminalId};
 
 /// Returns an accessible name such as `Terminal input` or `Terminal 2 output`.
 ///
-/// `suffix` is either empty or starts with a space.
+/// `suffix` must be empty or start with a space.
 pub fn accessible_name(terminal: TerminalId, suffix: &str) -> String {
     let number = if terminal == FIRST_TERMINAL {
         String::new()

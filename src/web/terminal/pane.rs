@@ -20,7 +20,7 @@ use crate::{
     web::{browser, effects::after_render, state::LabHandle},
 };
 
-/// Renders all of the lab's terminals, only one of which is visible.
+/// Renders all of the lab's terminals and hides all but the active one.
 ///
 /// Hidden terminals stay mounted so that they keep their state, such as a partially typed line.
 pub fn terminals(handle: &LabHandle) -> Html {
@@ -123,8 +123,8 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
 /// Returns the click handler for a terminal's output. Clicking the button above long output opens
 /// the plain text dialog, and clicking anywhere else focuses the prompt.
 ///
-/// Focus doesn't move while text is selected, because that would clear the selection. Focusing
-/// doesn't scroll either, so both clicks of a double-click land on the same word.
+/// The prompt isn't focused while text is selected, because that would clear the selection. It's
+/// also focused without scrolling, so that both clicks of a double-click land on the same word.
 fn on_output_click(handle: &LabHandle) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |event: MouseEvent| {

@@ -10,7 +10,8 @@ const DIALOG_ID: &str = "plain-text";
 const TEXT_AREA_ID: &str = "plain-text-field";
 const TITLE_ID: &str = "plain-text-title";
 
-/// Renders the dialog, which stays closed and empty until [`open`] is called.
+/// Renders the dialog that shows terminal output as plain text. The dialog stays closed and empty
+/// until [`open`] is called.
 pub fn dialog() -> Html {
     let on_close = Callback::from(|_| {
         browser::close_dialog(DIALOG_ID);
@@ -31,7 +32,8 @@ pub fn dialog() -> Html {
     }
 }
 
-/// Opens the dialog with one block's text, or with the whole scrollback if `block_id` is `None`.
+/// Opens the plain text dialog with one command and its output, or with the whole scrollback if
+/// `block_id` is `None`.
 pub fn open(handle: &LabHandle, block_id: Option<u64>) {
     let blocks = handle.terminal().screen.blocks();
     let text: String = blocks

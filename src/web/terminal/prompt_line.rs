@@ -29,8 +29,8 @@ pub struct PromptLineProps {
     pub hidden: bool,
 }
 
-/// The prompt and its input, followed by status lines for completions, history search, and queued
-/// lines.
+/// A terminal's prompt and input field. Any tab completions, history search status, and queued
+/// input are shown below the prompt.
 #[function_component]
 pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html {
     let screen = &handle.terminal().screen;
@@ -167,8 +167,8 @@ fn on_input(
 /// Shows a wrapped copy of the typed line when it's too long for the `<input>`, which can't wrap.
 /// The copy mirrors the caret position or selection.
 ///
-/// The copy also appears if the line has bidirectional formatting characters, which it shows as
-/// escape codes. It never appears for a password.
+/// The copy also appears if the line contains bidirectional formatting characters, which are shown
+/// as escape codes. Passwords are never shown.
 fn update_wrapped_line(event: &Event) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
         return;

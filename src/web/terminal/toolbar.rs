@@ -20,8 +20,8 @@ const TEXT_SIZES: [&str; 5] = ["85", "100", "115", "135", "160"];
 
 /// Renders a terminal's toolbar.
 ///
-/// `previous_view` remembers the `view` setting to restore when projector view is turned off. It's
-/// updated on every render outside projector view.
+/// `previous_view` holds the `view` setting to restore when projector view is turned off. This
+/// function updates it whenever projector view isn't active.
 pub fn toolbar(
     handle: &LabHandle,
     on_search: &Callback<()>,
@@ -147,7 +147,7 @@ fn view_toggles(handle: &LabHandle, previous_view: &mut &'static str) -> [Html; 
     ]
 }
 
-/// Returns the `view` setting that shows or hides the lesson pane and cluster panel as specified.
+/// Returns the `view` setting for the given visibility of the lesson pane and cluster panel.
 const fn view_with_panes(lesson: bool, cluster: bool) -> &'static str {
     match (lesson, cluster) {
         (true, true) => "all",

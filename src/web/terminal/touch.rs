@@ -20,7 +20,7 @@ enum Stroke {
     Char(&'static str),
 }
 
-/// The label, accessible name, and keystroke of each button.
+/// The touch screen shortcut buttons, as `(label, accessible name, keystroke)` tuples.
 const BUTTONS: [(&str, &str, Stroke); 12] = [
     ("Tab", "Tab: autocomplete", Stroke::Key("Tab")),
     ("↑", "Up: previous command", Stroke::Key("ArrowUp")),
@@ -36,7 +36,8 @@ const BUTTONS: [(&str, &str, Stroke); 12] = [
     ("|", "Vertical bar", Stroke::Char("|")),
 ];
 
-/// Renders the row of buttons. The style sheet shows it only on touch screens.
+/// Renders a row of buttons for keys such as Tab and Ctrl-C. The style sheet shows the row only on
+/// touch screens.
 pub fn touch_row(handle: &LabHandle) -> Html {
     let terminal = handle.terminal_id();
     let lab = handle.model().lab();

@@ -39,7 +39,7 @@ pub fn fire_event(element: &Element, name: &str) {
 
 /// Dispatches a cancelable event to the window. Returns `false` if the app canceled it.
 ///
-/// Canceling `beforeunload` is how the app makes the browser warn about unsaved work.
+/// The app cancels `beforeunload` to make the browser warn about unsaved work.
 pub fn dispatch_to_window(name: &str) -> bool {
     let init = EventInit::new();
     init.set_cancelable(true);
@@ -78,7 +78,7 @@ pub fn set_field(page: &TestPage, selector: &str, text: &str) {
 
 /// Fills in the field with the given label and waits for the page to render.
 ///
-/// If no label matches exactly, this uses the first one that starts with `label`.
+/// If no label matches exactly, falls back to the first label that starts with `label`.
 pub async fn fill_field(page: &TestPage, label: &str, text: &str) {
     let body = "const labels = [...a.querySelectorAll('label')];
         const exact = labels.find(label => label.textContent === b);

@@ -7,7 +7,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::{Override, TestPage, fill_field, run_js, wait_for_text};
 
-/// Clicks a button and returns the contents of the file that it would have downloaded.
+/// Clicks `button`, intercepts the download, and returns the file's contents.
 pub async fn download(page: &TestPage, button: &str) -> String {
     let blobs = Array::new();
     let url = Reflect::get(&js_sys::global(), &"URL".into()).unwrap();

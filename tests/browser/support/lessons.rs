@@ -6,7 +6,7 @@ use wasm_bindgen::JsValue;
 
 use super::{mock_fetch, window};
 
-/// The name and contents of every lesson file.
+/// Every lesson file, as `(name, contents)` pairs.
 const LESSONS: &[(&str, &str)] = hsm_dojo::course::LESSON_FILES;
 
 /// Returns the contents of the file that the app fetches for lesson `id`.

@@ -15,7 +15,8 @@ pub struct Override {
 }
 
 impl Override {
-    /// Sets `object[name]` to the result of `replace`, which receives the original value.
+    /// Overrides `object[name]` until the returned guard is dropped. `replace` receives the
+    /// original value and returns its replacement.
     pub fn new(object: &JsValue, name: &str, replace: impl FnOnce(&JsValue) -> JsValue) -> Self {
         let name = JsValue::from_str(name);
         let original = Reflect::get(object, &name).unwrap();

@@ -38,7 +38,6 @@ pub const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
 /// CMU's prompt in global mode.
 pub const CMU_PROMPT: &str = "aws-cloudhsm>";
 
-/// Asserts that `text` contains `expected`, and prints both if it doesn't.
 #[track_caller]
 pub fn assert_contains(text: &str, expected: &str) {
     assert!(text.contains(expected), "{expected:?} not found in: {text}");

@@ -112,8 +112,8 @@ impl TestPage {
             .unwrap_or_else(|| panic!("no element matches {selector}"))
     }
 
-    /// Counts the `h1` headings. Excludes `.fallback-heading`, which replaces the title while the
-    /// lesson pane is hidden.
+    /// Counts the `h1` headings, excluding `.fallback-heading`, which stands in for the title while
+    /// the lesson pane is hidden.
     pub fn h1_count(&self) -> u32 {
         self.root
             .query_selector_all("h1:not(.fallback-heading)")
@@ -125,7 +125,6 @@ impl TestPage {
         self.get(selector).text_content().unwrap_or_default()
     }
 
-    /// Returns the first button whose text is exactly `text`, if any.
     pub fn button(&self, text: &str) -> Option<HtmlElement> {
         find_button(&self.root, text)
     }
@@ -179,8 +178,8 @@ impl TestPage {
         self.text("[aria-label='Terminal output']")
     }
 
-    /// Returns the page's HTML followed by the terminal's input. Use it to check that a string
-    /// doesn't appear anywhere on the page.
+    /// Returns the page's HTML followed by the text in the terminal's input field. Use this to
+    /// check that a string doesn't appear anywhere on the page.
     pub fn html_and_input(&self) -> String {
         self.root.outer_html() + &self.input().value()
     }
