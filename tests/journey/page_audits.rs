@@ -265,7 +265,7 @@ const PANES: [&str; 3] = ["Lesson", "Terminal", "Cluster"];
 const COLOR_RULES: [&str; 2] = ["color-contrast", "link-in-text-block"];
 
 /// The body of a JavaScript function that runs axe and returns one message for each element that
-/// violates a rule. It checks the rules in its `rules` parameter, or all of them if that's `null`.
+/// violates a rule. The function's `rules` parameter lists the rules to check; `null` means all.
 ///
 /// In forced-colors mode, Chromium reports the forced color as `color` but still reports the page's
 /// own color as `-webkit-text-fill-color`, which axe reads first. The script temporarily overrides
@@ -326,10 +326,10 @@ fn phone_layout_passes_axe_in_every_theme() {
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
-/// Audits the current page in every theme. Returns a map from each finding, prefixed with `scene`,
-/// to the themes it occurs in.
+/// Runs axe on the current page in every theme. Returns the affected themes for each finding. Each
+/// finding's text is prefixed with `scene` to identify the page state.
 ///
-/// The first theme is checked against every rule, and the rest against only [`COLOR_RULES`].
+/// The first theme is checked against every rule. The others only need [`COLOR_RULES`].
 fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static str>> {
     page.execute(&read_npm_file("axe-core/axe.min.js"), Vec::new());
 

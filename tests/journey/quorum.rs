@@ -27,7 +27,6 @@ fn run_in_tool(page: &Page, line: &str, expected: &str) {
     page.wait_until_js(expected, &has_printed);
 }
 
-/// Switches to the first terminal and runs `lines` in its shell.
 #[track_caller]
 fn run_in_shell(page: &Page, lines: &[&str]) {
     page.click("Client instance");

@@ -8,8 +8,8 @@ use hsm_dojo::lab::FIRST_TERMINAL;
 
 use crate::{effort, page::Page, solution::solution};
 
-/// A script that forces a new lab to use seed 1. The lines from [`solution`] contain IDs generated
-/// from that seed, so they wouldn't work with any other.
+/// A script that forces a new lab to use seed 1. The commands from [`solution`] contain IDs
+/// generated from that seed, so they only work in a lab that uses it.
 const FORCE_SEED_1: &str = "const random = crypto.getRandomValues.bind(crypto);
     crypto.getRandomValues = bytes =>
         bytes.length === 8 ? bytes.fill(0).fill(1, 7) : random(bytes);";

@@ -29,7 +29,7 @@ const EMPTY_PAGE: &str = "empty.html";
 /// A second name for `index.html`, used as the target of [`Fault::RedirectToAlias`].
 const INDEX_ALIAS: &str = "home.html";
 
-/// The sign-in page of a captive portal, like the ones on guest Wi-Fi networks.
+/// The file name of a mock captive portal's sign-in page, as seen on guest Wi-Fi networks.
 const PORTAL_PAGE: &str = "portal.html";
 const PORTAL_HTML: &str = "<!doctype html><title>Sign in</title><p>Welcome to the network";
 
@@ -46,14 +46,14 @@ const FALLBACK_POLICY: &str = "default-src 'none'; \
 /// How often a hanging request checks whether its fault has been cleared.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// The largest file size that the server compresses. Only development builds have larger files, and
-/// compressing them takes seconds.
+/// The maximum size of a file that the server will compress. Larger files only occur in development
+/// builds and take seconds to compress.
 const GZIP_BYTES_MAX: usize = 4_000_000;
 
-/// Maps file contents to their compressed form. All servers share it, because `gzip -9` is slow.
+/// Maps file contents to their gzipped form. Shared by all test servers, because `gzip -9` is slow.
 static GZIP_CACHE: Mutex<BTreeMap<Vec<u8>, Vec<u8>>> = Mutex::new(BTreeMap::new());
 
-/// The status that's logged for a request that hangs or is dropped.
+/// The placeholder HTTP status logged for a hanging or dropped request.
 const NO_RESPONSE: u16 = 0;
 
 /// An entry in the server's request log.
@@ -206,7 +206,7 @@ impl Drop for Site {
     fn drop(&mut self) {
         self.state.closed.store(true, Ordering::Release);
 
-        // The listener thread checks whether to stop only when a connection arrives, so open one.
+        // Connect to wake the listener thread, which only checks for shutdown on a new connection.
         if TcpStream::connect(self.address).is_ok()
             && let Some(thread) = self.thread.take()
         {
@@ -425,7 +425,7 @@ impl ServerState {
         Some(response)
     }
 
-    /// Maps a URL path to a file path. Returns `None` if it's outside the directory being served.
+    /// Maps a URL path to a file path. Returns `None` if the file is outside the served directory.
     fn resolve(&self, path: &str) -> Option<PathBuf> {
         let name = match file_name(path)? {
             "" | INDEX_ALIAS => Path::new("index.html"),

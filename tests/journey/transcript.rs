@@ -45,7 +45,7 @@ Connecting to server 'server1': hostname '10.0.1.12', port 2225...
 Connected to server 'server1': hostname '10.0.1.12', port 2225.
 E2E enabled on server 0(server1)";
 
-/// A line that CMU prints after the password change, but that AWS's transcript leaves out.
+/// A line missing from AWS's transcript. CMU prints it after the password change.
 const OMITTED_LINE: &str = "changePswd success on server 0(server1)";
 
 pub const EXIT_MESSAGE: &str = "\ndisconnecting from servers, please wait...";

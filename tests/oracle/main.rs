@@ -51,9 +51,10 @@ fn main() -> ExitCode {
     }
 }
 
-/// Checks one recording, and updates it if `renew` is set. Returns the number of failures.
+/// Checks the recorded cases in `file` against the real programs and returns the number of
+/// failures. If `renew` is set, updates the file with the actual results.
 ///
-/// A missing program counts as one failure. The cases after it are skipped, and the file isn't
+/// A missing program counts as one failure. The remaining cases are skipped, and the file isn't
 /// updated.
 fn check_file(file: &Path, renew: bool) -> usize {
     println!("{}", file.file_name().unwrap_or_default().display());
@@ -156,7 +157,7 @@ fn format_outcome(Outcome { output, status }: &Outcome) -> String {
 
 /// Runs `command` in the real Bash, in an empty directory and with a fixed environment.
 fn run_in_bash(command: &str) -> Outcome {
-    // Use `/tmp` instead of `$TMPDIR`, whose path might contain a space and change a case's output.
+    // Use `/tmp`, because `$TMPDIR` might contain a space, which could change a case's output.
     let directory = tempfile::tempdir_in("/tmp").unwrap();
     // Some errors terminate a script but not an interactive shell. Run the command in a subshell so
     // that its exit status is printed even then.

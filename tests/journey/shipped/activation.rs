@@ -55,8 +55,8 @@ fn reload_resumes_at_retry_and_password_confirmation_prompts() {
     page.assert_no_errors();
 }
 
-/// Completes the lesson using the connect button, and checks that the app makes no requests once
-/// it's ready to work offline.
+/// Completes the lesson using the connect button. Also checks that the app makes no more requests
+/// after it reports that it's ready to work offline.
 fn activate_without_reloads(lesson: &Lesson) {
     let page = open_lesson(lesson);
     page.await_text(OFFLINE_READY);

@@ -11,7 +11,7 @@ use crate::{
     site::Fault,
 };
 
-// Substrings of the chunks' file names.
+// Substrings that match the file names of the app's lazily loaded code chunks.
 const ANY_CHUNK: &str = "hsm-dojo-later-";
 const TOOLS_CHUNK: &str = "-later-tools-";
 const REST_CHUNK: &str = "-later-rest-";

@@ -102,8 +102,8 @@ fn slow_app_replaces_loading_warning_when_it_starts() {
 
 /// Simulates one first visit per fault, applying the fault to files whose names contain `file`.
 ///
-/// Except under `make test-long`, this tries only a quarter of the faults, selected by `shard`.
-/// Across all the tests, each fault is still tried on one required file and one optional file.
+/// Only `make test-long` tries every fault. Otherwise, `shard` selects a quarter of them. Together,
+/// the tests still try each fault on one required file and one optional file.
 fn visit_with_each_fault(file: &str, shard: usize) {
     let page = Page::start_nonblocking();
     for fault in effort::shard(FILE_FAULTS, shard, 4) {

@@ -23,8 +23,8 @@ const WORKER_MISSING: &str = "This command needs HSM Dojo's cryptography module"
 /// A command that needs the worker but finishes almost immediately.
 const GENERATE_SMALL_KEY: &str = "openssl genrsa -out quick.key 1024";
 
-/// The maximum number of attempts to get a run that never blocks the main thread for over 50 ms. A
-/// busy machine can cause such a stall by chance, but is unlikely to do so every time.
+/// How many tries a test gets to finish without blocking the main thread for over 50 ms. A busy
+/// machine can cause such a stall by chance, but is unlikely to do so every time.
 const ATTEMPTS_MAX: usize = 20;
 
 /// A script that counts main-thread tasks that take longer than 50 ms.
@@ -32,7 +32,7 @@ const COUNT_LONG_TASKS: &str = "window.longTasks = 0;
     new PerformanceObserver(list => { window.longTasks += list.getEntries().length; })
         .observe({ entryTypes: ['longtask'] });";
 
-/// Opens the sandbox with the service worker disabled, since it would prefetch every file.
+/// Opens the sandbox without the service worker, which would otherwise prefetch every file.
 fn open_without_service_worker() -> Page {
     let page = Page::start_nonblocking();
     page.add_init_script("delete Navigator.prototype.serviceWorker");
@@ -41,8 +41,8 @@ fn open_without_service_worker() -> Page {
     page
 }
 
-/// Waits until `openssl genrsa` has finished or printed more than `count` progress dots. It prints
-/// one dot for each candidate prime.
+/// Waits until `openssl genrsa` has finished or printed more than `count` progress dots. Each dot
+/// represents one candidate prime.
 fn await_progress_dots(page: &Page, count: usize) {
     // The unfinished line isn't in the scrollback yet, so read the whole terminal.
     let dots =

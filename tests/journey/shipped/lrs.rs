@@ -136,8 +136,8 @@ impl Lrs {
         .join("&")
     }
 
-    /// Applies `fault` to every request whose method and URL contain `pattern`, replacing any
-    /// previous fault. The text being matched looks like `POST /token?session=1`.
+    /// Applies `fault` to every request that matches `pattern`, replacing any previous fault.
+    /// `pattern` is a substring of the method and URL, formatted like `POST /token?session=1`.
     pub fn set_fault(&self, pattern: &'static str, fault: LrsFault) {
         self.state().fault = Some((pattern, fault));
     }
@@ -186,7 +186,7 @@ fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {
 fn serve_connection(mut stream: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
     let mut reader = BufReader::new(stream);
     while let Some(request) = Request::read(&mut reader)? {
-        // The lock is released after each call, so a test can clear the fault while this waits.
+        // Lock only during each check, so that a test can clear the fault while the request hangs.
         let current_fault = || lock(state).fault_for(&request);
         while current_fault() == Some(LrsFault::Hangs) {
             thread::sleep(POLL_INTERVAL);
@@ -470,7 +470,7 @@ impl State {
         let verb = verb_of(statement);
         let is_outcome = ["completed", "passed", "failed"].contains(&verb.as_str());
         let is_graded = ["passed", "failed"].contains(&verb.as_str());
-        // cmi5 also allows statements that it doesn't define (7.1.3), such as `answered`.
+        // cmi5 allows verbs beyond the ones it defines (7.1.3). `answered` is such a verb.
         let is_defined = verb != "answered";
 
         let object = &statement["object"];
@@ -570,7 +570,7 @@ struct TimelineEntry {
     rank: Option<usize>,
 }
 
-/// Checks the order of verbs within each session and across the registration (9.3).
+/// Checks the order of verbs within each session and across all sessions (cmi5 section 9.3).
 ///
 /// The order is determined by timestamp, so equal timestamps within a session are also a violation.
 fn order_violations(statements: &[(String, Value)]) -> Vec<String> {

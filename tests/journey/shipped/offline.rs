@@ -255,7 +255,7 @@ fn failed_update_keeps_old_version_and_is_retried() {
     page.site().serve(version_b.path());
     assert_update_fails(&page);
 
-    // Imitate a deployment in progress, where the service worker is new but one file is still old.
+    // Simulate a partial deployment: the service worker is new, but one file is still old.
     let icon_path = version_b.path().join("icon.svg");
     let old_icon = fs::read(site::dist_dir().join("icon.svg")).expect("failed to read the icon");
     fs::write(&icon_path, old_icon).expect("failed to write the icon");
@@ -368,8 +368,8 @@ fn assert_version(page: &Page, version: &str) {
     assert_eq!(page.eval::<Vec<String>>(FILE_VERSIONS), [version; 3]);
 }
 
-/// Creates an updated build, version B, in a temporary directory. It copies the current build,
-/// edits three files, and reruns `scripts/offline` to generate a matching service worker.
+/// Creates an updated build, version B, in a temporary directory by copying the current build,
+/// editing three files, and rerunning `scripts/offline` to generate a matching service worker.
 pub fn build_version_b() -> TempDir {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let write = |name: &str, contents: String| {

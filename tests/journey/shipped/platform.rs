@@ -20,10 +20,10 @@ use crate::{
     site::dist_dir,
 };
 
-/// The file name of the page that acts as the SCORM platform. It's added to the unpacked package.
+/// The file name of the mock SCORM platform page, which the tests add to the unpacked package.
 const PLATFORM_PAGE: &str = "platform.html";
 
-/// Returns the path of a file under `.tools`, which `scripts/setup` installs.
+/// Resolves `path` relative to `.tools`. Panics if `scripts/setup` hasn't installed the file.
 fn tool_path(path: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join(".tools")
@@ -249,11 +249,11 @@ impl ScormVersion {
         assert_eq!(page.console_errors(), Vec::<String>::new());
     }
 
-    /// Clicks **Show me** in a drill, which drops the score below the passing mark. Then checks
-    /// that the app reports the drill as a SCORM interaction and ends the attempt.
+    /// Clicks **Show me** in a drill to drop the score below the passing mark, then checks that the
+    /// app reports the drill as a SCORM interaction and ends the attempt.
     ///
-    /// Both arguments are `(data model element, value)` pairs. The first is the passing score that
-    /// the platform sets, and the second is the exit mode that the app should report.
+    /// The platform sets the data model element `mastery_element` to the passing mark,
+    /// `mastery_score`. The app should set `exit_element` to `expected_exit`.
     fn check_failed_drill(
         &self,
         (mastery_element, mastery_score): (&str, &str),
@@ -548,8 +548,8 @@ fn cmi5_lesson_survives_failed_launch_requests() {
     }
 }
 
-/// Browsers limit the total size of pending `keepalive` requests, so the app reserves them for the
-/// end of the session.
+/// Browsers limit the total size of pending `keepalive` requests, so the app only uses `keepalive`
+/// when the session ends.
 #[test]
 fn cmi5_does_not_use_keepalive_during_session() {
     let package = unpack("cmi5");

@@ -17,7 +17,7 @@ const HEIGHT: u32 = 760;
 
 const CHARACTERS_PER_FRAME: usize = 5;
 
-// How long a frame is shown while typing, after a command's output, and at the end.
+// How long to show each kind of frame: typing, command output, and the final screen.
 const TYPING_DELAY_MS: u16 = 90;
 const READING_DELAY_MS: u16 = 1_200;
 const FINAL_DELAY_MS: u16 = 5_000;

@@ -101,8 +101,8 @@ fn input_queued_before_chunk_loads_is_replayed() {
     page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance_prompt);
 
-    // The line is queued until CMU's code downloads. Canceling it with Ctrl-C must not leave a gap
-    // in the recorded attempt.
+    // The command is queued until CMU's code downloads. Canceling the command with Ctrl-C must not
+    // leave a gap in the recorded attempt.
     page.type_text(format!("{}\n", LINUX.cmu_command));
     page.await_text("1 line queued");
     page.press_with(thirtyfour::Key::Control, "c");

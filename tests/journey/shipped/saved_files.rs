@@ -109,7 +109,7 @@ fn learner_resolves_conflict_between_tabs() {
 #[test]
 fn lab_that_crashes_app_can_be_reset_with_recovery_copy() {
     let page = open_cmu();
-    // Make rendering the step list crash the app whenever this lab is in local storage.
+    // While this lab is in local storage, force a crash whenever the app renders the step list.
     page.add_init_script(&format!(
         "const make = Document.prototype.createElement;
         Document.prototype.createElement = function (tag) {{

@@ -40,7 +40,7 @@ const HAS_NO_FOREIGN_WORKER: &str = "(async () => {
     return !registration.waiting && Promise.race([answer, silence]);
 })()";
 
-/// A script that checks for a new service worker and resolves once it has installed or failed.
+/// A script that checks for a new service worker and waits for any installation to succeed or fail.
 const CHECK_FOR_UPDATE: &str = "(async () => {
     const registration = await navigator.serviceWorker.ready;
     await registration.update().catch(() => {});
@@ -170,8 +170,8 @@ fn corrupt_cached_script_or_style_sheet_is_repaired() {
 
 /// Corrupts the cached copy of each file, and checks that the next visit restores it.
 ///
-/// `make test-long` tries all of [`CORRUPTIONS`] on each file. Other runs split the list into five
-/// shards and use one per file, starting with `first_shard`.
+/// `make test-long` tries all of [`CORRUPTIONS`] on each file. Other runs split the corruptions
+/// into five shards. The first file gets `first_shard`, and each later file gets the next shard.
 fn check_cache_repair(files: &[&str], first_shard: usize) {
     let page = Page::start_nonblocking();
     reset_browser(&page);
@@ -320,8 +320,8 @@ fn await_any_text(page: &Page, texts: &[&str]) {
     });
 }
 
-/// Clears any fault and asserts that the app starts with its saved settings, then that it can load
-/// again from the cache.
+/// Clears any fault and asserts that the app starts with its saved settings. Then asserts that the
+/// app can reload from the cache.
 #[track_caller]
 fn assert_recovers(page: &Page) {
     page.site().clear_fault();

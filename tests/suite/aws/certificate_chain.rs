@@ -121,7 +121,7 @@ fn each_hsm_chains_to_the_manufacturer_through_its_own_card() {
 
 #[test]
 fn subjects_match_real_cards() {
-    // One RDN with five values, followed by the common name (`docs/reference/lifecycle.md` §9.2).
+    // The subject is a five-valued RDN, then the common name (`docs/reference/lifecycle.md` §9.2).
     let subject = |name: &str| {
         format!("C=US+ST=CA+O=Cavium+OU=N3FIPS+L=SanJose,CN=HSM:{name}\\, for FIPS mode")
     };
@@ -158,7 +158,7 @@ fn subjects_match_real_cards() {
     );
 }
 
-/// Compares the subject with `docs/reference/host.md` §7.3, converted to OpenSSL 3.0's format.
+/// The expected subject is from `docs/reference/host.md` §7.3, converted to OpenSSL 3.0's format.
 #[test]
 fn one_line_subject_matches_the_reference() {
     let directory = OpensslDirectory::new();
@@ -218,7 +218,7 @@ fn only_issuers_are_ca_certificates() {
             (CLUSTER_CERT, false),
             (HSM_CERT, false),
         ] {
-            // Certificates that all HSMs share only need to be checked once.
+            // Check the shared certificates on the first HSM only.
             if index > 0 && !matches!(number, CARD_CERT | HSM_CERT) {
                 continue;
             }
@@ -277,8 +277,8 @@ fn trust_anchor_is_recognized_after_openssl_reformats_it() {
     assert_eq!(verdict("-in new.crt"), TrustVerdict::Untrusted);
 }
 
-/// The contents of `customerCA.crt` in labs saved by older releases, whose HSMs had no certificate
-/// chain.
+/// The contents of `customerCA.crt` in labs saved by older releases. HSMs in those labs had no
+/// certificate chain.
 const LEGACY_TRUST_ANCHOR: &str = "\
 -----BEGIN CERTIFICATE-----
 MIIDlzCCAn+gAwIBAgIBATANBgkqhkiG9w0BAQsFADB1MQswCQYDVQQGEwJVUzEL

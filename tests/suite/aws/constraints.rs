@@ -334,8 +334,8 @@ fn each_constraint_is_enforced_by_the_client_or_the_service() {
             assert_eq!(status, expected_status, "{label}\n{error}");
             assert!(error.contains(expected), "{label}\n{error}");
 
-            // Repeat the request with ordinary options. Skip the wrong-type cases, which pass a
-            // float, because only JSON input can express them.
+            // Repeat the request with command-line options instead of JSON input. Skip the
+            // wrong-type cases, because only JSON input can express their float values.
             if !request.values().any(Value::is_f64) {
                 let (status, error) = harness.run_cli(operation, &as_options(request));
                 assert_eq!(status, expected_status, "{label}\n{error}");

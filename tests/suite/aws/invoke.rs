@@ -32,7 +32,7 @@ fn invoke(world: &mut World, operation: &str, request: &Value) -> Result<Value, 
     })
 }
 
-/// Returns a world with two clusters, along with their IDs as `[active, newly created]`.
+/// Returns a world and the IDs of its two clusters. The first is active, and the second is new.
 fn two_clusters() -> (World, [String; 2]) {
     let mut world = WorldBuilder::preset(Preset::ActiveCluster).world();
     let active = world.cluster.id().to_owned();

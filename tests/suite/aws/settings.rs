@@ -18,8 +18,8 @@ fn with_profiles() -> NativeEnv {
     native
 }
 
-/// Runs [`COUNT`] for each case and checks the result. A case consists of environment variables,
-/// command-line options, and the expected number of clusters.
+/// Runs [`COUNT`] for each case and checks the result. Each case is `(environment variables,
+/// command-line options, expected cluster count)`.
 #[track_caller]
 fn assert_counts(native: &NativeEnv, cases: &[(&str, &str, u32)]) {
     for (variables, options, count) in cases {

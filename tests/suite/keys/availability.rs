@@ -124,9 +124,9 @@ fn partial_share_or_attribute_change_is_inconsistent_until_repeated() {
     }
 }
 
-/// Runs `line`, which must start a cryptographic job, and returns its output. The lab is saved and
-/// reloaded before each of the first three inputs (the line, then its job results). If
-/// `removes_hsms` is set, every HSM is removed while the first job is pending.
+/// Runs `line`, which must start a cryptographic job, and returns its output. Saves and reloads the
+/// lab before submitting `line` and before each of the first two job results. If `removes_hsms` is
+/// set, removes every HSM while the first job is pending.
 fn run_with_reloads(shell: &Shell, line: &str, removes_hsms: bool) -> String {
     let mut lab = shell.0.lab.clone();
     let mut printed = String::new();

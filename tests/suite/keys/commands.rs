@@ -291,8 +291,8 @@ fn invalid_sizes_curves_and_data_are_rejected() {
     shell.data(&format!("{UNWRAP} rsa-private --data {wrapped}"));
 }
 
-/// Tries to toggle and restore each Boolean attribute on both HSM types. The "Set" column in
-/// `docs/reference/cloudhsm-cli-keys.md` §9 says which attributes should be settable.
+/// On both HSM types, tries to toggle each Boolean attribute and then restore it. The "Set" column
+/// in `docs/reference/cloudhsm-cli-keys.md` §9 says which attributes should be settable.
 #[test]
 fn attributes_are_settable_as_documented() {
     let reference = include_str!("../../../docs/reference/cloudhsm-cli-keys.md");

@@ -9,7 +9,7 @@ pub(super) const GENERATE_AES: &str = "key generate-symmetric aes --key-length-b
 pub(super) const INVALID: &str = "Invalid input data/params";
 pub(super) const DENIED: &str = "This operation is not permitted for this user";
 
-/// Returns a command that signs fixed data with ECDSA and SHA-384.
+/// Returns a command that signs fixed test data with the ECDSA key named `label`.
 pub(super) fn sign(label: &str) -> String {
     format!("crypto sign ecdsa --hash-function sha384 --data YWJj --key-filter attr.label={label}")
 }

@@ -62,8 +62,8 @@ impl Fixture {
         self.put("pub", &self.shell.read_file("pub"));
     }
 
-    /// Generates a key pair with OpenSSL, saves the private key as `own`, and imports the public
-    /// key into the HSM.
+    /// Generates a key pair with OpenSSL, saves the private key to a file named `own`, and imports
+    /// the public key into the HSM.
     fn import(&mut self, label: &str, algorithm: &str, class: &str) {
         self.openssl(&format!("genpkey -out own -algorithm {algorithm}"));
         self.shell.upload_file(
@@ -83,7 +83,7 @@ impl Fixture {
             .unwrap()
     }
 
-    /// Checks that the HSMs accept a signature, and that they reject it with one bit flipped.
+    /// Checks that the HSMs accept `signature` but reject a copy with one bit flipped.
     #[track_caller]
     fn verify(&mut self, command: &str, mut signature: Vec<u8>) {
         let valid = self.verify_command(command, &signature);
@@ -205,7 +205,7 @@ fn rsa_signatures_interoperate() {
 
 const DER_INTEGER: u8 = 0x02;
 const DER_SEQUENCE: u8 = 0x30;
-/// The DER long-form length prefix for a length that fits in one byte.
+/// The DER prefix that introduces a one-byte length in long form (128 to 255).
 const DER_LONG_LENGTH: u8 = 0x81;
 
 /// Converts an ECDSA signature from the HSM's format, `r` followed by `s`, to DER.
@@ -214,7 +214,7 @@ fn to_der(signature: &[u8]) -> Vec<u8> {
     for half in signature.chunks(signature.len() / 2) {
         let start = half.iter().position(|byte| *byte != 0).unwrap();
         let mut digits = half[start..].to_vec();
-        // DER integers are signed, so a leading zero keeps this one positive.
+        // DER integers are signed, so add a leading zero if the top bit is set.
         if digits[0] > 127 {
             digits.insert(0, 0);
         }
@@ -292,7 +292,7 @@ fn signatures_interoperate_on_every_curve() {
     );
 }
 
-/// Uses signatures recorded with a recent OpenSSL, because many systems have a version without
+/// Uses signatures recorded with a recent OpenSSL, because the installed version often lacks
 /// Ed25519ph or ML-DSA. Also checks that the HSMs can verify their own signatures.
 #[test]
 fn ed25519ph_and_ml_dsa_agree_with_recorded_signatures() {
@@ -450,8 +450,8 @@ fn wrapped_keys_interoperate() {
     check_gcm_wrapping(&mut fixture, &check_value);
 }
 
-/// Exchanges the `PAYLOAD` key between the HSM and OpenSSL, wrapped with the AES key wrap and RSA
-/// mechanisms. Each AES mechanism leaves a copy in the HSM, labeled with the mechanism's name.
+/// Transfers the `PAYLOAD` key between the HSM and OpenSSL using the AES key wrap and RSA
+/// mechanisms. For each AES mechanism, leaves a copy in the HSM labeled with the mechanism's name.
 fn check_secret_key_wrapping(fixture: &mut Fixture, check_value: &str) {
     let unpadded = aes_wrap_command(&KEK, false);
     let padded = aes_wrap_command(&KEK, true);
@@ -534,9 +534,9 @@ fn check_private_key_wrapping(fixture: &mut Fixture) {
     fixture.openssl("dgst -sha384 -prverify ec -signature sig data");
 }
 
-/// Checks AES-GCM key wrapping. `openssl enc` doesn't support GCM, but GCM encrypts in CTR mode
-/// starting at counter 2, so this compares the ciphertext with CTR output. It checks the
-/// authentication tag by unwrapping the key again.
+/// Checks AES-GCM key wrapping. `openssl enc` doesn't support GCM, so the ciphertext is compared
+/// with CTR output starting at counter 2, which is how GCM encrypts. The authentication tag is
+/// checked by unwrapping the key again.
 fn check_gcm_wrapping(fixture: &mut Fixture, check_value: &str) {
     let gcm = "cloudhsm-aes-gcm --tag-length-bits 96 --aad 0x10";
     let mut wrapped = fixture.bytes(&wrap_command(gcm, "aes-no-pad", "kek"), "wrapped_key_data");

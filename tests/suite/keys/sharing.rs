@@ -106,7 +106,8 @@ fn approve_token(shell: &mut Shell, service: &str, label: &str, users: &[&str]) 
     shell.approve(label, users);
 }
 
-/// Follows a payment company's signing keys from creation to archiving, with mistakes at each step.
+/// Follows a payment company's signing keys from creation to archiving. Each stage also tests user
+/// mistakes.
 #[test]
 fn quorum_controls_key_use_sharing_and_rotation() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "admin");

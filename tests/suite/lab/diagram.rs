@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// Creates a lab with `count` HSMs, each with more users than its card can show.
+/// Creates a lab with `count` HSMs, each with more users than fit on its card in the diagram.
 fn lab_with_hsms(count: usize) -> Lab {
     let mut lab = Lab::new(Start::sandbox(Preset::Single, Flavour::Linux, 1), None);
     let addresses: Vec<_> = (0..count)
@@ -63,7 +63,7 @@ fn assert_valid_layout(lab: &Lab, wide: bool) {
             assert!(are_disjoint(card.area, other.area), "{index} of {count}");
         }
 
-        // Labels must be spaced apart vertically, but the user count can share a line with one.
+        // Labels must be spaced vertically, but the user count may share a line with another label.
         let mut lines: Vec<_> = card
             .labels
             .iter()

@@ -11,7 +11,8 @@ use hsm_dojo::{
 use crate::support::assert_contains;
 use crate::{support::Terminal, tools::helpers::set_fault};
 
-/// Returns whether each HSM still shares its allocation with its counterpart in `before`.
+/// Returns one flag per HSM, which is `true` if the HSM still shares memory with its counterpart in
+/// `before`.
 fn shared_hsms(before: &Cluster, terminal: &Terminal) -> Vec<bool> {
     let after = &terminal.lab.world().cluster;
     before

@@ -27,7 +27,7 @@ proptest! {
         for input in inputs {
             terminal.apply(match input {
                 // Only the HSM tools mask passwords. If CMU has exited, the line goes to the shell
-                // and is saved as is, so remove the word that the test searches for below.
+                // and is saved as is, so replace `Sesame` to avoid reporting a false leak.
                 Input::Line(line) if terminal.lab.session(1).unwrap().program() != cmu::PROGRAM => {
                     Input::Line(line.replace("Sesame", "Barley"))
                 }

@@ -52,7 +52,7 @@ const LINES: [&str; 20] = [
     "^lock CO",
 ];
 
-/// Types `line` and supports two extra shortcuts. `^undo` undoes a command, and `^lock <type>`
+/// Types `line`, unless it's one of two shortcuts: `^undo` undoes a command, and `^lock <type>`
 /// locks out `admin` by logging in with a wrong password six times.
 fn play(terminal: &mut Terminal, line: &str) {
     if line == "^undo" {
@@ -69,7 +69,8 @@ fn is_logged_in(hsm: &Hsm, id: u32) -> bool {
     hsm.logged_in_users().any(|user| user.id() == id)
 }
 
-/// Asserts that each HSM has a card, in order, whose labels and gate icon reflect the HSM's state.
+/// Asserts that the diagram has one card per HSM, in order, and that each card's labels and gate
+/// icon reflect the HSM's state.
 fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
     let nodes = lab.world().cluster.nodes();
     assert_eq!(

@@ -255,8 +255,8 @@ fn errors_and_failed_tests_name_the_line_and_field() {
         let (status, printed) =
             run_lesson_command(&TEMPLATE.replacen(from, to, 1), &["check", "x.toml"]);
 
-        // If `at` is empty, the error is on a line that isn't in the template. The case inserts it
-        // directly after the first `[[changes]]` table.
+        // An empty `at` means the error is on a new line, which the case inserts directly after the
+        // first `[[changes]]` table.
         let line = if at.is_empty() {
             template_line("user = { type") + 1
         } else {
@@ -310,7 +310,7 @@ fn malformed_lessons_do_not_cause_a_panic_or_hang() {
         }
     }
 
-    // Only inputs that load reach the lesson test runner, so check that enough of them do.
+    // The lesson test runner only sees inputs that load successfully, so check there are enough.
     let mut tested = 0;
     for text in &texts {
         let Ok(loaded) = authoring::load("x", text) else {

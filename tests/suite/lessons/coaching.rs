@@ -29,7 +29,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
         let has_cmu = has_tool && lesson.client != "sdk-5";
         let is_linux = lesson.host == "linux";
 
-        // Each case is (whether it applies to this lesson, lines to type, expected note ID).
+        // Each case is `(applies to this lesson, lines to type, expected note ID)`.
         let cases: [(bool, &[&str], &str); 11] = [
             (true, &["Own-Passw0rd"], "password-in-sight"),
             (true, &["^tool", "Own-Passw0rd"], "password-in-sight"),
@@ -77,7 +77,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
             terminal.play(&["^connect"]);
             let mut notes = notes_after(&mut terminal, lines);
 
-            // Keep only the notes about mistakes. Other notes have no takeaway.
+            // Keep only the notes about mistakes, which are the ones that have a `takeaway`.
             let loaded = terminal.lab.lesson().unwrap();
             notes.retain(|id| loaded.note(id).unwrap().takeaway.is_some());
             if notes != [expected] {

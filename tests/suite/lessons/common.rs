@@ -11,7 +11,7 @@ use crate::support::{self, Terminal};
 /// How many trailing screen lines to include in a failure report.
 const SCREEN_TAIL_LINES: usize = 8;
 
-/// Returns the IDs of the lessons to test: all of them, or only the one in `HSM_DOJO_LESSON`.
+/// Returns the IDs of the lessons to test. Setting `HSM_DOJO_LESSON` narrows them to one lesson.
 pub fn selected_ids() -> Vec<String> {
     let mut ids: Vec<_> = course::lessons()
         .into_iter()

@@ -14,7 +14,7 @@ use hsm_dojo::{
 use super::common::is_completed;
 use crate::support::{Terminal, effort};
 
-/// The levels of the CMU drills. Consecutive drill numbers cycle through them.
+/// The difficulty levels of the CMU drills. `drill_id` cycles through them by drill number.
 const LEVELS: [Option<Level>; 4] = [
     Some(Level::Easy),
     None,
@@ -592,7 +592,7 @@ fn quorum_drill_requires_its_whole_solution() {
             let mut terminal = inspected.clone();
             terminal.attempt(&lines);
 
-            // The drill can be solved without `getToken` unless the existing token has expired.
+            // `getToken` is needed only if the existing token has expired.
             let is_redundant = omitted.starts_with("getToken") && !is_token_expired;
             assert_eq!(
                 terminal.lab.is_complete(),

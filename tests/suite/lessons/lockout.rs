@@ -28,7 +28,7 @@ fn has_note(terminal: &Terminal, id: &str) -> bool {
 fn every_dead_end_is_a_lockout_that_undo_reverses() {
     for authored in authored_lessons() {
         // Skip lessons that the learner can finish with `admin` locked out. Cluster setup and
-        // `shell-basics` don't need a crypto officer, and the `quorum` preset has six of them.
+        // `shell-basics` don't need a crypto officer, and the `quorum` preset has six officers.
         let lesson = &authored.lesson;
         if lesson.world == "empty-account"
             || lesson.id == "shell-basics"

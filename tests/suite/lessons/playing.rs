@@ -96,8 +96,8 @@ fn solutions_never_trigger_a_situation() {
     }
 }
 
-/// Runs one group of `hsm-dojo lesson check` tests on each lesson by calling `run_group`, and
-/// asserts that they pass. Notes and situations imported from `shared.toml` are tested too.
+/// Asserts that one group of `hsm-dojo lesson check` tests passes for every lesson. `run_group`
+/// runs the group. Notes and situations imported from `shared.toml` are tested too.
 fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
     let mut failures = Failures::default();
     for id in selected_ids() {

@@ -90,7 +90,7 @@ fn guide_completes_the_step_after_random_input() {
             follow_guide(&mut terminal, &step);
 
             // During cluster setup, a random line can become the CA key's passphrase. **Show me**
-            // doesn't know it, so it has to stop and let the learner type it.
+            // can't know that passphrase, so it stops and lets the learner type it.
             let needs_passphrase = authored.lesson.client == "none"
                 && terminal.lab.tally().get(Counter::CustomPassphrases) > 0;
             if !is_completed(&terminal, &step.id) && !is_dead_end(&terminal) && !needs_passphrase {
@@ -102,8 +102,8 @@ fn guide_completes_the_step_after_random_input() {
     failures.assert_none();
 }
 
-/// Types random lines and checks the lesson's `Claims` after each one. The walk occasionally
-/// restarts at a random step so that it also reaches the later steps.
+/// Types random lines and checks after each one that the lesson's text is still accurate (see
+/// `Claims`). Occasionally restarts at a random step so that later steps are covered too.
 fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failures) {
     let steps = &authored.lesson.steps;
     let plausible = plausible_lines(authored);
@@ -111,8 +111,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
     let mut terminal = terminal_at_start(authored);
     let mut history: Vec<String> = Vec::new();
 
-    // Unlike elsewhere, a quick run does as much work here as a full run. Mutation testing uses
-    // quick runs, and few other tests cover as much code as this one.
+    // This test isn't shortened in quick runs. Mutation testing uses quick runs, and few other
+    // tests cover as much code as this one.
     for _ in 0..effort::select(500, 150, 500) {
         if random.below(RESTART_ODDS) == 0 {
             let step = &random.choose(steps).id;
@@ -148,8 +148,8 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
     }
 }
 
-/// Types a line, unless it's `yes` at a command prompt. The scripts use `yes` to answer `ssh`, but
-/// as a command it would run forever.
+/// Types `line`, but skips `yes` at a command prompt. The test scripts use `yes` to answer `ssh`,
+/// but the `yes` command would run forever.
 fn type_line(terminal: &mut Terminal, line: &str) {
     if line != "yes" || terminal.prompt_kind() != Some(PromptKind::Command) {
         terminal.play(&[line]);
@@ -201,7 +201,8 @@ impl Claims {
         }
     }
 
-    /// Checks the claims of the step, situation, and notes that the learner can currently see.
+    /// Records a failure if the visible step, situation, or coach notes make a false claim about
+    /// the lab's state.
     fn check(&self, terminal: &Terminal, history: &[String], failures: &mut Failures) {
         let recent = &history[history.len().saturating_sub(REPORTED_LINES)..];
         let step = terminal.lab.current_step().map(|step| step.id.clone());

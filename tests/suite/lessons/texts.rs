@@ -4,7 +4,7 @@ use hsm_dojo::course::{self, WorldChange};
 
 use crate::support::{course_file, load_authored};
 
-/// The lesson file keys that hold learner-facing prose.
+/// The TOML keys that hold learner-facing prose in a lesson file.
 const PROSE_KEYS: [&str; 5] = ["text", "because", "teaches", "title", "summary"];
 
 /// Returns a lesson file's lines with their line numbers, skipping comments and IDs.
@@ -43,8 +43,8 @@ fn scheduled_faults_specify_a_command_server_and_step() {
                 continue;
             }
 
-            // The second word must be a CMU command. Those are in camel case (`createUser`), and no
-            // other word that can appear there has an uppercase letter.
+            // The second word must be a CMU command. Commands are in camel case (`createUser`), and
+            // no other word that can appear in that position has an uppercase letter.
             let command = fault.split(' ').nth(1).unwrap_or_default();
             assert!(
                 command.contains(char::is_uppercase),

@@ -156,7 +156,7 @@ impl Step {
 }
 
 impl StepFault {
-    /// Converts this to a simulator `Fault` that makes `action` fail.
+    /// Returns the equivalent simulator `Fault`, configured to make `action` fail.
     fn to_fault(self, action: Action) -> Fault {
         if self.is_unreachable {
             return Fault::parse("unreachable").unwrap();
@@ -242,7 +242,7 @@ impl Model {
         }
 
         // The tools create a key on the reachable HSM with the highest node ID, then copy it to the
-        // others. In this cluster, node IDs decrease along the list, so that HSM is the first one.
+        // others. This cluster lists its HSMs by descending node ID, so the first is the source.
         let source = reachable[0];
         let holders: Vec<_> = reachable
             .iter()
@@ -450,8 +450,8 @@ fn run(hsm_count: usize, checks_availability: bool, steps: &[Step]) -> TestCaseR
     Ok(())
 }
 
-/// Checks each HSM's keys against the model. Also checks that an HSM's key hash matches the first
-/// HSM's if and only if both have the same keys, with the same owners and shared users.
+/// Checks each HSM's keys against the model. Also checks that an HSM has the same key hash as the
+/// first HSM if and only if their keys, key owners, and sharing all match.
 fn compare_keys(model: &Model, world: &World, context: &str) -> TestCaseResult {
     let user_index = |name: &String| USERS.iter().position(|user| user == name).unwrap();
     let ownership = |keys: &BTreeMap<u32, Key>| {

@@ -32,7 +32,8 @@ const INTERPRETER_ERRORS: [&str; 4] = [
 /// `original` is changed to `replacement`. Returns the broken script's standard error.
 ///
 /// Each run creates a state file with `hsm-dojo init <options>`, executes the shell command `call`,
-/// and then checks `facts`. Within `call`, `$RUN` expands to the command that runs the script.
+/// and checks the `hsm-dojo check` conditions in `facts`. Within `call`, `$RUN` expands to the
+/// command that runs the script.
 #[track_caller]
 fn assert_catches_mistake(
     name: &str,

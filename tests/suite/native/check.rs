@@ -77,7 +77,7 @@ fn reports_only_the_false_facts() {
     assert_eq!(all_true.stderr, "");
     assert_status(&all_true, 0);
 
-    // The table above must cover every fact that the help lists.
+    // The table above must cover every fact listed in `hsm-dojo help check`.
     let help = native.bash_ok("hsm-dojo help check");
     let usage_lines = help
         .lines()

@@ -164,7 +164,7 @@ fn copied_installation_is_independent() {
          grep 10.7.7.7 b/etc/cloudhsm-cli.cfg",
     );
 
-    // Copying only the state file doesn't link the copy to the original's `etc` directory.
+    // A copy of just the state file must not share the original's `etc` directory.
     native
         .bash_ok("cp a/w.json a/copy.json; hsm-dojo configure-cli --state a/copy.json -a 10.7.7.7");
     native.bash_ok("a/bin/cloudhsm-cli user list");

@@ -15,8 +15,8 @@ const PROMPT: &str = "aws-cloudhsm > ";
 const ENTER_PASSWORD: &str = "Enter password:";
 const CONFIRM_PASSWORD: &str = "Confirm password:";
 
-/// Runs CloudHSM CLI against a state file named `world`, with extra environment `variables` and
-/// `input` on standard input.
+/// Runs CloudHSM CLI against a state file named `world`. Adds `variables` to the environment and
+/// sends `input` to standard input.
 fn run_cli_with(
     native: &NativeEnv,
     variables: &[(&str, &str)],

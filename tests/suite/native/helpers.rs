@@ -51,7 +51,7 @@ pub fn three_hsm_installation() -> NativeEnv {
     native
 }
 
-/// Returns a CMU configuration file that has one enabled server for each of `hosts`.
+/// Returns the JSON for a CMU configuration file with one enabled server per entry in `hosts`.
 pub fn cmu_config_json(hosts: &[&str]) -> String {
     let servers: Vec<_> = hosts
         .iter()

@@ -16,10 +16,11 @@ use crate::support::{
     native::{NativeEnv, PipedProcess, RunOutput, run},
 };
 
-/// A format 3 journal with 65 keys, a backup of them, and a third HSM that's still being created.
+/// A format 3 state file with 65 keys, a backup of those keys, and a third HSM that's still being
+/// created.
 const FORMAT_3: &str = include_str!("../../samples/backups_3.txt");
-/// The world from [`FORMAT_3`] in format 4. It adds a KMS key store, a deleted cluster, a recorded
-/// call to an unsimulated AWS service, and a fourth HSM that's still being created.
+/// The world from [`FORMAT_3`], saved in format 4. It also has a KMS key store, a deleted cluster,
+/// a recorded call to an unsimulated AWS service, and a fourth HSM that's still being created.
 const FORMAT_4: &str = include_str!("../../samples/backups_4.txt");
 /// A lab saved as a format 3 bundle (one file that includes all of its chunks). It has 65 keys, a
 /// backup of them, and an HSM that's being created.
@@ -212,8 +213,8 @@ fn replacing_hsms_does_not_store_the_keys_again() {
 
 #[test]
 fn opens_oversized_files_from_earlier_versions() {
-    // Earlier versions wrote huge files by repeating thousands of keys. Padding the samples with
-    // whitespace makes them just as large.
+    // Earlier versions wrote huge files because they duplicated thousands of keys. Pad the samples
+    // with whitespace to simulate such files.
     let padding = " ".repeat(saved::BYTES_MAX);
     let pad = |text: &str| text.replacen(r#""salt":"#, &format!(r#"{padding}"salt":"#), 1);
     let (prefix, world_bytes) = FORMAT_3.rsplit_once(r#""state":"#).unwrap();
@@ -245,7 +246,7 @@ fn opens_oversized_files_from_earlier_versions() {
 
 #[test]
 fn tool_keeps_working_when_its_file_changes_format() {
-    // Earlier versions saved the world as a single JSON document, however many backups it had.
+    // Earlier versions saved the world as one JSON document, no matter how many backups it had.
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     for _ in 0..4 {
         shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");

@@ -11,7 +11,7 @@ use crate::support::{
 };
 
 const FORMAT_2: &str = include_str!("../../samples/long_log.txt");
-/// A journal saved in format 3. Unlike format 2, it stores users in separate chunks.
+/// A state file saved as a format 3 journal. Unlike format 2, it stores users in separate chunks.
 const FORMAT_3: &str = include_str!("../../samples/long_log_3.txt");
 const JOURNAL_HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
 const CONNECTED: &str = "E2E enabled on server 0(10.0.2.9)";

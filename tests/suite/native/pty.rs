@@ -118,7 +118,7 @@ fn interrupt_exits_and_restores_echo_at_every_prompt() {
 
     let mut hidden = PtyTerminal::cmu();
     hidden.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
-    // While echo is off, the terminal driver doesn't echo `^C` either.
+    // Echo is off at a password prompt, so the terminal driver doesn't print `^C`.
     hidden.press_ctrl('c', "\r\n");
     hidden.expect_exit(130);
 

@@ -87,8 +87,8 @@ fn help_matches_the_reference() {
     }
 }
 
-/// Masks the values that vary between runs. A random field, such as a signature, is replaced with
-/// its length, and a certificate body with `...`.
+/// Masks the values that vary between runs. Replaces each random field, such as a signature, with
+/// its length, and replaces each certificate body with `...`.
 fn masked(text: &str) -> String {
     let members =
         "key-reference|_reference|check-value|modulus|ec-point|iv|signature|wrapped_key_data";

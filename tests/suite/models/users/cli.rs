@@ -91,7 +91,8 @@ impl Command {
     }
 }
 
-/// Summarizes the JSON response in `printed`, which must end with the next prompt.
+/// Reduces the JSON response in `printed` to `ok`, the rows of `user list`, or an error message.
+/// `printed` must end with the next prompt.
 pub fn summarize(printed: &str) -> Summary {
     let json = printed.strip_suffix("aws-cloudhsm > ").unwrap();
     let response = saved::parse(json).unwrap_or_else(|error| panic!("{error}: {json}"));
@@ -184,8 +185,8 @@ impl Model {
         outcome.map_or_else(error_message, |()| "ok".to_owned())
     }
 
-    /// Predicts `cluster activate`. It always fails here, because it logs in with the default PRECO
-    /// password and these HSMs have a different one.
+    /// Predicts the response to `cluster activate`. The command always fails in this test, because
+    /// it logs in with the default PRECO password and these HSMs have a different password.
     fn activate(&mut self, password: usize) -> Summary {
         if let Err(error) = self.read("") {
             return error_message(error);
@@ -253,7 +254,7 @@ impl Model {
     }
 
     /// Sends a read-only request to every connected HSM. Lost sessions are ignored as long as one
-    /// connection remains. `command` is the command name that a fault can target.
+    /// connection remains. A fault that targets `command` can make the request fail.
     fn read(&mut self, command: &'static str) -> Outcome {
         for outcome in self.broadcast(&Operation::Read(command)) {
             if outcome != Err(HsmError::SessionLost) {
@@ -318,7 +319,6 @@ impl Model {
     }
 }
 
-/// Returns a `user list` field: `value` if the HSMs agree on it, or `inconsistent` if they don't.
 fn cell(value: &str, is_consistent: bool) -> String {
     if is_consistent {
         value.to_owned()

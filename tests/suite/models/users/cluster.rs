@@ -23,7 +23,7 @@ pub struct Model {
     /// What CMU should report for the current step: `success` or an error message for each server.
     pub cmu_results: Vec<String>,
     pub is_cli_running: bool,
-    /// CloudHSM CLI's login attempts so far. The count determines which HSM it tries first.
+    /// The number of CloudHSM CLI login attempts so far. Determines which HSM the CLI tries first.
     pub cli_login_count: usize,
 }
 

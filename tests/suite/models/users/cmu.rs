@@ -407,8 +407,8 @@ impl Model {
             return Ok(());
         }
 
-        // The user type is invalid. For every command except `loginHSM`, CMU reports a lost session
-        // or a missing login first.
+        // The user type is invalid, but a lost session or a missing login takes precedence over
+        // that error, except in `loginHSM`.
         if !matches!(command, Command::Login(_)) {
             self.send(client, server, &Operation::Read(""))?;
             self.check_login(client, server, command.needs_officer())?;

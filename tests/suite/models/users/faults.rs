@@ -8,7 +8,7 @@ use crate::models::users::NAMES;
 #[derive(Clone, Debug, PartialEq)]
 pub struct FaultModel {
     kind: FaultKind,
-    /// The CMU command that triggers the fault, or `None` if any operation does.
+    /// The CMU command that triggers the fault. `None` matches any operation.
     pub command: Option<&'static str>,
     /// Limits the fault to commands that affect this user. `None` matches any user.
     pub user: Option<&'static str>,
@@ -137,9 +137,9 @@ impl FaultList {
         Some(kind)
     }
 
-    /// Adds a fault, or clears the list if it's `Healthy`. `Slow` and `Unreachable` are mutually
-    /// exclusive and go at the front. Any other fault replaces an identical one (ignoring the
-    /// repeat count), or is appended if there isn't one.
+    /// Adds `fault`, or clears the list if `fault` is `Healthy`. `Slow` and `Unreachable` are
+    /// mutually exclusive and go at the front. Any other fault is appended, unless it matches an
+    /// existing fault (ignoring the repeat count), in which case it replaces that fault.
     pub fn set(&mut self, fault: FaultModel) {
         let is_replaced = |other: &FaultModel| match (other.kind, fault.kind) {
             (

@@ -56,7 +56,7 @@ pub enum Operation<'a> {
 }
 
 impl Operation<'_> {
-    /// Returns the CMU command name that a fault uses to target this operation.
+    /// Returns the CMU command name that identifies this operation in a fault.
     fn command(&self) -> &'static str {
         match self {
             Self::Login(..) => "loginHSM",

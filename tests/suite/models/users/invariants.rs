@@ -2,8 +2,9 @@
 
 use hsm_dojo::{cloud::ClusterState, host::World, hsm::UserType};
 
-/// Checks invariants 3, 4, and 10 from `docs/reference/hsm-model.md` §13. Also checks that each
-/// audit log is in chronological order.
+/// Checks that audit logs are chronological with no gaps, that a PRECO exists exactly when the
+/// cluster is `INITIALIZED`, and that every HSM has a CO or a PRECO. These cover invariants 3, 4,
+/// and 10 from `docs/reference/hsm-model.md` §13.
 pub fn assert_invariants(world: &World) {
     let mut has_preco = false;
     for node in world.cluster.nodes() {

@@ -292,7 +292,7 @@ impl Harness {
     }
 
     /// Checks that no password appears in saved state or output (`docs/reference/hsm-model.md` §13,
-    /// invariant 9). It searches for the prefix that all of the `PASSWORDS` share.
+    /// invariant 9). Leaks are detected by searching for the common prefix of `PASSWORDS`.
     fn check_no_password_leaked(&self) -> TestCaseResult {
         let mut saved_state = saved::write(&self.world);
         let mut output = String::new();
