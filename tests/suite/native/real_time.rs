@@ -35,8 +35,8 @@ fn at_speed(mut command: Command, speed: &str) -> Command {
     command
 }
 
-/// Starts `command`, sends it `input`, and reads its output until CMU starts connecting to the
-/// first server. Returns the process and the rest of its output.
+/// Spawns `command`, sends it `input`, and waits until CMU starts connecting to the first server.
+/// Returns the process and a reader for its remaining output.
 fn spawn_until_connecting(mut command: Command, input: &str) -> (Child, BufReader<impl Read>) {
     let mut child = command
         .stdin(Stdio::piped())

@@ -61,7 +61,7 @@ impl SharedWorld {
         }
     }
 
-    /// Runs a script and asserts that it used only simulated features.
+    /// Runs a script from `examples/scripts` and asserts that it used no unsupported features.
     fn run(&self, name: &str, args: &[&str], env: &[(&str, &str)]) -> RunOutput {
         let extension = Path::new(name).extension().unwrap().to_str().unwrap();
         let interpreter = INTERPRETERS

@@ -45,8 +45,8 @@ fn exit_sets_the_process_status() {
     }
 }
 
-/// Returns the shell input that solves a lesson's steps at indexes `from..to`, with placeholders
-/// filled in.
+/// Returns the shell input that solves steps `from..to` (zero-based) of lesson `id`, with
+/// placeholders filled in.
 fn solution_input(id: &str, from: usize, to: usize) -> String {
     let mut terminal = Terminal::lesson(id);
     let steps = terminal.lab.lesson().unwrap().steps.clone();

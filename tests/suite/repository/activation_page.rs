@@ -6,8 +6,8 @@ use hsm_dojo::host::Preset;
 use super::helpers::read;
 use crate::support::Terminal;
 
-/// The console session from the activation page. `<NewPassword>` is the page's placeholder for the
-/// new password.
+/// The console session from AWS's cluster activation page. `<NewPassword>` is the page's own
+/// placeholder.
 const ACTIVATION_PAGE: &str = "\
 aws-cloudhsm>listUsers
 Users on server 0(server1):
@@ -57,8 +57,8 @@ const START_COMMANDS: &[(&str, &str)] = &[
 const LINUX_TEST: &str = "the_activation_page_on_linux";
 const WINDOWS_TEST: &str = "the_activation_page_on_windows";
 
-/// Lines that aren't on the activation page but that CMU is allowed to print, because other public
-/// transcripts show them (`docs/reference/cmu.md` §1.2).
+/// Lines that CMU may print even though the activation page omits them. Other public transcripts
+/// show these lines (`docs/reference/cmu.md` §1.2).
 const ATTESTED_ELSEWHERE: &[&str] = &["changePswd success on server 0(server1)"];
 
 #[test]

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, fs, path::PathBuf};
 
 use super::helpers::{assert_no_problems, read, root, rust_files};
 
-/// The directory that documents the real tools. Every citation starts with this path.
+/// The directory of reference docs for the real tools. Every citation starts with this path.
 const REFERENCE: &str = "docs/reference/";
 
 /// Returns the text of `line` if the whole line is a comment.

@@ -62,7 +62,7 @@ fn has_anchor(page: &Path, anchor: &str) -> bool {
         .any(|line| line.to_lowercase().replace(' ', "-").ends_with(&heading))
 }
 
-/// Returns `true` if the lesson loader accepts `fact` when only its `omitted` field is left out.
+/// Returns `true` if the lesson loader accepts `fact` with every field set except `omitted`.
 fn loads_without(fact: &FactKind, omitted: &str) -> bool {
     let valid_value = |field: &str| match (fact.name, field) {
         ("road", "is") => "cluster",

@@ -43,7 +43,7 @@ pub fn rust_files() -> Vec<PathBuf> {
     files
 }
 
-/// Panics unless `problems` is empty, listing them all so that they can be fixed in one pass.
+/// Panics if there are any `problems`. The message lists them all so they can be fixed in one pass.
 pub fn assert_no_problems(problems: &[String]) {
     assert!(
         problems.is_empty(),

@@ -52,9 +52,9 @@ fn no_inferred_message_is_duplicated_elsewhere() {
     let code = code_outside_inferred_rs()
         // `nc` prints the same system error, and `crates/machine` can't import `inferred.rs`.
         .replacen("(\"Connection refused.\", context)", "", 1)
-        // The AWS CLI has the same message, but there it comes from Python and isn't inferred.
+        // The AWS CLI prints the same message, but its copy comes from Python and isn't inferred.
         .replacen("argument --{}: expected one argument", "", 1)
-        // Windows `cmd` has an unrelated message that starts the same way as a CloudHSM CLI one.
+        // An unrelated Windows `cmd` message starts with the same words as a CloudHSM CLI message.
         .replacen("Environment variable {prefix} not defined", "", 1)
         // These KMU and AWS API messages overlap with inferred ones but have public sources.
         .replace("(-e) is missing or invalid", "")

@@ -4,7 +4,7 @@ use std::fs;
 
 use super::helpers::{assert_no_problems, read, root, rust_files};
 
-/// The compiler silently ignores a file that no `mod` declares, so its tests would never run.
+/// The compiler silently ignores a file without a `mod` declaration, so its tests would never run.
 #[test]
 fn every_test_file_is_declared_as_a_module() {
     let mut problems = Vec::new();

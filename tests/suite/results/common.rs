@@ -27,7 +27,8 @@ const FAST_EXERCISES: [&str; 10] = [
 /// The maximum number of random actions per simulated learner.
 const MAX_ACTIONS: usize = 30;
 
-/// Returns the lines in an exercise's test scripts, except for shortcuts that expand to many lines.
+/// Collects input lines from an exercise's test scripts for simulated learners to choose from.
+/// Skips shortcuts that expand to many lines.
 fn plausible_lines(id: &str) -> Vec<String> {
     let authored = support::load_authored(Exercise::find(id).unwrap().entry.id).unwrap();
     let step_scripts = authored
@@ -73,8 +74,8 @@ pub fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, Res
     }
 }
 
-/// Returns a learner who made two attempts at `activate-linux`. The first uses a hint and
-/// **Show me** and is abandoned. The second completes the lesson after one wrong password.
+/// Returns a learner who made two attempts at `activate-linux`. In the first, they use a hint and
+/// **Show me**, then start over. In the second, they finish after entering one wrong password.
 pub fn two_attempts() -> Learner {
     let mut learner = Learner::start("activate-linux", 1, None);
     learner

@@ -23,8 +23,8 @@ const PACKAGES: [&str; 3] = [
     "hsm-dojo-cmi5.zip",
 ];
 
-/// Runs `scripts/scorm` on the HTML in `page`. Returns the directory containing the packages, along
-/// with the script's output. If `lessons` is empty, the packages contain the whole course.
+/// Runs `scripts/scorm` on the HTML in `page`. Returns the package directory and the script's
+/// output. If `lessons` is empty, the packages contain the whole course.
 fn build_packages(page: &str, lessons: &[&str]) -> (TempDir, Output) {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("page.html");
@@ -45,7 +45,7 @@ fn build_packages(page: &str, lessons: &[&str]) -> (TempDir, Output) {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    // The write can fail, because the script doesn't read its input if it rejects the arguments.
+    // Ignore write errors. If the script rejects its arguments, it exits without reading stdin.
     _ = child.stdin.take().unwrap().write_all(&list.stdout);
     let output = child.wait_with_output().unwrap();
     (directory, output)

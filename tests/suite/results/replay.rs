@@ -124,7 +124,7 @@ fn passwords_in_any_syntax_are_replayed_without_being_stored() {
                 "y",
             ]);
 
-            // The result may contain the password only if it was also left unmasked on the screen.
+            // The password may appear in the result file only if it was also visible on screen.
             let text = learner.result("Ann").write();
             let is_visible = learner.effects.iter().any(|effect| match effect {
                 Effect::Typed { text, .. } => text.masked().plain().contains("hunter"),

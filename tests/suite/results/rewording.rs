@@ -16,7 +16,7 @@ use crate::support::{
     learner::{Learner, verdict},
 };
 
-/// Results in the format and wording of the first release, one per line. Never edit them.
+/// Sample result files in the first release's format and wording, one per line. Never edit them.
 const FIRST_RELEASE: &str = include_str!("../../samples/results_1.txt");
 
 /// Plays an unfinished attempt at the activation lesson, with one mistake and one use of
@@ -149,8 +149,8 @@ fn completion_and_counts_are_still_compared_without_ids() {
             verdict(&saved::write(&forged)),
             Verdict::Edited(format!("attempt 1, {field}"))
         );
-        // Once the checksum is recomputed, only replay can detect the edit. It isn't reported as a
-        // forgery, because an earlier version might have simulated the lesson differently.
+        // Once the checksum is recomputed, only replay can detect the edit. The mismatch isn't
+        // reported as a forgery, because an earlier version might simulate the lesson differently.
         assert!(
             matches!(
                 verdict(&results::with_checksum(forged)),

@@ -23,7 +23,8 @@ struct Store {
 }
 
 impl Store {
-    /// Saves a lab and returns its head and the number of bytes written.
+    /// Saves `lab` in chunks. Returns the head (the JSON that references the chunks) and the number
+    /// of bytes written.
     fn save(&mut self, lab: &Lab) -> (String, usize) {
         let parts = lab.save_chunked(&mut self.chunk_writer);
         self.write(parts)
@@ -57,8 +58,8 @@ impl Store {
     }
 }
 
-/// Starts CMU and alternates between logging in and out, for a total of `commands` commands. Each
-/// one adds an audit record.
+/// Starts CMU and runs `commands` commands, alternating between login and logout. Each command adds
+/// an audit record.
 fn cmu_after_commands(commands: usize) -> Terminal {
     let mut terminal = Terminal::cmu(Preset::Activation);
     log_in_and_out(&mut terminal, commands);
@@ -317,7 +318,7 @@ fn reports_a_head_loaded_without_its_chunks() {
     let (head, _) = store.save(&lab);
     let (undo, _) = store.save_undo(&lab);
 
-    // Releases that predate chunks read only format 1, so they report this head as too new.
+    // Releases without chunk support read only format 1, so they reject this save as too new.
     assert!(head.contains("\"format\":2"));
     assert_eq!(SAVE_FORMAT, 1);
     assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::MissingChunks);

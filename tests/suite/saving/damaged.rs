@@ -75,16 +75,16 @@ fn collect_pointers(tree: &Value, prefix: &str, found: &mut Vec<String>) {
     found.push(prefix.to_owned());
 }
 
-/// Changes each value in the JSON `text` in turn and asserts that `open` never panics.
+/// Corrupts each value in the JSON `text` in turn and asserts that `open` never panics.
 ///
-/// A normal run tries only every seventh change. That still covers every value, because each has at
-/// least eight possible changes, and it varies the kind of change from one value to the next.
+/// A normal run tries only every seventh replacement, so the kind of damage varies between values.
+/// Every value is still covered, because each has at least eight replacements.
 fn assert_survives(text: &str, open: fn(&[u8])) {
     assert_subtree_survives(text, "", effort::stride(97, 1), open);
 }
 
-/// Like [`assert_survives`], but changes only one in every `stride` values under the JSON pointer
-/// `root`.
+/// Like [`assert_survives`], but limited to the subtree at the JSON pointer `root`. Corrupts only
+/// one in every `stride` values.
 fn assert_subtree_survives(text: &str, root: &str, stride: usize, open: fn(&[u8])) {
     let tree: Value = serde_json::from_str(text).unwrap();
     let mut pointers = Vec::new();

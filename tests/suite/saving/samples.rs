@@ -19,8 +19,7 @@ use crate::support::{
     CMU_START_COMMANDS, Terminal, load_lab, read_instance_file, samples::samples_of_kind,
 };
 
-/// How to resume each saved lab: the record's name, the lines to enter, and text that must then
-/// appear on the screen.
+/// How to resume each sample lab, as `(sample name, lines to enter, expected screen text)`.
 const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("shell-linux-laptop", &["ls"], "$ ls\ncloudhsm-client.pem\n"),
     (
@@ -56,7 +55,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
          Verifying - Enter pass phrase for a.key:\n[",
     ),
     // The release that saved this lab replaced the password in `CLOUDHSM_PIN` with asterisks and a
-    // digest. CloudHSM CLI must still be able to log in with it.
+    // digest. CloudHSM CLI must still be able to log in with the masked value.
     (
         "masked-files",
         &[
@@ -393,9 +392,9 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
     }
 }
 
-/// Like [`find_lost_value`], but for CMU's state, which earlier versions structured differently
-/// while a command was running. The request and the deleted users must match, and every other value
-/// must appear somewhere in `new`.
+/// Like [`find_lost_value`], but for CMU's mid-command state, which had a different structure in
+/// earlier versions. The request and the deleted users must match, and every other value must
+/// appear somewhere in `new`.
 fn find_lost_cmu_value(old: &Value, new: &Value, path: &str) -> Option<String> {
     if let Some(old_request) = find_field(old, "request") {
         let Some(new_request) = find_field(new, "request") else {
@@ -419,8 +418,8 @@ fn find_lost_cmu_value(old: &Value, new: &Value, path: &str) -> Option<String> {
     Some(format!("{path}: {missing} is missing"))
 }
 
-/// Returns the `(server, user)` pairs that an in-progress `deleteUser` has deleted so far. They're
-/// read from the field `name`, which differs between the old and new formats.
+/// Returns the `(server, user)` pairs that an in-progress `deleteUser` has deleted so far. `name`
+/// is the field to read, because the old and new formats use different field names.
 fn deleted_users<'a>(state: &'a Value, name: &str) -> Vec<(&'a Value, Option<&'a Value>)> {
     let Some(entries) = find_field(state, name).and_then(Value::as_array) else {
         return Vec::new();
@@ -654,7 +653,7 @@ fn undo_histories_from_earlier_versions_still_work() {
     }
 }
 
-/// Removes the snapshot numbers from a saved undo history, because each lab assigns its own.
+/// Removes the snapshot numbers from a saved undo history, because numbering differs between labs.
 fn without_snapshot_numbers(history: &str) -> String {
     let mut history: Value = serde_json::from_str(history).unwrap();
     for direction in ["undo", "redo"] {

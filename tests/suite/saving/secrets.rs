@@ -69,8 +69,8 @@ fn all_saved_data(terminal: &Terminal) -> String {
     .join("\n")
 }
 
-/// Parses `secrets.txt` into `(section heading, line)` pairs. Each line is split at the `«` and `»`
-/// marks around its passwords, so the segments at odd indexes are the passwords.
+/// Parses `secrets.txt` into `(section heading, line segments)` pairs. Each line is split at the
+/// `«` and `»` marks around its passwords, so the segments at odd indexes are the passwords.
 fn parse_cases() -> Vec<(&'static str, Vec<&'static str>)> {
     let mut place = "";
     let mut cases = Vec::new();

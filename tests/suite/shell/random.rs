@@ -12,7 +12,7 @@ use proptest::prelude::*;
 
 use crate::support::{CMU_START_COMMANDS, Terminal, effort, load_lab};
 
-/// How many ticks a command can run for before the test sends Ctrl-C.
+/// The maximum number of ticks to wait for a command before sending Ctrl-C.
 const MAX_TICKS: usize = 12;
 
 /// Fragments for building random Bash lines. Repeating an entry makes it more likely to be picked.
@@ -344,8 +344,8 @@ fn input_lines(
         .prop_map(|groups| groups.concat())
 }
 
-/// Enters `line` and ticks until the command finishes, or interrupts it after [`MAX_TICKS`]. Calls
-/// `after_input` after every input, including ticks.
+/// Enters `line` and sends ticks until the command finishes, interrupting it after [`MAX_TICKS`].
+/// Calls `after_input` after every input, including ticks.
 ///
 /// If an editor is open, `line` replaces its text, and `^D` saves the file.
 fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Vec<Effect> {

@@ -17,7 +17,7 @@ use crate::support;
 
 pub mod record;
 
-/// How many ticks a command can run for before the test gives up on it.
+/// The maximum number of ticks to wait for a command to finish.
 const MAX_TICKS: usize = 200;
 
 /// Runs `command`, which may span several lines, on a new Linux instance.
@@ -89,7 +89,7 @@ fn assert_matches_recording(name: &str) {
     let text = fs::read_to_string(file).unwrap();
     let entries = record::parse(&text);
 
-    // `make oracle` can rewrite these files, so parsing and serializing one must not change it.
+    // `make oracle` can rewrite recordings, so each must round-trip through the parser unchanged.
     let serialized = record::serialize(&entries);
     let first_mismatch = text
         .lines()

@@ -15,7 +15,6 @@ use crate::support::{Terminal, assert_contains, load_lab};
 const PACKAGE_URL: &str = "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/\
                            cloudhsm-client-latest.el7.x86_64.rpm";
 
-/// Enters `lines` in a new sandbox and returns the output of the last one.
 fn run_in_sandbox(lines: &[&str]) -> String {
     last_output(&mut Terminal::sandbox(Preset::Activation), lines)
 }

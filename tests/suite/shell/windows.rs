@@ -8,8 +8,8 @@ use std::{fs, path::PathBuf};
 use super::helpers::windows_terminal;
 use crate::support::load_lab;
 
-/// Enters the input from the transcript `expected` and returns the resulting screen. Stops as soon
-/// as the screen differs from the transcript.
+/// Replays the commands in the `expected` transcript and returns the resulting screen. Stops as
+/// soon as the screen differs from the transcript.
 fn replay(expected: &str) -> String {
     let mut terminal = windows_terminal();
     while terminal.screen.len() < expected.len() && expected.starts_with(&terminal.screen) {

@@ -17,8 +17,8 @@ pub const CREATE_CA_AND_SIGN: &str = "\
     && openssl x509 -req -days 3652 -in cluster.csr -CA ca.crt -CAkey ca.key \
     -CAcreateserial -out cluster.crt";
 
-/// A command line that initializes the current cluster with the certificates from
-/// [`CREATE_CA_AND_SIGN`].
+/// A command line that initializes the current cluster with `cluster.crt` and `ca.crt`. Run
+/// [`CREATE_CA_AND_SIGN`] first to create those files.
 pub const INITIALIZE: &str = "aws cloudhsmv2 initialize-cluster --cluster-id {cluster} \
     --signed-cert file://cluster.crt --trust-anchor file://ca.crt";
 
@@ -83,7 +83,7 @@ impl Shell {
         (printed, status)
     }
 
-    /// Runs a command that must succeed and returns its output.
+    /// Runs `line`, asserts that it succeeds, and returns its output.
     #[track_caller]
     pub fn ok(&mut self, line: &str) -> String {
         let (printed, status) = self.run_with_status(line);
@@ -91,7 +91,8 @@ impl Shell {
         printed
     }
 
-    /// Runs an AWS CLI command that the service must reject without changing the account.
+    /// Runs an AWS CLI command and asserts that the service rejects it and the account is
+    /// unchanged.
     ///
     /// Returns the error in the form `ExceptionName: message`.
     #[track_caller]

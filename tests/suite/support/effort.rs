@@ -9,7 +9,7 @@ use std::env::{self, VarError};
 
 use proptest::{prelude::ProptestConfig, test_runner::RngSeed};
 
-/// A quick run divides the full number of cases by this factor.
+/// The factor by which a quick run reduces the number of test cases.
 const QUICK_DIVISOR: u32 = 25;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -59,8 +59,8 @@ pub fn slow_proptest_config(usual: u32, all: u32) -> ProptestConfig {
     }
 }
 
-/// Returns an argument for `step_by` that samples a list of cases: `quick` in a quick run, `usual`
-/// in a normal run, and 1 (every case) in a full run.
+/// Returns the `step_by` interval for sampling test cases: `quick` in a quick run, `usual` in a
+/// normal run, and 1 (every case) in a full run.
 pub fn stride(quick: usize, usual: usize) -> usize {
     select(quick, usual, 1)
 }

@@ -89,7 +89,7 @@ impl Shell {
             .unwrap_or_else(|_| panic!("{line}\n{printed}{:?}", self.0.notices.last()))
     }
 
-    /// Runs a CloudHSM CLI command that must succeed and returns the response's `data` field.
+    /// Runs a CloudHSM CLI command, asserts that it succeeds, and returns the response's `data`.
     #[track_caller]
     pub fn data(&mut self, line: &str) -> Value {
         let mut response = self.json(line);
@@ -97,8 +97,8 @@ impl Shell {
         response["data"].take()
     }
 
-    /// Runs a CloudHSM CLI command that must fail without changing any keys, and returns the error
-    /// message.
+    /// Runs a CloudHSM CLI command and asserts that it fails without changing any keys. Returns the
+    /// error message.
     #[track_caller]
     pub fn error(&mut self, line: &str) -> String {
         let before = self.keys();
@@ -147,7 +147,7 @@ impl Shell {
         });
     }
 
-    /// Runs shell commands in a second terminal, leaving the tool in the first one running.
+    /// Runs shell commands in a second terminal, so the tool in the first terminal keeps running.
     pub fn run_in_second_terminal(&mut self, lines: &[&str]) {
         for line in lines {
             self.0.play(&[format!("$ {line}")]);

@@ -41,8 +41,8 @@ fn lesson_for(start: &Start) -> Option<Rc<Lesson>> {
     })
 }
 
-/// Loads a lesson and its test scripts from `static/courses`. Returns `None` if no file there
-/// defines `id`, as is the case for a generated drill.
+/// Loads lesson `id` and its test scripts from `static/courses`. Returns `None` if the lesson has
+/// no source file. Generated drills, for example, don't have one.
 pub fn load_authored(id: &str) -> Option<LoadedLesson> {
     let text = course_file(id)?;
     let shared = course_file("shared")?;
@@ -85,7 +85,8 @@ fn with_crypto(mut lab: Lab) -> Lab {
 
 /// Runs a cryptographic job and caches its output for all tests.
 ///
-/// Jobs are deterministic, and many tests generate the same keys, which can take a second each.
+/// Caching is safe because jobs are deterministic. Many tests generate the same keys, and each key
+/// can take a second.
 pub fn run_job(job: &Job) -> JobOutput {
     static CACHE: Mutex<BTreeMap<String, JobOutput>> = Mutex::new(BTreeMap::new());
     let cache = || CACHE.lock().unwrap_or_else(PoisonError::into_inner);

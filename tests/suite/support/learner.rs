@@ -23,13 +23,14 @@ use crate::support;
 /// The timestamp of every attempt and result file that a [`Learner`] produces.
 pub const DATE: &str = "2026-12-26T10:00:00.000Z";
 
-/// The upper bound on the random pause before each input.
+/// The upper bound, in microseconds, on the random pause before each input.
 const MAX_PAUSE_MICROS: usize = 5_000_000;
 
-/// How much simulated time passes before a cryptographic job's result arrives.
+/// The simulated time, in microseconds, that a cryptographic job takes.
 const JOB_MICROS: u64 = 30_000;
 
-/// How many ticks a program can run without advancing the clock before the learner presses Ctrl-C.
+/// The number of turns after which the learner presses Ctrl-C, unless the program is waiting for a
+/// timer or a cryptographic job.
 const INTERRUPT_TURN: usize = 20;
 const INTERRUPT_MICROS: u64 = 1_000;
 
@@ -104,7 +105,7 @@ impl Learner {
         (0..limit).new_tree(&mut self.random).unwrap().current()
     }
 
-    /// Runs script lines, which can use the shortcuts in `docs/lesson-format.md`.
+    /// Runs the script in `lines`, expanding the shortcuts described in `docs/lesson-format.md`.
     pub fn play(&mut self, lines: &[&str]) -> &mut Self {
         script::run(self, lines).unwrap();
         self

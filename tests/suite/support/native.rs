@@ -99,7 +99,7 @@ impl NativeEnv {
         run(command, "")
     }
 
-    /// Runs a Bash script in which every command must succeed, and returns its standard output.
+    /// Runs `script` with `set -euo pipefail`, asserts that it succeeds, and returns its stdout.
     #[track_caller]
     pub fn bash_ok(&self, script: &str) -> String {
         let run = self.bash(&format!("set -euo pipefail\n{script}"));
@@ -134,7 +134,7 @@ impl NativeEnv {
         command
     }
 
-    /// Loads the state file named `world`.
+    /// Loads the simulated world from the `world` state file.
     pub fn world(&self) -> World {
         let file = saved::parse(&fs::read_to_string(self.path("world")).unwrap()).unwrap();
         saved::from_value(&file["world"]).unwrap()
@@ -142,8 +142,8 @@ impl NativeEnv {
 
     /// Copies the `hsm-dojo` executable into the directory and returns the copy's path.
     ///
-    /// This runs `cp` instead of writing the file directly. Otherwise, a child spawned by another
-    /// test could inherit the open descriptor, and a file that's open for writing can't be run.
+    /// Uses `cp` so that this process never opens the copy for writing. Otherwise, another test's
+    /// child process could inherit the descriptor, which would prevent the copy from being run.
     pub fn copy_program(&self, name: &str) -> PathBuf {
         let copy = self.path(name);
         let status = Command::new("cp").arg(PROGRAM).arg(&copy).status().unwrap();
@@ -151,7 +151,7 @@ impl NativeEnv {
         copy
     }
 
-    /// Returns the opcodes in the first HSM's audit log, from the state file named `world`.
+    /// Loads the `world` state file and returns the opcodes in the first HSM's audit log.
     pub fn audit_opcodes(&self) -> Vec<Opcode> {
         self.world().cluster.nodes()[0]
             .hsm()
@@ -170,7 +170,7 @@ pub fn run(mut command: Command, input: impl AsRef<[u8]>) -> RunOutput {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    // The write fails with a broken pipe if the program exits without reading, which is fine.
+    // Ignore the broken pipe error that occurs if the program exits without reading its input.
     let _ = child.stdin.take().unwrap().write_all(input.as_ref());
 
     let output = child.wait_with_output().unwrap();
@@ -195,7 +195,7 @@ impl PipedProcess {
         Self::start_with_prompt(command, CMU_PROMPT)
     }
 
-    /// Spawns a command and waits for `prompt`.
+    /// Spawns `command` with piped stdin and stdout, then waits for it to print `prompt`.
     pub fn start_with_prompt(mut command: Command, prompt: &str) -> Self {
         let mut child = command
             .stdin(Stdio::piped())
@@ -249,8 +249,8 @@ impl PipedProcess {
     }
 }
 
-/// Finds the code block containing `start` in a lesson's introduction and returns it from `start`
-/// onward.
+/// Finds the code block that contains `start` in a lesson's introduction. Returns the text from
+/// `start` to the end of the block.
 pub fn lesson_listing(lesson: &str, start: &str) -> String {
     let text = course::built_in(lesson).unwrap().text;
     let listing = text.0.iter().find_map(|block| match block {

@@ -18,7 +18,7 @@ use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM};
 /// The shell prompt on the client instance.
 pub const INSTANCE_PROMPT: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
 
-/// How long to wait for output. It's generous so that tests pass on a busy machine.
+/// How long to wait for output, in milliseconds. It's generous so tests pass on a busy machine.
 pub const TIMEOUT_MILLIS: u64 = 60_000;
 
 /// What CMU prints at startup, before its first prompt.
@@ -43,7 +43,7 @@ pub const MAIN_PROMPT: &str = "aws-cloudhsm>";
 
 /// A wrapper script that runs the program, then prints its exit status and the terminal settings.
 ///
-/// The inner shell prints its process ID and then calls `exec`, so the ID is also the program's.
+/// The inner shell prints its process ID and then calls `exec`, so the program keeps that ID.
 const SCRIPT: &str = r#"
 trap : INT QUIT
 stty sane columns 120
@@ -82,7 +82,7 @@ impl PtyTerminal {
         Self::in_directory(Rc::new(NativeEnv::new()), program, args)
     }
 
-    /// Starts `program` in `native`'s directory, which other terminals can share.
+    /// Starts `program` in `native`'s temporary directory. Several terminals can share a directory.
     pub fn in_directory(native: Rc<NativeEnv>, program: &str, args: &[&str]) -> Self {
         Self::spawn_script(SCRIPT, native, program, args)
     }
@@ -156,8 +156,8 @@ impl PtyTerminal {
         kill_process(self.process, Signal::TERM).unwrap();
     }
 
-    /// Presses Ctrl-Z and checks that the program restored the terminal settings before it was
-    /// suspended. The job control script then resumes it.
+    /// Presses Ctrl-Z and asserts that the program restored the terminal settings before stopping.
+    /// The job control script then resumes the program.
     pub fn suspend_and_resume(&mut self) {
         self.session.send_control('z').unwrap();
         // Skip the message that some shells print about a stopped job.

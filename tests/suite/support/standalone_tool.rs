@@ -43,8 +43,8 @@ impl StandaloneTool {
         Self::from_session(session, world, console)
     }
 
-    /// Wraps a newly started session and runs it until its first prompt. `console` holds the
-    /// session's output so far.
+    /// Wraps a newly started session and runs it to the first prompt. `console` holds the session's
+    /// output so far.
     pub fn from_session(session: Session, world: &mut World, console: Console) -> Self {
         let mut tool = Self {
             session,

@@ -21,7 +21,7 @@ pub const CMU_START_COMMANDS: [&str; 2] = script::START_CMU;
 /// How many times a program can yield without advancing the clock before the test sends Ctrl-C.
 const MAX_BUSY_TURNS: usize = 20;
 
-/// How many times a program can be woken after one input before the test fails.
+/// The maximum number of times to wake a program after one input. Exceeding it fails the test.
 const MAX_WAKEUPS: usize = 1_000;
 
 /// A test driver that types into a lab's first terminal and records everything it displays.
@@ -32,12 +32,12 @@ pub struct Terminal {
     pub screen: String,
     /// The screen in the structured form that a front end stores.
     pub stored_screen: Screen,
-    /// The simulator's own messages, such as those about unsupported features. They don't appear in
-    /// `screen`.
+    /// Messages from the simulator itself, such as notices about unsupported features. They don't
+    /// appear in `screen`.
     pub notices: Vec<String>,
     /// The IDs of the coach notes that have appeared.
     pub notes: Vec<String>,
-    /// The status from each [`Effect::Exit`].
+    /// The exit statuses that the lab has reported through [`Effect::Exit`], in order.
     pub exit_statuses: Vec<i32>,
 }
 
@@ -46,7 +46,7 @@ impl Terminal {
         Self::from_lab(new_lab(start))
     }
 
-    /// Attaches to an existing lab and runs any busy program until its next prompt.
+    /// Attaches to an existing lab. If a program is mid-command, runs it to the next prompt.
     pub fn from_lab(lab: Lab) -> Self {
         let mut terminal = Self {
             lab,
@@ -122,7 +122,8 @@ impl Terminal {
         self.screen = "aws-cloudhsm>".into();
     }
 
-    /// Runs script lines, which can use the shortcuts and placeholders in `docs/lesson-format.md`.
+    /// Runs the script in `lines`, expanding the shortcuts and placeholders described in
+    /// `docs/lesson-format.md`.
     pub fn play(&mut self, lines: &[impl AsRef<str>]) {
         script::run(self, lines).unwrap();
     }
@@ -164,8 +165,8 @@ impl Terminal {
         self.handle_effects(effects);
     }
 
-    /// Records effects and wakes the lab until it needs input. A program that stays busy, such as
-    /// `yes`, is interrupted with Ctrl-C.
+    /// Records `effects` and sends ticks until the lab needs input. A program that stays busy, such
+    /// as `yes`, is interrupted with Ctrl-C.
     fn handle_effects(&mut self, mut effects: Vec<Effect>) {
         let mut busy_turns = 0;
         for _ in 0..MAX_WAKEUPS {
@@ -174,7 +175,7 @@ impl Terminal {
             };
 
             // Key generation runs many jobs without advancing the clock. Don't count those turns,
-            // or it would be mistaken for an endless loop and interrupted.
+            // or key generation would look like an endless loop and be interrupted.
             let session = self.lab.session(FIRST_TERMINAL);
             let waiting = session.and_then(|session| session.waiting(self.lab.world()));
             if wake_at <= self.lab.world().clock && !matches!(waiting, Some(Waiting::Job(_))) {

@@ -4,7 +4,7 @@
 //! Where the reference has a note in parentheses instead of output, only the next prompt is
 //! checked.
 
-/// How many commands in the Linux walk-through have their output checked.
+/// The expected number of commands whose output is checked in the Linux walk-through.
 pub const LINUX_CHECKED_COMMANDS: usize = 19;
 
 /// The example cluster ID in `host.md`. Before a command is typed, this ID is replaced with the one
@@ -67,8 +67,8 @@ pub fn play(transcript: &str, terminal: &mut impl WalkThroughTerminal) -> usize 
             }
         }
 
-        // A command with no output in the transcript must print nothing, unless the transcript has
-        // a note in place of the output or ends here.
+        // If the transcript shows no output for a command, expect none. Skip the check if a note
+        // replaces the output or the transcript ends here.
         let is_documented = !expected.is_empty() || (!has_note && lines.peek().is_some());
         if next_prompt == "> " || !is_documented {
             continue;

@@ -15,7 +15,7 @@ pub struct TestUser<'a> {
     /// The user type as CMU spells it, such as `CO`.
     pub user_type: &'a str,
     pub name: &'a str,
-    /// The user's password, or `None` for the appliance user, whose password customers don't know.
+    /// The user's password, or `None` for the appliance user (customers don't know its password).
     pub password: Option<&'a str>,
     /// Whether the user has registered a public key for quorum authentication.
     pub quorum_key: bool,
@@ -54,7 +54,7 @@ pub struct WorldBuilder {
 }
 
 impl WorldBuilder {
-    /// Starts from a preset on Linux.
+    /// Creates a builder for a Linux sandbox based on `preset`.
     pub fn preset(preset: Preset) -> Self {
         let start = Start::sandbox(preset, Flavour::Linux, 1);
         Self {
@@ -63,7 +63,7 @@ impl WorldBuilder {
         }
     }
 
-    /// Starts from `preset`, using `addresses` as the HSMs' IP addresses.
+    /// Creates a builder based on `preset`, using `addresses` as the HSMs' IP addresses.
     pub fn with_addresses(preset: Preset, flavour: Flavour, addresses: &[&str]) -> Self {
         let start = Start::sandbox(preset, flavour, 1);
         let addresses: Vec<String> = addresses
@@ -76,8 +76,8 @@ impl WorldBuilder {
         }
     }
 
-    /// Starts from a cluster with one HSM for each `(IP address, users)` entry in `hsms`. User IDs
-    /// are assigned in order, starting at 1.
+    /// Creates a builder for a cluster with one HSM per `(IP address, users)` entry in `hsms`. User
+    /// IDs are assigned in order, starting at 1.
     pub fn hsms(flavour: Flavour, hsms: &[(&str, Vec<TestUser>)]) -> Self {
         let addresses: Vec<&str> = hsms.iter().map(|(address, _)| *address).collect();
         let mut builder = Self::with_addresses(Preset::Single, flavour, &addresses);

@@ -40,8 +40,8 @@ const PUBLIC_KEY: &str = "/home/ec2-user/officer.pub";
 /// mode.
 const MODES: [&str; 2] = ["", "server 0"];
 
-/// Starts CMU on three HSMs and logs in as `admin`. Every HSM has the crypto user `bob`, but only
-/// the first has the officer `carol`.
+/// Starts CMU on a three-HSM cluster and logs in as `admin`. Every HSM has the crypto user `bob`,
+/// but only the first has the officer `carol`.
 fn cmu_on_three_hsms() -> (World, StandaloneTool) {
     let users = vec![
         TestUser::new("CO", "admin", "co12345"),
@@ -239,7 +239,7 @@ fn valid_arguments_succeed() {
     }
 }
 
-/// Returns lines that pass `command` too few or too many arguments.
+/// Returns command lines that invoke `command` with too few or too many arguments.
 fn lines_with_wrong_argument_count(command: &CmuCommand) -> Vec<String> {
     let valid = command_line(command, None);
     let words: Vec<_> = valid.split(' ').collect();
@@ -432,8 +432,8 @@ fn prompts_accept_only_valid_answers() {
     }
 }
 
-/// Returns every kind of fault, each with a flag that's `true` if the faulty HSM still performs the
-/// command. The flag assumes that the user chooses Ignore at any failure prompt.
+/// Returns a `(fault, still_performs)` pair for every kind of fault. `still_performs` is `true` if
+/// the faulty HSM runs the command anyway, assuming the user chooses Ignore at any failure prompt.
 fn all_faults() -> Vec<(Fault, bool)> {
     let fails = |times| Fault::fails(times, HsmError::InvalidInput);
     vec![
@@ -446,14 +446,14 @@ fn all_faults() -> Vec<(Fault, bool)> {
     ]
 }
 
-/// Counts the lines that the user types for `command`, including passwords and the confirmation. A
-/// fault can start before any of them.
+/// Counts the lines that the user types for `command`, including passwords and the confirmation.
+/// Tests can inject a fault before any of these lines.
 fn step_count(command: &CmuCommand) -> usize {
     1 + command.hidden_prompts.len() + usize::from(command.caution_prefix.is_some())
 }
 
-/// Builds a command line that prompts for its password. The extra prompts add more points at which
-/// a test can inject a fault.
+/// Builds a command line that uses `-hpswd` in place of any password. The resulting password
+/// prompts give tests more points at which to inject a fault.
 fn line_with_password_prompt(command: &CmuCommand) -> String {
     let index = command
         .params

@@ -60,7 +60,7 @@ proptest! {
     }
 }
 
-/// Returns all of `command`'s descendants, each with its full path, such as `" user create"`.
+/// Lists `command`'s subcommands recursively, each with its full path, such as `" user create"`.
 fn subcommands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'static CommandSpec)> {
     let mut found = Vec::new();
     for child in command.subcommands {
@@ -71,8 +71,9 @@ fn subcommands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'stat
     found
 }
 
-/// Returns the usage blocks in `cloudhsm-cli.md` (code blocks with a usage line), without prompt
-/// lines or trailing whitespace. Searches between the headings starting with `section` and `next`.
+/// Returns the code blocks in `cloudhsm-cli.md` that contain a usage line, with prompt lines and
+/// trailing whitespace removed. `section` and `next` are prefixes of the headings that bound the
+/// search.
 fn published_usage_blocks(section: &str, next: &str) -> Vec<String> {
     let path = format!(
         "{}/docs/reference/cloudhsm-cli.md",
@@ -96,7 +97,8 @@ fn published_usage_blocks(section: &str, next: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns the help text or usage error that CloudHSM CLI prints instead of running `line`.
+/// Parses `line` and returns the resulting help text or usage error. Panics if the line parses as a
+/// runnable command.
 fn parser_output(line: &str) -> String {
     let parsed = parse(&table::ROOT, &line::words(line).unwrap(), BinName::Hidden);
     parsed.err().unwrap().text.trim_end().to_owned()

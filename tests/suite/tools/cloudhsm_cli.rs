@@ -39,8 +39,8 @@ impl Cli {
         cli
     }
 
-    /// Runs a command and returns its `data`, or its error message. Panics if the command prints
-    /// anything but JSON.
+    /// Runs a command and returns the response's `data` field, or the error message if it fails.
+    /// Panics if the output isn't JSON.
     fn run(&mut self, line: &str) -> Result<Value, String> {
         let printed = output_of(&mut self.terminal, line);
         let response: Value =
@@ -168,8 +168,8 @@ fn slow_hsm_delays_the_response() {
 
 #[test]
 fn failed_logins_are_spread_across_hsms() {
-    // Failed logins rotate among the HSMs, and each one counts against only one HSM. An HSM locks
-    // the user out after six failures, so a three-HSM cluster allows 18.
+    // Login attempts rotate among the HSMs, and each failure counts against only one HSM. An HSM
+    // locks the user out after six failures, so a three-HSM cluster allows 18.
     for (preset, tries) in [(Preset::Single, 6), (Preset::ThreeHsms, 18)] {
         let mut cli = Cli::new(preset);
         for attempt in 1..=tries {

@@ -145,7 +145,7 @@ fn rejected_arguments_leave_the_config_unchanged() {
         );
         assert!(terminal.lab.world().is_cmu_configured(), "{line}");
 
-        // To see the exit status, use it as a program name. Bash includes the name in its error.
+        // Reveal the exit status by running `./$?`. Bash's error includes the expanded path.
         let error = output_of(&mut terminal, "./$?");
         assert_eq!(
             error,

@@ -24,8 +24,8 @@ fn remove_anchor(terminal: &mut Terminal) {
     });
 }
 
-/// Starts CMU on three HSMs without the trust anchor, which leaves it in limited mode (connected,
-/// but without end-to-end encryption). Then restores the trust anchor from another terminal.
+/// Starts CMU on a three-HSM cluster with the trust anchor missing, then restores the anchor from
+/// another terminal. CMU is left in limited mode: connected, but without end-to-end encryption.
 fn cmu_in_limited_mode() -> Terminal {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.play(&["cp /opt/cloudhsm/etc/customerCA.crt ."]);

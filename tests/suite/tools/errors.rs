@@ -19,8 +19,8 @@ use crate::{
     tools::helpers::enter_lines,
 };
 
-/// Builds two HSMs with the same officer and two crypto users. The first HSM also has a second
-/// officer, `carol`.
+/// Builds a world with two HSMs that both have one officer and two crypto users. The first HSM also
+/// has a second officer, `carol`.
 fn two_hsms() -> World {
     two_hsms_builder().world()
 }
@@ -730,7 +730,7 @@ const FAULT_ERRORS: &[(&str, &str, u16)] = &[
 #[test]
 fn every_documented_error_can_be_injected_as_a_fault() {
     let reference = fs::read_to_string("docs/reference/errors.md").unwrap();
-    // Check only the response code for errors that aren't in `FAULT_ERRORS`.
+    // For errors that aren't in `FAULT_ERRORS`, check the response code but not the message.
     let code_only = HsmError::INTRINSIC
         .iter()
         .filter(|error| error.code().is_some())

@@ -16,7 +16,6 @@ use crate::support::{Terminal, assert_contains, load_lab, native::CMU_CONFIG_PAT
 /// The IP address of the second HSM in [`Preset::ThreeHsms`].
 const SECOND: &str = "10.0.3.11";
 
-/// Starts CMU on three HSMs, then applies `fault` to the second one.
 fn cmu_with_fault(fault: Fault) -> Terminal {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
     set_second_hsm_fault(&mut terminal, fault);
@@ -285,8 +284,8 @@ fn user_logged_in_elsewhere_is_busy_until_logout() {
         "Nothing was changed: CU example_user is logged in to 10.0.2.9 from another session."
     );
 
-    // `drop_lost_clients` closes the sessions of dead processes, but it must keep this simulated
-    // login from another session.
+    // `drop_lost_clients` closes the sessions of dead processes. The login that this fault
+    // simulates must survive that cleanup.
     terminal
         .lab
         .drop_lost_clients(|client| client == Client(FIRST_TERMINAL));

@@ -53,8 +53,8 @@ fn saved_certificates_match_the_hsm() {
     }
 }
 
-/// A `getCert` command that saves the manufacturer's root certificate, which comes from
-/// [`Certificates`] rather than from a file on an emulated machine.
+/// A `getCert` command that saves the manufacturer's root certificate. That certificate comes from
+/// the built-in [`Certificates`], not from a file on an emulated machine.
 const GET_ROOT_CERT: &str = "getCert root.crt 1";
 
 /// Runs a `getCert` command. Returns `true` if it saved the certificate, or `false` if a notice

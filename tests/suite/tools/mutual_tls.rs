@@ -18,8 +18,8 @@ pub const CREATE_CERTIFICATES: [&str; 3] = [
      openssl x509 -req -in me.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out me.crt",
 ];
 
-/// The `configure-cli` options that select the client certificate and key from
-/// [`CREATE_CERTIFICATES`].
+/// The `configure-cli` options for using the client certificate and key that
+/// [`CREATE_CERTIFICATES`] generates.
 pub const CLIENT_TLS_OPTIONS: &str = "--client-cert-hsm-tls-file /home/ec2-user/me.crt \
                           --client-key-hsm-tls-file /home/ec2-user/me.key";
 
@@ -46,7 +46,7 @@ fn rejects_invalid_duplicate_and_excess_trust_anchors() {
     }
 
     // Register the trust anchor while one HSM is unreachable. Registering it again later reports an
-    // error but still copies it to that HSM.
+    // error but still copies the anchor to the HSM that missed it.
     shell.run("quit");
     shell.inject_faults(HSM_ADDRESSES[1], "unreachable");
     shell.start_cli("admin");

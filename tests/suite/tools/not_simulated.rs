@@ -10,7 +10,7 @@ use crate::support::{
 
 const ADMIN: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345";
 
-/// The exit status of an unsupported call when `HSM_DOJO_STRICT` is set.
+/// A tool's exit status when it's asked to use an unsupported feature and `HSM_DOJO_STRICT` is set.
 const NOT_SIMULATED: i32 = 69;
 
 fn reference(name: &str) -> String {

@@ -74,8 +74,8 @@ impl Session {
         }
     }
 
-    /// If the transcript line starts with CMU's current prompt, types the rest of it. A prompt with
-    /// nothing after it is left for the caller to answer.
+    /// If `line` starts with CMU's current prompt, types the text after the prompt. A bare prompt
+    /// is left for the caller to answer.
     fn type_if_prompted(&mut self, line: &str) {
         let prompt = self.terminal.prompt();
         if !prompt.is_empty()
@@ -98,7 +98,7 @@ fn session_lines(name: &str) -> Vec<String> {
         .collect()
 }
 
-/// Collapses the progress dots that `openssl genrsa` prints, since their number is random.
+/// Collapses each run of `openssl genrsa` progress dots to one dot, because the count is random.
 fn collapse_progress_dots(text: &str) -> String {
     text.lines()
         .map(|line| match line.trim_start_matches('.') {

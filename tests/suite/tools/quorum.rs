@@ -109,8 +109,8 @@ pub fn with_token() -> Terminal {
     terminal
 }
 
-/// Starts CMU and gives `officer1` a key on the first HSM only. It's a 2FA key if `second_factor`
-/// is set, and a quorum key otherwise.
+/// Starts CMU and registers a key for `officer1` on the first HSM only. Registers a 2FA key if
+/// `second_factor` is `true`, or a quorum key otherwise.
 pub fn with_keys_on_one_hsm(second_factor: bool) -> Terminal {
     let mut terminal = Terminal::cmu(Preset::Quorum);
     terminal.play(&["loginHSM CO officer1 password1", "server 0"]);
@@ -239,7 +239,7 @@ fn approve_token_names_each_missing_file() {
     let text = "Multi Token File Path = t;\n\
                 Token File Path = ;\nNumber of Approvals = 1;\nApprover Type = 2;\n\
                 Approver Name = officer1;\nApproval File = s;\n";
-    // Each case adds one file, and CMU reports the next one that's missing.
+    // Each case creates one more file, and CMU reports the next missing file.
     for (name, bytes, missing) in [
         ("none", b"".as_slice(), "a"),
         ("a", text.as_bytes(), "t"),

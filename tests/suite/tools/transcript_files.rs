@@ -162,7 +162,7 @@ impl Player {
         }
     }
 
-    /// Runs the shell command `line` only if it starts CMU or CloudHSM CLI.
+    /// Runs the shell command `line` if it launches CMU or CloudHSM CLI, and skips it otherwise.
     fn start_tool(&mut self, line: &str) {
         let typed = line.trim_start_matches("$ ");
         let typed = typed
@@ -180,8 +180,8 @@ impl Player {
         }
     }
 
-    /// If `line` starts with the current prompt, types the rest of it. `last` is `true` for the
-    /// transcript's final line, where a bare prompt is left unanswered.
+    /// If `line` starts with the current prompt, types the text after the prompt. `last` is `true`
+    /// for the transcript's final line, where a bare prompt is left unanswered.
     fn type_if_prompted(&mut self, line: &str, last: bool) {
         let prompt = self.terminal.prompt();
         if prompt.is_empty() {
@@ -331,7 +331,7 @@ fn is_undocumented_result(line: &str) -> bool {
             .any(|command| line.starts_with(&format!("{command} success on server ")))
 }
 
-/// Returns `true` for a line that CMU prints while it connects, which the AWS documentation omits.
+/// Returns `true` if `line` is part of CMU's connection banner, which the AWS documentation omits.
 fn is_startup_line(line: &str) -> bool {
     let prefixes = [
         "Connecting to ",

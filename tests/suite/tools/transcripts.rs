@@ -58,8 +58,8 @@ fn cmu_screen(preset: Preset, lines: &[&str]) -> String {
     terminal.screen
 }
 
-/// Returns the expected screen after launching CMU with the command `start` and typing
-/// [`ACTIVATION_INPUT`].
+/// Returns the expected screen for the cluster activation session in [`ACTIVATION_INPUT`]. `start`
+/// is the command line that launches CMU.
 fn activation(start: &str) -> String {
     format!(
         "{start}\n{STARTUP}\

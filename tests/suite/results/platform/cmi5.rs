@@ -47,7 +47,7 @@ fn launch_data(extra_fields: &str) -> Option<LaunchData> {
     ))
 }
 
-/// Returns the pending statements as JSON, assuming that `sent_verbs` have already been sent.
+/// Returns the pending xAPI statements as JSON, treating `sent_verbs` as already sent.
 fn statements(terminal: &Terminal, data: &LaunchData, sent_verbs: &[&str]) -> Vec<Value> {
     let mut record = record_for(terminal);
     for verb in sent_verbs {
@@ -256,8 +256,8 @@ fn closing_record_shrinks_to_fit_alongside_the_statements() {
     let terminal = complete_lesson(None);
     let report = report(Standard::Cmi5, &record_for(&terminal), &terminal);
 
-    // Given a statement's length, returns whether the progress record still includes the saved lab,
-    // or `None` if the record doesn't fit at all.
+    // Returns whether the saved lab still fits in the progress record when it's sent alongside a
+    // statement of `statement_len` bytes. `None` means that even the bare record doesn't fit.
     let includes_lab = |statement_len| {
         let statement = Statement {
             verb: Verb::Terminated,

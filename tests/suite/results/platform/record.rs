@@ -11,7 +11,7 @@ use super::{SCORM_12, SCORM_2004, STEPS, complete_lesson, record_for, report};
 use crate::support::{self, Terminal};
 
 /// A progress record in the first release's format, with placeholder text instead of a saved lab.
-/// Never edit it.
+/// Never edit this sample.
 const FIRST_RELEASE: &str = "\
     TVo7DsAgCN17il7AueexxsEEpamfxcsLgtGRAQjvMRDe66c1yKcfIU4kH+7Qgirm\
     PJT/smRLSfWFEDOGqZFoCnzGxbpNQA753yLIFAQdL9D1nmgLFi6XvcG+Aw==";
@@ -203,7 +203,7 @@ fn new_enrollment_discards_earlier_progress() {
         "progress that never reached the platform should be kept"
     );
 
-    // If the platform no longer has a record that it once stored, the learner has been re-enrolled.
+    // If a previously stored record is gone from the platform, the learner has been re-enrolled.
     local.mark_stored();
     assert_eq!(
         Record::reconcile(Some(local.clone()), None, 9),

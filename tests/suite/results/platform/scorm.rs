@@ -5,7 +5,9 @@ use hsm_dojo::platform::{Edition, Standard};
 use super::{complete_lesson, record_for, report};
 use crate::support::Terminal;
 
-/// Returns the reported elements as space-separated `name=value` pairs, without the stored record.
+/// Formats the reported SCORM elements, except `cmi.suspend_data`, as space-separated `name=value`
+/// pairs.
+///
 /// `mastery` is the passing score: 0 to 100 in SCORM 1.2, 0 to 1 in SCORM 2004, or empty for none.
 fn reported_elements(edition: Edition, terminal: &Terminal, mastery: &str) -> String {
     let report = report(Standard::Scorm(edition), &record_for(terminal), terminal);

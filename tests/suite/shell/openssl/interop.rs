@@ -276,8 +276,7 @@ fn check_unusable_keys(interop: &mut Interop) {
         "{output}"
     );
 
-    // The simulator rejects this key because its key derivation has so many iterations that
-    // decryption would take too long.
+    // The simulator rejects this key because 200,000 key derivation iterations would take too long.
     assert!(
         interop
             .run_real("pkcs8 -topk8 -iter 200000 -passout pass:kiyomizu -in old.key -out slow.key")

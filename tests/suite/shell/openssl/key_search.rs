@@ -43,8 +43,8 @@ fn run_step(search: &Value) -> Step {
     }
 }
 
-/// Runs `search` until it finds a key. Returns the number of jobs that stopped partway through a
-/// sequence of prime candidates, followed by the key's primes.
+/// Runs `search` until it finds an RSA key. Returns `(resumed jobs, the key's primes)`. A job
+/// counts as resumed if it stopped partway through a sequence of prime candidates.
 fn run_to_completion(mut search: Value) -> (usize, Vec<BoxedUint>) {
     let mut resumed_jobs = 0;
     loop {

@@ -24,8 +24,8 @@ use std::{
 
 const NO_NEWLINE: &str = "¬⏎";
 
-/// The start of Unicode's Control Pictures block. It has a visible symbol for each character from
-/// NUL through space, in the same order.
+/// The first code point in Unicode's Control Pictures block. The block has a visible symbol for
+/// each character from NUL through space, in ASCII order.
 const CONTROL_PICTURES: u32 = 0x2400;
 
 #[derive(Clone, PartialEq, Eq)]
@@ -52,8 +52,8 @@ impl Outcome {
 
 pub struct Case {
     pub command: String,
-    /// Why other versions of the program produce different output. If this is set, `expected` is
-    /// the emulated version's result, and `make oracle RENEW=1` never overwrites it.
+    /// Why this case's output depends on the real program's version. If set, `expected` holds the
+    /// result for the version being emulated, and `make oracle RENEW=1` never overwrites it.
     pub reason: Option<String>,
     /// The recorded result, or `None` for a new case that hasn't been recorded yet.
     pub expected: Option<Outcome>,

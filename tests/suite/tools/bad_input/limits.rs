@@ -29,7 +29,8 @@ fn run_cli(native: &NativeEnv, arguments: &str) -> RunOutput {
     native.bash(&format!("{LOGIN}; cloudhsm-cli {arguments}"))
 }
 
-/// Generates a key pair labeled `private` and `public`, and exports the public key to `public.pem`.
+/// Generates a key pair with the labels `private` and `public`, then exports the public key to
+/// `public.pem`.
 fn generate_key_pair(native: &NativeEnv, algorithm: &str) {
     native.bash_ok(&format!(
         "{LOGIN}

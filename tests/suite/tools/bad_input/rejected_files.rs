@@ -60,7 +60,7 @@ fn assert_notice(shell: &mut Shell, start: &str) {
     );
 }
 
-/// Returns unusable public key files, each with the start of the notice that it should produce.
+/// Returns invalid public key files as `(contents, expected notice prefix)` pairs.
 fn bad_public_keys() -> [(Vec<u8>, &'static str); 4] {
     let key = public_key(1);
     [

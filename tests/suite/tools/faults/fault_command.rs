@@ -8,7 +8,7 @@ use crate::support::native::{
     CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, RunOutput, run,
 };
 
-/// Creates a directory with a three-HSM state file named `world`.
+/// Creates a test directory whose `world` state file holds a three-HSM cluster.
 fn three_hsm_state_file() -> NativeEnv {
     let native = NativeEnv::new();
     let mut command = native.cmu_with_state_file();

@@ -17,7 +17,7 @@ use crate::support::{
 const FIRST: &str = "10.0.2.9";
 const THIRD: &str = "10.0.1.12";
 
-/// The IP address assigned to a fourth HSM in `Preset::ThreeHsms`.
+/// The IP address that a new HSM gets when it's added to `Preset::ThreeHsms`.
 const FOURTH: &str = "10.0.1.11";
 
 /// Adds an HSM and returns the resulting notice.

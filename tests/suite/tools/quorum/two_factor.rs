@@ -163,7 +163,7 @@ fn cli_login_requires_a_signed_token() {
     sign_tokens(&mut terminal, "t", 1);
     assert_eq!(cli_response(&mut terminal, &[""]), admin_response("admin"));
 
-    // MFA and quorum share one key, so it can't be deregistered while MFA is enabled.
+    // MFA and quorum authentication share a key, which can't be deregistered while MFA is enabled.
     let change = "user change-password --username admin --role admin --password password2 \
                   --deregister-quorum";
     assert_eq!(
