@@ -167,20 +167,24 @@ impl Cluster {
     /// an HSM still has a precrypto officer (PRECO).
     pub fn new(id: impl Into<String>, nodes: Vec<Node>) -> Self {
         let mut cluster = Self {
-            id: id.into(),
-            state: ClusterState::Initialized,
             nodes,
-            ..Self::none()
+            ..Self::empty(id, ClusterState::Initialized)
         };
         cluster.update_state();
         cluster
     }
 
-    /// Creates an empty placeholder in the `Deleted` state, for when there's no cluster.
+    /// Returns the value that means "no cluster": it has no ID or HSMs, and its state is `Deleted`.
+    /// It's what [`Clusters`](crate::service::Clusters) dereferences to in an empty account.
     pub fn none() -> Self {
+        Self::empty("", ClusterState::Deleted)
+    }
+
+    /// Creates a cluster that has no HSMs, certificates, or backup.
+    pub(crate) fn empty(id: impl Into<String>, state: ClusterState) -> Self {
         Self {
-            id: String::new(),
-            state: ClusterState::Deleted,
+            id: id.into(),
+            state,
             nodes: Vec::new(),
             backup: Vec::new(),
             min_session_handle: 0,

@@ -197,16 +197,18 @@ impl Account {
             ..Self::empty(Era::Y2023, instance_address)
         };
 
-        let mut record = account.new_record(cluster.id(), LabTime::default(), salt);
-        record.subnets = SUBNETS[..3]
-            .iter()
-            .map(|subnet| subnet.id.to_owned())
-            .collect();
-        record.is_backed_up = cluster.state() == ClusterState::Active;
+        let record = ClusterRecord {
+            subnets: SUBNETS[..3]
+                .iter()
+                .map(|subnet| subnet.id.to_owned())
+                .collect(),
+            is_backed_up: cluster.state() == ClusterState::Active,
+            ..account.new_record(cluster, LabTime::default(), salt)
+        };
 
         account.instance_groups.push(record.security_group.clone());
-        account.groups.push(record.new_group(cluster.id()));
-        account.clusters.push(ClusterRecord { cluster, ..record });
+        account.groups.push(record.new_group(record.cluster.id()));
+        account.clusters.push(record);
         account
     }
 
@@ -257,15 +259,19 @@ impl Account {
         self.era.versions().hsm_type
     }
 
-    /// Creates a record with default settings for the cluster whose ID is `id`. The record's
-    /// `cluster` field is a placeholder for the caller to fill in.
-    pub(super) fn new_record(&mut self, id: &str, created: LabTime, salt: &Salt) -> ClusterRecord {
+    /// Creates a record for `cluster` with the default settings.
+    pub(super) fn new_record(
+        &self,
+        cluster: Cluster,
+        created: LabTime,
+        salt: &Salt,
+    ) -> ClusterRecord {
         ClusterRecord {
-            cluster: Cluster::none(),
+            security_group: derived_id("sg", cluster.id(), salt),
+            cluster,
             pending_hsms: Vec::new(),
             hsm_type: self.hsm_type().to_owned(),
             subnets: Vec::new(),
-            security_group: derived_id("sg", id, salt),
             due: None,
             created,
             mode: "FIPS".to_owned(),

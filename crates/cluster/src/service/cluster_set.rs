@@ -130,8 +130,8 @@ impl Clusters {
         }
     }
 
-    /// Returns separate copies of the selected cluster and the account, for saving. In the returned
-    /// account, the selected cluster is replaced with a placeholder.
+    /// Returns separate copies of the selected cluster and the account, for saving. The save format
+    /// stores the selected cluster outside the account and [`Cluster::none`] in its record.
     pub fn to_saved(&self) -> (Cluster, Option<Account>) {
         let mut account = self.account().cloned();
         let selected = match account.as_mut().and_then(Account::selected_record_mut) {

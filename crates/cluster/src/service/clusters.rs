@@ -15,7 +15,11 @@ use super::{
     tags,
     validation::missing_member,
 };
-use crate::{cloud::ClusterState, inferred, inferred::fill};
+use crate::{
+    cloud::{Cluster, ClusterState},
+    inferred,
+    inferred::fill,
+};
 
 /// The maximum number of clusters per account (`docs/reference/lifecycle.md` §2.2).
 const CLUSTERS_MAX: usize = 4;
@@ -63,22 +67,26 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     }
 
     let id = call.account.new_id("cluster", call.salt);
-    let defaults = call.account.new_record(&id, *call.clock, call.salt);
-    let mut record = ClusterRecord {
+    let cluster = match &source {
+        Some(backup) => {
+            let mut restored = backup.cluster.restore();
+            restored.set_id(&id);
+            restored.set_state(ClusterState::CreateInProgress);
+            restored
+        }
+        None => Cluster::empty(&id, ClusterState::CreateInProgress),
+    };
+    let defaults = call.account.new_record(cluster, *call.clock, call.salt);
+    let record = ClusterRecord {
         subnets,
         tags,
         due: Some(call.time_after(CREATE_CLUSTER)),
         mode: mode.map_or(defaults.mode.clone(), str::to_owned),
         retention_days: retention_days.unwrap_or(defaults.retention_days),
+        is_backed_up: source.is_some(),
+        source_backup: source.map(|backup| backup.id),
         ..defaults
     };
-    if let Some(backup) = source {
-        record.cluster = backup.cluster.restore();
-        record.source_backup = Some(backup.id);
-        record.is_backed_up = true;
-    }
-    record.cluster.set_id(&id);
-    record.cluster.set_state(ClusterState::CreateInProgress);
     let description = call.describe_cluster(&record, false);
 
     // Select the new cluster only if no cluster is selected or the selected cluster is being

@@ -4,7 +4,10 @@ use dojo_base::saved::Lazy;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{Account, Backup};
-use crate::{cloud::Cluster, hsm::Hsm};
+use crate::{
+    cloud::{Cluster, ClusterState},
+    hsm::Hsm,
+};
 
 /// The maximum number of backups to store inline in a save instead of as separate chunks.
 ///
@@ -36,9 +39,8 @@ impl ClusterImage {
     /// Removes and returns the backup's contents so that they can be saved separately. The image
     /// keeps only the cluster ID.
     pub fn detach(&mut self) -> Lazy<Cluster> {
-        let mut placeholder = Cluster::none();
-        placeholder.set_id(&self.id);
-        std::mem::replace(&mut self.contents, Lazy::new(placeholder))
+        let id_only = Cluster::empty(&self.id, ClusterState::Deleted);
+        std::mem::replace(&mut self.contents, Lazy::new(id_only))
     }
 
     /// Reattaches the contents removed by [`ClusterImage::detach`].

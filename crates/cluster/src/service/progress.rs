@@ -257,8 +257,7 @@ impl Account {
 
             // Keep only the cluster's ID. Its users, keys, and certificates are gone unless they
             // were backed up.
-            let deleted = std::mem::replace(&mut record.cluster, Cluster::none());
-            record.cluster.set_id(deleted.id());
+            record.cluster = Cluster::empty(record.cluster.id(), ClusterState::Deleted);
             self.deleted_clusters.push(record);
         }
     }
