@@ -188,7 +188,8 @@ impl SnapshotScreens {
     }
 }
 
-/// Returns where each screen ends, as a flat list of `terminal, block, line` triples.
+/// Returns where each screen ends, as a flat list with three values per screen: the terminal ID,
+/// the next unused block ID, and the number of lines in the last block.
 pub fn end_positions(screens: &Screens) -> Vec<usize> {
     screens
         .iter()

@@ -1,5 +1,5 @@
-//! Defines [`Call`], an `openssl` command's access to arguments, files, the terminal, and
-//! cryptographic jobs.
+//! Defines [`Call`], which gives an `openssl` command access to its arguments, files, the
+//! terminal, and cryptographic jobs.
 //!
 //! A command is [replayed](replay), or rerun from the start, each time it resumes. Each prompt,
 //! job, file read, and message happens only once. Later runs reuse the recorded result.
@@ -11,7 +11,7 @@ use dojo_base::{
     clock::LabTime,
     crypto::{Job, JobOutput, RsaKeySearch},
     event::ToolEvent,
-    replay::{self, Replay},
+    replay::{self, RecordedResponse, Replay},
     versions::OpenSsl,
 };
 use serde::{Deserialize, Serialize};
@@ -48,11 +48,13 @@ pub(super) enum Need {
     Job(Job),
 }
 
-/// The user's response to a prompt.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+/// The user's response to a prompt: a line, or the reason why there wasn't one.
+pub(super) type Response = RecordedResponse<NoLine>;
+
+/// Why a prompt ended without a line.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Reply {
-    Line(String),
+pub(super) enum NoLine {
     /// The user pressed Ctrl-C.
     Interrupt,
     /// The user pressed Ctrl-D, or the piped input ended.
@@ -82,7 +84,7 @@ pub(super) struct Progress {
     /// `replies`, the restored command repeats all of its prompts.
     pub waits_for: Option<Need>,
     #[serde(default, rename = "entries")]
-    pub replies: Vec<Reply>,
+    pub replies: Vec<Response>,
     /// The cryptographic jobs that have finished, as `(job, output)` pairs. Jobs are deterministic,
     /// so these outputs can be reused when the command is rerun.
     #[serde(default, rename = "answers")]
@@ -102,14 +104,14 @@ pub(super) struct Call<'a, 'b> {
     /// The number of writes (printed messages and [`Self::write_file`] calls) attempted in this
     /// run, including those skipped because an earlier run performed them.
     writes_seen: usize,
-    replies: Replay<'a, Reply>,
+    replies: Replay<'a, Response>,
     jobs: Replay<'a, (Job, JobOutput)>,
 }
 
 impl<'a, 'b> Call<'a, 'b> {
     pub fn new(
         progress: &'a mut Progress,
-        replies: &'a [Reply],
+        replies: &'a [Response],
         jobs: &'a [(Job, JobOutput)],
         name: &'a str,
         arguments: &'a [String],
@@ -228,10 +230,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Prompts for a line. Returns `None` at the end of input.
     pub fn prompt(&mut self, prompt: &str) -> Result<Option<String>, Stop> {
-        match self.next_reply(Need::Question(prompt.to_owned()))? {
-            Reply::Line(line) => Ok(Some(line)),
-            Reply::Interrupt | Reply::End => Ok(None),
-        }
+        Ok(self.read_line(Need::Question(prompt.to_owned()))?.ok())
     }
 
     /// Writes a file other than the main output, such as a serial number file.
@@ -372,9 +371,33 @@ impl<'a, 'b> Call<'a, 'b> {
         Err(Stop::Waiting(Need::Job(Job::Search(search))))
     }
 
-    /// Returns the user's next recorded reply to a prompt. If no replies are left, pauses the
-    /// command to wait for `need`.
-    pub fn next_reply(&mut self, need: Need) -> Result<Reply, Stop> {
-        self.replies.take(Some).cloned().ok_or(Stop::Waiting(need))
+    /// Returns the next recorded line, or the reason why the prompt ended without one. Waits for
+    /// `need` if the user hasn't responded yet.
+    pub fn read_line(&mut self, need: Need) -> Result<Result<String, NoLine>, Stop> {
+        let response = self.replies.take(|response| match response {
+            Response::Line(line) => Some(Ok(line.clone())),
+            Response::Other(reason) => Some(Err(*reason)),
+            _ => None,
+        });
+        response.ok_or(Stop::Waiting(need))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use dojo_base::saved;
+
+    use super::*;
+
+    #[test]
+    fn responses_keep_their_saved_format() {
+        let text = r#"[{"line":"end"},"interrupt","end"]"#;
+        let responses = vec![
+            Response::Line("end".into()),
+            Response::Other(NoLine::Interrupt),
+            Response::Other(NoLine::End),
+        ];
+        assert_eq!(saved::write(&responses), text);
+        assert_eq!(saved::read::<Vec<Response>>(text).unwrap(), responses);
     }
 }

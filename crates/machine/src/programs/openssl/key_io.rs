@@ -6,7 +6,7 @@ use dojo_base::{
 };
 
 use super::{
-    call::{Call, Need, Reply, Stop},
+    call::{Call, Need, Stop},
     messages::{self, error_lines},
     version_3,
 };
@@ -141,11 +141,9 @@ impl Call<'_, '_> {
                 "Enter pass phrase for {}:",
                 source.file.unwrap_or("<stdin>")
             );
-            return match self.next_reply(Need::Passphrase(prompt))? {
-                Reply::Line(line) => Ok(line),
-                Reply::Interrupt | Reply::End => {
-                    Err(self.fail(&version_3::read_error(source.v3_name(), source.file)))
-                }
+            return match self.read_line(Need::Passphrase(prompt))? {
+                Ok(line) => Ok(line),
+                Err(_) => Err(self.fail(&version_3::read_error(source.v3_name(), source.file))),
             };
         }
         self.prompt_passphrase(source.file, false)?.ok_or_else(|| {

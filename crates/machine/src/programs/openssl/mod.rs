@@ -38,7 +38,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-use self::call::{Call, Need, Progress, Reply, Stop};
+use self::call::{Call, Need, NoLine, Progress, Response, Stop};
 use crate::{
     kernel::{
         context::ProgramContext,
@@ -112,7 +112,7 @@ impl Run for Openssl {
                 if self.is_at_passphrase_prompt() {
                     context.write_to(&Sink::Terminal, b"\n");
                 }
-                self.progress.replies.push(Reply::Line(line));
+                self.progress.replies.push(Response::Line(line));
             }
             Event::Bytes(bytes) => {
                 if self.progress.input.add(&bytes, "openssl", context) == Wants::Nothing {
@@ -127,11 +127,13 @@ impl Run for Openssl {
                 if self.is_at_passphrase_prompt() {
                     context.write_to(&Sink::Terminal, b"\n");
                 }
-                self.progress.replies.push(Reply::End);
+                self.progress.replies.push(Response::Other(NoLine::End));
             }
             Event::Job(output) => self.record_job_output(output, context),
             Event::Interrupt if self.is_at_passphrase_prompt() => {
-                self.progress.replies.push(Reply::Interrupt);
+                self.progress
+                    .replies
+                    .push(Response::Other(NoLine::Interrupt));
             }
             Event::Interrupt => return Outcome::Exited(INTERRUPTED),
             Event::Time => {}

@@ -1,7 +1,7 @@
 //! Reads a passphrase from an argument such as `pass:secret`, or prompts for one.
 
 use super::{
-    call::{Call, Need, Reply, Stop},
+    call::{Call, Need, NoLine, Stop},
     messages::{self, error_lines},
     version_3,
 };
@@ -38,9 +38,9 @@ impl Call<'_, '_> {
                 }
                 Err(_) => format!("Can't open file {rest}"),
             },
-            "stdin" => match self.next_reply(Need::Line)? {
-                Reply::Line(line) => return Ok(Some(line)),
-                Reply::Interrupt | Reply::End => "Error reading password from BIO".to_owned(),
+            "stdin" => match self.read_line(Need::Line)? {
+                Ok(line) => return Ok(Some(line)),
+                Err(_) => "Error reading password from BIO".to_owned(),
             },
             "fd" => return Err(self.report_unsupported(&format!("with {argument}"))),
             _ => format!("Invalid password argument \"{argument}\""),
@@ -75,13 +75,13 @@ impl Call<'_, '_> {
         'retry: loop {
             let mut passphrase = None;
             for prompt in &prompts {
-                let line = match self.next_reply(Need::Passphrase(prompt.clone()))? {
-                    Reply::Line(line) => line,
-                    Reply::Interrupt => {
+                let line = match self.read_line(Need::Passphrase(prompt.clone()))? {
+                    Ok(line) => line,
+                    Err(NoLine::Interrupt) => {
                         self.print_stderr("aborted!");
                         return Ok(None);
                     }
-                    Reply::End => {
+                    Err(NoLine::End) => {
                         self.print_stderr("User interface error");
                         return Ok(None);
                     }
@@ -114,7 +114,7 @@ impl Call<'_, '_> {
 
         let mut passphrase = None;
         for prompt in [prompt, &format!("Verifying - {prompt}")] {
-            let Reply::Line(line) = self.next_reply(Need::Passphrase(prompt.to_owned()))? else {
+            let Ok(line) = self.read_line(Need::Passphrase(prompt.to_owned()))? else {
                 return Ok(Err(failure));
             };
             if !(MIN_LENGTH..=MAX_PEM_LENGTH).contains(&line.len()) {
