@@ -23,7 +23,7 @@ mod lesson;
 #[path = "../tests/journey/lighthouse.rs"]
 mod lighthouse;
 #[allow(dead_code, reason = "shared with the journey tests")]
-#[path = "../tests/journey/page.rs"]
+#[path = "../tests/journey/page/mod.rs"]
 mod page;
 #[allow(dead_code, reason = "shared with the journey tests")]
 #[path = "../tests/journey/site.rs"]

@@ -2,7 +2,7 @@
 
 use crate::{
     lesson::{CONNECT_BUTTON, LINUX, Lesson, WINDOWS},
-    page::{Page, STATIC_TEXT_ROLE},
+    page::{Page, accessibility::STATIC_TEXT_ROLE},
 };
 
 // The accessible names of the live regions.
