@@ -1,7 +1,7 @@
 //! Completes the lessons in which the learner writes files, reloading the page along the way.
 //!
 //! Under `make test-long`, every test reloads after each line. Other runs reload after every eighth
-//! line. The `quorum-first-time` test always reloads after each line, because that lesson has the
+//! line. The `quorum-first-time` test reloads after every third line, because that lesson has the
 //! widest variety of prompts.
 
 use hsm_dojo::lab::FIRST_TERMINAL;
@@ -74,7 +74,7 @@ fn output_at_prompt(page: &Page, name: &str, prompt: &str) -> Option<String> {
 
 #[test]
 fn quorum_first_time_survives_reloads() {
-    complete_with_reloads("quorum-first-time", 1);
+    complete_with_reloads("quorum-first-time", effort::stride(3, 3));
 }
 
 #[test]

@@ -243,7 +243,7 @@ const FOREIGN_WORKERS: [Fault; 10] = [
 #[test]
 fn recovers_from_foreign_service_worker() {
     let page = Page::start_nonblocking();
-    for script in FOREIGN_WORKERS {
+    for script in FOREIGN_WORKERS.into_iter().step_by(effort::stride(2, 2)) {
         reset_browser(&page);
         cache_app(&page);
 

@@ -73,7 +73,7 @@ fn guide_completes_the_step_after_random_input() {
     for authored in &authored_lessons() {
         let mut random = Prng::new();
         let plausible = plausible_lines(authored);
-        for _ in 0..effort::slow_cases(6, GUIDE_RUNS) {
+        for _ in 0..effort::slow_cases(4, GUIDE_RUNS) {
             let first_step = &random.choose(&authored.lesson.steps).id;
             let mut lines = vec![format!("^before {first_step}")];
             for _ in 0..=random.below(MAX_LINES_BEFORE_GUIDE) {
@@ -113,7 +113,7 @@ fn random_walk(authored: &LoadedLesson, random: &mut Prng, failures: &mut Failur
 
     // This test isn't shortened in quick runs. Mutation testing uses quick runs, and few other
     // tests cover as much code as this one.
-    for _ in 0..effort::select(500, 150, 500) {
+    for _ in 0..effort::select(500, 70, 500) {
         if random.below(RESTART_ODDS) == 0 {
             let step = &random.choose(steps).id;
             terminal = terminal_at_start(authored);

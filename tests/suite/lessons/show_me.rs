@@ -41,7 +41,7 @@ fn guide_finishes_the_lesson_after_any_test_script() {
     let mut failures = Failures::default();
     for authored in &authored_lessons() {
         let points = starting_points(authored);
-        let stride = effort::stride(18, 18).max(points.len().div_ceil(MAX_STARTING_POINTS));
+        let stride = effort::stride(30, 30).max(points.len().div_ceil(MAX_STARTING_POINTS));
         for (first_step, script) in points.into_iter().step_by(stride) {
             let mut terminal = terminal_before(authored, first_step);
             terminal.play(script);

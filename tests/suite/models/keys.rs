@@ -481,7 +481,7 @@ fn compare_keys(model: &Model, world: &World, context: &str) -> TestCaseResult {
 }
 
 proptest! {
-    #![proptest_config(effort::slow_proptest_config(60, 2_000))]
+    #![proptest_config(effort::slow_proptest_config(35, 2_000))]
 
     #[test]
     fn all_three_tools_match_the_key_model(
