@@ -219,6 +219,7 @@ fn catalog_entry(lesson: &Lesson, file: &str, digest: [u8; 32]) -> String {
         id,
         title,
         summary,
+        symptom,
         minutes,
         host,
         world,
@@ -229,9 +230,9 @@ fn catalog_entry(lesson: &Lesson, file: &str, digest: [u8; 32]) -> String {
     } = lesson;
     let steps = steps.len();
     format!(
-        "Entry {{ id: {id:?}, title: {title:?}, summary: {summary:?}, minutes: {minutes}, \
-         host: {host:?}, world: {world:?}, client: {client:?}, steps: {steps}, next: {next:?}, \
-         file: {file:?}, digest: {digest:?} }}"
+        "Entry {{ id: {id:?}, title: {title:?}, summary: {summary:?}, symptom: {symptom:?}, \
+         minutes: {minutes}, host: {host:?}, world: {world:?}, client: {client:?}, \
+         steps: {steps}, next: {next:?}, file: {file:?}, digest: {digest:?} }}"
     )
 }
 

@@ -34,13 +34,19 @@ pub struct Lesson {
     pub changes: Vec<Change>,
     /// The introduction, which comes before the first step.
     pub text: Document,
-    /// The view that a front end should show next to the terminal when space is limited: `audit`
-    /// (the audit log) or `picture` (the cluster diagram).
+    /// The view that a front end should open next to the terminal: `audit` (the audit log) or
+    /// `picture` (the cluster diagram).
     #[serde(rename = "shows")]
     pub featured_view: Option<String>,
     /// What was wrong with the cluster at the start of a drill, one sentence per problem. These are
     /// shown when the lesson is complete.
     pub findings: Vec<Vec<Inline>>,
+    /// The main points to remember, one sentence each. These are shown when the lesson is complete.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub recap: Vec<Vec<Inline>>,
+    /// The error message that a troubleshooting scenario starts with, as the real tool prints it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub symptom: Option<String>,
     /// The ID of the lesson to suggest next.
     pub next: Option<String>,
     /// The steps, in their intended order.
@@ -156,6 +162,9 @@ pub struct Step {
     pub irreversible: Option<String>,
     /// The step's main instructions, which are always shown.
     pub text: Document,
+    /// What the step's output means. It's shown after the step is completed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub explanation: Option<Document>,
     /// Extra instructions that appear only in certain states, in display order.
     pub asides: Vec<ConditionalText>,
     /// The views that a front end must hide because they'd give away the answer: `users`, `audit`,

@@ -155,6 +155,10 @@ fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) ->
             width,
         ));
     }
+    if let Some(explanation) = &step.explanation {
+        let text = lab.fill_placeholders(explanation, terminal);
+        lines.extend(prose::lines(&text, width));
+    }
     lines
 }
 
@@ -231,20 +235,25 @@ fn optional_suffix(step: &Step) -> &'static str {
     if step.optional { " (optional)" } else { "" }
 }
 
-/// Formats the message for a completed lesson. It suggests the next lesson, explains what was wrong
-/// if this was a drill, and summarizes the attempt.
+/// Formats the message for a completed lesson. It recaps the lesson or explains what was wrong in a
+/// drill, then summarizes the attempt and suggests the next lesson.
 fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
-    if let Some(next) = &lesson.next {
-        lines.push(format!("Next lesson: hsm-dojo --lesson {next}"));
-    }
-    if !lesson.findings.is_empty() {
-        lines.push(format!("{}:", view::FINDINGS_HEADING));
-        for finding in &lesson.findings {
-            lines.extend(bullet(finding, width));
+    for (heading, sentences) in [
+        (view::FINDINGS_HEADING, &lesson.findings),
+        (view::RECAP_HEADING, &lesson.recap),
+    ] {
+        if !sentences.is_empty() {
+            lines.push(format!("{heading}:"));
+        }
+        for sentence in sentences {
+            lines.extend(bullet(sentence, width));
         }
     }
     lines.extend(summary(lab, width));
+    if let Some(next) = &lesson.next {
+        lines.push(format!("Next lesson: hsm-dojo --lesson {next}"));
+    }
     lines
 }
 

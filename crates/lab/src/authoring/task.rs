@@ -131,6 +131,7 @@ impl Draft {
             optional: false,
             irreversible: None,
             text: parse_text(&self.text),
+            explanation: None,
             asides: Vec::new(),
             hidden_views: HIDEABLE[HIDDEN_BY_DEFAULT..]
                 .iter()
@@ -160,6 +161,8 @@ impl Draft {
             ),
             featured_view: None,
             findings: Vec::new(),
+            recap: Vec::new(),
+            symptom: None,
             next: None,
             steps: vec![step],
             goals_digest: String::new(),

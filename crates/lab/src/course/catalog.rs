@@ -25,6 +25,8 @@ pub struct Entry {
     pub title: &'static str,
     /// A one- or two-sentence description, shown in lesson lists.
     pub summary: &'static str,
+    /// The error message that a troubleshooting scenario starts with.
+    pub symptom: Option<&'static str>,
     /// The estimated time to complete the lesson, in minutes.
     pub minutes: u32,
     /// The operating system on the lesson's machines: `linux` or `windows`.

@@ -22,6 +22,9 @@ pub const COMPLETED_EARLY_HEADING: &str =
 /// The heading for a completed drill's list of what was wrong with the cluster.
 pub const FINDINGS_HEADING: &str = "What was wrong";
 
+/// The heading for a completed lesson's main points.
+pub const RECAP_HEADING: &str = "What you learned";
+
 /// Formats the current step's position, such as `Step 2 of 6`. Returns `None` if no steps remain.
 pub fn step_position(lab: &Lab) -> Option<String> {
     let steps = lab.steps();

@@ -33,7 +33,7 @@ pub use history::History;
 pub use hsm::{hsm_description, important_users};
 pub use keys::{KeyRow, keys};
 pub use lesson::{
-    COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING,
+    COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING, RECAP_HEADING,
     SITUATION_HEADING, plain_sentence, step_position,
 };
 pub use listing::{FileRow, file, listing};

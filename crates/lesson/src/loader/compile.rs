@@ -247,6 +247,8 @@ impl Source<'_> {
             text: self.document(&raw.text, "text")?,
             featured_view: raw.shows.as_ref().map(|view| view.get_ref().clone()),
             findings: try_map(&raw.findings, |text| self.paragraph(text, "findings"))?,
+            recap: try_map(&raw.recap, |text| self.paragraph(text, "recap"))?,
+            symptom: self.optional_text(raw.symptom.as_ref(), "symptom")?,
             next: raw.next.as_ref().map(|id| id.get_ref().clone()),
             steps,
             situations: try_map(&entries.situations, |entry| {
@@ -327,6 +329,11 @@ impl Source<'_> {
             optional: raw.optional,
             irreversible: self.optional_text(raw.irreversible.as_ref(), "steps.irreversible")?,
             text: self.document(&raw.text, "steps.text")?,
+            explanation: raw
+                .explanation
+                .as_ref()
+                .map(|text| self.document(text, "steps.explanation"))
+                .transpose()?,
             asides: try_map(&raw.asides, |aside| self.aside(aside, step_ids))?,
             hidden_views: without_spans(&raw.conceals),
             needs_confirmation: raw.by_word,

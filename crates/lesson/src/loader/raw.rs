@@ -59,13 +59,18 @@ pub(super) struct RawLesson {
     pub changes: Vec<Spanned<RawChange>>,
     /// The introduction, in Markdown. Include any usernames and passwords that the learner needs.
     pub text: Spanned<String>,
-    /// What projector view shows next to the step: `audit` (the audit log) or `picture` (the
-    /// cluster diagram).
+    /// The tab that the cluster panel opens on: `audit` (the audit log) or `picture` (the cluster
+    /// diagram).
     pub shows: Option<Spanned<String>>,
     /// What was wrong with the cluster, one sentence per problem. Shown when the lesson is
     /// complete.
     #[serde(default)]
     pub findings: Vec<Spanned<String>>,
+    /// The main points to remember, one sentence each. Shown when the lesson is complete.
+    #[serde(default)]
+    pub recap: Vec<Spanned<String>>,
+    /// The error message that a troubleshooting scenario starts with, as the real tool prints it.
+    pub symptom: Option<Spanned<String>>,
     /// The ID of the built-in lesson to suggest next.
     pub next: Option<Spanned<String>>,
     /// The IDs of built-in coach notes and situations to include.
@@ -242,6 +247,8 @@ pub(super) struct RawStep {
     pub irreversible: Option<Spanned<String>>,
     /// The instructions, in Markdown.
     pub text: Spanned<String>,
+    /// What the step's output means, in Markdown. Shown after the step is completed.
+    pub explanation: Option<Spanned<String>>,
     /// Extra instructions that appear only while a condition is true.
     #[serde(default)]
     pub asides: Vec<RawAside>,
