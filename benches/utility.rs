@@ -290,7 +290,7 @@ fn many_keys(criterion: &mut Criterion) {
         });
     }
     group.bench_function("diagram", |bencher| {
-        bencher.iter(|| view::diagram(&lab, true));
+        bencher.iter(|| view::diagram(&lab));
     });
     group.bench_function("tab", |bencher| {
         bencher.iter(|| view::keys(lab.world(), "key-30", 50).1);

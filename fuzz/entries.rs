@@ -494,9 +494,7 @@ fn apply_everything(lab: &mut Lab) {
 
 /// Computes the diagram, user table, summary, and audit log, to check that none of them panics.
 fn view_everything(lab: &Lab) {
-    for wide in [false, true] {
-        view::diagram(lab, wide);
-    }
+    view::diagram(lab);
     view::users(lab.world(), "");
     view::summary(lab);
     let filter = view::AuditFilter {

@@ -14,7 +14,20 @@
     const isOurs = address => address === offline || address === worker;
     window.trustedTypes?.createPolicy('default', { createScriptURL: address => isOurs(address) ? address : null });
 
+    // The page has the top of the home page in it. The style sheet shows that or a loading message, depending on the URL.
+    const isHome = () => ['', '#', '#/'].includes(location.hash) && !location.search;
+    const showStart = () => { document.documentElement.dataset.start = isHome() ? 'home' : 'loading'; };
+    showStart();
+    addEventListener('hashchange', showStart);
+
+    // On a slow connection, the program would compete with the style sheet and delay the text. A hidden page is never painted.
+    const firstPaint = () => new Promise(resolve => {
+        requestAnimationFrame(() => setTimeout(resolve));
+        setTimeout(resolve, 1000);
+    });
+
     const start = async () => {
+        if (isHome()) await firstPaint();
         const answer = fetch(program, { integrity });
         // The module may fail first.
         answer.catch(() => {});
@@ -89,7 +102,7 @@
     const tell = what => {
         // The app has a page of its own for its failures.
         if (message || document.querySelector('.panic')) return;
-        const again = Object.assign(make('button', 'Reload page'), { onclick: () => location.reload() });
+        const again = Object.assign(make('button', 'Reload page'), { className: 'button', onclick: () => location.reload() });
         const repair = make('p', "If reloading doesn't help, ", Object.assign(make('a', 'remove the offline copy'), { href: 'repair.html' }), '.');
         message = make('main', make('h1', "HSM Dojo didn't finish loading"), make('p', what), again, ...savedWork(), repair);
         Object.assign(message, { className: 'panic page', role: 'alert' });
@@ -108,12 +121,14 @@
         message?.append(make('pre', error));
         explain();
     });
-    setTimeout(() => {
+    const warnIfLate = () => {
         if (check()) return;
         tell("Part of the app hasn't loaded yet. Either your connection is slow or the server isn't responding.");
         if (isStarted) explain();
         // A style sheet that is on its way keeps the browser from drawing anything, unless it is for another medium.
         if (isStyled()) return;
         for (const link of styles()) Object.assign(link, { media: 'print', onload: () => { link.media = 'all'; check(); } });
-    }, 3000);
+    };
+    // A page without its styles is blank, so that gets a warning sooner. The program takes about five seconds on a slow connection.
+    setTimeout(() => isStyled() ? setTimeout(warnIfLate, 6000) : warnIfLate(), 3000);
 })();

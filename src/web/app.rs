@@ -6,15 +6,17 @@ use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use super::{
-    addresses,
     addresses::{Route, use_route},
     browser, deferred,
     elements::text_element,
-    loading, network,
-    pages::{Home, Workspace, not_found},
+    loading,
+    masthead::masthead,
+    network,
+    pages::{CoursePage, Home, Practice, Workspace, not_found},
     settings,
     settings::{SettingsDialog, settings_dialog},
     storage,
+    ui::{Button, Feedback},
 };
 use crate::{
     view,
@@ -42,8 +44,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     // The skip link can't be a real link to `#main`, because the URL fragment selects the page.
     let skip_to_main = Callback::from(|_| browser::focus("main"));
     // Reports the outcome of the learner's last action, such as an import.
-    let status_message = use_state(String::new);
+    let status_message = use_state(|| None);
     use_title(&route, &status_message);
+    use_effect_with(route.clone(), |_| browser::scroll_to_top());
 
     // Incrementing this remounts the current page, which makes it read storage again.
     let generation = use_state_eq(|| 0_u32);
@@ -82,10 +85,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
         in_lab,
         on_import: &reopen,
     };
-    let header = masthead(
-        network::notification_area(&offline_status, &status_message, *in_lesson),
-        settings_dialog(&dialog, &placeholder.clone().unwrap_or_default()),
-    );
+    let settings_dialog = settings_dialog(&dialog, &placeholder.clone().unwrap_or_default());
+    let header = masthead(&route, settings_dialog);
+    let toast = network::notification_area(&offline_status, &status_message, *in_lesson);
 
     let page = match (route, lesson) {
         (_, Err(lesson_placeholder)) => lesson_placeholder,
@@ -96,6 +98,10 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
             </main>
         },
         (Route::Home, _) => html! { <Home key={*generation} /> },
+        (Route::Course(course), _) => {
+            html! { <CoursePage key={format!("{} {}", course.id, *generation)} {course} /> }
+        }
+        (Route::Practice, _) => html! { <Practice key={*generation} /> },
         (Route::Lab(address), Ok(lesson)) => {
             let key = format!("{} {}", address.name(), *generation);
             let workspace = html! {
@@ -127,35 +133,18 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
 
     html! {
         <div class={classes!("app-shell", in_lab.then_some("lab-open"))}>
-            <button type="button" class="skip-link" onclick={skip_to_main}>
-                { "Skip to main content" }
-            </button>
+            <Button class="skip-link" label="Skip to main content" onclick={skip_to_main} />
             { header }
             { page }
+            { toast }
         </div>
-    }
-}
-
-fn masthead(notice: Html, settings_dialog: Html) -> Html {
-    html! {
-        <header class="masthead">
-            <a class="brand" href={addresses::HOME}>
-                <img src={browser::icon_url()} alt="" width="28" height="28" />{ "HSM Dojo" }
-            </a>
-            { notice }
-            <nav aria-label="Main">
-                <a href={addresses::HOME}>{ "Lessons" }</a>
-                <a href={addresses::SANDBOX}>{ "Sandbox" }</a>
-            </nav>
-            { settings_dialog }
-        </header>
     }
 }
 
 /// Updates the window title and clears the status message whenever the learner changes pages.
 #[hook]
-fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
-    let previous = use_mut_ref(|| (String::new(), String::new()));
+fn use_title(route: &Route, status_message: &UseStateHandle<Option<Feedback>>) {
+    let previous = use_mut_ref(|| (None, String::new()));
     let setter = status_message.setter();
     use_effect_with(
         (route.clone(), (**status_message).clone()),
@@ -168,8 +157,8 @@ fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
             let hash = browser::hash();
             let (previous_message, previous_hash) =
                 previous.replace((message.clone(), hash.clone()));
-            if !message.is_empty() && *message == previous_message && hash != previous_hash {
-                setter.set(String::new());
+            if message.is_some() && *message == previous_message && hash != previous_hash {
+                setter.set(None);
             }
         },
     );

@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
-    lesson, pages, platform,
+    lesson, pages, panel, platform,
     settings::{self, SettingsDialog},
     state::LabHandle,
     storage::{self, BrowserStorage, OpenedLab},
@@ -44,13 +44,14 @@ pub enum Chunk {
     Teaching,
 }
 
-/// Entry points into `Chunk::Rest`. They cover the Settings dialog, the learning platform
-/// connection, and all learner pages except the home and lab pages.
+/// Entry points into `Chunk::Rest`. They cover the Settings dialog, the Commands tab, the learning
+/// platform connection, and the task, exam, result, and worksheet pages.
 pub(super) struct LearnerPages {
     pub page: fn(&Route, Option<Rc<Lesson>>) -> Html,
     /// Wraps a lab in the exam page if its address has a time limit.
     pub wrap_lab: fn(LabAddress, Option<Rc<Lesson>>, Html) -> Html,
     pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
+    pub commands_tab: fn(&LabHandle) -> Vec<Html>,
     pub connect_platform: fn(&str, fn()),
 }
 
@@ -58,6 +59,7 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     page: pages::deferred_page,
     wrap_lab: pages::wrap_lab,
     settings: settings::dialog_contents,
+    commands_tab: panel::commands_tab,
     connect_platform: platform::connect,
 };
 

@@ -1,14 +1,16 @@
-//! Small HTML elements shared by all pages.
+//! Small HTML elements shared by all pages, and shorthands for the most common [`ui`](super::ui)
+//! components.
 //!
 //! Pass untrusted text through these functions instead of putting it directly in `html!`. They
 //! escape bidirectional formatting characters, which could otherwise reorder the surrounding text.
 
-use std::rc::Rc;
-
 use dojo_base::text::escape_bidi;
-use yew::{prelude::*, virtual_dom::VNode};
+use yew::{prelude::*, virtual_dom::VList};
 
-use super::browser;
+use super::{
+    browser,
+    ui::{Button, Feedback, Icon, Status, Variant},
+};
 
 /// Escapes bidirectional formatting characters so that `text` is safe in an attribute or text node.
 pub fn safe_text(text: &str) -> AttrValue {
@@ -20,17 +22,9 @@ pub fn group(tag: &'static str, class: &str, children: Vec<Html>) -> Html {
     html! { <@{tag} class={classes!(class.to_owned())}>{ for children }</@> }
 }
 
-/// Sets the Yew key that identifies `element` among its siblings. If the node isn't an HTML
-/// element, it's returned unchanged.
+/// Gives `element` the Yew key that identifies it among its siblings.
 pub fn keyed(key: &str, element: Html) -> Html {
-    match element {
-        VNode::VTag(tag) => {
-            let mut tag = Rc::unwrap_or_clone(tag);
-            tag.key = Some(key.into());
-            tag.into()
-        }
-        other => other,
-    }
+    VList::with_children(vec![element], Some(key.into())).into()
 }
 
 /// Renders a text node, escaped with [`safe_text`].
@@ -61,27 +55,33 @@ pub fn table(headers: &[&str], rows: Vec<Vec<Html>>) -> Html {
 
 /// Renders a button in the default style.
 pub fn button(label: &str, onclick: Callback<MouseEvent>) -> Html {
-    html! { <button type="button" {onclick}>{ safe_text(label) }</button> }
+    html! { <Button label={label.to_owned()} {onclick} /> }
 }
 
 /// Renders a highlighted button for the action that the learner most likely wants.
 pub fn primary_button(label: &'static str, onclick: Callback<MouseEvent>) -> Html {
-    html! { <button type="button" class="primary" {onclick}>{ label }</button> }
+    html! { <Button {label} variant={Variant::Primary} {onclick} /> }
 }
 
 /// Renders a small, understated button. If `name` is set, screen readers use it instead of `label`.
 pub fn quiet_button(label: &str, name: Option<String>, onclick: Callback<MouseEvent>) -> Html {
-    let name = name.as_deref().map(safe_text);
-    html! {
-        <button type="button" class="quiet" aria-label={name} {onclick}>
-            { safe_text(label) }
-        </button>
-    }
+    let name = name.map(AttrValue::from);
+    html! { <Button label={label.to_owned()} {name} variant={Variant::Quiet} {onclick} /> }
 }
 
 /// Renders a link to a URL or a `#` route.
-pub fn link(class: &str, url: &str, label: &str) -> Html {
-    html! { <a class={classes!(class.to_owned())} href={safe_text(url)}>{ safe_text(label) }</a> }
+pub fn link(url: &str, label: &str) -> Html {
+    html! { <a href={safe_text(url)}>{ safe_text(label) }</a> }
+}
+
+/// Renders a link that looks like a button.
+pub fn link_button(variant: Variant, url: &str, label: &str) -> Html {
+    html! { <Button label={label.to_owned()} {variant} href={url.to_owned()} /> }
+}
+
+/// Renders the link above a page's title that leads back to its parent page.
+pub fn back_link(href: &'static str, label: &'static str) -> Html {
+    html! { <a class="back-link no-print" {href}>{ Icon::ArrowLeft.render() }{ label }</a> }
 }
 
 /// Renders a list without bullets. `name` is its accessible name.
@@ -105,11 +105,7 @@ pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callba
 
 /// Renders a toggle button, which reports its state with `aria-pressed`.
 pub fn toggle(label: &str, pressed: bool, onclick: Callback<MouseEvent>) -> Html {
-    html! {
-        <button type="button" aria-pressed={bool_attribute(pressed)} {onclick}>
-            { safe_text(label) }
-        </button>
-    }
+    html! { <Button label={label.to_owned()} {pressed} {onclick} /> }
 }
 
 /// Formats a `bool` as the value of an ARIA attribute.
@@ -127,11 +123,19 @@ pub fn page(class: &str, children: Vec<Html>) -> Html {
     }
 }
 
-/// Renders a short status message, such as a copy confirmation, in an ARIA live region.
-///
-/// Render it even when `text` is empty, so that screen readers announce the next message.
-pub fn status(text: &str) -> Html {
-    html! { <p role="status" class="status-message">{ text_node(text) }</p> }
+/// Renders a page's title and the sentence or two that introduce it.
+pub fn page_header(title: &str, lead: &str) -> Html {
+    html! {
+        <header class="page-header">
+            <h1>{ safe_text(title) }</h1>
+            <p class="lead">{ safe_text(lead) }</p>
+        </header>
+    }
+}
+
+/// Renders the outcome of an action in a live region. See [`Status`].
+pub fn status(feedback: Option<Feedback>) -> Html {
+    html! { <Status {feedback} /> }
 }
 
 /// Renders a labeled, single-line text input. The input keeps its own value and passes each edit to
@@ -152,19 +156,6 @@ pub fn text_field(label: &str, initial_value: &str, on_change: Callback<String>)
         "field",
         vec![text_element("span", "", label), input],
     )
-}
-
-/// Renders a button that opens a file picker. `accept` lists the allowed file extensions.
-pub fn file_button(
-    label: &str,
-    accept: &'static str,
-    multiple: bool,
-    on_files: Callback<Vec<web_sys::File>>,
-) -> Html {
-    let onchange = move |event: Event| on_files.emit(browser::take_selected_files(&event));
-    let input =
-        html! { <input type="file" class="visually-hidden" {accept} {multiple} {onchange} /> };
-    group("label", "button", vec![input, text_node(label)])
 }
 
 /// Renders a bulleted list of plain text items.

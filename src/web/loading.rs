@@ -9,6 +9,7 @@ use super::{
     addresses::{LabAddress, Route},
     deferred::{self, Chunk},
     storage,
+    ui::Button,
 };
 use crate::host::Flavour;
 
@@ -60,7 +61,7 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
     match route {
         Route::Lab(LabAddress::Custom { .. }) => true,
         Route::Lab(address) => address.exam().is_some() || storage::has_saved_state(*address),
-        Route::Home | Route::Unknown(_) => false,
+        Route::Home | Route::Course(_) | Route::Practice | Route::Unknown(_) => false,
         _ => true,
     }
 }
@@ -142,11 +143,9 @@ fn placeholder(status: Status, retry: &Callback<()>) -> Html {
         Status::Retrying => "Retrying…",
     };
     html! {
-        <div>
+        <div class="form">
             <p role="alert">{ text }</p>
-            <p class="row">
-                <button type="button" onclick={retry.reform(|_| ())}>{ "Try again" }</button>
-            </p>
+            <p class="row"><Button label="Try again" onclick={retry.reform(|_| ())} /></p>
         </div>
     }
 }

@@ -9,7 +9,7 @@
 //! reached through [`deferred`].
 //!
 //! ```text
-//! app
+//! app   masthead
 //! teaching
 //! pages   settings   panic_page   platform
 //! loading
@@ -17,7 +17,7 @@
 //! effects   storage
 //! state
 //! addresses
-//! elements
+//! elements   ui
 //! browser
 //! ```
 
@@ -31,6 +31,7 @@ pub mod effects;
 pub mod elements;
 pub mod lesson;
 pub mod loading;
+mod masthead;
 pub mod network;
 pub mod pages;
 pub mod panel;
@@ -41,6 +42,7 @@ pub mod state;
 pub mod storage;
 pub mod teaching;
 pub mod terminal;
+pub mod ui;
 
 #[doc(hidden)]
 pub use deprecated::root::*;

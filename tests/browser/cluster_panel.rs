@@ -20,14 +20,14 @@ fn selected_tab(page: &TestPage) -> String {
 #[wasm_bindgen_test]
 async fn tab_list_has_one_tab_stop_and_supports_arrow_keys() {
     let page = TestPage::fresh(SANDBOX).await;
-    assert_eq!(selected_tab(&page), "Users");
+    assert_eq!(selected_tab(&page), "Diagram");
     let tab_stop = || page.text("[role='tab'][tabindex='0']");
     for (key, expected) in [
-        ("ArrowRight", "Audit log"),
-        ("End", "Faults"),
         ("ArrowRight", "Users"),
+        ("End", "Faults"),
+        ("ArrowRight", "Diagram"),
         ("ArrowLeft", "Faults"),
-        ("Home", "Users"),
+        ("Home", "Diagram"),
     ] {
         press_key_on(&page, "[role='tab'][aria-selected='true']", key);
         wait_for_render().await;
@@ -40,60 +40,64 @@ async fn tab_list_has_one_tab_stop_and_supports_arrow_keys() {
         assert_eq!(tab_panel.get_attribute("aria-labelledby"), Some(tab.id()));
         assert_eq!(tab.get_attribute("aria-controls"), Some(tab_panel.id()));
     }
-
-    let is_wide = || {
-        page.get("[aria-label='Cluster']")
-            .class_list()
-            .contains("wide")
-    };
-    assert!(!is_wide());
-
-    page.click("Files").await;
-    assert!(is_wide(), "the Files tab should widen the panel");
-    page.click_element("[aria-label='Expand cluster panel']")
-        .await;
-    assert!(!is_wide());
 }
 
 #[wasm_bindgen_test]
-async fn diagram_animates_once_per_event_and_has_description() {
+async fn panel_can_be_expanded() {
+    let page = TestPage::fresh(SANDBOX).await;
+    assert!(page.find(".pane-cluster.expanded").is_none());
+    page.click("Expand cluster panel").await;
+    assert!(page.find(".pane-cluster.expanded").is_some());
+}
+
+#[wasm_bindgen_test]
+async fn lesson_opens_the_most_relevant_tab() {
+    for (id, tab) in [
+        ("activate-linux", "Diagram"),
+        ("users", "Users"),
+        ("first-key", "Keys"),
+        ("audit-log", "Audit log"),
+        // The diagram would give away the answer.
+        ("repair-closed-port", "Commands"),
+    ] {
+        let page = TestPage::fresh(&format!("#/lesson/{id}")).await;
+        assert_eq!(selected_tab(&page), tab, "{id}");
+        page.close().await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn diagram_animates_each_event_once() {
     let page = TestPage::fresh(SANDBOX).await;
     assert!(page.find(".pulse").is_none());
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong"]).await;
-    assert!(page.find(".diagram .pulse-failed .flash").is_some());
+    assert!(page.find(".flash.failed").is_some());
     assert_contains(&page.text(".diagram"), "login failed");
 
-    let pulse = page.get(".diagram .pulse");
-    page.click("Audit log").await;
-    assert!(
-        pulse.is_connected(),
-        "switching tabs shouldn't replay the animation"
-    );
+    let pulse = page.get(".pulse");
+    page.click("Expand cluster panel").await;
+    assert!(pulse.is_connected(), "a render shouldn't restart it");
 
     page.submit("loginHSM PRECO admin password").await;
     assert!(!pulse.is_connected());
-    assert!(page.find(".diagram .pulse-succeeded .flash").is_some());
-    assert!(page.find(".diagram .gate.not-activated").is_some());
-    assert!(page.find(".diagram .keyhole.open").is_some());
-    assert!(page.find(".diagram .activated").is_none());
-    assert_eq!(page.text(".diagram .pulse-succeeded title"), "login");
+    assert!(page.find(".flash:not(.failed)").is_some());
+    assert!(page.find(".gate.open:not(.activated)").is_some());
+    assert_eq!(page.text(".milestones .next"), "Active: next");
 
     page.submit_all(&["changePswd PRECO admin new-one-1", "y"])
         .await;
-    let activated = page.get(".diagram .activated");
-    page.click("Users").await;
     assert!(
-        activated.is_connected(),
-        "switching tabs shouldn't replay the activation"
+        page.find(".cluster-frame.activated .gate.activated")
+            .is_some()
     );
-    assert!(page.find(".diagram .gate.not-activated").is_none());
     assert_contains(&page.text(".diagram"), "PRECO is now CO");
 
-    let diagram = page.get(".diagram");
-    assert_eq!(diagram.get_attribute("role").as_deref(), Some("img"));
-    assert_contains(
-        &diagram.get_attribute("aria-label").unwrap(),
-        "The cluster has 1 HSM. HSMs with an open session: 1. HSMs with a user logged in: 1.",
+    page.click("Users").await;
+    page.click("Diagram").await;
+    assert!(
+        page.find(".pulse, .flash, .cluster-frame.activated")
+            .is_none(),
+        "switching tabs shouldn't replay the animation"
     );
     assert!(
         page.find("[style]").is_none(),

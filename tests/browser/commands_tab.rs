@@ -2,7 +2,7 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::support::{CLI, CMU, TestPage, set_field, wait_for_render};
+use crate::support::{CLI, CMU, TestPage, assert_contains, set_field, wait_for_render};
 
 const SANDBOX: &str = "#/sandbox?preset=activation";
 
@@ -36,7 +36,7 @@ async fn commands_tab_follows_running_tool_unless_overridden() {
     let page = TestPage::fresh(SANDBOX).await;
     page.click("Commands").await;
     let first_command = || page.text("#panel-commands h3");
-    let selected_tool = || page.text("#panel-commands [aria-pressed='true']");
+    let selected_tool = || page.text("#panel-commands .segmented .selected");
     assert_eq!(first_command(), "cluster activate [--password <PASSWORD>]");
     assert_eq!(selected_tool(), "CloudHSM CLI");
 
@@ -44,10 +44,10 @@ async fn commands_tab_follows_running_tool_unless_overridden() {
     assert!(first_command().starts_with("help"));
     assert_eq!(selected_tool(), "CMU");
 
-    page.click("CloudHSM CLI").await;
+    page.choose("CloudHSM CLI").await;
     assert_eq!(selected_tool(), "CloudHSM CLI");
     page.submit_all(&["quit", CLI]).await;
-    page.click_in_panel("commands", "CMU").await;
+    page.choose("CMU").await;
     assert_eq!(selected_tool(), "CMU");
 
     page.submit("quit").await;
@@ -61,8 +61,26 @@ async fn commands_tab_follows_running_tool_unless_overridden() {
     let lesson = TestPage::fresh("#/lesson/users").await;
     lesson.click("Commands").await;
     assert!(
-        lesson.find("#panel-commands [aria-pressed]").is_none(),
-        "only CMU is installed"
+        !lesson
+            .text("#panel-commands .segmented")
+            .contains("CloudHSM CLI")
     );
     assert!(lesson.text("#panel-commands h3").starts_with("help"));
+}
+
+#[wasm_bindgen_test]
+async fn search_covers_every_tool_and_says_when_nothing_matches() {
+    let page = TestPage::fresh("#/lesson/create-and-initialize").await;
+    page.click("Commands").await;
+    assert_eq!(page.text("#panel-commands .segmented"), "AWS CLIOpenSSL");
+
+    for (query, expected) in [
+        ("create-cluster", "aws cloudhsmv2 create-cluster"),
+        ("genrsa", "openssl genrsa"),
+        ("loginHSM", "No commands match \"loginHSM\""),
+    ] {
+        set_field(&page, "[aria-label='Search commands']", query);
+        wait_for_render().await;
+        assert_contains(&page.text("#panel-commands"), expected);
+    }
 }

@@ -7,8 +7,8 @@ use hsm_dojo::{
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
-    CMU, TestPage, accept_confirmations, all_records, assert_contains, download, download_result,
-    fail_writes_if, read_record, wait_for_lab, wait_for_text, wait_until, write_from_other_tab,
+    CMU, TestPage, all_records, assert_contains, download, download_result, fail_writes_if,
+    read_record, wait_for_lab, wait_for_text, wait_until, write_from_other_tab,
 };
 
 const ID: &str = "activate-linux";
@@ -48,7 +48,7 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
         result.attempts.iter().map(summarize).collect::<Vec<_>>(),
         [(1, 0, false), (0, 1, false), (0, 2, false)]
     );
-    assert_contains(&page.text("main"), "Attempt 2: 1 of 5 steps");
+    assert_eq!(page.text(".attempt:nth-of-type(2) .badge"), "1 of 5 steps");
 }
 
 #[wasm_bindgen_test]
@@ -83,7 +83,6 @@ async fn result_requires_attempt_and_name() {
 
 #[wasm_bindgen_test]
 async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
-    let _confirm = accept_confirmations();
     let page = TestPage::fresh(LESSON).await;
     page.submit("touch mine").await;
     browser::navigate(EXAM);
@@ -121,6 +120,7 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
     }
 
     page.click("Submit").await;
+    page.click("Submit exam").await;
     wait_for_text(&page, "Exam result").await;
     browser::navigate("#/lesson/activate-linux?exam=31");
     wait_for_text(&page, "Only the first exam attempt counts").await;
@@ -169,13 +169,13 @@ async fn exam_ends_at_time_limit_even_without_input() {
 
 #[wasm_bindgen_test]
 async fn exam_can_be_submitted_when_storage_is_full() {
-    let _confirm = accept_confirmations();
     let page = TestPage::fresh(EXAM).await;
     let _full = fail_writes_if("true");
     page.click("Start exam").await;
     wait_for_lab(&page).await;
     page.submit("pwd").await;
     page.click("Submit").await;
+    page.click("Submit exam").await;
     wait_for_text(&page, "Exam result").await;
 
     let (result, _) = download_result(&page, ID, "Ann").await;

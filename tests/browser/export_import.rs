@@ -12,7 +12,8 @@ use web_sys::{Blob, DataTransfer, Event, File, HtmlInputElement};
 
 use crate::support::{
     CMU, CMU_PROMPT, Override, TestPage, all_records, assert_contains, document, fail_writes_if,
-    local_storage, read_record, root_element, sorted_records, wait_for_render, wait_until, window,
+    find_button, local_storage, read_record, root_element, sorted_records, wait_for_render,
+    wait_until, window,
 };
 
 const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
@@ -77,7 +78,7 @@ async fn import_file(page: &TestPage, text: &str) {
 }
 
 fn status_message(page: &TestPage) -> String {
-    page.text(".app-notifications")
+    page.text(".toast")
 }
 
 #[wasm_bindgen_test]
@@ -417,14 +418,14 @@ async fn recovery_copies_can_be_listed_downloaded_and_deleted() {
     assert_eq!(name, format!("hsm-dojo.aside.{LAB}.1.json"));
     assert_eq!(text, "unreadable");
 
-    let window = window();
-    for (confirm_body, remaining) in [("return false", 1), ("return true", 0)] {
-        let confirm = Override::new(&window, "confirm", |_| {
-            Function::new_no_args(confirm_body).into()
-        });
+    for (answer, remaining) in [("Cancel", 1), ("Delete copy", 0)] {
         page.click(&format!("Delete {title}")).await;
-        drop(confirm);
-        assert_eq!(all_records().len(), remaining, "{confirm_body}");
+        let dialog = page.get("#confirm");
+        assert!(dialog.has_attribute("open"));
+        find_button(&dialog, answer).unwrap().click();
+        wait_for_render().await;
+        assert!(page.find("#confirm").is_none());
+        assert_eq!(all_records().len(), remaining, "{answer}");
     }
     assert!(
         page.find("[aria-label='Recovery copies']").is_none(),
@@ -623,11 +624,10 @@ async fn imported_progress_and_settings_apply_immediately() {
         ("hsm-dojo.1.settings", "theme=dark"),
     ]);
     let page = TestPage::fresh("#/").await;
-    let lesson_card = || page.text(".lesson-card:has([href='#/lesson/activate-linux'])");
-    assert!(!lesson_card().contains("1 of "));
+    assert!(page.find(".continue-card").is_none());
 
     import_file(&page, &file).await;
-    assert_contains(&lesson_card(), "1 of ");
+    assert_contains(&page.text(".continue-card"), "1 of ");
     let root = root_element();
     assert_eq!(root.get_attribute("data-theme").as_deref(), Some("dark"));
 

@@ -82,12 +82,16 @@ async fn fault_affects_tools_and_can_be_undone() {
 #[wasm_bindgen_test]
 async fn diagram_shows_unreachable_hsm() {
     let page = open_faults_tab("three-hsms").await;
-    assert!(!page.text(".diagram").contains("unreachable"));
+    let is_marked = async || {
+        page.click("Diagram").await;
+        let is_marked = page.text(".diagram").contains("Unreachable");
+        page.click("Faults").await;
+        is_marked
+    };
+    assert!(!is_marked().await);
     select_option(&page, "Condition", SECOND_HSM, "unreachable").await;
-    assert_contains(&page.text(".diagram .fault"), "unreachable");
+    assert!(is_marked().await);
 
-    let label = || page.get(".diagram").get_attribute("aria-label").unwrap();
-    assert_contains(&label(), "1 HSM is slow or unreachable.");
     page.click("Users").await;
     assert_contains(
         &page.text("#panel-users"),
@@ -103,7 +107,7 @@ async fn diagram_shows_unreachable_hsm() {
         "will drop the connection after performing its next operation",
     )
     .await;
-    assert_contains(&page.text(".diagram .fault"), "unreachable");
+    assert!(is_marked().await);
 
     select_option(&page, "Condition", SECOND_HSM, "healthy").await;
     select_option(
@@ -114,7 +118,7 @@ async fn diagram_shows_unreachable_hsm() {
     )
     .await;
     assert!(
-        page.find(".diagram .fault").is_none(),
+        !is_marked().await,
         "the diagram shouldn't show a scheduled fault"
     );
 }

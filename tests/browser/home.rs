@@ -1,14 +1,14 @@
-//! The home page: lessons grouped by client, the suggested next lesson, and drill numbers.
+//! The Learn and Practice sections: the home page, course pages, scenarios, and drill numbers.
 
 use hsm_dojo::{
-    course::{self, Entry, drill},
+    course::{COURSES, CourseLesson, drill},
     web::storage,
 };
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Element;
 
-use crate::support::{TestPage, assert_contains, set_field, wait_for_render};
+use crate::support::{TestPage, assert_contains, document, set_field, wait_for_render};
 
 fn links(parent: &Element, selector: &str) -> Vec<String> {
     let elements = parent.query_selector_all(selector).unwrap();
@@ -22,67 +22,91 @@ fn links(parent: &Element, selector: &str) -> Vec<String> {
     (0..elements.length()).filter_map(href).collect()
 }
 
-/// Returns the addresses of the lessons that match `predicate`, in catalog order.
-///
-/// Drills, repair lessons, and the shell lesson are skipped, because the page lists them
-/// separately.
-fn lesson_addresses(predicate: fn(&Entry) -> bool) -> Vec<String> {
-    let is_listed_separately = |entry: &Entry| {
-        drill::is_template(entry.id) || entry.is_repair_drill() || entry.id == "shell-basics"
-    };
-    course::catalog()
-        .iter()
-        .filter(|entry| !is_listed_separately(entry) && predicate(entry))
-        .map(|entry| format!("#/lesson/{}", entry.id))
-        .collect()
+#[wasm_bindgen_test]
+async fn one_primary_link_opens_the_chosen_activation_lesson() {
+    let page = TestPage::fresh("#/").await;
+    let primary_links = || links(&page.get("main"), ".primary");
+    assert_eq!(primary_links(), ["#/lesson/activate-linux"]);
+    assert!(page.find(".continue-card").is_none());
+
+    for (label, id) in [
+        ("Windows", "activate-windows"),
+        ("CloudHSM CLI", "activate-cloudhsm-cli-windows"),
+        ("Linux", "activate-cloudhsm-cli-linux"),
+    ] {
+        page.choose(label).await;
+        assert_eq!(primary_links(), [format!("#/lesson/{id}")]);
+    }
 }
 
 #[wasm_bindgen_test]
-async fn lessons_are_grouped_by_client_with_a_starting_point_for_each() {
+async fn static_page_matches_the_home_page() {
+    let html = document().create_element("div").unwrap();
+    let source = include_str!("../../index.html");
+    html.set_inner_html(&source[source.find("<body>").unwrap()..]);
+
     let page = TestPage::fresh("#/").await;
-    let main = page.get("main");
-    let sdk_5 = lesson_addresses(|entry| {
-        ["sdk-5", "both"].contains(&entry.client) && !entry.is_about_keys()
-    });
-    let sdk_3 = lesson_addresses(|entry| entry.client == "sdk-3");
-    let cluster_setup = lesson_addresses(|entry| entry.client == "none");
-    let keys = lesson_addresses(Entry::is_about_keys);
-
+    for selector in ["h1", ".lead", ".activation-card h2", ".hero .primary"] {
+        let element = html.query_selector(selector).unwrap().unwrap();
+        assert_eq!(element.text_content().unwrap(), page.text(selector));
+    }
     assert_eq!(
-        links(&main, ".lesson-card a"),
-        [&sdk_3[..], &sdk_5[..], &cluster_setup[..], &keys[..]].concat()
+        links(&html, ".primary"),
+        links(&page.get("main"), ".primary")
     );
-    assert_eq!(links(&main, ".troubleshooting-list a").len(), 17);
-    assert_eq!(
-        links(&main, ".lesson-group:first-of-type .lesson-card a"),
-        sdk_3
-    );
+}
 
-    let first_lessons: Vec<_> = [&sdk_3, &sdk_5, &cluster_setup]
-        .map(|group| group[0].clone())
-        .into();
-    assert_eq!(links(&main, ".start-buttons .primary"), first_lessons);
-    assert!(
-        page.text("main")
-            .starts_with("Practice activating and managing AWS CloudHSM clusters")
-    );
-    assert!(page.find(".next-step").is_none());
-    assert_contains(&page.text(".lesson-group:first-of-type"), "end of support");
-    assert_eq!(
-        links(&main, ".section-cards .section-card:first-child a"),
-        ["#/lesson/shell-basics"]
-    );
-
+#[wasm_bindgen_test]
+async fn each_course_has_a_page_that_lists_its_lessons() {
+    let page = TestPage::fresh("#/").await;
+    let addresses = links(&page.get("main"), ".course-card a");
     page.close().await;
+    assert_eq!(addresses.len(), COURSES.len());
+
+    for (course, address) in COURSES.iter().zip(addresses) {
+        let page = TestPage::open(&address).await;
+        assert_eq!(page.text("h1"), course.title);
+        let lessons = course.lessons().into_iter();
+        let expected: Vec<_> = lessons
+            .flat_map(CourseLesson::versions)
+            .map(|lesson| format!("#/lesson/{}", lesson.id))
+            .collect();
+        assert_eq!(links(&page.get(".lesson-list"), "a"), expected);
+        page.close().await;
+    }
+
+    let page = TestPage::open("#/course/nothing").await;
+    assert_eq!(page.text("h1"), "Page not found");
+}
+
+#[wasm_bindgen_test]
+async fn header_marks_the_current_section() {
+    for (address, section) in [
+        ("#/", "Learn"),
+        ("#/lesson/users", "Learn"),
+        ("#/practice", "Practice"),
+        ("#/lesson/repair-zone", "Practice"),
+        ("#/sandbox", "Sandbox"),
+        ("#/instructors/answers", "Teach"),
+    ] {
+        let page = TestPage::fresh(address).await;
+        assert_eq!(page.text("nav [aria-current]"), section, "{address}");
+        page.close().await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn returning_learner_can_continue_an_unfinished_lesson() {
     let page = TestPage::fresh("#/lesson/activate-windows").await;
     page.click("Connect to the client instance").await;
     page.close().await;
+
     let page = TestPage::open("#/").await;
-    assert_eq!(page.text(".next-step .eyebrow"), "CMU lessons");
     assert_eq!(
-        page.text(".next-step a"),
-        "Continue: Activate a cluster from Windows"
+        links(&page.get(".continue-card"), "a"),
+        ["#/lesson/activate-windows"]
     );
+    assert_contains(&page.text(".continue-card"), "1 of 8 steps done");
 }
 
 #[wasm_bindgen_test]
@@ -95,30 +119,45 @@ async fn suggests_lesson_after_last_completed_one() {
         // Completing either activation lesson is enough to move on.
         ("activate-linux", "users"),
         ("activate-windows", "users"),
-        // After the last lesson in a group, the suggestion wraps around to the first.
+        // After the last lesson in a course, the suggestion wraps around to the first.
         ("quorum-cloudhsm-cli", "activate-cloudhsm-cli-linux"),
     ] {
         let page =
             TestPage::with_record("#/", storage::PROGRESS_KEY, &progress_with_completed(last))
                 .await;
         assert_eq!(
-            links(&page.get(".next-step"), "a")[0],
-            format!("#/lesson/{next}")
+            links(&page.get(".continue-card"), "a"),
+            [format!("#/lesson/{next}")]
         );
+        assert!(page.find(".course-card progress[value='1']").is_some());
         page.close().await;
     }
 }
 
 #[wasm_bindgen_test]
+async fn scenarios_can_be_found_by_their_error_message() {
+    let page = TestPage::fresh("#/practice").await;
+    let scenarios = || links(&page.get("main"), ".scenario-card a");
+    assert_eq!(scenarios().len(), 17);
+
+    for query in ["HSM1 context", "Error: Failed to initialize hsm1 context\n"] {
+        set_field(&page, "[type=search]", query);
+        wait_for_render().await;
+        assert_eq!(scenarios(), ["#/lesson/repair-closed-port"], "{query}");
+    }
+
+    set_field(&page, "[type=search]", "no such message");
+    wait_for_render().await;
+    assert_contains(&page.text(".empty-state"), "No scenario matches");
+}
+
+#[wasm_bindgen_test]
 async fn drill_number_selects_fixed_drills() {
-    let page = TestPage::fresh("#/").await;
-    let drills = || links(&page.get(".section-card:has(.drill-number)"), "a");
+    let page = TestPage::fresh("#/practice").await;
+    let drills = || links(&page.get(".drills"), "a");
     let random = drills();
     let levels = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.name()));
-    let numbered: Vec<_> = ["#/lesson/drill-4711".to_owned()]
-        .into_iter()
-        .chain(levels)
-        .collect();
+    let numbered = [&levels[..], &["#/lesson/drill-4711".to_owned()]].concat();
 
     for (text, expected) in [
         (" 4711", &numbered),
@@ -130,7 +169,7 @@ async fn drill_number_selects_fixed_drills() {
         wait_for_render().await;
         assert_eq!(drills(), *expected, "{text}");
         assert_eq!(
-            page.text(".section-card [role=status]")
+            page.text(".drills [role=status]")
                 .contains("isn't a valid drill number"),
             text == "47x"
         );

@@ -19,7 +19,9 @@ async fn reflects_key_changes_and_escapes_labels() {
     page.submit_all(&[CLI, LOGIN, set_label]).await;
     assert_contains(&page.text("#panel-keys"), "<b>cards</b>");
     assert!(page.find("#panel-keys b").is_none());
+    page.click("Diagram").await;
     assert_contains(&page.text(".diagram"), "10 keys");
+    page.click("Keys").await;
 
     page.click("Undo").await;
     assert_contains(&page.text("#panel-keys"), "card-data");

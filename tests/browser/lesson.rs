@@ -56,7 +56,7 @@ async fn completing_steps_activates_cluster() {
 
     page.submit("y").await;
     assert_eq!(page.text("[aria-label='Cluster state']"), "ACTIVE");
-    assert_contains(&page.text(".hsm"), "CO");
+    assert_contains(&page.text(".hsm-card"), "admin CO");
 
     page.submit("quit").await;
     wait_until("the lesson to complete", || {
@@ -71,9 +71,9 @@ async fn completing_steps_activates_cluster() {
     assert_eq!(next.as_deref(), Some("#/lesson/users"));
 
     page.close().await;
-    let home = TestPage::open("#/").await;
+    let course = TestPage::open("#/course/operate-with-cmu").await;
     assert_contains(
-        &home.text(".lesson-card:has([href='#/lesson/activate-linux'])"),
+        &course.text("li:has([href='#/lesson/activate-linux'])"),
         "Completed",
     );
 }
@@ -83,22 +83,19 @@ async fn completed_step_can_be_expanded() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     page.click(CONNECT).await;
     let step = "[data-step='connect']";
-    assert!(!page.text(step).contains("Step instructions"));
+    assert!(!page.text(step).contains("ssh -i"));
 
     page.get(&format!("{step} summary"))
         .unchecked_into::<web_sys::HtmlElement>()
         .click();
-    wait_until("the step to expand", || {
-        page.text(step).contains("Step instructions")
-    })
-    .await;
+    wait_until("the step to expand", || page.text(step).contains("ssh -i")).await;
     assert!(page.find(&format!("{step} .prose p")).is_some());
 
     page.get(&format!("{step} summary"))
         .unchecked_into::<web_sys::HtmlElement>()
         .click();
     wait_until("the step to collapse", || {
-        !page.text(step).contains("Step instructions")
+        !page.text(step).contains("ssh -i")
     })
     .await;
 }
@@ -136,14 +133,19 @@ async fn optional_step_can_be_skipped() {
 }
 
 #[wasm_bindgen_test]
-async fn coach_note_can_be_dismissed() {
+async fn coach_notes_appear_one_at_a_time_and_can_be_dismissed() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong"]).await;
     assert_contains(&page.notes(), "Coach");
     assert!(!page.output().contains("Coach"));
-    page.click_element("[aria-label='Dismiss message']").await;
+    let first = page.text(".note .prose");
+
+    page.click("Next tip (1 more)").await;
+    assert!(!page.notes().contains(&first), "{first}");
+    page.click("Dismiss message").await;
     assert_eq!(page.notes(), "");
+    page.click("Users").await;
     assert_contains(&page.text(".hsm"), "1 of 6");
 }
 
@@ -155,10 +157,10 @@ async fn dead_end_offers_undo() {
     for _ in 0..6 {
         page.submit("loginHSM PRECO admin wrong").await;
     }
-    assert_contains(&page.text(".hsm"), "locked");
+    assert_contains(&page.text(".hsm-card"), "locked out");
 
     page.click("Undo last command").await;
-    assert!(!page.text(".hsm").contains("locked"));
+    assert!(!page.text(".hsm-card").contains("locked out"));
     assert_contains(&page.notes(), "Undone");
 }
 
@@ -173,9 +175,9 @@ async fn supports_undo_redo_and_starting_over() {
     assert_contains(&title, "loginHSM PRECO admin ********");
 
     page.click("Undo").await;
-    assert!(!page.text(".hsm").contains("logged in"));
+    assert!(!page.text(".hsm-card").contains("logged in"));
     page.click("Redo").await;
-    assert_contains(&page.text(".hsm"), "logged in");
+    assert_contains(&page.text(".hsm-card"), "logged in");
 
     page.click("Start over").await;
     assert_eq!(page.output(), "");
@@ -183,7 +185,7 @@ async fn supports_undo_redo_and_starting_over() {
     assert!(page.button(CONNECT).is_some());
 
     page.click("Undo").await;
-    assert_contains(&page.text(".hsm"), "logged in");
+    assert_contains(&page.text(".hsm-card"), "logged in");
 }
 
 /// Opens a lesson with delays turned off, so that **Show me** types a whole line at a time.
@@ -348,17 +350,62 @@ async fn insert_puts_command_in_terminal_and_selects_placeholder() {
 }
 
 #[wasm_bindgen_test]
-async fn commands_for_real_shell_can_only_be_copied() {
+async fn block_of_several_lines_is_inserted_one_line_at_a_time() {
     let page = TestPage::fresh("#/lesson/automation").await;
-    assert!(page.find(".intro [aria-label^='Copy']").is_some());
-    assert!(page.find(".intro [aria-label^='Insert']").is_none());
+    page.click(CONNECT).await;
+    let code = page.text(".overview pre");
+    let lines: Vec<_> = code.lines().collect();
+    assert!(lines.len() > 2, "{code}");
+    let output = page.output();
+
+    page.click_element(".overview [aria-label^='Insert']").await;
+    assert_eq!(page.input().value(), lines[0]);
+    assert_eq!(page.output(), output, "inserting shouldn't run anything");
+
+    page.submit("pwd").await;
+    assert_eq!(page.input().value(), lines[1]);
+
+    page.press_ctrl("c");
+    wait_for_render().await;
+    page.submit("pwd").await;
+    assert_eq!(page.input().value(), "", "Ctrl-C should cancel the rest");
+}
+
+#[wasm_bindgen_test]
+async fn long_shell_command_is_shown_with_continuations_but_inserted_as_one_line() {
+    let page = TestPage::fresh("#/lesson/create-and-initialize").await;
+    page.click(CONNECT).await;
+    assert_contains(&page.text(".current-step pre"), " \\\n  --");
+
+    page.click_element(".current-step [aria-label^='Insert']")
+        .await;
+    assert!(page.input().value().starts_with("aws "));
+    assert!(!page.input().value().contains('\\'));
+}
+
+#[wasm_bindgen_test]
+async fn explanation_of_output_stays_above_next_step() {
+    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    assert!(page.find(".step-result").is_none());
+    page.click(CONNECT).await;
+    page.submit_all(&[CMU, "listUsers"]).await;
+
+    let result = page.text(".step-result");
+    assert!(result.starts_with("Done: List the users"), "{result}");
+    assert_contains(&result, "app_user");
+    assert_eq!(
+        page.text(".step-result ~ .current-step h2"),
+        "Log in as the PRECO"
+    );
+    assert_eq!(page.text(".step-position"), "Step 4 of 8");
+    assert!(page.find("progress[value='3'][max='8']").is_some());
 }
 
 #[wasm_bindgen_test]
 async fn irreversible_step_warns_until_completed() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let item = "[data-step='change-password']";
-    assert_contains(&page.text(item), "can't be undone");
+    assert_contains(&page.text(item), "Can't be undone");
 
     page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"])
@@ -370,7 +417,7 @@ async fn irreversible_step_warns_until_completed() {
 
     page.submit_all(&["changePswd PRECO admin new-one-1", "y"])
         .await;
-    assert!(!page.text(item).contains("can't be undone"));
+    assert!(!page.text(item).contains("Can't be undone"));
 }
 
 #[wasm_bindgen_test]
@@ -432,6 +479,17 @@ async fn result_lists_counts_and_explains_mistakes() {
     ] {
         assert!(result().contains(expected), "{expected}: {}", result());
     }
+
+    let sections = [
+        "What you learned",
+        "Takeaways from your mistakes",
+        "What's next",
+    ];
+    assert!(
+        sections
+            .map(|title| result().find(title).unwrap())
+            .is_sorted()
+    );
 
     page.click("Try again").await;
     assert_eq!(result(), "");
@@ -583,7 +641,7 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
     .await;
     assert_eq!(page.step_state("repair"), "current");
 
-    for tab in ["Users", "Audit log"] {
+    for tab in ["Users", "Audit log", "Diagram"] {
         page.click(tab).await;
         assert!(
             page.text("[role=tabpanel]:not([hidden])")
@@ -612,7 +670,7 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
 
     let result = page.text("[aria-label='Lesson result']");
     assert!(
-        result.starts_with("Lesson completeNext: Drill 1 (easy)"),
+        result.starts_with("Lesson completeWhat was wrong"),
         "{result}"
     );
     assert_contains(&result, "payroll was missing from 10.0.3.11.");
@@ -623,7 +681,7 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
     );
 
     page.close().await;
-    let home = TestPage::open("#/").await;
+    let home = TestPage::open("#/practice").await;
     let results = home.text("[aria-label='Recent results']");
     assert_contains(&results, "Drill: less than a minute, 7 commands, 0 hints");
 }
@@ -644,7 +702,7 @@ async fn command_precedes_shortcut_and_shell_lesson_has_no_shortcut() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let step = page.text(".current-step");
     assert!(
-        step.find("ssh -i").unwrap() < step.find(CONNECT).unwrap(),
+        step.find("ssh -i").unwrap() < step.rfind(CONNECT).unwrap(),
         "{step}"
     );
 
@@ -652,7 +710,7 @@ async fn command_precedes_shortcut_and_shell_lesson_has_no_shortcut() {
     assert!(
         TestPage::fresh("#/lesson/shell-basics")
             .await
-            .find(".connect-shortcut")
+            .button(CONNECT)
             .is_none()
     );
 }

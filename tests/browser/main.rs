@@ -29,6 +29,7 @@ mod panes;
 mod panic_page;
 mod platform;
 mod records;
+mod sandbox;
 mod saved_chunks;
 mod scrollback;
 mod settings;

@@ -91,17 +91,6 @@ async fn splitter_keys_set_width_that_survives_reload() {
         Some("pane-lesson")
     );
 
-    // Hiding the lesson pane moves the cluster panel to the left.
-    page.click_labeled("Left panel").await;
-    assert_eq!(
-        page.get(splitter).get_attribute("aria-controls").as_deref(),
-        Some("pane-cluster")
-    );
-
-    let before = rendered_width(&page, "#pane-cluster");
-    press_key_on(&page, splitter, "ArrowRight").await;
-    assert_eq!(reported_width(&page), before + 2);
-    assert_eq!(rendered_width(&page, "#pane-cluster"), before + 2);
     layout.remove();
 }
 
@@ -110,13 +99,13 @@ async fn side_panes_can_be_hidden_and_shown() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let view = || root_element().get_attribute("data-view").unwrap();
     for (name, expected) in [
-        ("Left panel", "cluster"),
+        ("Sidebar", "cluster"),
         ("Cluster panel", "none"),
-        ("Left panel", "lesson"),
+        ("Sidebar", "lesson"),
         ("Cluster panel", "all"),
         ("Projector view", "projector"),
         ("Projector view", "all"),
-        ("Left panel", "cluster"),
+        ("Sidebar", "cluster"),
         ("Projector view", "projector"),
         ("Projector view", "cluster"),
     ] {
@@ -133,20 +122,13 @@ async fn side_panes_can_be_hidden_and_shown() {
 }
 
 #[wasm_bindgen_test]
-async fn current_step_is_between_result_and_introduction() {
+async fn overview_comes_before_first_step_and_stays_open() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let class_names = || {
-        let children = page.get("#pane-lesson").children();
-        (0..children.length())
-            .map(|index| children.item(index).unwrap().class_name() + " ")
-            .collect::<String>()
-    };
-    // The leading spaces come from children with no class, such as the heading.
-    assert!(
-        class_names().starts_with("   step-header current-step intro steps "),
-        "{}",
-        class_names()
-    );
+    let text = page.text("#pane-lesson");
+    assert!(text.find("Overview").unwrap() < text.find("ssh -i").unwrap());
+
+    page.click("Connect to the client instance").await;
+    assert!(page.get(".overview").has_attribute("open"));
 }
 
 #[wasm_bindgen_test]

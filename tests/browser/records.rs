@@ -194,8 +194,8 @@ async fn starting_over_keeps_progress() {
     page.click("Start over").await;
     page.close().await;
     let home = TestPage::open("#/").await;
-    let lesson_card = home.text(".lesson-card:has([href='#/lesson/activate-linux'])");
-    assert_contains(&lesson_card, "1 of ");
+    let card = home.text(".continue-card");
+    assert_contains(&card, "1 of ");
 }
 
 #[wasm_bindgen_test]
@@ -220,7 +220,7 @@ async fn full_storage_warns_once_and_app_still_works() {
         page.notes()
     );
 
-    page.click("×").await;
+    page.click("Dismiss message").await;
     page.submit("pwd").await;
     assert_eq!(page.notes(), "");
 

@@ -5,8 +5,8 @@ use hsm_dojo::web::{browser, settings::import_text};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
-    CMU, TestPage, accept_confirmations, all_records, assert_contains, choose_files, download,
-    download_result, fill_field, read_record, run_js, wait_for_lab, wait_for_render, wait_for_text,
+    CMU, TestPage, all_records, assert_contains, choose_files, download, download_result,
+    fill_field, read_record, run_js, wait_for_lab, wait_for_render, wait_for_text,
 };
 
 const SANDBOX: &str = "#/sandbox?preset=single&host=linux";
@@ -113,7 +113,6 @@ async fn task_link_can_include_history_and_exam_time_limit() {
 
 #[wasm_bindgen_test]
 async fn condition_can_be_added_and_task_removed() {
-    let _confirm = accept_confirmations();
     let page = create_task().await;
     fill_field(&page, "User", "no body").await;
     page.click("Add condition").await;
@@ -133,6 +132,7 @@ async fn condition_can_be_added_and_task_removed() {
     browser::navigate("#/tasks");
     wait_for_text(&page, "Your tasks").await;
     page.click("Remove").await;
+    page.click("Remove task").await;
     let remaining: Vec<_> = all_records()
         .into_iter()
         .map(|(key, _)| key)

@@ -48,7 +48,7 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
     )
     .await;
     wait_for_text(&page, "2 of 4 files verified.").await;
-    let warnings = page.text(".note.warning");
+    let warnings = page.text(".callout.warning");
     assert_contains(&warnings, "Couldn't open d.json");
     assert_contains(&warnings, "first change: attempt 1, commands");
     assert!(
@@ -157,7 +157,7 @@ async fn lesson_file_for_two_hosts_offers_both_versions() {
     wait_for_text(&page, "Create a user for a new application (linux)").await;
     wait_for_text(&page, "Create a user for a new application (windows)").await;
 
-    let open_windows_version = page.get("section.form ~ section.form button");
+    let open_windows_version = page.get("section.card ~ section.card button");
     open_windows_version.unchecked_into::<HtmlElement>().click();
     wait_for_lab(&page).await;
     assert!(page.prompt().starts_with("C:\\"), "{}", page.prompt());

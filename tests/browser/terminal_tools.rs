@@ -537,7 +537,7 @@ async fn pager_responds_to_single_keys() {
 #[wasm_bindgen_test]
 async fn password_repeated_in_error_is_styled_as_output() {
     let page = TestPage::fresh("#/sandbox").await;
-    browser::set_root_style("chalk-typed", "red");
+    browser::set_root_style("terminal-input", "red");
     page.submit_all(&[CLI, "cluster activate Harbor4821"]).await;
     let is_red = |selector: &str| {
         let style = window()
@@ -549,5 +549,5 @@ async fn password_repeated_in_error_is_styled_as_output() {
     assert!(is_red(".line > .prompt ~ .secret"));
     assert!(!is_red(".line:not(:has(.prompt)) > .secret"));
 
-    browser::set_root_style("chalk-typed", "");
+    browser::set_root_style("terminal-input", "");
 }

@@ -6,9 +6,15 @@ use crate::support::{CLI, CMU, TestPage, assert_contains, set_field, wait_for_re
 
 const SANDBOX: &str = "#/sandbox?preset=activation";
 
+async fn open_users_tab(address: &str) -> TestPage {
+    let page = TestPage::fresh(address).await;
+    page.click("Users").await;
+    page
+}
+
 #[wasm_bindgen_test]
 async fn users_tab_compares_hsms_and_supports_search() {
-    let page = TestPage::fresh("#/sandbox?preset=three-hsms").await;
+    let page = open_users_tab("#/sandbox?preset=three-hsms").await;
     let header = page.text("#panel-users thead");
     for address in ["10.0.2.9", "10.0.3.11", "10.0.1.12"] {
         assert_contains(&header, address);
@@ -21,7 +27,7 @@ async fn users_tab_compares_hsms_and_supports_search() {
     );
 
     page.close().await;
-    let page = TestPage::fresh("#/sandbox?preset=big").await;
+    let page = open_users_tab("#/sandbox?preset=big").await;
     let rows = || page.get("#panel-users tbody").child_element_count();
     let initial_rows = rows();
     assert!(initial_rows < 200, "{initial_rows}");
@@ -36,7 +42,7 @@ async fn users_tab_compares_hsms_and_supports_search() {
 
 #[wasm_bindgen_test]
 async fn transposed_users_table_survives_reload() {
-    let page = TestPage::fresh("#/sandbox?preset=three-hsms").await;
+    let page = open_users_tab("#/sandbox?preset=three-hsms").await;
     let table = |page: &TestPage| {
         let rows = page.get(".hsm table").query_selector_all("tr").unwrap();
         let row_text = |index| rows.get(index).map(|row| row.text_content().unwrap());
@@ -62,6 +68,7 @@ async fn transposed_users_table_survives_reload() {
     assert_eq!(table(&page), transposed);
 
     let page = page.reload().await;
+    page.click("Users").await;
     assert_eq!(table(&page), transposed);
     assert_eq!(
         page.button("One row per HSM")
@@ -77,18 +84,16 @@ async fn transposed_users_table_survives_reload() {
 
 #[wasm_bindgen_test]
 async fn user_type_is_shown_in_each_installed_tools_terms() {
-    let page = TestPage::fresh(SANDBOX).await;
+    let page = open_users_tab(SANDBOX).await;
     let user_types = || page.text("#panel-users tbody .user-type");
     assert_eq!(user_types(), "PRECOunactivated-admin");
 
     page.submit_all(&[CLI, "cluster activate", "new-one-1", "new-one-1"])
         .await;
     assert_eq!(user_types(), "COadmin");
-    assert_contains(&page.text(".diagram"), "CloudHSM CLI");
-    assert!(page.find(".diagram .activated").is_some());
 
     page.close().await;
-    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    let page = open_users_tab("#/lesson/activate-linux").await;
     assert_eq!(
         page.text("#panel-users tbody .user-type"),
         "PRECO",

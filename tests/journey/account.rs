@@ -1,4 +1,4 @@
-//! Tests that the AWS account diagram tracks each stage of cluster setup.
+//! Tests that the diagram tracks each stage of cluster setup.
 
 use crate::{lesson::LINUX, page::Page};
 
@@ -24,15 +24,15 @@ fn diagram_tracks_cluster_setup_and_waits_can_be_skipped() {
     page.await_cluster_state("CREATE_IN_PROGRESS");
     page.click("Skip the wait");
     page.await_cluster_state("UNINITIALIZED");
-    page.await_text("Security group: closed to client traffic");
+    page.await_text("Blocked by security group");
 
     page.run(
         "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a",
         LINUX.instance_prompt,
     );
-    page.await_text("HSM: creating");
+    page.await_text("Creating");
     page.reload();
     page.click("Skip the wait");
-    page.await_text("HSM: ready");
+    page.await_text("Ready");
     page.assert_no_errors();
 }

@@ -35,10 +35,9 @@ fn steps_are_announced_on_a_phone() {
     let announcements = record_announcements(&page, |page| complete_lesson(page, &LINUX));
     assert_progress(&announcements, &titles);
 
-    let step_line: String = page.eval("document.querySelector('.step-banner').innerText");
     assert!(
-        step_line.to_lowercase().contains("lesson complete"),
-        "completion should also be shown next to the terminal: {step_line}"
+        page.eval::<bool>("shown(document.querySelector('.lesson-summary h2'))"),
+        "completion should also be shown next to the terminal"
     );
 }
 

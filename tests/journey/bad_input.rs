@@ -8,7 +8,7 @@ use thirtyfour::Key;
 use crate::{
     lesson::{
         CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, HOST_KEY_PROMPT, LINUX, PASSWORD_PROMPT,
-        RETRY_PROMPT, WINDOWS,
+        RETRY_PROMPT,
     },
     page::Page,
     transcript::EXIT_MESSAGE,
@@ -46,11 +46,8 @@ fn unknown_route_shows_link_to_home_page() {
             "document.querySelector('main a[href=\"#/\"]').click()",
             Vec::new(),
         );
-        page.wait_until("the lesson links", || {
-            let links = page.links();
-            [LINUX.route, WINDOWS.route]
-                .iter()
-                .all(|lesson| links.iter().any(|link| link == lesson))
+        page.wait_until("the lesson link", || {
+            page.links().iter().any(|link| link == LINUX.route)
         });
     }
     page.assert_no_errors();

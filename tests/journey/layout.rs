@@ -3,7 +3,7 @@
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CMU_PROMPT, LINUX, WINDOWS},
+    lesson::{CMU_PROMPT, LINUX},
     page::Page,
 };
 
@@ -39,7 +39,14 @@ fn await_no_overflow(page: &Page, context: &str) {
 #[test]
 fn user_list_fits_next_to_every_panel_tab() {
     let page = open_user_list();
-    for tab in ["Audit log", "Files", "Commands", "Faults", "Users"] {
+    for tab in [
+        "Audit log",
+        "Files",
+        "Commands",
+        "Faults",
+        "Diagram",
+        "Users",
+    ] {
         page.click(tab);
         page.wait_until_js(
             tab,
@@ -63,7 +70,7 @@ fn user_list_fits_next_to_every_panel_tab() {
         page.click("One row per HSM");
     }
 
-    for view in ["Projector view", "Cluster panel", "Left panel"] {
+    for view in ["Projector view", "Cluster panel", "Sidebar"] {
         page.click(view);
         await_no_overflow(&page, view);
     }
@@ -73,6 +80,9 @@ fn user_list_fits_next_to_every_panel_tab() {
 #[test]
 fn splitter_resizes_panel_and_width_survives_reload() {
     let page = open_user_list();
+    // The cluster panel is next to the terminal only while the sidebar is hidden.
+    page.click("Sidebar");
+    page.wait_until_js("the splitter", "shown(named('Cluster panel width'))");
     let panel_width = || page.eval::<f64>("named('Cluster').getBoundingClientRect().width");
     let splitter_percent =
         || page.eval::<u32>("+named('Cluster panel width').getAttribute('aria-valuenow')");
@@ -84,7 +94,7 @@ fn splitter_resizes_panel_and_width_survives_reload() {
     });
     let dragged_percent = page.wait_for("aria-valuenow to update", || {
         let percent = splitter_percent();
-        (29..=34).contains(&percent).then_some(percent)
+        (39..=44).contains(&percent).then_some(percent)
     });
 
     page.reload();
@@ -147,22 +157,26 @@ fn expanded_audit_record_fits_panel() {
 }
 
 #[test]
-fn current_step_stays_visible() {
+fn progress_and_undo_stay_visible() {
     let page = Page::open(LINUX.route);
     page.resize(1440, 900);
     page.await_prompt(LINUX.laptop_prompt);
 
-    page.eval::<u32>("(named('Lesson').scrollTop = 100000, 0)");
-    let step_is_visible = "(({ top, bottom }, pane) => top >= pane.top && bottom <= pane.bottom)(
-        document.querySelector('.step-header h2').getBoundingClientRect(),
-        named('Lesson').getBoundingClientRect())";
-    page.wait_until_js("the step to be visible", step_is_visible);
+    for scroll_top in [100_000, 0] {
+        page.eval::<u32>(&format!(
+            "(document.querySelector('.lesson-body').scrollTop = {scroll_top}, 0)"
+        ));
+        for selector in [".lesson-header .progress-row", ".undo-controls button"] {
+            let is_visible = format!(
+                "(({{ top, bottom }}, pane) => top >= pane.top && bottom <= pane.bottom)(
+                    document.querySelector('{selector}').getBoundingClientRect(),
+                    named('Lesson').getBoundingClientRect())"
+            );
+            page.wait_until_js(selector, &is_visible);
+        }
+    }
 
-    page.eval::<u32>("(named('Lesson').scrollTop = 0, 0)");
-    let undo_is_visible = step_is_visible.replace(".step-header h2", ".undo-controls button");
-    page.wait_until_js("the Undo button to be visible", &undo_is_visible);
-
-    page.click("Left panel");
+    page.click("Sidebar");
     page.wait_until_js(
         "the step above the terminal",
         "document.querySelector('.step-banner').checkVisibility()",
@@ -220,7 +234,7 @@ fn import_message_clears_on_navigation() {
     page.await_prompt(ROOT_DIR_PROMPT);
     page.await_text("File imported.");
 
-    page.click("Lessons");
+    page.click("Learn");
     page.wait_until("the message to disappear", || {
         !page.text().contains("File imported.")
     });
@@ -231,7 +245,7 @@ fn import_message_clears_on_navigation() {
 fn home_page_keeps_scroll_position_when_address_bar_hides() {
     let page = Page::open("#/");
     page.resize(360, 740);
-    page.await_text(WINDOWS.title);
+    page.await_text("Fix something broken");
     let scroll = "(scrollTo(0, 200), visualViewport.dispatchEvent(new Event('resize')), scrollY)";
     assert_eq!(page.eval::<f64>(scroll), 200.0);
 }
@@ -261,7 +275,7 @@ fn lesson_commands_and_user_list_fit_common_screens() {
 
     let command_rows = "new Set([...document.querySelectorAll('.current-step .segment')]
         .map(piece => piece.offsetTop)).size";
-    let screens = [(1280, 720, 2), (1440, 900, 1), (1920, 1080, 1)];
+    let screens = [(1280, 720, 2), (1440, 900, 2), (1920, 1080, 1)];
     for (width, height, rows_max) in screens {
         page.resize(width, height);
         page.wait_until(&format!("the command to fit at width {width}"), || {
@@ -269,7 +283,6 @@ fn lesson_commands_and_user_list_fit_common_screens() {
         });
     }
 
-    page.await_text("1 line");
     page.run(LINUX.cmu_command, CMU_PROMPT);
     page.run("listUsers", CMU_PROMPT);
 
@@ -305,12 +318,12 @@ fn projector_view_shows_key_content_above_large_terminal() {
 }
 
 /// Waits until the element matching `selector` is visible above the terminal and the terminal fills
-/// more than 60% of the window's height.
+/// at least half of the window's height.
 fn await_above_large_terminal(page: &Page, selector: &str) {
     let is_above = format!(
         "(part => part?.checkVisibility() && part.getBoundingClientRect().top >= 0
             && part.getBoundingClientRect().top < named('Terminal').getBoundingClientRect().top
-            && document.getElementById('pane-terminal').offsetHeight > 0.6 * innerHeight
+            && document.getElementById('pane-terminal').offsetHeight >= 0.5 * innerHeight
         )(document.querySelector('{selector}'))"
     );
     page.wait_until(selector, || {
@@ -319,17 +332,34 @@ fn await_above_large_terminal(page: &Page, selector: &str) {
 }
 
 #[test]
-fn phone_shows_both_activation_lessons_without_scrolling() {
+fn home_page_is_short_and_its_main_action_needs_no_scrolling() {
     let page = Page::open("#/");
-    page.resize(360, 740);
-    for name in ["Activate with CMU", "Activate with CloudHSM CLI"] {
-        page.await_button(name);
-        let bottom: f64 = page.eval(&format!(
-            "page.button('{name}').getBoundingClientRect().bottom"
-        ));
-        assert!(bottom < 740.0, "{name}");
-    }
+    for (width, height, screens_max) in [(360, 740, 4), (1440, 900, 2)] {
+        page.resize(width, height);
+        page.await_text("Fix something broken");
+        let bottom: f64 = page.eval("page.button('Start lesson').getBoundingClientRect().bottom");
+        assert!(bottom < f64::from(height), "{bottom} at width {width}");
 
-    let height: u32 = page.eval("document.documentElement.scrollHeight");
-    assert!(height < 3_500, "{height}");
+        let page_height: u32 = page.eval("document.documentElement.scrollHeight");
+        assert!(
+            page_height <= screens_max * height,
+            "{page_height} at width {width}"
+        );
+    }
+}
+
+#[test]
+fn phone_shows_the_instruction_with_the_terminal() {
+    let page = Page::open(LINUX.route);
+    page.resize(360, 740);
+    page.click("Connect to the client instance");
+    page.await_prompt(LINUX.instance_prompt);
+
+    let are_both_visible = "['.current-step h2', '.current-step pre', '.prompt-line input']
+        .map(selector => document.querySelector(selector))
+        .every(element => {
+            const { x, y, width, height } = element.getBoundingClientRect();
+            return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+        })";
+    page.wait_until_js("the step and the prompt", are_both_visible);
 }

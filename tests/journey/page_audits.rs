@@ -24,7 +24,17 @@ const SCENES: &[Scene] = &[
     Scene {
         name: "the home page",
         route: "#/",
-        setup: |page| page.await_text("Lessons"),
+        setup: |page| page.await_text("Courses"),
+    },
+    Scene {
+        name: "a course",
+        route: "#/course/build-a-cluster",
+        setup: |page| page.await_button("Start course"),
+    },
+    Scene {
+        name: "the practice page",
+        route: "#/practice",
+        setup: |page| page.await_text("Drills"),
     },
     Scene {
         name: "the Linux lesson",
@@ -92,9 +102,19 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_prompt(LINUX.laptop_prompt),
     },
     Scene {
-        name: "an account",
+        name: "a hidden diagram",
         route: "#/lesson/repair-closed-port",
-        setup: |page| page.await_text("Security group"),
+        setup: |page| page.await_text("Hidden for now"),
+    },
+    Scene {
+        name: "an empty account",
+        route: "#/sandbox?preset=empty-account",
+        setup: |page| page.await_text("No cluster yet"),
+    },
+    Scene {
+        name: "the scenario picker",
+        route: "#/sandbox",
+        setup: |page| page.click("Change scenario"),
     },
     Scene {
         name: "the keys",
@@ -140,6 +160,11 @@ const SCENES: &[Scene] = &[
         name: "an exam in progress",
         route: EXAM_ROUTE,
         setup: start_exam,
+    },
+    Scene {
+        name: "a confirmation dialog",
+        route: EXAM_ROUTE,
+        setup: ask_to_submit_exam,
     },
     Scene {
         name: "a result",
@@ -370,11 +395,16 @@ fn start_exam(page: &Page) {
     page.await_prompt(LINUX.laptop_prompt);
 }
 
-fn submit_exam(page: &Page) {
+fn ask_to_submit_exam(page: &Page) {
     start_exam(page);
     page.run("pwd", LINUX.laptop_prompt);
-    page.execute("window.confirm = () => true", Vec::new());
     page.click("Submit");
+    page.await_button("Submit exam");
+}
+
+fn submit_exam(page: &Page) {
+    ask_to_submit_exam(page);
+    page.click("Submit exam");
     page.await_text("Your name");
 }
 
@@ -427,7 +457,7 @@ fn finish_lesson(page: &Page) {
 fn finish_lesson_and_go_home(page: &Page) {
     finish_lesson(page);
     page.click("All lessons");
-    page.await_text("Completed");
+    page.await_text("In progress");
 }
 
 /// Crashes the app by breaking a DOM method, then pressing Enter to force a render.

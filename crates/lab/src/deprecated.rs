@@ -116,6 +116,12 @@ pub mod results {
 }
 
 pub mod view {
+    #[deprecated = "merged into `Diagram`"]
+    pub type AccountView = crate::view::Diagram;
+
+    #[deprecated = "renamed to `HsmCard`"]
+    pub type Card = crate::view::HsmCard;
+
     #[deprecated = "renamed to `HsmIcon`"]
     pub type Gate = crate::view::HsmIcon;
 

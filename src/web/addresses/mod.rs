@@ -7,4 +7,6 @@ mod lab;
 mod route;
 
 pub use lab::{LabAddress, lesson_hash, result_hash};
-pub use route::{HOME, INSTRUCTORS, Route, SANDBOX, TASKS, WORKSHEET, use_route};
+pub use route::{
+    HOME, INSTRUCTORS, PRACTICE, Route, SANDBOX, TASKS, WORKSHEET, course_hash, use_route,
+};

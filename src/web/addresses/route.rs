@@ -4,10 +4,13 @@ use gloo::events::EventListener;
 use yew::prelude::*;
 
 use super::LabAddress;
-use crate::web::browser;
+use crate::{course::Course, web::browser};
 
 /// The URL fragment of the home page.
 pub const HOME: &str = "#/";
+
+/// The URL fragment of the Practice page.
+pub const PRACTICE: &str = "#/practice";
 
 /// The URL fragment of the default sandbox.
 pub const SANDBOX: &str = "#/sandbox";
@@ -21,11 +24,20 @@ pub const TASKS: &str = "#/tasks";
 /// The URL fragment of the overview page for instructors.
 pub const INSTRUCTORS: &str = "#/instructors";
 
+/// Returns the URL fragment of a course's page.
+pub fn course_hash(course: &Course) -> String {
+    format!("#/course/{}", course.id)
+}
+
 /// A page of the app, parsed from the URL fragment.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
-    /// The home page, which lists the lessons.
+    /// The home page, which lists the courses.
     Home,
+    /// A course's page, which lists its lessons.
+    Course(&'static Course),
+    /// The page that lists the troubleshooting scenarios and drills.
+    Practice,
     /// The lab page for a lesson, drill, task, exam, or sandbox.
     Lab(LabAddress),
     /// The password worksheet. The string is the cluster ID to prefill, which may be empty.
@@ -50,6 +62,11 @@ impl Route {
 
         let lab = match path.split_once('/') {
             None if path.is_empty() => return Self::Home,
+            None if path == "practice" => return Self::Practice,
+            Some(("course", id)) => match Course::find(id) {
+                Some(course) => return Self::Course(course),
+                None => None,
+            },
             None if path == "sandbox" => LabAddress::sandbox(query),
             None if path == "worksheet" => return Self::Worksheet(query.to_owned()),
             None if path == "tasks" => return Self::Tasks(None),
@@ -74,6 +91,8 @@ impl Route {
     pub fn title(&self) -> String {
         let page = match self {
             Self::Home => return "HSM Dojo".to_owned(),
+            Self::Course(course) => course.title,
+            Self::Practice => "Practice",
             Self::Lab(address) => &address.title(),
             Self::Worksheet(_) => "Password worksheet",
             Self::Result(_) => "Your result",

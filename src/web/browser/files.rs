@@ -4,7 +4,7 @@ use gloo::file::{Blob, File, ObjectUrl};
 use js_sys::Uint8Array;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Event, HtmlElement, HtmlInputElement};
+use web_sys::{DragEvent, Event, FileList, HtmlElement, HtmlInputElement};
 
 use super::promise::when_settled;
 use crate::exchange_file;
@@ -22,21 +22,22 @@ pub fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
     else {
         return Vec::new();
     };
-    let files = input.files().map_or_else(Vec::new, |files| {
-        (0..files.length())
-            .filter_map(|index| files.get(index))
-            .collect()
-    });
+    let files = to_vec(input.files());
     input.set_value("");
     files
 }
 
-/// Returns the first file selected in the file input that fired `event`, and clears the input.
-pub fn take_selected_file(event: &Event) -> Option<File> {
-    take_selected_files(event)
-        .into_iter()
-        .next()
-        .map(File::from)
+/// Returns the files that the learner dropped on the page.
+pub fn dropped_files(event: &DragEvent) -> Vec<web_sys::File> {
+    to_vec(event.data_transfer().and_then(|data| data.files()))
+}
+
+fn to_vec(files: Option<FileList>) -> Vec<web_sys::File> {
+    files.map_or_else(Vec::new, |files| {
+        (0..files.length())
+            .filter_map(|index| files.get(index))
+            .collect()
+    })
 }
 
 /// Reads a result, task, or lesson file as text.

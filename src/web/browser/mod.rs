@@ -24,13 +24,12 @@ pub use document::{
     set_root_style, set_title, terminal_input_id,
 };
 pub use files::{
-    FileUrl, download, file_url, read_exchange_file, read_text, take_selected_file,
-    take_selected_files,
+    FileUrl, download, dropped_files, file_url, read_exchange_file, read_text, take_selected_files,
 };
 pub use network::fetch_text;
 pub use promise::{await_callback, when_settled};
 pub use window::{
     WIDE_MIN_WIDTH, base_url, fit_above_keyboard, hash, is_wide, micros, navigate, query_parameter,
-    reload, replace, restart_at_home, seed, width,
+    reload, replace, restart_at_home, scroll_to_top, seed, width,
 };
 pub use worker::Worker;

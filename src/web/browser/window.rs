@@ -134,3 +134,10 @@ fn fit_to_viewport(viewport: &VisualViewport) {
 pub fn is_wide() -> bool {
     width() >= WIDE_MIN_WIDTH
 }
+
+/// Scrolls the window to the top, as a browser does when it loads another page.
+pub fn scroll_to_top() {
+    if let Some(window) = web_sys::window() {
+        window.scroll_to_with_x_and_y(0.0, 0.0);
+    }
+}

@@ -2,39 +2,40 @@
 
 use yew::prelude::*;
 
+use super::after_render;
 use crate::web::{browser, state::LabHandle};
 
 /// The values that [`use_reveal`] watches. A change to any of them scrolls the lesson pane.
-#[derive(Clone, PartialEq)]
+#[derive(PartialEq)]
 struct ScrollTrigger {
     step_id: Option<String>,
     is_complete: bool,
-    /// The setting that selects the visible panes. Changing it rearranges the page.
-    layout: &'static str,
+    has_started: bool,
+    /// The `view` setting and the selected pane. Changing either one rearranges the page.
+    layout: [&'static str; 2],
 }
 
-/// Scrolls to the current step whenever the step or the pane layout changes. Once the lesson is
-/// complete, scrolls to the result instead.
+/// Scrolls to the current step, or to the summary of a completed lesson, whenever the step or the
+/// pane layout changes. `pane` identifies the selected pane.
 ///
-/// Set `is_visible` if the lesson pane is selected. If the pane is hidden, scrolling is retried
-/// when `is_visible` changes.
+/// Until the learner completes a step, the pane stays at the lesson's overview.
 #[hook]
-pub fn use_reveal(handle: &LabHandle, is_visible: bool) {
-    let model = handle.model();
+pub fn use_reveal(handle: &LabHandle, pane: &'static str) {
+    let lab = handle.model().lab();
     let trigger = ScrollTrigger {
-        step_id: model.current_step().map(|step| step.id.clone()),
-        is_complete: model.lab().is_complete(),
-        layout: handle.settings().value("view"),
+        step_id: lab.current_step().map(|step| step.id.clone()),
+        is_complete: lab.is_complete(),
+        has_started: lab
+            .progress()
+            .is_some_and(|progress| !progress.done().is_empty()),
+        layout: [handle.settings().value("view"), pane],
     };
-    let revealed = use_mut_ref(|| trigger.clone());
-    use_effect_with((trigger, is_visible), move |(trigger, _)| {
-        let id = if trigger.is_complete {
-            "lesson-result"
-        } else {
+    use_effect_with(trigger, |trigger| {
+        let id = if trigger.has_started {
             "current-step"
+        } else {
+            "lesson-start"
         };
-        if *revealed.borrow() != *trigger && browser::scroll_into_view(id) {
-            revealed.replace(trigger.clone());
-        }
+        after_render(move || _ = browser::scroll_into_view(id));
     });
 }

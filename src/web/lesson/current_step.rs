@@ -11,53 +11,33 @@ use crate::{
     view,
     web::{
         addresses,
-        elements::{group, text_element, text_node},
+        elements::text_node,
         state::LabHandle,
+        ui::{Badge, Callout, Icon, Tone},
     },
 };
 
-/// Renders the current step's instructions and hints, followed by `connect_shortcut`.
-///
-/// If no steps are left, this renders only `connect_shortcut`.
+/// Renders the current step's instructions and hints. `connect_shortcut` goes next to the hint
+/// buttons, or on its own if no steps are left.
 pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
     let Some(step) = handle.model().current_step() else {
         return connect_shortcut;
     };
-    let lab = handle.model().lab();
-
-    let position = if !step.optional {
-        step_position(handle)
-    } else if lab.is_complete() {
-        "Optional extra step".to_owned()
-    } else {
-        step_position(handle) + " (optional)"
-    };
-    let header = vec![
-        text_element("p", "eyebrow", &position),
-        html! { <h2 id="current-step-title" tabindex="-1">{ text_node(&step.title) }</h2> },
-    ];
-
-    let mut children = Vec::new();
-    if let Some(reason) = &step.irreversible {
-        children.push(irreversible_warning(reason));
-    }
-    let text = lab.step_text(step, handle.terminal_id());
-    children.extend([
-        prose(handle, &text),
-        unmet_conditions(handle),
-        hints(handle, step),
-        connect_shortcut,
-    ]);
-    let section = html! {
+    let text = handle.model().lab().step_text(step, handle.terminal_id());
+    html! {
         <section class="current-step" aria-labelledby="current-step-title">
-            { for children }
+            <div class="step-header">
+                <h2 id="current-step-title" tabindex="-1">{ text_node(&step.title) }</h2>
+                if step.optional {
+                    <Badge label="Optional" />
+                }
+            </div>
+            { step.irreversible.as_deref().map(irreversible_warning) }
+            { prose(handle, &text) }
+            { unmet_conditions(handle) }
+            { hints(handle, step, connect_shortcut) }
         </section>
-    };
-
-    // Scroll to an empty anchor instead of the step's header. The header is sticky and always in
-    // view, so scrolling to it wouldn't return to the top of the step.
-    let anchor = html! { <span id="current-step" /> };
-    Html::from_iter([anchor, group("div", "step-header", header), section])
+    }
 }
 
 /// Lists the parts of the current step's goal that haven't been met.
@@ -72,24 +52,34 @@ fn unmet_conditions(handle: &LabHandle) -> Html {
         return Html::default();
     }
 
-    let items = sentences.iter().map(|sentence| list_item(sentence));
-    let children = vec![
-        text_element("p", "eyebrow", view::MISSING_HEADING),
-        group("ul", "", items.collect()),
-    ];
-    group("div", "unmet-conditions", children)
+    html! {
+        <Callout
+            tone={Tone::Neutral}
+            icon={Icon::List}
+            class="unmet-conditions"
+            title={view::MISSING_HEADING}
+        >
+            <ul>{ for sentences.iter().map(|sentence| list_item(sentence)) }</ul>
+        </Callout>
+    }
 }
 
 fn irreversible_warning(reason: &str) -> Html {
-    // Open a new tab so that the learner doesn't leave the terminal.
-    let worksheet_link = html! {
-        <a href={addresses::WORKSHEET} target="_blank">
-            { "Password worksheet (opens in a new tab)" }
-        </a>
-    };
-    let warning = text_element("strong", "", "You can't undo this on a real cluster.");
-    let children = vec![warning, text_node(&format!(" {reason} ")), worksheet_link];
-    group("p", "irreversible", children)
+    html! {
+        <Callout
+            tone={Tone::Warning}
+            class="irreversible"
+            title="You can't undo this on a real cluster."
+        >
+            <p>
+                { text_node(reason) }{ " " }
+                // Open a new tab so that the learner doesn't leave the terminal.
+                <a href={addresses::WORKSHEET} target="_blank">
+                    { "Password worksheet (opens in a new tab)" }
+                </a>
+            </p>
+        </Callout>
+    }
 }
 
 /// Renders a one-line summary of the current step, for layouts that hide the lesson pane.

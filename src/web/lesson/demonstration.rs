@@ -1,30 +1,25 @@
-//! Status messages that appear below the terminal during a **Show me** demonstration.
+//! The reminder of a password that **Show me** set.
 
 use yew::prelude::*;
 
 use crate::web::{
-    elements::{button, group, text_element, text_node},
-    state::{Action, LabHandle},
+    elements::safe_text,
+    state::LabHandle,
+    ui::{Callout, Icon, Tone},
 };
 
-/// Renders a Stop button while "Show me" is typing. If "Show me" has set a user's password, this
-/// also tells the learner what that password is.
+/// If "Show me" has set a user's password, tells the learner what that password is.
 pub fn demonstration_status(handle: &LabHandle) -> Html {
-    let model = handle.model();
-    let mut messages = Vec::new();
-    if model.demonstration().is_some() {
-        let children = vec![
-            text_node("\"Show me\" is typing the commands."),
-            button("Stop", handle.on_click(Action::StopDemonstration)),
-        ];
-        messages.push(group("p", "demo-status row", children));
+    let Some((user, password)) = handle.model().lab().demonstrated_password() else {
+        return Html::default();
+    };
+    let message = format!(
+        "\"Show me\" set the password for {user} to {password}. In production, record passwords \
+         only on paper."
+    );
+    html! {
+        <Callout tone={Tone::Neutral} icon={Icon::Key} class="demo-status">
+            <p>{ safe_text(&message) }</p>
+        </Callout>
     }
-    if let Some((user, password)) = model.lab().demonstrated_password() {
-        let message = format!(
-            "\"Show me\" set the password for {user} to {password}. In production, record \
-             passwords only on paper."
-        );
-        messages.push(text_element("p", "demo-status", &message));
-    }
-    messages.into_iter().collect()
 }

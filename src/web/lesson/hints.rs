@@ -5,33 +5,32 @@ use yew::prelude::*;
 use super::{prose::lesson_prose, steps::STEP_FOCUS_TARGETS};
 use crate::{
     course::{Hint, Hints, Step},
+    lab::Input,
     view,
     web::{
         effects::then_focus,
-        elements::{button, group, primary_button, text_element},
+        elements::{button, group, primary_button},
         state::{Action, LabHandle},
+        ui::{Button, Callout, Icon, Tone, Variant},
     },
 };
 
 const LIST_ID: &str = "hints";
 
 /// Renders the hints that the learner has revealed so far, followed by the buttons that apply to
-/// `step` ("Hint," "I'm done," or "Show me").
-pub fn hints(handle: &LabHandle, step: &Step) -> Html {
+/// `step` ("Hint," "I'm done," "Show me," or "Skip") and then `extra_button`.
+pub fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
     let model = handle.model();
     let ladder = model.hints();
     let available = model.applicable_hints();
 
     let mut items = Vec::new();
     if let Some(situation) = ladder.explained_situation(&available) {
-        let children = vec![
-            text_element("p", "eyebrow", view::SITUATION_HEADING),
-            lesson_prose(handle, &situation.text),
-        ];
-        items.push(group("li", "", children));
+        let text = lesson_prose(handle, &situation.text);
+        items.push(hint_item(Some(view::SITUATION_HEADING), text));
     }
     for hint in ladder.revealed(&available) {
-        items.push(group("li", "", vec![lesson_prose(handle, hint)]));
+        items.push(hint_item(None, lesson_prose(handle, hint)));
     }
     let list = html! {
         <ol role="list" aria-label="Hints" aria-live="polite" id={LIST_ID} tabindex="-1">
@@ -45,12 +44,26 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
         buttons.push(primary_button("I'm done", on_done(handle)));
     }
     if !model.lab().is_exam() && !step.solution.is_empty() {
-        buttons.push(match model.demonstration() {
-            None => button("Show me", handle.on_click(Action::StartDemonstration)),
-            Some(_) => button("Stop demo", handle.on_click(Action::StopDemonstration)),
-        });
+        let (label, icon, action) = match model.demonstration() {
+            None => ("Show me", Icon::Play, Action::StartDemonstration),
+            Some(_) => ("Stop demo", Icon::Close, Action::StopDemonstration),
+        };
+        let onclick = handle.on_click(action);
+        buttons.push(html! { <Button {label} {icon} variant={Variant::Quiet} {onclick} /> });
     }
+    if step.optional {
+        let on_skip = handle.on_click_input(Input::Skip(step.id.clone()));
+        let onclick = then_focus(on_skip, STEP_FOCUS_TARGETS);
+        buttons.push(html! { <Button label="Skip" variant={Variant::Quiet} {onclick} /> });
+    }
+    buttons.push(extra_button);
     group("div", "hints", vec![list, group("p", "row", buttons)])
+}
+
+fn hint_item(title: Option<&'static str>, text: Html) -> Html {
+    html! {
+        <li><Callout tone={Tone::Info} icon={Icon::Lightbulb} {title}>{ text }</Callout></li>
+    }
 }
 
 /// Returns the click handler for "I'm done."

@@ -1,70 +1,132 @@
-//! The lesson pane's overall layout.
+//! The lesson pane's overall layout: a header with the learner's progress, a body that scrolls, and
+//! the undo controls.
 
 use yew::prelude::*;
 
 use super::{
     current_step::current_step,
     prose::lesson_prose,
-    steps::{step_list, steps_completed_early},
+    steps::{STEP_LIST_ID, last_step_result, step_list, steps_completed_early},
     summary::lesson_summary,
     undo_controls::undo_controls,
 };
 use crate::{
-    course::{Lesson, SHELL_BASICS},
+    course::{Course, Lesson, SHELL_BASICS, StepState},
+    view,
     web::{
-        addresses,
-        elements::{group, link, quiet_button, text_element, text_node},
+        addresses::{self, LabAddress},
+        browser,
+        elements::safe_text,
         state::LabHandle,
+        ui::{Button, Icon, ProgressBar, Variant},
     },
 };
 
 /// Renders the lesson pane. `on_connect` handles the shortcut that connects to the client instance.
 pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()>) -> Html {
     let lab = handle.model().lab();
-    let has_progress = lab
-        .progress()
-        .is_some_and(|progress| !progress.done().is_empty());
 
     // The shell basics lesson teaches how to connect, so it doesn't offer the shortcut.
-    let connect = if handle.model().is_connected() || lesson.id == SHELL_BASICS {
-        Html::default()
-    } else {
-        connect_shortcut(on_connect)
+    let connect = html! {
+        if !handle.model().is_connected() && lesson.id != SHELL_BASICS {
+            <Button
+                label="Connect to the client instance"
+                title="A simulator shortcut that skips the connection command"
+                icon={Icon::ArrowRight}
+                variant={Variant::Quiet}
+                onclick={on_connect.reform(|_| ())}
+            />
+        }
     };
 
     // Omit "Save result" once the lesson is complete, because the summary already has the link.
     // Exams omit it too, because they have to be submitted first.
+    let has_progress = lab
+        .progress()
+        .is_some_and(|progress| !progress.done().is_empty());
     let has_started = has_progress || !lab.tally().has_no_activity();
-    let result_link = if has_started && !lab.is_exam() && !lab.is_complete() {
-        let href = addresses::result_hash(&lesson.id);
-        group("p", "help", vec![link("", &href, "Save result")])
-    } else {
-        Html::default()
-    };
+    let offers_result = has_started && !lab.is_exam() && !lab.is_complete();
 
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
-            <h1>{ text_node(&lesson.title) }</h1>
-            { lesson_summary(handle) }
-            { current_step(handle, connect) }
-            { steps_completed_early(handle) }
-            <details class="intro" open={!has_progress}>
-                <summary>{ "About this lesson" }</summary>
-                { lesson_prose(handle, &lesson.text) }
-                if !lesson.audience.is_empty() {
-                    { text_element("p", "audience", &format!("Audience: {}", lesson.audience)) }
-                }
-            </details>
-            { step_list(handle) }
-            { result_link }
-            { if lab.is_exam() { Html::default() } else { undo_controls(handle) } }
+            { header(handle, lesson) }
+            <div class="lesson-body">
+                <span id="lesson-start" />
+                { overview(handle, lesson) }
+                <div class="lesson-now">
+                    // The pane scrolls to this anchor whenever the current step changes.
+                    <span id="current-step" />
+                    { last_step_result(handle) }
+                    { steps_completed_early(handle) }
+                    { lesson_summary(handle) }
+                    { current_step(handle, connect) }
+                    <div class="lesson-outline">
+                        { step_list(handle) }
+                        if offers_result {
+                            <p class="help">
+                                <a href={addresses::result_hash(&lesson.id)}>{ "Save result" }</a>
+                            </p>
+                        }
+                    </div>
+                </div>
+            </div>
+            if !lab.is_exam() {
+                { undo_controls(handle) }
+            }
         </section>
     }
 }
 
-fn connect_shortcut(on_connect: &Callback<()>) -> Html {
-    let onclick = on_connect.reform(|_| ());
-    let button = quiet_button("Connect to the client instance", None, onclick);
-    let children = vec![text_node("Simulator shortcut: "), button];
-    group("p", "connect-shortcut", children)
+fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
+    let lab = handle.model().lab();
+    let steps = lab.steps();
+    let finished = steps
+        .iter()
+        .filter(|(_, state)| matches!(state, StepState::Done | StepState::Skipped))
+        .count();
+    let position = view::step_position(lab).unwrap_or_else(|| "Complete".to_owned());
+    let course = match handle.address() {
+        LabAddress::Lesson { exercise, .. } => Course::of(exercise.entry),
+        _ => None,
+    };
+    // This can't be an anchor link, because the app uses the URL fragment for routing.
+    let show_steps = |_| {
+        browser::scroll_into_view(STEP_LIST_ID);
+        browser::focus(STEP_LIST_ID);
+    };
+
+    html! {
+        <div class="lesson-header">
+            <div class="lesson-title">
+                if let Some(course) = course {
+                    <a href={addresses::course_hash(course)}>{ course.title }</a>
+                }
+                <h1>{ safe_text(&lesson.title) }</h1>
+            </div>
+            if steps.len() > 1 {
+                <div class="progress-row">
+                    <span class="step-position">{ position }</span>
+                    <ProgressBar name="Steps completed" value={finished} max={steps.len()} />
+                    <Button
+                        label="All steps"
+                        icon={Icon::List}
+                        variant={Variant::Quiet}
+                        onclick={show_steps}
+                    />
+                </div>
+            }
+        </div>
+    }
+}
+
+fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
+    html! {
+        <details class="overview" open=true>
+            <summary>{ "Overview" }</summary>
+            { lesson_prose(handle, &lesson.text) }
+            if !lesson.audience.is_empty() {
+                <p class="help">{ safe_text(&format!("Audience: {}", lesson.audience)) }</p>
+            }
+        </details>
+    }
 }

@@ -1,12 +1,13 @@
 //! The pane next to the terminal, which shows either a lesson or the sandbox.
 //!
 //! [`lesson_pane()`] shows the current step with its hints, the list of steps, and a summary once
-//! the lesson is complete. [`sandbox_pane()`] lists the scenarios and lets an instructor turn the
-//! lab into a task. Both end with the undo controls, except during an exam.
+//! the lesson is complete. [`sandbox_pane()`] describes the scenario and lets an instructor turn
+//! the lab into a task. Both end with the undo controls, except during an exam.
 //!
 //! This module also renders lesson content that appears elsewhere on the page, such as the coach
 //! notes below the terminal ([`notes()`]), and the form for sharing a task ([`ShareForm`]).
 
+mod code_block;
 mod current_step;
 mod demonstration;
 mod hints;
@@ -14,6 +15,7 @@ mod lesson_pane;
 mod notes;
 mod prose;
 mod sandbox_pane;
+mod scenarios;
 mod share;
 mod steps;
 mod summary;

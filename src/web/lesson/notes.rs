@@ -9,8 +9,9 @@ use crate::{
     lab::Input,
     web::{
         browser,
-        elements::{button, group, keyed, quiet_button, text_element},
+        elements::{button, group, text_element},
         state::{Action, LabHandle, Note, NoteKind},
+        ui::{Button, Callout, Icon, Tone, Variant},
     },
 };
 
@@ -31,26 +32,35 @@ const OTHER_TAB_WARNING: &str = "This lab was changed in another tab or window. 
 /// The live region is always present and isn't atomic, so screen readers announce each note once.
 pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
     let model = handle.model();
-    // When assistance is off, the coach's advice appears in the lesson summary instead.
-    let hide_coach = handle.settings().is("assist", "off");
-    let mut notes: Vec<_> = model
+    let (coach_notes, others): (Vec<_>, Vec<_>) = model
         .notes()
         .iter()
-        .filter(|note| !(hide_coach && matches!(note.kind, NoteKind::Coach { .. })))
-        .map(|note| dismissible_note(handle, note))
+        .partition(|note| matches!(note.kind, NoteKind::Coach { .. }));
+    let mut notes: Vec<_> = others
+        .into_iter()
+        .map(|note| render_note(handle, note, 0))
         .collect();
 
+    // The coach shows one note at a time. When assistance is off, its advice appears in the lesson
+    // summary instead.
+    if let Some((first, waiting)) = coach_notes.split_first()
+        && !handle.settings().is("assist", "off")
+    {
+        notes.push(render_note(handle, first, waiting.len()));
+    }
     if model.is_waiting_for_chunk() {
-        let body = group("div", "note-body", vec![placeholder.clone()]);
-        notes.push(keyed(
-            "waits",
-            group("div", "note notice delayed", vec![body]),
-        ));
+        notes.push(html! {
+            <Callout key="waits" tone={Tone::Info} icon={Icon::Clock} class="note notice delayed">
+                { placeholder.clone() }
+            </Callout>
+        });
     }
     if model.is_stuck() {
-        let message = text_element("p", "", WORKER_UNAVAILABLE);
-        let body = group("div", "note-body", vec![message]);
-        notes.push(keyed("stuck", group("div", "note warning", vec![body])));
+        notes.push(html! {
+            <Callout key="stuck" tone={Tone::Warning} class="note warning">
+                <p>{ WORKER_UNAVAILABLE }</p>
+            </Callout>
+        });
     }
     html! {
         <div
@@ -64,36 +74,49 @@ pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
     }
 }
 
-fn dismissible_note(handle: &LabHandle, note: &Note) -> Html {
-    let (class, body) = match &note.kind {
-        NoteKind::Notice(message) => ("note notice", vec![text_element("p", "", message)]),
-        NoteKind::Warning(message) => ("note warning", vec![text_element("p", "", message)]),
+/// Renders a note with the button that dismisses it. `waiting` is the number of coach notes that
+/// will follow this one.
+fn render_note(handle: &LabHandle, note: &Note, waiting: usize) -> Html {
+    let paragraph = |text: &str| vec![text_element("p", "", text)];
+    let (tone, class, body) = match &note.kind {
+        NoteKind::Notice(message) => (Tone::Info, "notice", paragraph(message)),
+        NoteKind::Warning(message) => (Tone::Warning, "warning", paragraph(message)),
         NoteKind::Demonstrating(title) => {
             let message = format!("Demonstrating \"{title}\". Press any key to stop.");
-            ("note notice", vec![text_element("p", "", &message)])
+            (Tone::Info, "notice", paragraph(&message))
         }
-        NoteKind::OtherTab => ("note warning", other_tab_warning(handle)),
-        NoteKind::DemonstrationBlocked(reason) => ("note notice", vec![prose(handle, reason)]),
+        NoteKind::OtherTab => (Tone::Warning, "warning", other_tab_warning(handle)),
+        NoteKind::DemonstrationBlocked(text) => (Tone::Info, "notice", vec![prose(handle, text)]),
         NoteKind::Coach {
             text,
             mistake,
             dead_end,
         } => {
-            let class = if *mistake {
-                "note coach mistake"
+            let body = coach_note(handle, text, *dead_end);
+            if *mistake {
+                (Tone::Warning, "coach mistake", body)
             } else {
-                "note coach"
-            };
-            (class, coach_note(handle, text, *dead_end))
+                (Tone::Info, "coach", body)
+            }
         }
     };
+    let title = matches!(note.kind, NoteKind::Coach { .. }).then_some("Coach");
 
-    let on_dismiss = act_and_focus_terminal(handle, Action::Dismiss(note.id));
-    let children = vec![
-        group("div", "note-body", body),
-        quiet_button("×", Some("Dismiss message".to_owned()), on_dismiss),
-    ];
-    keyed(&note.id.to_string(), group("div", class, children))
+    let onclick = act_and_focus_terminal(handle, Action::Dismiss(note.id));
+    let actions = if matches!(note.kind, NoteKind::Demonstrating(_)) {
+        button("Stop", handle.on_click(Action::StopDemonstration))
+    } else if waiting > 0 {
+        button(&format!("Next tip ({waiting} more)"), onclick)
+    } else {
+        html! {
+            <Button name="Dismiss message" icon={Icon::Close} variant={Variant::Quiet} {onclick} />
+        }
+    };
+    html! {
+        <Callout key={note.id} {tone} class={classes!("note", class)} {title} {actions}>
+            { for body }
+        </Callout>
+    }
 }
 
 fn other_tab_warning(handle: &LabHandle) -> Vec<Html> {
@@ -111,7 +134,7 @@ fn other_tab_warning(handle: &LabHandle) -> Vec<Html> {
 /// Renders the body of a coach note. `is_dead_end` means that no command can fix the learner's
 /// mistake, so the note also offers to undo or start over.
 fn coach_note(handle: &LabHandle, text: &Document, is_dead_end: bool) -> Vec<Html> {
-    let mut children = vec![text_element("p", "eyebrow", "Coach"), prose(handle, text)];
+    let mut children = vec![prose(handle, text)];
     if is_dead_end {
         let mut buttons = Vec::new();
         if handle.model().lab().undo_labels().next().is_some() {

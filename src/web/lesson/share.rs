@@ -12,6 +12,7 @@ use crate::{
         browser,
         elements::{button, group, primary_button, status, text_field},
         storage,
+        ui::{Feedback, Tone},
     },
 };
 
@@ -34,14 +35,14 @@ pub struct ShareFormProps {
 /// The status message and optional link to show after the instructor clicks a share button.
 #[derive(Clone, Default, PartialEq)]
 struct Outcome {
-    message: String,
+    feedback: Option<Feedback>,
     link: Option<String>,
 }
 
-impl From<String> for Outcome {
-    fn from(message: String) -> Self {
+impl From<Feedback> for Outcome {
+    fn from(feedback: Feedback) -> Self {
         Self {
-            message,
+            feedback: Some(feedback),
             link: None,
         }
     }
@@ -63,7 +64,7 @@ pub fn ShareForm(props: &ShareFormProps) -> Html {
         let outcome = outcome.setter();
         Callback::from(move |_| match build_handout(&build, &minutes) {
             Ok(handout) => outcome.set(action(&handout)),
-            Err(message) => outcome.set(message.into()),
+            Err(message) => outcome.set(Feedback::error(message).into()),
         })
     };
     let buttons = vec![
@@ -86,7 +87,7 @@ pub fn ShareForm(props: &ShareFormProps) -> Html {
         <div class="form">
             { minutes_field }
             { group("p", "row", buttons) }
-            { status(&outcome.message) }
+            { status(outcome.feedback.clone()) }
             { outcome.link.as_deref().map(link_field) }
         </div>
     }
@@ -115,25 +116,25 @@ struct LinkFieldProps {
 
 #[function_component]
 fn LinkField(LinkFieldProps { link }: &LinkFieldProps) -> Html {
-    let message = use_state_eq(|| "");
+    let message = use_state_eq(|| None);
     let on_copy = {
         let link = link.clone();
         let message = message.setter();
         Callback::from(move |_| {
             let message = message.clone();
             browser::copy(&link, move |is_copied| {
-                message.set(if is_copied {
-                    "Copied."
+                message.set(Some(if is_copied {
+                    Feedback::success("Copied.")
                 } else {
-                    "Select the link and copy it manually."
-                });
+                    Feedback::new(Tone::Warning, "Select the link and copy it manually.")
+                }));
             });
         })
     };
     html! {
         <div class="form">
             <textarea aria-label="Link" readonly=true rows="3" value={link.clone()} />
-            <div class="row">{ button("Copy link", on_copy) }{ status(&message) }</div>
+            <div class="row">{ button("Copy link", on_copy) }{ status((*message).clone()) }</div>
         </div>
     }
 }
@@ -164,10 +165,10 @@ fn download(handout: &Handout) -> Outcome {
     browser::download(&name, &handout.write());
 
     let purpose = describe_purpose(handout);
-    format!(
-        "Downloaded {name}. The task is set up {purpose}. To open the file, learners choose \"Open \
-         a task\" at the bottom of the home page."
-    )
+    Feedback::success(format!(
+        "Downloaded {name}. The task is set up {purpose}. To open the file, learners choose \"Your \
+         tasks\" on the Practice page."
+    ))
     .into()
 }
 
@@ -186,7 +187,7 @@ fn create_link(handout: &Handout) -> Outcome {
     let Some(encoded) = handout.link() else {
         let message =
             "There's too much content to fit in a link. Download the file and share that instead.";
-        return message.to_owned().into();
+        return Feedback::error(message).into();
     };
 
     let link = format!("{}#/task/{encoded}", browser::base_url());
@@ -201,7 +202,7 @@ fn create_link(handout: &Handout) -> Outcome {
             share the task as a file.";
     }
     Outcome {
-        message,
+        feedback: Some(Feedback::success(message)),
         link: Some(link),
     }
 }

@@ -6,14 +6,16 @@ use yew::prelude::*;
 use super::prose::lesson_prose;
 use crate::{
     course::{Step, StepState},
-    lab::Input,
     view,
     web::{
-        effects::then_focus,
-        elements::{group, list, quiet_button, text_element, text_node},
+        elements::{group, list, text_element, text_node},
         state::LabHandle,
+        ui::{Badge, Callout, Tone},
     },
 };
+
+/// The ID of the step list's heading, which "All steps" scrolls to.
+pub const STEP_LIST_ID: &str = "all-steps";
 
 /// The IDs of the elements to focus after the current step changes: the new step's title, or the
 /// lesson pane if no steps are left.
@@ -24,7 +26,27 @@ pub fn step_list(handle: &LabHandle) -> Html {
     let items = steps
         .into_iter()
         .map(|(step, state)| step_item(handle, step, state));
-    list("ol", "steps", "Steps", items.collect())
+    html! {
+        <>
+            <h2 id={STEP_LIST_ID} class="eyebrow" tabindex="-1">{ "All steps" }</h2>
+            { list("ol", "steps", "Steps", items.collect()) }
+        </>
+    }
+}
+
+/// Confirms the step that the learner just completed, and explains its output.
+pub fn last_step_result(handle: &LabHandle) -> Html {
+    let lab = handle.model().lab();
+    // The summary already confirms the last step, so show that step only if there's more to say.
+    let step = view::last_completed_step(lab)
+        .filter(|step| step.explanation.is_some() || !lab.is_complete());
+    html! {
+        if let Some(step) = step {
+            <Callout tone={Tone::Success} class="step-result" title={done_title(step)}>
+                { explanation(handle, step) }
+            </Callout>
+        }
+    }
 }
 
 /// Renders the instructions for steps that were completed ahead of time, which the learner would
@@ -34,22 +56,38 @@ pub fn steps_completed_early(handle: &LabHandle) -> Html {
     steps
         .into_iter()
         .map(|step| {
-            let children = vec![
-                text_element("h2", "", &step.title),
-                text_element("p", "help", view::COMPLETED_EARLY_HEADING),
-                step_instructions(handle, step),
-            ];
-            group("section", "completed-early", children)
+            html! {
+                <Callout tone={Tone::Success} class="completed-early" title={done_title(step)}>
+                    { explanation(handle, step) }
+                    <details>
+                        <summary>{ view::COMPLETED_EARLY_HEADING }</summary>
+                        { step_instructions(handle, step) }
+                    </details>
+                </Callout>
+            }
         })
         .collect()
 }
 
+fn done_title(step: &Step) -> String {
+    format!("Done: {}", step.title)
+}
+
+fn explanation(handle: &LabHandle, step: &Step) -> Option<Html> {
+    Some(lesson_prose(handle, step.explanation.as_ref()?))
+}
+
 fn step_instructions(handle: &LabHandle, step: &Step) -> Html {
-    let warning = step
-        .irreversible
-        .iter()
-        .map(|reason| text_element("p", "irreversible", reason));
-    warning.chain([lesson_prose(handle, &step.text)]).collect()
+    html! {
+        <>
+            if let Some(reason) = &step.irreversible {
+                <Callout tone={Tone::Warning} class="irreversible">
+                    <p>{ text_node(reason) }</p>
+                </Callout>
+            }
+            { lesson_prose(handle, &step.text) }
+        </>
+    }
 }
 
 fn step_item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
@@ -75,15 +113,10 @@ fn step_item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
         children.push(title);
     }
     if step.optional {
-        children.push(text_element("span", "tag", "optional"));
+        children.push(html! { <Badge label="Optional" /> });
     }
     if step.irreversible.is_some() && state != StepState::Done {
-        children.push(text_element("span", "tag irreversible", "can't be undone"));
-    }
-    if step.optional && is_current {
-        let on_skip = handle.on_click_input(Input::Skip(step.id.clone()));
-        let onclick = then_focus(on_skip, STEP_FOCUS_TARGETS);
-        children.push(quiet_button("Skip", None, onclick));
+        children.push(html! { <Badge label="Can't be undone" tone={Tone::Warning} /> });
     }
 
     html! {
@@ -121,8 +154,7 @@ fn CompletedStep(CompletedStepProps { handle, id, title }: &CompletedStepProps) 
         .into_iter()
         .find(|(step, _)| *is_open && step.id == *id);
     let instructions = open_step.map(|(step, _)| {
-        let label = text_element("p", "eyebrow", "Step instructions");
-        Html::from_iter([label, step_instructions(handle, step)])
+        html! { <>{ step_instructions(handle, step) }{ explanation(handle, step) }</> }
     });
     html! {
         <details {ontoggle}>

@@ -1,19 +1,24 @@
-//! The summary that appears when a lesson is complete.
+//! The summary that appears when a lesson is complete: a recap, the learner's mistakes, and what to
+//! do next.
 
 use yew::prelude::*;
 
 use super::{prose::list_item, steps::STEP_FOCUS_TARGETS};
 use crate::{
-    course::Exercise,
+    course::{Exercise, Inline, Lesson},
     lab::Input,
     view::{self, Summary},
     web::{
         addresses,
         effects::then_focus,
-        elements::{description_list, group, link, quiet_button, text_element},
+        elements::{bullet_list, description_list},
         state::LabHandle,
+        ui::{Button, Card, Icon, Variant},
     },
 };
+
+/// How many mistakes are listed at first. The rest are collapsed.
+const VISIBLE_MISTAKES: usize = 3;
 
 /// Renders the learner's result and links for what to do next. Until the lesson is complete, this
 /// renders an empty container.
@@ -21,75 +26,81 @@ use crate::{
 /// This isn't a live region, because the lesson pane might be hidden.
 /// [`step_status`](super::step_status) announces completion instead.
 pub fn lesson_summary(handle: &LabHandle) -> Html {
-    let section = view::summary(handle.model().lab()).map(|summary| {
-        group(
-            "section",
-            "lesson-summary",
-            summary_contents(handle, &summary),
-        )
-    });
-    html! { <div id="lesson-result" role="group" aria-label="Lesson result">{ section }</div> }
-}
-
-fn summary_contents(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
     let lab = handle.model().lab();
-    if lab.is_exam() {
-        // Omit the findings and takeaways, which could give away answers to other learners who are
-        // still taking the exam.
-        return vec![
-            text_element("h2", "", "Lesson complete"),
-            text_element("p", "", "Choose \"Submit\" to see your result."),
-        ];
-    }
-
-    let findings = lab
+    let card = lab
         .lesson()
-        .into_iter()
-        .flat_map(|lesson| &lesson.findings)
-        .map(|finding| list_item(finding));
-    let takeaways = summary
-        .takeaways()
-        .map(|takeaway| text_element("li", "", &takeaway));
-
-    let mut children = vec![
-        text_element("h2", "", "Lesson complete"),
-        group("p", "row", next_actions(handle)),
-    ];
-    children.extend(titled_list(view::FINDINGS_HEADING, findings.collect()));
-    children.push(description_list(&summary.stats));
-    children.extend(titled_list(
-        "Takeaways from your mistakes",
-        takeaways.collect(),
-    ));
-    children
+        .zip(view::summary(lab))
+        .map(|(lesson, summary)| {
+            html! {
+                <Card tag="section" class="lesson-summary">
+                    <h2>{ Icon::CheckCircle.render() }{ "Lesson complete" }</h2>
+                    // An exam omits the findings and takeaways, which could give away answers to
+                    // other learners who are still taking it.
+                    if lab.is_exam() {
+                        <p>{ "Choose \"Submit\" to see your result." }</p>
+                    } else {
+                        { recap(view::FINDINGS_HEADING, &lesson.findings) }
+                        { recap(view::RECAP_HEADING, &lesson.recap) }
+                        { mistakes(&summary) }
+                        { description_list(&summary.stats) }
+                        { next_actions(handle, lesson) }
+                    }
+                </Card>
+            }
+        });
+    html! { <div id="lesson-result" role="group" aria-label="Lesson result">{ card }</div> }
 }
 
-fn titled_list(title: &str, items: Vec<Html>) -> Option<Html> {
-    if items.is_empty() {
-        return None;
+fn recap(title: &'static str, sentences: &[Vec<Inline>]) -> Html {
+    html! {
+        if !sentences.is_empty() {
+            <div class="prose">
+                <h3>{ title }</h3>
+                <ul>{ for sentences.iter().map(|sentence| list_item(sentence)) }</ul>
+            </div>
+        }
     }
-    let children = vec![text_element("h3", "", title), group("ul", "", items)];
-    Some(group("div", "", children))
 }
 
-fn next_actions(handle: &LabHandle) -> Vec<Html> {
-    let mut actions = Vec::new();
-    if let Some(lesson) = handle.model().lab().lesson()
-        && let Some(next) = lesson.next.as_deref().and_then(Exercise::find)
-    {
-        let href = addresses::lesson_hash(&next.id());
-        let label = format!("Next: {}", next.title());
-        actions.push(link("button primary", &href, &label));
+fn mistakes(summary: &Summary) -> Html {
+    let mut first: Vec<_> = summary.takeaways().collect();
+    let rest = first.split_off(first.len().min(VISIBLE_MISTAKES));
+    html! {
+        if !first.is_empty() {
+            <div class="prose">
+                <h3>{ "Takeaways from your mistakes" }</h3>
+                { bullet_list(first) }
+                if !rest.is_empty() {
+                    <details>
+                        <summary>{ format!("{} more", rest.len()) }</summary>
+                        { bullet_list(rest) }
+                    </details>
+                }
+            </div>
+        }
     }
+}
 
+fn next_actions(handle: &LabHandle, lesson: &Lesson) -> Html {
     let id = handle.address().id().unwrap_or_default();
     let on_retry = then_focus(handle.on_click_input(Input::Reset), STEP_FOCUS_TARGETS);
-    let secondary = vec![
-        link("button quiet", &addresses::result_hash(&id), "Save result"),
-        quiet_button("Try again", None, on_retry),
-        link("button quiet", addresses::WORKSHEET, "Password worksheet"),
-        link("button quiet", addresses::HOME, "All lessons"),
-    ];
-    actions.push(group("span", "row", secondary));
-    actions
+    let variant = Variant::Quiet;
+    html! {
+        <div class="next-actions">
+            <h3>{ "What's next" }</h3>
+            if let Some(next) = lesson.next.as_deref().and_then(Exercise::find) {
+                <Button
+                    label={format!("Next: {}", next.title())}
+                    variant={Variant::Primary}
+                    href={addresses::lesson_hash(&next.id())}
+                />
+            }
+            <p class="row">
+                <Button label="Save result" {variant} href={addresses::result_hash(&id)} />
+                <Button label="Try again" {variant} onclick={on_retry} />
+                <Button label="Password worksheet" {variant} href={addresses::WORKSHEET} />
+                <Button label="All lessons" {variant} href={addresses::HOME} />
+            </p>
+        </div>
+    }
 }

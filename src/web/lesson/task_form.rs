@@ -14,9 +14,10 @@ use crate::{
     web::{
         browser,
         effects::after_render,
-        elements::{button, group, quiet_button, status, text_element, text_field},
+        elements::{button, group, text_element, text_field},
         state::{LabHandle, ScreenHistory},
         storage::{self, TaskStart},
+        ui::{ConfirmButton, Variant},
     },
 };
 
@@ -108,15 +109,11 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
         })
     };
     let set_state = state.setter();
-    let on_discard = Callback::from(move |_| {
-        let question =
-            "Discard this draft? Your lab and any tasks you've already shared won't be affected.";
-        if gloo::dialogs::confirm(question) {
-            storage::remove_draft(address);
-            set_state.set(None);
-            after_render(|| browser::focus(CLOSED_FORM_ID));
-        }
-    });
+    let on_confirm = move |()| {
+        storage::remove_draft(address);
+        set_state.set(None);
+        after_render(|| browser::focus(CLOSED_FORM_ID));
+    };
 
     html! {
         <section class="form task" aria-labelledby={TITLE_ID}>
@@ -138,7 +135,16 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
                 {on_minutes_change}
             />
             { text_element("p", "help", VISIBILITY_WARNING) }
-            { group("p", "row", vec![quiet_button("Discard draft", None, on_discard)]) }
+            <div class="row">
+                <ConfirmButton
+                    label="Discard draft"
+                    variant={Variant::Quiet}
+                    question="Discard this draft?"
+                    consequence="Your lab and any tasks you've already shared won't be affected."
+                    confirm_label="Discard"
+                    {on_confirm}
+                />
+            </div>
         </section>
     }
 }
@@ -205,7 +211,7 @@ fn starting_point(handle: &LabHandle, form: &FormState, save: &Callback<FormStat
     });
     let children = vec![
         text_element("legend", "", "Starting point"),
-        status(message),
+        html! { <p role="status">{ message }</p> },
         group(
             "p",
             "row",

@@ -15,6 +15,7 @@ use crate::{
             button, group, keyed, list, quiet_button, select, status, text_element, text_field,
         },
         state::LabHandle,
+        ui::{Card, Feedback},
     },
 };
 
@@ -41,7 +42,7 @@ pub struct GoalEditorProps {
 /// An editor for adding and removing the conditions in a task's goal.
 #[function_component]
 pub fn GoalEditor(props: &GoalEditorProps) -> Html {
-    let message = use_state_eq(String::new);
+    let message = use_state_eq(|| None);
     let on_add = {
         let draft = props.draft.clone();
         let on_change = props.on_change.clone();
@@ -54,9 +55,9 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
                     let count = view::pluralize(criteria.len(), "condition");
                     draft.criteria.extend(criteria);
                     on_change.emit(draft);
-                    message.set(format!("Added {count}."));
+                    message.set(Some(Feedback::success(format!("Added {count}."))));
                 }
-                Err(error) => message.set(error),
+                Err(error) => message.set(Some(Feedback::error(error))),
             },
         )
     };
@@ -87,7 +88,7 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
             { criteria_list }
             { group("p", "row", vec![button("Capture goal from lab", on_capture)]) }
             <CriterionPicker {on_add} />
-            { status(&message) }
+            { status((*message).clone()) }
         </fieldset>
     }
 }
@@ -118,11 +119,7 @@ fn criterion_item(props: &GoalEditorProps, criterion: &TaskCriterion) -> Html {
         state_in(props.handle.model().lab().world())
     );
     let footer = vec![text_element("span", "help", &progress), remove_button];
-    group(
-        "li",
-        "",
-        vec![paragraph(&sentence), group("p", "row", footer)],
-    )
+    html! { <Card tag="li">{ paragraph(&sentence) }{ group("p", "row", footer) }</Card> }
 }
 
 #[derive(Clone, PartialEq, Properties)]

@@ -5,8 +5,9 @@ use yew::prelude::*;
 use crate::{
     lab::Input,
     web::{
-        elements::{group, list, quiet_button, safe_text, text_element},
+        elements::{group, list, quiet_button},
         state::{Action, LabHandle},
+        ui::{Button, Icon, Variant},
     },
 };
 
@@ -25,30 +26,17 @@ pub fn undo_controls(handle: &LabHandle) -> Html {
         .map(|label| format!("Redo: {label}"));
     let reset_tooltip = "Reset the lab to its starting state. You can undo this.".to_owned();
 
-    let mut children = vec![
-        html! { <h2 id="time-controls-title" class="eyebrow">{ "Undo" }</h2> },
-        text_element(
-            "p",
-            "",
-            "You can undo commands in the simulator, but not on a real HSM.",
-        ),
-    ];
-    if undo_tooltip.is_some() || redo_tooltip.is_some() {
-        children.push(undo_history(handle));
-    }
+    let has_history = undo_tooltip.is_some() || redo_tooltip.is_some();
 
-    // Put the buttons last, because the style sheet can pin this row to the bottom of the pane
-    // while the rest of the pane scrolls.
-    let buttons = vec![
-        input_button(handle, "Undo", Input::Undo, undo_tooltip),
-        input_button(handle, "Redo", Input::Redo, redo_tooltip),
-        input_button(handle, "Start over", Input::Reset, Some(reset_tooltip)),
-    ];
-    children.push(group("div", "row", buttons));
     html! {
-        <section class="undo-controls" aria-labelledby="time-controls-title">
-            { for children }
-        </section>
+        <div class="undo-controls" role="group" aria-label="Undo">
+            { input_button(handle, "Undo", Some(Icon::Undo), Input::Undo, undo_tooltip) }
+            { input_button(handle, "Redo", Some(Icon::Redo), Input::Redo, redo_tooltip) }
+            if has_history {
+                { undo_history(handle) }
+            }
+            { input_button(handle, "Start over", None, Input::Reset, Some(reset_tooltip)) }
+        </div>
     }
 }
 
@@ -65,11 +53,17 @@ fn undo_history(handle: &LabHandle) -> Html {
         items.push(history_item(handle, steps, command));
     }
 
-    let children = vec![
-        text_element("summary", "", "Go back to…"),
-        list("ol", "undo-history", "Undo history", items),
-    ];
-    group("details", "", children)
+    html! {
+        <details>
+            <summary class="button quiet">{ "Go back to…" }</summary>
+            <div class="undo-menu">
+                <p class="help">
+                    { "You can undo commands in the simulator, but not on a real HSM." }
+                </p>
+                { list("ol", "undo-history", "Undo history", items) }
+            </div>
+        </details>
+    }
 }
 
 /// Renders a button that redoes `steps` commands, or undoes them if `steps` is negative.
@@ -84,11 +78,12 @@ fn history_item(handle: &LabHandle, steps: i32, command: &str) -> Html {
 fn input_button(
     handle: &LabHandle,
     label: &'static str,
+    icon: Option<Icon>,
     input: Input,
     tooltip: Option<String>,
 ) -> Html {
     let disabled = tooltip.is_none();
-    let title = tooltip.as_deref().map(safe_text);
+    let title = tooltip.map(AttrValue::from);
     let onclick = handle.on_click_input(input);
-    html! { <button type="button" {title} {disabled} {onclick}>{ label }</button> }
+    html! { <Button {label} {icon} {title} {disabled} variant={Variant::Quiet} {onclick} /> }
 }

@@ -12,7 +12,8 @@ use crate::{
     web::{
         addresses::{self, LabAddress, Route},
         browser,
-        elements::{button, group, link, page, text_element, text_node},
+        elements::{button, link_button, page, text_node},
+        ui::{EmptyState, Icon, Variant},
     },
 };
 
@@ -246,20 +247,15 @@ fn error_page(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>)
         "Reload page"
     };
 
-    page(
-        "",
-        vec![
-            text_element("h1", "", "This lesson hasn't loaded"),
-            html! { <p role="alert">{ text_node(&message) }</p> },
-            text_element("p", "", WORK_IS_SAVED),
-            group(
-                "p",
-                "row",
-                vec![
-                    button(label, retry),
-                    link("button", addresses::HOME, "All lessons"),
-                ],
-            ),
-        ],
-    )
+    let contents = html! {
+        <EmptyState icon={Icon::Warning} heading="h1" title="This lesson hasn't loaded">
+            <p role="alert">{ text_node(&message) }</p>
+            <p>{ WORK_IS_SAVED }</p>
+            <p class="row">
+                { button(label, retry) }
+                { link_button(Variant::Secondary, addresses::HOME, "All lessons") }
+            </p>
+        </EmptyState>
+    };
+    page("", vec![contents])
 }

@@ -14,14 +14,15 @@ use yew::prelude::*;
 
 use crate::web::{
     browser,
-    elements::{button, text_element},
+    elements::button,
+    ui::{Feedback, Toast, Tone},
 };
 
 /// How long to wait before registering the service worker, to avoid delaying the first prompt.
 const START_DELAY_MS: u32 = 1_000;
 
 /// How long "Ready to work offline" stays on the screen.
-const READY_MESSAGE_MS: u32 = 10_000;
+const READY_MESSAGE_MS: u32 = 6_000;
 
 /// How often to resend the message that tells a new service worker to take over.
 const UPDATE_RETRY_MS: u32 = 1_000;
@@ -29,7 +30,7 @@ const UPDATE_RETRY_MS: u32 = 1_000;
 /// The last line of `static/sw.js`. It's used to detect a wrong or truncated service worker script.
 const SIGNATURE: &str = "// hsm-dojo";
 
-/// The service worker status to show in the header.
+/// The service worker status to show in a toast.
 #[derive(Clone, PartialEq)]
 pub enum OfflineStatus {
     /// There's nothing to report, or the last message was dismissed.
@@ -69,67 +70,52 @@ pub fn use_offline(is_app_loaded: bool) -> UseStateHandle<OfflineStatus> {
     status
 }
 
-/// Renders the notification area in the header.
+/// Renders the app's toast.
 ///
 /// `feedback` is a message about something the learner just did, and it takes priority over
 /// `status` until it's dismissed. An update isn't offered while the learner is in a lesson.
-///
-/// The area is rendered even when it's empty, so that screen readers announce new messages.
 pub fn notification_area(
     status: &UseStateHandle<OfflineStatus>,
-    feedback: &UseStateHandle<String>,
+    feedback: &UseStateHandle<Option<Feedback>>,
     in_lesson: bool,
 ) -> Html {
-    let (text, dismiss_label, update) = if feedback.is_empty() {
-        match &**status {
-            OfflineStatus::Idle => ("", "", None),
-            OfflineStatus::Ready => ("Ready to work offline.", "Dismiss", None),
-            OfflineStatus::Unavailable(message) => (message.as_str(), "Dismiss", None),
-            // Don't interrupt a lesson with an update that's still waiting to be applied. If no
-            // worker is waiting, another tab has already applied the update and this version's
-            // cached files are gone, so the learner needs to know now.
-            OfflineStatus::UpdateAvailable(registration)
-                if in_lesson && registration.waiting().is_some() =>
-            {
-                ("", "", None)
-            }
-            OfflineStatus::UpdateAvailable(registration) => (
-                "An update is available. Your work will be kept.",
-                "Later",
-                Some(registration.clone()),
-            ),
+    if feedback.is_some() {
+        let set_feedback = feedback.setter();
+        let actions = button("Dismiss", Callback::from(move |_| set_feedback.set(None)));
+        return html! { <Toast feedback={(**feedback).clone()} {actions} /> };
+    }
+
+    let set_status = status.setter();
+    let dismiss = Callback::from(move |_| set_status.set(OfflineStatus::Idle));
+    let (feedback, actions) = match &**status {
+        OfflineStatus::Idle => (None, Html::default()),
+        OfflineStatus::Ready => (
+            Some(Feedback::success("Ready to work offline.")),
+            button("Dismiss", dismiss),
+        ),
+        OfflineStatus::Unavailable(message) => (
+            Some(Feedback::new(Tone::Warning, message)),
+            button("Dismiss", dismiss),
+        ),
+        // Don't interrupt a lesson with an update that's still waiting to be applied. If no worker
+        // is waiting, another tab has already applied the update and this version's cached files
+        // are gone, so the learner needs to know now.
+        OfflineStatus::UpdateAvailable(registration)
+            if in_lesson && registration.waiting().is_some() =>
+        {
+            (None, Html::default())
         }
-    } else {
-        (feedback.as_str(), "Dismiss", None)
+        OfflineStatus::UpdateAvailable(registration) => {
+            let registration = registration.clone();
+            let update = Callback::from(move |_| apply_update(&registration));
+            let message = "An update is available. Your work will be kept.";
+            (
+                Some(Feedback::new(Tone::Info, message)),
+                Html::from_iter([button("Update now", update), button("Later", dismiss)]),
+            )
+        }
     };
-
-    let mut children = Vec::new();
-    if !text.is_empty() {
-        let set_status = status.setter();
-        let feedback = feedback.clone();
-        let dismiss = Callback::from(move |_| {
-            if feedback.is_empty() {
-                set_status.set(OfflineStatus::Idle);
-            } else {
-                feedback.set(String::new());
-            }
-        });
-
-        children.push(text_element("p", "", text));
-        if let Some(registration) = update {
-            children.push(button(
-                "Update now",
-                Callback::from(move |_| apply_update(&registration)),
-            ));
-        }
-        children.push(button(dismiss_label, dismiss));
-    }
-
-    html! {
-        <div class="app-notifications" role="status" aria-label="App notifications">
-            { for children }
-        </div>
-    }
+    html! { <Toast {feedback} {actions} /> }
 }
 
 /// Returns `navigator.serviceWorker`, if it's available. Even reading the property can throw.

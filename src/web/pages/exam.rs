@@ -13,8 +13,9 @@ use crate::{
         addresses::{self, LabAddress},
         browser,
         effects::after_render,
-        elements::{bullet_list, button, group, page, primary_button, text_element},
+        elements::{bullet_list, page, primary_button, text_element},
         storage::ExamSession,
+        ui::{Badge, Card, ConfirmButton, Icon, Tone, Variant},
     },
 };
 
@@ -128,12 +129,21 @@ fn introduction(
     }
 
     let onclick = on_start.reform(|_| after_render(|| browser::focus("main")));
-    let children = vec![
-        text_element("p", "eyebrow", "Exam"),
-        text_element("h1", "", &lesson.title),
-        bullet_list(rules),
-        group("p", "row", vec![primary_button("Start exam", onclick)]),
-    ];
+    let children = vec![html! {
+        <>
+            <header class="page-header">
+                <p class="row">
+                    <Badge label="Exam" tone={Tone::Info} />
+                    <Badge label={format!("{minutes} min")} icon={Icon::Clock} />
+                </p>
+                { text_element("h1", "", &lesson.title) }
+            </header>
+            <Card heading="h2" title="Before you start">
+                { bullet_list(rules) }
+                <p class="row">{ primary_button("Start exam", onclick) }</p>
+            </Card>
+        </>
+    }];
     page("exam", children)
 }
 
@@ -164,13 +174,7 @@ fn Countdown(props: &CountdownProps) -> Html {
         move || drop(timer)
     });
 
-    let on_end = props.on_end.clone();
-    let on_submit = Callback::from(move |_| {
-        if gloo::dialogs::confirm("Submit the exam now? You won't be able to keep working on it.") {
-            ExamSession::end(address);
-            on_end.emit(());
-        }
-    });
+    let on_confirm = props.on_end.reform(move |()| ExamSession::end(address));
 
     let threshold = WARNING_MINUTES
         .into_iter()
@@ -181,12 +185,23 @@ fn Countdown(props: &CountdownProps) -> Html {
     });
     html! {
         <section class={classes!("exam-bar", threshold.map(|_| "time-low"))} aria-label="Exam">
-            <span class="eyebrow">{ "Exam" }</span>
+            if threshold.is_some() {
+                <Badge label="Time is almost up" tone={Tone::Warning} />
+            } else {
+                <Badge label="Exam" tone={Tone::Info} icon={Icon::Clock} />
+            }
             <span role="timer" aria-label="Time remaining">
                 { view::format_stopwatch(*seconds_left as usize) }{ " left" }
             </span>
             <span role="status" class="visually-hidden">{ warning }</span>
-            { button("Submit", on_submit) }
+            <ConfirmButton
+                label="Submit"
+                question="Submit the exam?"
+                consequence="You won't be able to keep working on it."
+                confirm_label="Submit exam"
+                confirm_variant={Variant::Primary}
+                {on_confirm}
+            />
         </section>
     }
 }

@@ -1,16 +1,21 @@
 //! The pages that learners see, one for each kind of [`Route`].
 //!
-//! [`Home`], [`Workspace`] (the lab page), and [`not_found()`] are part of the first download. The
-//! task, exam, result, and worksheet pages load later, and [`deferred_page`] and [`wrap_lab`] are
-//! their entry points. The app calls those two functions only through
-//! [`deferred`](super::deferred), because a direct call would pull their pages into the first
-//! download.
+//! [`Home`], [`CoursePage`], [`Practice`], [`Workspace`] (the lab page), and [`not_found()`] are
+//! part of the first download. The task, exam, result, and worksheet pages load later, and
+//! [`deferred_page`] and [`wrap_lab`] are their entry points. The app calls those two functions
+//! only through [`deferred`](super::deferred), because a direct call would pull their pages into
+//! the first download.
 
+mod course;
+mod drills;
 mod exam;
+mod footer;
+mod hero;
 mod home;
+mod learning;
 mod not_found;
 mod panes;
-mod paths;
+mod practice;
 mod result;
 mod result_details;
 mod shortcuts;
@@ -21,9 +26,11 @@ mod workspace;
 
 use std::rc::Rc;
 
+pub use course::CoursePage;
 pub use home::Home;
 pub use not_found::not_found;
-pub use result_details::result_details;
+pub use practice::Practice;
+pub use result_details::{result_details, verdict_badge};
 pub use workspace::Workspace;
 use yew::prelude::*;
 

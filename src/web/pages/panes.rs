@@ -39,7 +39,7 @@ impl Pane {
 
     const fn label(self, address: LabAddress) -> &'static str {
         match (self, address) {
-            (Self::Lesson, LabAddress::Sandbox { .. }) => "Scenarios",
+            (Self::Lesson, LabAddress::Sandbox { .. }) => "Scenario",
             (Self::Lesson, _) => "Lesson",
             (Self::Terminal, _) => "Terminal",
             (Self::Cluster, _) => "Cluster",
@@ -118,5 +118,5 @@ pub fn pane_buttons(address: LabAddress, selected: Pane, show_pane: &Callback<Pa
         let onclick = show_pane.reform(move |_| pane);
         toggle(pane.label(address), pane == selected, onclick)
     });
-    html! { <nav class="tabs" aria-label="Panels">{ for buttons }</nav> }
+    html! { <nav class="pane-switcher" aria-label="Panels">{ for buttons }</nav> }
 }

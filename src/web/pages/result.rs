@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::result_details;
+use super::{result_details, verdict_badge};
 use crate::{
     course::Lesson,
     results::{NAME_MAX, ResultFile, VERIFICATION_DISCLAIMER},
@@ -12,8 +12,12 @@ use crate::{
     web::{
         addresses::{self, LabAddress},
         browser,
-        elements::{button, group, link, page, primary_button, status, text_element, text_field},
+        elements::{
+            button, group, link_button, page, primary_button, safe_text, status, text_element,
+            text_field,
+        },
         storage,
+        ui::{Callout, Card, EmptyState, Feedback, Icon, Tone, Variant},
     },
 };
 
@@ -30,7 +34,7 @@ pub struct ResultPageProps {
 #[function_component]
 pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let name = use_state_eq(String::new);
-    let message = use_state_eq(String::new);
+    let message = use_state_eq(|| None);
     let (result, unreadable_count) = load_result(lesson, &name);
     let Some(index) = result.graded_index() else {
         return no_result_page(lesson);
@@ -43,20 +47,22 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     } else {
         "Your result"
     };
-    let mut children = vec![
-        text_element("p", "eyebrow", eyebrow),
-        text_element("h1", "", &lesson.title),
-        text_element("p", "verdict", &graded.claim.status()),
-        text_element("p", "lead", &graded.claim.stats()),
-        export_form(lesson, &name, &message),
-    ];
+    let header = html! {
+        <header class="page-header">
+            <p class="eyebrow">{ eyebrow }</p>
+            <h1>{ safe_text(&lesson.title) }</h1>
+            <p class="verdict">{ verdict_badge(&graded.claim) }</p>
+            <p class="lead">{ graded.claim.stats() }</p>
+        </header>
+    };
+    let mut children = vec![header, export_form(lesson, &name, &message)];
     if unreadable_count > 0 {
         let warning = format!(
             "Couldn't read {}. The data may have been saved by a newer version of HSM Dojo. \
              Nothing was deleted from this browser.",
             view::pluralize(unreadable_count, "attempt")
         );
-        children.push(text_element("p", "note warning", &warning));
+        children.push(html! { <Callout tone={Tone::Warning}><p>{ warning }</p></Callout> });
     }
     children.push(result_details(&result));
     children.push(text_element("p", "small-print", VERIFICATION_DISCLAIMER));
@@ -68,37 +74,40 @@ fn no_result_page(lesson: &Lesson) -> Html {
         "You haven't attempted \"{}\" in this browser yet.",
         lesson.title
     );
-    let children = vec![
-        text_element("h1", "", "No result yet"),
-        text_element("p", "", &explanation),
-        group("p", "row", vec![practice_link(lesson)]),
-    ];
-    page("", children)
+    let contents = html! {
+        <EmptyState icon={Icon::File} heading="h1" title="No result yet">
+            <p>{ safe_text(&explanation) }</p>
+            { practice_link(lesson, Variant::Primary) }
+        </EmptyState>
+    };
+    page("", vec![contents])
 }
 
-fn practice_link(lesson: &Lesson) -> Html {
+fn practice_link(lesson: &Lesson, variant: Variant) -> Html {
     let href = addresses::lesson_hash(&lesson.id);
-    link("button quiet", &href, "Practice this exercise")
+    link_button(variant, &href, "Practice this exercise")
 }
 
 /// Renders the name field and the Download and Print buttons, both of which require a valid name.
 fn export_form(
     lesson: &Rc<Lesson>,
     name: &UseStateHandle<String>,
-    message: &UseStateHandle<String>,
+    message: &UseStateHandle<Option<Feedback>>,
 ) -> Html {
-    let on_export = |export: fn(&ResultFile) -> String| {
+    let on_export = |export: fn(&ResultFile) -> Option<Feedback>| {
         let lesson = Rc::clone(lesson);
         let name = name.clone();
         let message = message.setter();
         Callback::from(move |_| {
             let outcome = match name.trim().chars().count() {
-                0 => "Enter your name first.".to_owned(),
+                0 => Some(Feedback::error("Enter your name first.")),
                 1..=NAME_MAX => {
                     let (result, _) = load_result(&lesson, &name);
                     export(&result)
                 }
-                _ => format!("Your name can't be longer than {NAME_MAX} characters."),
+                _ => Some(Feedback::error(format!(
+                    "Your name can't be longer than {NAME_MAX} characters."
+                ))),
             };
             message.set(outcome);
         })
@@ -106,7 +115,7 @@ fn export_form(
     let buttons = vec![
         primary_button("Download result", on_export(download)),
         button("Print", on_export(print)),
-        practice_link(lesson),
+        practice_link(lesson, Variant::Quiet),
     ];
 
     let set_name = name.setter();
@@ -114,13 +123,13 @@ fn export_form(
     let controls = [
         text_field("Your name", "", on_name_change),
         group("p", "row", buttons),
-        status(message),
+        status((**message).clone()),
     ];
     html! {
-        <div class="form no-print">
+        <Card class="no-print" heading="h2" title="Save your result">
             { for controls }
             { text_element("p", "help", PRIVACY_NOTICE) }
-        </div>
+        </Card>
     }
 }
 
@@ -132,17 +141,17 @@ fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
     (result, unreadable_count)
 }
 
-fn download(result: &ResultFile) -> String {
+fn download(result: &ResultFile) -> Option<Feedback> {
     browser::download(&result.file_name(), &result.write());
-    format!(
+    Some(Feedback::success(format!(
         "Downloaded {}. Send this file to your instructor without editing it.",
         result.file_name()
-    )
+    )))
 }
 
 /// Opens the browser's print dialog. The signature matches `download` so that `export_form` can
-/// call either one. The returned status message is always empty.
-fn print(_: &ResultFile) -> String {
+/// call either one.
+fn print(_: &ResultFile) -> Option<Feedback> {
     browser::print();
-    String::new()
+    None
 }

@@ -4,11 +4,12 @@ use dojo_base::text::escape_control;
 use yew::prelude::*;
 
 use crate::{
-    results::{self, AttemptEntry, ResultFile},
+    results::{self, AttemptEntry, Claim, ResultFile},
     view,
     web::{
         browser,
         elements::{bullet_list, description_list, group, text_element},
+        ui::{Badge, Card, Tone},
     },
 };
 
@@ -45,12 +46,14 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
     } else {
         ""
     };
-    let title = format!(
-        "Attempt {number}{exam_suffix}: {}{graded_suffix}",
-        claim.status()
-    );
+    let header = html! {
+        <div class="row">
+            <h2 class="card-title">{ format!("Attempt {number}{exam_suffix}{graded_suffix}") }</h2>
+            { verdict_badge(claim) }
+        </div>
+    };
 
-    let mut children = vec![text_element("h2", "", &title), statistics(attempt)];
+    let mut children = vec![header, statistics(attempt)];
     if !claim.mistakes.is_empty() {
         let mistakes = claim.mistakes.iter().take(MAX_ITEMS).map(|mistake| {
             let count = view::pluralize(mistake.times, "time");
@@ -59,7 +62,17 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
         children.push(bullet_list(mistakes));
     }
     children.extend(command_history(attempt));
-    group("section", "attempt", children)
+    html! { <Card tag="section" class="attempt">{ for children }</Card> }
+}
+
+/// Renders a badge that says whether an attempt completed the exercise.
+pub fn verdict_badge(claim: &Claim) -> Html {
+    let tone = if claim.complete {
+        Tone::Success
+    } else {
+        Tone::Danger
+    };
+    html! { <Badge label={claim.status()} {tone} /> }
 }
 
 fn statistics(attempt: &AttemptEntry) -> Html {

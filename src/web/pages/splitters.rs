@@ -1,4 +1,5 @@
-//! The splitters that resize the panes on either side of the terminal.
+//! The splitters that resize the panes on either side of the terminal. The cluster panel is next
+//! to the terminal only while the lesson pane is hidden, so one splitter is visible at a time.
 //!
 //! The learner can drag a splitter, move it with the arrow keys, or press Enter to restore the
 //! default width. Widths are percentages of the page's width.
@@ -40,11 +41,9 @@ impl Side {
 }
 
 pub fn splitter(handle: &LabHandle, side: Side) -> Html {
-    // In the "cluster" view, the lesson pane is hidden and the cluster panel can be on the left.
-    let (pane, label) = if side == Side::Right || handle.settings().is("view", "cluster") {
-        (Pane::Cluster, "Cluster panel width")
-    } else {
-        (Pane::Lesson, "Lesson panel width")
+    let (pane, label) = match side {
+        Side::Left => (Pane::Lesson, "Lesson panel width"),
+        Side::Right => (Pane::Cluster, "Cluster panel width"),
     };
     let width = rendered_width(side).unwrap_or(handle.settings().widths()[side as usize]);
 

@@ -11,15 +11,16 @@ use crate::{
     web::{
         addresses, browser,
         deferred::{self, Chunk},
-        elements::{file_button, group, link, list, page, quiet_button, status, text_element},
+        elements::{back_link, link_button, list, page, page_header, safe_text, status},
         loading, storage,
+        ui::{Card, ConfirmButton, DropZone, EmptyState, Feedback, Icon, Variant},
     },
 };
 
 /// Lists the tasks saved in this browser, with a button to open a task file.
 #[function_component]
 pub fn TasksPage() -> Html {
-    let message = use_state(String::new);
+    let message = use_state(|| None);
     let set_message = message.setter();
     let on_open = Callback::from(move |files: Vec<web_sys::File>| {
         let Some(file) = files.into_iter().next() else {
@@ -31,23 +32,21 @@ pub fn TasksPage() -> Html {
                 Ok(handout) => browser::navigate(&storage::save_handout(&handout).hash()),
                 Err(error) => {
                     let text = format!("Couldn't open {}: {error}.", file.name());
-                    set_message.set(escape_control(&text).into_owned());
+                    set_message.set(Some(Feedback::error(escape_control(&text))));
                 }
             }
         });
     });
 
-    let open_button = file_button("Open a task", ".json,.toml", false, on_open);
     let mut children = vec![
-        text_element("h1", "", "Your tasks"),
-        text_element(
-            "p",
-            "lead",
+        back_link(addresses::PRACTICE, "Practice"),
+        page_header(
+            "Your tasks",
             "Open a task or custom lesson from your instructor. Each task or lesson runs in a \
              separate lab environment, so it doesn't affect your other work.",
         ),
-        group("p", "row", vec![open_button]),
-        status(&message),
+        html! { <DropZone label="Open a task" accept=".json,.toml" on_files={on_open} /> },
+        status((*message).clone()),
     ];
     let items: Vec<_> = storage::all_custom_lessons()
         .iter()
@@ -78,32 +77,35 @@ async fn read_task_file(file: &web_sys::File) -> Result<Handout, String> {
     })
 }
 
-fn task_item(task: &Rc<CustomLesson>, set_message: UseStateSetter<String>) -> Html {
+fn task_item(task: &Rc<CustomLesson>, set_message: UseStateSetter<Option<Feedback>>) -> Html {
     let address = storage::custom_lesson_address(task);
     let title = escape_control(&task.lesson().title).into_owned();
     let href = address
         .with_exam(storage::shared_exam_minutes(address))
         .hash();
-    let task_link = link("", &href, &title);
-
-    let remove_label = format!("Remove {title}");
-    let on_remove = Callback::from(move |_| {
-        let question = format!(
-            "Remove \"{title}\" and its lab? The results of your attempts will be kept, and you \
-             can reopen the task from its file or link."
-        );
-        if gloo::dialogs::confirm(&question) {
-            storage::remove_custom_lesson(address);
-            set_message.set(format!("Removed \"{title}\"."));
-        }
-    });
-    let result_href = addresses::result_hash(task.id());
-    let footer = vec![
-        text_element("span", "help", task.id()),
-        link("button quiet", &result_href, "View result"),
-        quiet_button("Remove", Some(remove_label), on_remove),
-    ];
-    group("li", "", vec![task_link, group("p", "row", footer)])
+    let removed = Feedback::success(format!("Removed \"{title}\"."));
+    let on_confirm = move |()| {
+        storage::remove_custom_lesson(address);
+        set_message.set(Some(removed.clone()));
+    };
+    html! {
+        <Card key={task.id()} tag="li" heading="h2" title={title.clone()} {href}>
+            <div class="row">
+                <span class="help">{ task.id() }</span>
+                { link_button(Variant::Quiet, &addresses::result_hash(task.id()), "View result") }
+                <ConfirmButton
+                    label="Remove"
+                    name={format!("Remove {title}")}
+                    variant={Variant::Quiet}
+                    question={format!("Remove \"{title}\" and its lab?")}
+                    consequence="The results of your attempts will be kept, and you can reopen the \
+                        task from its file or link."
+                    confirm_label="Remove task"
+                    {on_confirm}
+                />
+            </div>
+        </Card>
+    }
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -155,16 +157,15 @@ pub fn task_not_found() -> Html {
     )
 }
 
-fn error_page(title: &str, explanation: &str) -> Html {
-    let links = vec![
-        link("button primary", addresses::TASKS, "Open a task"),
-        link("button", addresses::HOME, "All lessons"),
-    ];
-    let message = format!("{explanation} Your saved work isn't affected.");
-    let children = vec![
-        text_element("h1", "", title),
-        text_element("p", "", &message),
-        group("p", "row", links),
-    ];
-    page("", children)
+fn error_page(title: &'static str, explanation: &str) -> Html {
+    let contents = html! {
+        <EmptyState icon={Icon::Warning} heading="h1" {title}>
+            <p>{ safe_text(explanation) }{ " Your saved work isn't affected." }</p>
+            <p class="row">
+                { link_button(Variant::Primary, addresses::TASKS, "Open a task") }
+                { link_button(Variant::Secondary, addresses::HOME, "All lessons") }
+            </p>
+        </EmptyState>
+    };
+    page("", vec![contents])
 }

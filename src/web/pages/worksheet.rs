@@ -7,7 +7,8 @@ use yew::prelude::*;
 
 use crate::web::{
     browser,
-    elements::{button, group, page, safe_text, text_element},
+    elements::{button, group, page, page_header, primary_button, safe_text, text_element},
+    ui::Card,
 };
 
 /// The element ID, label, and default value of each field.
@@ -75,7 +76,7 @@ pub fn worksheet(cluster_id: &str) -> Html {
     let on_download =
         Callback::from(|_| browser::download("password-worksheet.txt", &to_plain_text()));
     let buttons = vec![
-        button("Print", Callback::from(|_| browser::print())),
+        primary_button("Print", Callback::from(|_| browser::print())),
         button("Download as text", on_download),
     ];
     let reasons = WHY_IT_MATTERS
@@ -83,13 +84,20 @@ pub fn worksheet(cluster_id: &str) -> Html {
         .map(|reason| text_element("li", "", reason))
         .collect();
     let children = vec![
-        text_element("h1", "", "Password worksheet"),
-        text_element("p", "lead", INSTRUCTIONS),
-        form,
-        group("p", "row", buttons),
-        text_element("p", "help", NOT_SAVED_NOTICE),
+        page_header(
+            "Password worksheet",
+            "Record a password on paper before you set it.",
+        ),
+        text_element("p", "", INSTRUCTIONS),
+        html! {
+            <Card>
+                { form }
+                { group("p", "row", buttons) }
+                { text_element("p", "help", NOT_SAVED_NOTICE) }
+            </Card>
+        },
         text_element("h2", "", "Why it matters"),
-        group("ul", "", reasons),
+        group("ul", "bullet-list", reasons),
     ];
     page("", children)
 }

@@ -69,7 +69,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     use_audit_auto_scroll(&handle);
 
     let pane = use_selected_pane(address, &handle);
-    use_reveal(&handle, *pane == Pane::Lesson);
+    use_reveal(&handle, pane.class());
     let show_pane = {
         let pane = pane.setter();
         Callback::from(move |selected: Pane| pane.set(selected))
@@ -84,7 +84,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     } else {
         "in-sandbox"
     };
-    // A lesson can feature one section of the cluster panel, such as the audit log. That section
+    // A lesson can feature one tab of the cluster panel, such as the audit log. That tab
     // stays on screen in projector view.
     let featured_section = lesson
         .and_then(|lesson| lesson.featured_view.as_deref())

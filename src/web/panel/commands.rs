@@ -1,21 +1,26 @@
-//! The Commands tab, a searchable reference that's built from the HSM tools' command tables.
+//! The Commands tab, a searchable reference for the tools in the lab.
 
-use dojo_cluster::kmu;
+use dojo_cluster::{aws_cli, kmu};
 use yew::prelude::*;
 
-use super::controls::{change_on_click, copy_to_clipboard, search_field, search_text};
+use super::controls::{search_field, search_text};
 use crate::{
     view::{self, CommandRow},
     web::{
-        elements::{button, group, text_element, toggle},
+        effects::CLIPBOARD_BLOCKED,
+        elements::{safe_text, text_element},
         state::{Action, LabHandle, panel::PanelChange},
+        ui::{Badge, Button, CopyButton, EmptyState, Feedback, Icon, Segmented, Variant},
     },
 };
 
-/// Renders the contents of the Commands tab.
+/// Renders the contents of the Commands tab. A search covers every tool, not just the selected one.
+///
+/// Call this only through [`deferred`](crate::web::deferred). The AWS operation table refers to the
+/// code for every operation, so a direct call would pull that code into the first download.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
-    let mut tools = view::installed_tools(lab.world());
+    let mut tools = view::reference_tools(lab.world());
     let running = lab
         .session(handle.terminal_id())
         .map_or("", |session| session.program());
@@ -24,25 +29,65 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     }
     let selected = selected_tool(handle, &tools, running);
 
-    let mut children = Vec::new();
-    if tools.len() > 1 {
-        let toggles = tools.iter().map(|&tool| {
-            let onclick = change_on_click(handle, PanelChange::CommandsTool(tool, running));
-            toggle(view::tool_name(tool), tool == selected, onclick)
-        });
-        children.push(group("div", "row", toggles.collect()));
+    let query = search_text(handle).trim();
+    let is_search = !query.is_empty();
+    let era = lab.world().instance.era;
+    let mut listed = vec![selected];
+    if is_search {
+        listed.extend(tools.iter().filter(|tool| **tool != selected));
     }
-    children.push(search_field(handle, "Search commands"));
-    for command in view::commands(selected, search_text(handle)) {
-        children.push(command_section(handle, command));
-    }
-    children
+    let commands: Vec<_> = listed
+        .into_iter()
+        .flat_map(|tool| {
+            let badge = is_search.then(|| view::tool_name(tool));
+            let rows = view::commands(tool, era, query).into_iter();
+            rows.map(move |row| command_section(handle, row, badge))
+        })
+        .collect();
+
+    let controls = html! {
+        <div class="row">
+            if tools.len() > 1 {
+                { tool_picker(handle, &tools, selected, running) }
+            }
+            { search_field(handle, "Search commands") }
+        </div>
+    };
+    let results = html! {
+        if commands.is_empty() {
+            <div role="status">
+                <EmptyState icon={Icon::Search} title={format!("No commands match \"{query}\"")}>
+                    <p>{ "This list has only the simulated commands of the tools in this lab." }</p>
+                </EmptyState>
+            </div>
+        } else {
+            <div class="commands">{ for commands }</div>
+        }
+    };
+    vec![controls, results]
+}
+
+fn tool_picker(
+    handle: &LabHandle,
+    tools: &[&'static str],
+    value: &'static str,
+    running: &'static str,
+) -> Html {
+    let options: Vec<_> = tools
+        .iter()
+        .map(|&tool| (tool, view::tool_name(tool)))
+        .collect();
+    let handle = handle.clone();
+    let on_change =
+        move |tool| handle.dispatch(Action::Panel(PanelChange::CommandsTool(tool, running)));
+    html! { <Segmented id="commands-tool" name="Tool" {options} {value} {on_change} /> }
 }
 
 /// Returns the tool whose commands the tab should list.
 ///
 /// A tool that the learner selected stays selected until a different program runs in the terminal.
-/// Without a selection, this returns the running tool, or the first tool if none is running.
+/// Without a selection, this returns the running tool. If none is running, it returns the AWS CLI
+/// until the cluster is initialized, and the first HSM tool after that.
 fn selected_tool(
     handle: &LabHandle,
     tools: &[&'static str],
@@ -52,41 +97,54 @@ fn selected_tool(
         Some((tool, program)) if program == running => tool,
         _ => running,
     };
+    let is_provisioning = !handle.model().lab().world().cluster.state().is_claimed();
     if tools.contains(&preferred) {
         preferred
+    } else if is_provisioning && tools.contains(&aws_cli::PROGRAM) {
+        aws_cli::PROGRAM
     } else {
         tools.first().copied().unwrap_or_default()
     }
 }
 
-fn command_section(handle: &LabHandle, command: CommandRow) -> Html {
-    let CommandRow {
-        name,
-        syntax,
-        description,
-        params,
-    } = command;
-
+fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'static str>) -> Html {
     // Wrap each word in an element so that the line can't break after an option's hyphens.
-    let words = syntax
+    let words = command
+        .syntax
         .split_inclusive(' ')
         .map(|word| text_element("span", "word", word));
-    let title = group("h3", "", words.collect());
-
-    let on_insert = handle.on_click(Action::Fill(format!("{name} ")));
-    let handle = handle.clone();
-    let on_copy = Callback::from(move |_| {
-        copy_to_clipboard(&handle, &syntax, format!("Copied {name}."));
+    let definitions = command.params.iter().map(|(param, help)| {
+        html! { <><dt>{ safe_text(param) }</dt><dd>{ safe_text(help) }</dd></> }
     });
-    let header = vec![title, button("Insert", on_insert), button("Copy", on_copy)];
 
-    let definitions = params
-        .iter()
-        .flat_map(|(param, help)| [text_element("dt", "", param), text_element("dd", "", help)]);
-    let children = vec![
-        group("div", "row", header),
-        text_element("p", "", description),
-        group("dl", "", definitions.collect()),
-    ];
-    group("section", "command", children)
+    let on_insert = handle.on_click(Action::Fill(format!("{} ", command.name)));
+    let handle = handle.clone();
+    let on_blocked = move |()| {
+        let status = PanelChange::Status(Feedback::error(CLIPBOARD_BLOCKED));
+        handle.dispatch(Action::Panel(status));
+    };
+    html! {
+        <section class="command">
+            <h3>{ for words }</h3>
+            <div class="row">
+                <Button
+                    label="Insert"
+                    name={format!("Insert {}", command.name)}
+                    icon={Icon::Terminal}
+                    variant={Variant::Quiet}
+                    onclick={on_insert}
+                />
+                <CopyButton text={command.syntax.clone()} {on_blocked} />
+            </div>
+            <p>
+                if let Some(label) = tool {
+                    <Badge {label} />
+                }
+                { command.description }
+            </p>
+            if !command.params.is_empty() {
+                <dl>{ for definitions }</dl>
+            }
+        </section>
+    }
 }

@@ -2,14 +2,12 @@
 
 use yew::prelude::*;
 
-use crate::{
-    view,
-    web::{
-        browser,
-        effects::{CLIPBOARD_BLOCKED, copy_then, then_focus},
-        elements::{text_element, text_node},
-        state::{Action, LabHandle, panel::PanelChange},
-    },
+use crate::web::{
+    browser,
+    effects::{CLIPBOARD_BLOCKED, copy_then, then_focus},
+    elements::text_element,
+    state::{Action, LabHandle, panel::PanelChange},
+    ui::{Button, Feedback},
 };
 
 /// Returns a click handler that applies `change` to the cluster panel's state.
@@ -63,9 +61,7 @@ pub fn row_count(
         );
         vec![
             text_element("span", "", &format!("{visible} of {total} {noun}s")),
-            html! {
-                <button type="button" id="more" {onclick}>{ text_node(button_label) }</button>
-            },
+            html! { <Button id="more" label={button_label} {onclick} /> },
         ]
     } else {
         let suffix = if total == 1 { "" } else { "s" };
@@ -76,21 +72,12 @@ pub fn row_count(
 
 /// Copies `text`, then shows either `success_message` or an error in the cluster panel.
 pub fn copy_to_clipboard(handle: &LabHandle, text: &str, success_message: String) {
-    let on_success = Action::Panel(PanelChange::Status(success_message));
-    let on_failure = Action::Panel(PanelChange::Status(CLIPBOARD_BLOCKED.to_owned()));
+    let on_success = Action::Panel(PanelChange::Status(Feedback::success(success_message)));
+    let on_failure = Action::Panel(PanelChange::Status(Feedback::error(CLIPBOARD_BLOCKED)));
     copy_then(handle, text, on_success, on_failure);
 }
 
-/// Shows `message` in the cluster panel's status line.
-pub fn show_message(handle: &LabHandle, message: String) {
-    handle.dispatch(Action::Panel(PanelChange::Status(message)));
-}
-
-/// Renders a placeholder for `section` if the current lesson step hides it because it would give
-/// away the answer. Returns `None` if the section is visible.
-///
-/// The sections that a step can hide are `users`, `audit`, and `picture` (the cluster diagram).
-pub fn concealed_placeholder(handle: &LabHandle, section: &str) -> Option<Html> {
-    let is_concealed = handle.model().lab().conceals(section);
-    is_concealed.then(|| text_element("p", "concealed", view::CONCEALED_MESSAGE))
+/// Shows an error message in the cluster panel.
+pub fn show_error(handle: &LabHandle, message: String) {
+    handle.dispatch(Action::Panel(PanelChange::Status(Feedback::error(message))));
 }

@@ -1,159 +1,171 @@
-//! The SVG diagram of the machines and HSMs, which animates each HSM's latest event.
+//! The Diagram tab: the machines, the network, and the HSMs, with each command's effect animated.
 //!
-//! The Content Security Policy forbids inline styles, so geometry goes in SVG attributes. The style
-//! sheet handles colors and animation.
+//! The diagram is ordinary HTML, so its text wraps, scales with the text size setting, and can be
+//! read by a screen reader. `static/styles/diagram.css` lays it out.
 
 use yew::prelude::*;
 
+use super::hsm_card::hsm_card;
 use crate::{
-    view::{self, Area, Card, HsmIcon},
+    view::{self, ClusterCard, Diagram, Link, MachineCard, Pulses, Zone},
     web::{
-        elements::{group, safe_text, text_node},
+        elements::safe_text,
         state::LabHandle,
+        ui::{Icon, Tone},
     },
 };
 
-/// SVG path data for the HSM icon, which is the gate from the app's logo. It fits in a 32-unit
-/// square.
-const GATE_PATH: &str = "M2 4q14 3 28 0v5q-14 1.5-28 0zM8 9h4v19H8zm12 0h4v19h-4zM4 12h24v3H4z";
+/// Renders the contents of the Diagram tab.
+pub fn render(handle: &LabHandle) -> Vec<Html> {
+    let diagram = view::diagram(handle.model().lab());
+    let pulses = handle.model().pulses().clone();
+    vec![html! { <ClusterDiagram {diagram} {pulses} /> }]
+}
 
-const KEYHOLE_PATH: &str = "M13 20a3 3 0 1 1 5 2.2V28h-4v-5.8A3 3 0 0 1 13 20z";
+#[derive(PartialEq, Properties)]
+struct ClusterDiagramProps {
+    diagram: Diagram,
+    pulses: Pulses,
+}
 
-/// The X that covers the keyhole when a user is locked out.
-const CROSS_PATH: &str = "M10 17l12 12m0-12l-12 12";
-
-/// The gap, in SVG units, between the cards and the frame that flashes around the whole diagram.
-const FRAME_GAP: usize = 4;
-
-/// The gap, in SVG units, between the cards and the edge of the image. It's larger than
-/// [`FRAME_GAP`] because half of the frame's stroke falls outside the frame.
-const MARGIN: usize = 6;
-
-/// The number of machine cards (the local computer and the client instance). They come first in the
-/// diagram's list of cards, so this is also the index of the first HSM's card.
-const MACHINE_CARDS: usize = 2;
-
-/// Renders the diagram, laid out for either a wide or a narrow panel.
-pub fn cluster_diagram(handle: &LabHandle, is_wide: bool) -> Html {
-    let diagram = view::diagram(handle.model().lab(), is_wide);
-
-    let mut shapes = Vec::new();
-    for card in &diagram.cards {
-        let class = if card.connected {
-            "link linked"
-        } else {
-            "link"
-        };
-        shapes.push(path(class, &card.link));
-    }
-    for card in &diagram.cards {
-        push_card(&mut shapes, card);
-    }
-    let frame = Area {
-        x: 0,
-        y: 0,
-        width: diagram.width + 2 * FRAME_GAP,
-        height: diagram.height + 2 * FRAME_GAP,
-    };
-    shapes.push(event_pulses(handle, &diagram.cards, frame));
-
-    let view_box = format!(
-        "-{MARGIN} -{MARGIN} {} {}",
-        diagram.width + 2 * MARGIN,
-        diagram.height + 2 * MARGIN
-    );
-    let class = if is_wide {
-        "diagram wide-diagram"
+#[function_component]
+fn ClusterDiagram(ClusterDiagramProps { diagram, pulses }: &ClusterDiagramProps) -> Html {
+    // Events from before the tab was opened aren't animated.
+    let stale_batch = *use_memo((), |()| pulses.number);
+    let no_pulses = Pulses::default();
+    let pulses = if pulses.number == stale_batch {
+        &no_pulses
     } else {
-        "diagram"
+        pulses
     };
+
+    let is_connected = !diagram.instance.programs.is_empty();
+    // The panel can scroll, so make the diagram focusable for keyboard users.
     html! {
-        <svg role="img" aria-label={safe_text(&diagram.summary)} viewBox={view_box} {class}>
-            { for shapes }
-        </svg>
+        <div class="diagram" role="group" aria-label="Cluster diagram" tabindex="0">
+            { machine("laptop", Icon::Laptop, "Local computer", &diagram.laptop) }
+            <div class={classes!("link", "remote", is_connected.then_some("connected"))} />
+            <div class="vpc">
+                <p class="frame-title">{ &diagram.network }</p>
+                { machine("instance", Icon::Server, "Client instance", &diagram.instance) }
+                { cluster_link(diagram.link, pulses) }
+                if let Some(cluster) = &diagram.cluster {
+                    { cluster_frame(cluster, pulses) }
+                } else {
+                    <div class="cluster-frame placeholder">{ "No cluster yet" }</div>
+                }
+                { other_clusters(diagram) }
+            </div>
+            { milestones(&diagram.milestones) }
+        </div>
     }
 }
 
-/// Renders a path with its length normalized to 100, so that one animation works for every path.
-fn path(class: &'static str, data: &str) -> Html {
-    html! { <path {class} d={data.to_owned()} pathLength="100" /> }
-}
-
-fn rect(class: &'static str, area: Area) -> Html {
+fn machine(class: &'static str, icon: Icon, title: &'static str, card: &MachineCard) -> Html {
+    let is_in_use = !card.programs.is_empty();
     html! {
-        <rect
-            {class}
-            x={area.x.to_string()}
-            y={area.y.to_string()}
-            width={area.width.to_string()}
-            height={area.height.to_string()}
-        />
+        <div class={classes!("machine", class, is_in_use.then_some("in-use"))}>
+            <p class="node-title">{ icon.render() }{ title }</p>
+            <p class="address">{ safe_text(&card.address) }</p>
+            if is_in_use {
+                <p class="programs">{ safe_text(&card.programs.join(", ")) }</p>
+            }
+        </div>
     }
 }
 
-fn push_card(shapes: &mut Vec<Html>, card: &Card) {
-    shapes.push(rect("card", card.area));
-    if let Some(gate) = card.icon {
-        shapes.push(gate_icon(gate));
-    }
-    for label in &card.labels {
-        let x = label.x.to_string();
-        let y = label.y.to_string();
-        shapes.push(html! { <text class={label.class} {x} {y}>{ text_node(&label.text) }</text> });
-    }
-}
-
-fn gate_icon(gate: HsmIcon) -> Html {
-    let transform = format!(
-        "translate({} {}) scale({}.{:02})",
-        gate.x,
-        gate.y,
-        gate.scale_percent / 100,
-        gate.scale_percent % 100
-    );
-    let outline = path(
-        if gate.activated {
-            "gate"
-        } else {
-            "gate not-activated"
-        },
-        GATE_PATH,
-    );
-    let keyhole_class = if gate.open { "keyhole open" } else { "keyhole" };
-    let keyhole = path(keyhole_class, KEYHOLE_PATH);
-    let cross = if gate.locked {
-        path("lock", CROSS_PATH)
-    } else {
-        path("", "")
+fn cluster_link(link: Link, pulses: &Pulses) -> Html {
+    let (class, icon, label) = match link {
+        Link::Idle => ("idle", None, "No connection"),
+        Link::Connected => ("connected", Tone::Success.icon(), "Connected"),
+        Link::Blocked => ("blocked", Tone::Danger.icon(), "Blocked by security group"),
     };
-    html! { <g {transform}>{ outline }{ keyhole }{ cross }</g> }
+    let has_failure = pulses.list.iter().any(|pulse| !pulse.succeeded);
+    // Each batch of events gets a new key, which recreates the element so that it animates once.
+    let pulse = (!pulses.list.is_empty()).then(|| {
+        let class = classes!("pulse", has_failure.then_some("failed"));
+        html! { <span key={pulses.number} {class} /> }
+    });
+    html! {
+        <div class={classes!("link", "ports", class)}>
+            <span>{ "TCP 2223–2225" }</span>
+            <span class="wire">{ for pulse }</span>
+            <span class="link-state">{ icon.map(Icon::render) }{ label }</span>
+        </div>
+    }
 }
 
-/// Renders each HSM's latest event as a pulse that travels along the line to the HSM's card and
-/// then flashes on the card.
-///
-/// If the events activated the cluster, the `frame` around the whole diagram also flashes. Each
-/// batch of events gets a new Yew key, which recreates the elements so that the animation plays
-/// exactly once.
-fn event_pulses(handle: &LabHandle, cards: &[Card], frame: Area) -> Html {
-    let pulses = handle.model().pulses();
-    let mut groups = Vec::new();
-    for pulse in &pulses.list {
-        let Some(card) = cards.get(MACHINE_CARDS + pulse.hsm) else {
-            continue;
-        };
-        let class = if pulse.succeeded {
-            "pulse-succeeded"
-        } else {
-            "pulse-failed"
-        };
-        let tooltip = html! { <title>{ pulse.label }</title> };
-        let shapes = vec![tooltip, path("pulse", &card.link), rect("flash", card.area)];
-        groups.push(group("g", class, shapes));
+fn cluster_frame(cluster: &ClusterCard, pulses: &Pulses) -> Html {
+    let zones = cluster
+        .zones
+        .iter()
+        .map(|zone| zone_frame(zone, cluster.is_detailed, pulses));
+    let class = classes!(
+        "cluster-frame",
+        pulses.activated.then_some("activated"),
+        (!cluster.is_detailed).then_some("compact")
+    );
+    html! {
+        <div {class}>
+            <p class="cluster-title">
+                <strong>{ safe_text(&cluster.id) }</strong>
+                <span>{ cluster.hsm_type.as_deref().map(safe_text) }</span>
+            </p>
+            <div class="zones">{ for zones }</div>
+        </div>
     }
-    if pulses.activated {
-        let transform = format!("translate(-{FRAME_GAP} -{FRAME_GAP})");
-        groups.push(html! { <g {transform}>{ rect("flash activated", frame) }</g> });
+}
+
+fn zone_frame(zone: &Zone, is_detailed: bool, pulses: &Pulses) -> Html {
+    let cards = zone
+        .hsms
+        .iter()
+        .map(|hsm| hsm_card(hsm, is_detailed, pulses));
+    html! {
+        <div key={&*zone.name} class={classes!("zone", zone.hsms.is_empty().then_some("empty"))}>
+            <p class="frame-title">{ safe_text(&zone.name) }</p>
+            if zone.hsms.is_empty() {
+                <p class="placeholder">{ "No HSM" }</p>
+            } else {
+                <ul class="hsm-cards" role="list">{ for cards }</ul>
+            }
+        </div>
     }
-    html! { <g key={pulses.number}>{ for groups }</g> }
+}
+
+fn other_clusters(diagram: &Diagram) -> Html {
+    let clusters: Vec<_> = diagram
+        .other_clusters
+        .iter()
+        .map(|(id, state)| format!("{id} ({state})"))
+        .collect();
+    html! {
+        if !clusters.is_empty() {
+            <p class="other-clusters">
+                { safe_text(&format!("Other clusters: {}", clusters.join(", "))) }
+            </p>
+        }
+    }
+}
+
+fn milestones(milestones: &[(&'static str, bool)]) -> Html {
+    let next = milestones.iter().position(|(_, is_reached)| !is_reached);
+    let items = milestones
+        .iter()
+        .enumerate()
+        .map(|(index, &(label, is_reached))| {
+            let (class, state) = if is_reached {
+                ("done", ": done")
+            } else if next == Some(index) {
+                ("next", ": next")
+            } else {
+                ("todo", ": not yet")
+            };
+            html! { <li {class}>{ label }<span class="visually-hidden">{ state }</span></li> }
+        });
+    html! {
+        if !milestones.is_empty() {
+            <ol class="milestones" role="list" aria-label="Cluster setup">{ for items }</ol>
+        }
+    }
 }

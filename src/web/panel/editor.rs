@@ -7,13 +7,14 @@ use dojo_base::program::FileFailure;
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::controls::show_message;
+use super::controls::show_error;
 use crate::{
     lab::{EditRequest, Input},
     web::{
         browser,
         elements::{group, text_element, text_node},
         state::{Action, LabHandle},
+        ui::Button,
     },
 };
 
@@ -113,7 +114,7 @@ pub fn file_button(
     label: &'static str,
     onclick: Callback<MouseEvent>,
 ) -> Html {
-    html! { <button key={label} type="button" {id} {onclick}>{ label }</button> }
+    html! { <Button key={label} {id} {label} {onclick} /> }
 }
 
 /// Sends the edited text to the program that opened the editor, or tells it to quit without saving.
@@ -132,7 +133,7 @@ fn close(handle: &LabHandle, exit: Exit) {
         Exit::Save => Ok(text.into_bytes()),
         Exit::IfUnchanged if text != browser::normalize_newlines(&editing.text) => {
             let message = "You have unsaved changes. Choose \"Save\" or \"Discard.\"";
-            show_message(handle, message.to_owned());
+            show_error(handle, message.to_owned());
             return;
         }
         Exit::Discard | Exit::IfUnchanged => Err(FileFailure),

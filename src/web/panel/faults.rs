@@ -14,8 +14,9 @@ use crate::{
     web::{
         browser,
         effects::then_focus,
-        elements::{group, keyed, safe_text, select, text_element},
+        elements::{group, select, text_element},
         state::LabHandle,
+        ui::{Button, Card, Variant},
     },
 };
 
@@ -42,10 +43,13 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let hsms: Html = nodes.iter().map(|node| hsm_section(handle, node)).collect();
 
     let onclick = handle.on_click_input(Input::AddHsm);
-    let add_button = html! {
-        <button type="button" id={ADD_HSM_ID} {onclick}>{ "Add an HSM from a backup" }</button>
-    };
-    vec![text_element("p", "", INTRO), hsms, add_button]
+    let add_button =
+        html! { <Button id={ADD_HSM_ID} label="Add an HSM from a backup" {onclick} /> };
+    vec![
+        text_element("p", "muted", INTRO),
+        group("div", "fault-cards", vec![hsms]),
+        add_button,
+    ]
 }
 
 fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
@@ -56,10 +60,10 @@ fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
     });
     // The button disappears along with the HSM, so move focus elsewhere.
     let onclick = then_focus(on_remove, [ADD_HSM_ID, ADD_HSM_ID]);
-    let remove_label = safe_text(&format!("Remove {address}"));
+    let name = format!("Remove {address}");
     let header = vec![
         text_element("h3", "", address),
-        html! { <button type="button" aria-label={remove_label} {onclick}>{ "Remove" }</button> },
+        html! { <Button label="Remove" {name} variant={Variant::Quiet} {onclick} /> },
     ];
 
     let faults = fault_options(node.faults());
@@ -69,7 +73,7 @@ fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
         change_select(handle, address, "Condition", faults, parse_faults),
         change_select(handle, address, "Logged in elsewhere", logins, parse_login),
     ];
-    keyed(address, group("section", "command", children))
+    html! { <Card key={&**address} tag="section">{ for children }</Card> }
 }
 
 /// Lists the faults that the learner can inject. Each option's value is a fault specification that

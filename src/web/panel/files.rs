@@ -4,7 +4,7 @@ use dojo_machine::files::{Contents, Entry};
 use yew::prelude::*;
 
 use super::{
-    controls::{change_on_click, search_field, show_message},
+    controls::{change_on_click, search_field, show_error},
     editor::{EDITOR_ID, TITLE_ID, file_button, file_title, program_editor, text_area},
 };
 use crate::{
@@ -14,11 +14,12 @@ use crate::{
     web::{
         browser,
         effects::{focus_after_render, then_focus},
-        elements::{button, group, text_element, text_node, toggle},
+        elements::{button, group, text_element, text_node},
         state::{
             Action, LabHandle,
             panel::{PanelChange, PanelTab},
         },
+        ui::{DropZone, EmptyState, Icon, Segmented},
     },
 };
 
@@ -37,21 +38,33 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     }
 
     let machine = selected_machine(handle);
-    let machine_toggle = |id: MachineId, label| {
-        let onclick = change_on_click(handle, PanelChange::FilesMachine(id));
-        toggle(label, machine.id == id, onclick)
-    };
-    let toggles = vec![
-        machine_toggle(MachineId::Laptop, "Local computer"),
-        machine_toggle(MachineId::Instance, "Client instance"),
-    ];
-
-    let mut children = vec![group("div", "row", toggles)];
+    let mut children = vec![machine_picker(handle, machine.id)];
     match view::file(machine, &handle.model().panel().files_open) {
         Some(entry) => children.extend(file_viewer(handle, machine, entry)),
         None => children.extend(file_list(handle, machine)),
     }
     children
+}
+
+fn machine_picker(handle: &LabHandle, selected: MachineId) -> Html {
+    let value = match selected {
+        MachineId::Laptop => "laptop",
+        MachineId::Instance => "instance",
+    };
+    let options = vec![
+        ("laptop", "Local computer"),
+        ("instance", "Client instance"),
+    ];
+    let handle = handle.clone();
+    let on_change = move |value| {
+        let machine = if value == "laptop" {
+            MachineId::Laptop
+        } else {
+            MachineId::Instance
+        };
+        handle.dispatch(Action::Panel(PanelChange::FilesMachine(machine)));
+    };
+    html! { <Segmented id="files-machine" name="Machine" {options} {value} {on_change} /> }
 }
 
 /// Returns the machine selected in the Files tab, defaulting to the first terminal's machine.
@@ -71,10 +84,14 @@ fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
         search_field(handle, "Search files"),
         upload_button(handle, machine.id),
     ];
-    let mut children = vec![text_element("p", "", INTRO), group("div", "row", controls)];
+    let mut children = vec![group("div", "row", controls)];
 
     let query = handle.model().panel().search(PanelTab::Files);
-    for (directory, rows) in view::listing(machine, query) {
+    let listing = view::listing(machine, query);
+    if listing.is_empty() {
+        children.push(html! { <EmptyState icon={Icon::Search} title="No files match" /> });
+    }
+    for (directory, rows) in listing {
         let items = rows.iter().map(|row| {
             let open = PanelChange::OpenFile(machine.id, row.path.clone());
             let open_button = button(&row.entry.name, change_and_focus(handle, open, TITLE_ID));
@@ -83,6 +100,7 @@ fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
         children.push(text_element("h3", "", &directory));
         children.push(group("ul", "files", items.collect()));
     }
+    children.push(text_element("p", "help", INTRO));
     children
 }
 
@@ -199,24 +217,19 @@ fn put_open_file(handle: &LabHandle, machine: MachineId, text: Option<String>) {
 /// Renders a button that uploads a text file to the learner's home directory on `machine`.
 fn upload_button(handle: &LabHandle, machine: MachineId) -> Html {
     let handle = handle.clone();
-    let onchange = Callback::from(move |event: Event| {
-        if let Some(file) = browser::take_selected_file(&event) {
-            upload(handle.clone(), machine, &file);
+    let on_files = move |files: Vec<web_sys::File>| {
+        if let Some(file) = files.into_iter().next() {
+            upload(handle.clone(), machine, &file.into());
         }
-    });
-    html! {
-        <label class="button">
-            { "Upload" }
-            <input type="file" class="visually-hidden" aria-label="Upload a text file" {onchange} />
-        </label>
-    }
+    };
+    html! { <DropZone label="Upload a text file" compact=true {on_files} /> }
 }
 
 fn upload(handle: LabHandle, machine: MachineId, file: &gloo::file::File) {
     let path = file.name();
     if file.size() > FILE_MAX as u64 {
         let message = format!("{path} is too large to upload. The limit is {FILE_MAX} bytes.");
-        show_message(&handle, message);
+        show_error(&handle, message);
         return;
     }
 
@@ -231,7 +244,7 @@ fn upload(handle: LabHandle, machine: MachineId, file: &gloo::file::File) {
         }
         _ => {
             let message = format!("Couldn't upload {path}. You can only upload text files.");
-            show_message(&handle, message);
+            show_error(&handle, message);
         }
     });
 }

@@ -9,6 +9,7 @@ use crate::{
     web::{
         elements::{group, table, text_element, text_node},
         state::LabHandle,
+        ui::{EmptyState, Icon},
     },
 };
 
@@ -24,8 +25,11 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let limit = PAGE_SIZE.saturating_mul(handle.model().panel().extra_pages + 1);
     let (rows, total) = view::keys(handle.model().lab().world(), query, limit);
     if total == 0 && query.is_empty() {
-        let message = "There are no keys on the HSMs yet. Log in as a crypto user to generate one.";
-        return vec![text_element("p", "", message)];
+        return vec![html! {
+            <EmptyState icon={Icon::Key} title="No keys yet">
+                <p>{ "Log in as a crypto user to generate one." }</p>
+            </EmptyState>
+        }];
     }
 
     let cells = rows

@@ -1,6 +1,6 @@
 //! The cluster panel, which shows what's happening inside the simulated cluster.
 //!
-//! [`cluster_panel`] renders the cluster's state, its diagram, the AWS account around it, and the
+//! [`cluster_panel`] renders the cluster's state, any pending AWS operation, and the Diagram,
 //! Users, Keys, Audit log, Files, Commands, and Faults tabs.
 //!
 //! Each tab is a plain function rather than a component. Its UI state, such as the search text,
@@ -8,7 +8,6 @@
 //! gets its data from [`crate::view`] and changes the lab only by sending an
 //! [`Input`](crate::lab::Input).
 
-mod account;
 mod audit;
 mod commands;
 mod controls;
@@ -16,11 +15,14 @@ mod diagram;
 mod editor;
 mod faults;
 mod files;
+mod hsm_card;
 mod keys;
 mod pane;
+mod pending;
 mod tabs;
 mod users;
 
 pub use audit::use_audit_auto_scroll;
+pub(super) use commands::render as commands_tab;
 pub use editor::EDITOR_ID;
 pub use pane::cluster_panel;

@@ -13,6 +13,7 @@ use crate::{
     web::{
         elements::{group, table, text_element, text_node, toggle},
         state::LabHandle,
+        ui::{Badge, EmptyState, Icon, Tone},
     },
 };
 
@@ -51,10 +52,11 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
         children.push(search_field(handle, "Search users"));
     }
     match nodes {
-        [] => {
-            let message = "Users appear here once the cluster is initialized and has an HSM.";
-            children.push(text_element("p", "", message));
-        }
+        [] => children.push(html! {
+            <EmptyState icon={Icon::User} title="No users yet">
+                <p>{ "Users appear here once the cluster is initialized and has an HSM." }</p>
+            </EmptyState>
+        }),
         [_] => {
             let table = single_hsm_table(visible, show_roles);
             children.push(group("div", "hsm", vec![table]));
@@ -194,7 +196,7 @@ fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
     children.extend(badges(cell));
     if cell.failures > 0 {
         let label = failed_logins(cell) + " failed";
-        children.push(text_element("span", "badge failures", &label));
+        children.push(html! { <Badge {label} tone={Tone::Warning} /> });
     }
     group("td", class, children)
 }
@@ -202,15 +204,15 @@ fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
 fn badges(cell: &UserCell) -> Vec<Html> {
     let mut badges = Vec::new();
     if cell.logged_in {
-        badges.push(text_element("span", "badge logged-in", "logged in"));
+        badges.push(html! { <Badge label="logged in" tone={Tone::Success} /> });
     }
     if cell.two_factor {
-        badges.push(text_element("span", "badge key", "2FA"));
+        badges.push(html! { <Badge label="2FA" icon={Icon::Key} /> });
     } else if cell.quorum_key {
-        badges.push(text_element("span", "badge key", "quorum key"));
+        badges.push(html! { <Badge label="quorum key" icon={Icon::Key} /> });
     }
     if cell.locked {
-        badges.push(text_element("span", "badge locked", "locked"));
+        badges.push(html! { <Badge label="locked" tone={Tone::Danger} /> });
     }
     badges
 }

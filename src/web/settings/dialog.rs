@@ -4,11 +4,12 @@ use yew::prelude::*;
 
 use super::saved_work::{rerender, saved_work_section};
 use crate::{
-    view::{SETTINGS, Setting, Settings},
+    view::{SETTINGS, Setting, SettingGroup, Settings},
     web::{
         browser, deferred,
-        elements::{button, group, primary_button, text_element},
+        elements::{group, primary_button, text_element},
         storage,
+        ui::{Button, ConfirmButton, Dialog, Feedback, Icon, Segmented, Variant},
     },
 };
 
@@ -52,7 +53,7 @@ pub struct SettingsDialog<'a> {
     /// Receives the new settings when the learner changes one.
     pub on_change: &'a Callback<Settings>,
     /// The status message that reports the result of an import.
-    pub status: &'a UseStateHandle<String>,
+    pub status: &'a UseStateHandle<Option<Feedback>>,
     /// Whether a lab is open, in which case the dialog offers to export it.
     pub in_lab: bool,
     /// Reloads the current page's data from storage after an import.
@@ -60,32 +61,29 @@ pub struct SettingsDialog<'a> {
 }
 
 /// Renders the Settings button and dialog. The dialog shows `placeholder` until its contents load.
-///
-/// This uses a native `<dialog>` so that the browser traps focus and restores it afterward.
 pub fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html {
     let status = dialog.status.clone();
     let onclick = Callback::from(move |_| {
         rerender(&status);
         browser::open_dialog(DIALOG_ID);
     });
-    let open_button = html! {
-        <button type="button" class="quiet" aria-haspopup="dialog" {onclick}>{ "Settings" }</button>
-    };
-
     let body = match deferred::learner_pages() {
         Some(pages) => (pages.settings)(dialog),
         None => vec![placeholder.clone()],
     };
-    let done_button = primary_button("Done", Callback::from(|_| close()));
-    let children = vec![
-        html! { <h2 id="settings-title">{ "Settings" }</h2> },
-        group("div", "dialog-body", body),
-        group("p", "row", vec![done_button]),
-    ];
-    let modal = html! {
-        <dialog id={DIALOG_ID} aria-labelledby="settings-title">{ for children }</dialog>
-    };
-    Html::from_iter([open_button, modal])
+    let actions = primary_button("Done", Callback::from(|_| close()));
+    html! {
+        <>
+            <Button
+                label="Settings"
+                icon={Icon::Sliders}
+                class="settings-button"
+                variant={Variant::Quiet}
+                {onclick}
+            />
+            <Dialog id={DIALOG_ID} class="settings" title="Settings" {actions}>{ for body }</Dialog>
+        </>
+    }
 }
 
 /// Closes the Settings dialog. Does nothing if it's already closed.
@@ -98,39 +96,46 @@ pub fn close() {
 /// Call this only through [`deferred`]. A direct call would pull its code into the app's initial
 /// download.
 pub fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
-    let fields = SETTINGS
-        .iter()
-        .map(|setting| radio_group(setting, dialog.settings, dialog.on_change));
-    let sections = [
-        shortcut_reference(),
-        saved_work_section(dialog.status, dialog.in_lab, dialog.on_import),
-        erase_section(),
-    ];
-    fields.chain(sections).collect()
+    let mut sections = vec![saved_work_section(
+        dialog.status,
+        dialog.in_lab,
+        dialog.on_import,
+    )];
+    for group in SettingGroup::ALL {
+        let rows = SETTINGS
+            .iter()
+            .filter(|setting| setting.group == group)
+            .map(|setting| setting_row(setting, dialog.settings, dialog.on_change));
+        sections.push(html! {
+            <section class="settings-group"><h3>{ group.title() }</h3>{ for rows }</section>
+        });
+    }
+    sections.extend([shortcut_reference(), erase_section()]);
+    sections
 }
 
-fn radio_group(
+fn setting_row(
     setting: &'static Setting,
     settings: Settings,
     on_change: &Callback<Settings>,
 ) -> Html {
-    let options = setting.options.iter().map(|&(value, label)| {
-        let checked = settings.is(setting.id, value);
-        let onchange = on_change.reform(move |_| settings.with(setting.id, value));
-        html! {
-            <label key={value} class="choice">
-                <input type="radio" name={setting.id} {value} {checked} {onchange} />
-                { label }
-            </label>
-        }
-    });
-
-    let mut children = vec![text_element("legend", "", setting.title)];
-    if !setting.help.is_empty() {
-        children.push(text_element("p", "help", setting.help));
+    html! {
+        <div class="setting">
+            <div>
+                <p class="setting-title">{ setting.title }</p>
+                if !setting.help.is_empty() {
+                    <p class="help">{ setting.help }</p>
+                }
+            </div>
+            <Segmented
+                id={setting.id}
+                name={setting.title}
+                options={setting.sorted_options()}
+                value={settings.value(setting.id)}
+                on_change={on_change.reform(move |value| settings.with(setting.id, value))}
+            />
+        </div>
     }
-    children.push(group("div", "row", options.collect()));
-    group("fieldset", "", children)
 }
 
 fn shortcut_reference() -> Html {
@@ -147,16 +152,21 @@ fn shortcut_reference() -> Html {
     group("details", "", children)
 }
 
-/// Renders the button that erases all saved data. It's in a collapsed section to prevent accidents.
 fn erase_section() -> Html {
-    let onclick = Callback::from(|_| {
+    let on_confirm = |()| {
         storage::erase();
         browser::restart_at_home();
-    });
-    let children = vec![
-        text_element("summary", "", "Erase everything"),
-        text_element("p", "", ERASE_WARNING),
-        group("p", "row", vec![button("Erase everything now", onclick)]),
-    ];
-    group("details", "", children)
+    };
+    html! {
+        <div class="setting">
+            <p class="help">{ "Remove all of HSM Dojo's data from this browser." }</p>
+            <ConfirmButton
+                label="Erase everything"
+                question="Erase everything?"
+                consequence={ERASE_WARNING}
+                confirm_label="Erase everything now"
+                {on_confirm}
+            />
+        </div>
+    }
 }

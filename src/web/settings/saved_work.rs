@@ -5,9 +5,10 @@ use yew::prelude::*;
 
 use crate::web::{
     browser,
-    elements::{button, group, text_element, text_node},
+    elements::{button, group, list, text_element},
     state::LabHandle,
     storage::{self, BrowserStorage, RecoveryCopy},
+    ui::{Button, Card, ConfirmButton, DropZone, Feedback, Status},
 };
 
 /// The size limit for an imported file. It's higher than a browser's local storage quota.
@@ -23,16 +24,16 @@ const STORAGE_HELP: &str = "Your work is saved in this browser and isn't sent an
 /// When the learner imports a file, the result is shown in `status`. If the import succeeds,
 /// `on_import` is also emitted.
 pub fn saved_work_section(
-    status: &UseStateHandle<String>,
+    status: &UseStateHandle<Option<Feedback>>,
     in_lab: bool,
     on_import: &Callback<()>,
 ) -> Html {
     let mut children = vec![
         text_element("h3", "", "Your work"),
         text_element("p", "help", STORAGE_HELP),
-        text_element("p", "help", storage::EXPORT_WARNING),
         group("div", "row", file_buttons(status, in_lab, on_import)),
-        html! { <p role="status">{ text_node(status) }</p> },
+        text_element("p", "help", storage::EXPORT_WARNING),
+        html! { <Status feedback={(**status).clone()} /> },
     ];
 
     let copies = BrowserStorage::open()
@@ -41,38 +42,36 @@ pub fn saved_work_section(
     if !copies.is_empty() {
         let items = copies.iter().map(|copy| recovery_copy_item(copy, status));
         children.push(text_element("h3", "", "Recovery copies"));
-        children.push(html! { <ul role="list" aria-label="Recovery copies">{ for items }</ul> });
+        children.push(list("ul", "cards", "Recovery copies", items.collect()));
     }
-    group("section", "saving", children)
+    group("section", "settings-group saving", children)
 }
 
 fn file_buttons(
-    status: &UseStateHandle<String>,
+    status: &UseStateHandle<Option<Feedback>>,
     in_lab: bool,
     on_import: &Callback<()>,
 ) -> Vec<Html> {
     let status = status.setter();
     let on_import = on_import.clone();
-    let onchange = move |event: Event| import_file(&event, &status, &on_import);
+    let on_files = move |files: Vec<web_sys::File>| {
+        if let Some(file) = files.into_iter().next() {
+            import_file(&file.into(), &status, &on_import);
+        }
+    };
 
-    let mut buttons = Vec::new();
+    let mut buttons = vec![button(
+        "Export everything",
+        Callback::from(|_| export_everything()),
+    )];
     if in_lab {
         buttons.push(button("Export this lab", Callback::from(|_| export_lab())));
     }
-    buttons.push(html! {
-        <label class="button">
-            <input type="file" class="visually-hidden" accept=".json" {onchange} />
-            { "Import file" }
-        </label>
-    });
-    buttons.push(button(
-        "Export everything",
-        Callback::from(|_| export_everything()),
-    ));
+    buttons.push(html! { <DropZone label="Import file" accept=".json" compact=true {on_files} /> });
     buttons
 }
 
-fn recovery_copy_item(copy: &RecoveryCopy, status: &UseStateHandle<String>) -> Html {
+fn recovery_copy_item(copy: &RecoveryCopy, status: &UseStateHandle<Option<Feedback>>) -> Html {
     let title = copy.title();
     let kilobytes = copy.length.div_ceil(1000);
     let description = format!("{title}: {}, {kilobytes} KB", copy.reason.description());
@@ -85,41 +84,34 @@ fn recovery_copy_item(copy: &RecoveryCopy, status: &UseStateHandle<String>) -> H
             }
         })
     };
-    let on_delete = {
+    let on_confirm = {
         let name = copy.key.clone();
         let status = status.clone();
-        let question = format!("Permanently delete this recovery copy? {description}");
-        Callback::from(move |_| {
-            if gloo::dialogs::confirm(&question) {
-                _ = BrowserStorage::open().and_then(|storage| storage.remove(&name));
-                rerender(&status);
-            }
-        })
+        move |()| {
+            _ = BrowserStorage::open().and_then(|storage| storage.remove(&name));
+            rerender(&status);
+        }
     };
-
-    let buttons = vec![
-        recovery_copy_button("Download ", title, on_download),
-        recovery_copy_button("Delete ", title, on_delete),
-    ];
-    let children = vec![
-        text_element("p", "", &description),
-        group("div", "row", buttons),
-    ];
-    group("li", "", children)
-}
-
-/// Renders an action button for a recovery copy. Its accessible name includes the copy's `title`.
-fn recovery_copy_button(label: &'static str, title: &str, onclick: Callback<MouseEvent>) -> Html {
-    let title = AttrValue::from(title.to_owned());
     html! {
-        <button type="button" {onclick}>
-            { label }<span class="visually-hidden">{ title }</span>
-        </button>
+        <Card key={&*copy.key} tag="li">
+            { text_element("p", "", &description) }
+            <div class="row">
+                <Button label="Download" name={format!("Download {title}")} onclick={on_download} />
+                <ConfirmButton
+                    label="Delete"
+                    name={format!("Delete {title}")}
+                    question="Permanently delete this recovery copy?"
+                    consequence={description.clone()}
+                    confirm_label="Delete copy"
+                    {on_confirm}
+                />
+            </div>
+        </Card>
     }
 }
 
 /// Refreshes the list of recovery copies. Setting `status` to its current value forces a render.
-pub fn rerender(status: &UseStateHandle<String>) {
+pub fn rerender(status: &UseStateHandle<Option<Feedback>>) {
     status.set((**status).clone());
 }
 
@@ -151,20 +143,22 @@ fn serialize_screens(handle: &LabHandle) -> String {
     storage::serialize_screens(&handle.model().screens(), handle.model().screen_history())
 }
 
-fn import_file(event: &Event, status: &UseStateSetter<String>, on_import: &Callback<()>) {
-    let Some(file) = browser::take_selected_file(event) else {
-        return;
-    };
-
+fn import_file(
+    file: &gloo::file::File,
+    status: &UseStateSetter<Option<Feedback>>,
+    on_import: &Callback<()>,
+) {
     let status = status.clone();
     let on_import = on_import.clone();
     let name = file.name();
     let report = move |result: Result<String, String>| match result {
         Ok(message) => {
             on_import.emit(());
-            status.set(message);
+            status.set(Some(Feedback::success(message)));
         }
-        Err(error) => status.set(format!("Couldn't import {name}: {error}.")),
+        Err(error) => status.set(Some(Feedback::error(format!(
+            "Couldn't import {name}: {error}."
+        )))),
     };
 
     if file.size() > MAX_IMPORT_MEGABYTES * 1_000_000 {
@@ -172,7 +166,7 @@ fn import_file(event: &Event, status: &UseStateSetter<String>, on_import: &Callb
         report(Err(error));
         return;
     }
-    browser::read_text(&file, move |text| match text {
+    browser::read_text(file, move |text| match text {
         Some(text) => report(import_text(&text)),
         None => report(Err("your browser couldn't read the file".to_owned())),
     });

@@ -41,6 +41,9 @@ pub enum Action {
     RecallNewer,
     /// Puts text in the terminal's input field without submitting it.
     Fill(String),
+    /// Puts lines in the terminal's input field one at a time. Each appears after the learner has
+    /// entered the one before it.
+    Insert(Vec<String>),
     /// Stores the editor's unsaved text while a program such as `vim` has a file open.
     Draft(String),
     /// Opens a new terminal and switches to it.

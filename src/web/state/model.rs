@@ -91,11 +91,7 @@ impl Model {
             takeover_count: 0,
         };
 
-        if let Some(lesson) = model.lab.lesson()
-            && lesson.featured_view.as_deref() == Some("audit")
-        {
-            model.panel.tab = PanelTab::Audit;
-        }
+        model.panel.tab = PanelTab::initial(&model.lab);
         for warning in warnings {
             model.notes.add(NoteKind::Warning(warning));
         }
@@ -244,7 +240,8 @@ impl Model {
 
         let id = timed.terminal;
         match timed.action {
-            Action::Fill(text) => self.fill(id, text),
+            Action::Fill(text) => self.insert(id, vec![text]),
+            Action::Insert(lines) => self.insert(id, lines),
             Action::RecallOlder(current_line) => {
                 self.with_terminal(id, |terminal| {
                     terminal.recall(|history| history.older(&current_line));
@@ -315,6 +312,7 @@ impl Model {
 
         for id in self.lab.terminals().collect::<Vec<_>>() {
             self.submit_queued(micros, id);
+            self.with_terminal(id, Terminal::insert_next_line);
         }
         self.continue_demonstration();
     }

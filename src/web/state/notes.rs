@@ -81,12 +81,9 @@ impl Notes {
         self.add(NoteKind::Notice(text.into()));
     }
 
-    /// Removes the note with this ID. Dismissing any coach note dismisses all of them.
+    /// Removes the note with this ID.
     pub fn dismiss(&mut self, id: u64) {
-        let is_coach = |note: &Note| matches!(note.kind, NoteKind::Coach { .. });
-        let dismisses_coach = self.list.iter().any(|note| note.id == id && is_coach(note));
-        self.list
-            .retain(|note| note.id != id && !(dismisses_coach && is_coach(note)));
+        self.list.retain(|note| note.id != id);
     }
 
     /// Removes every note that matches `predicate`.

@@ -1,6 +1,6 @@
 //! The cluster panel's UI state, which lives in the model so that it survives switching tabs.
 
-use crate::host::MachineId;
+use crate::{course::SHELL_BASICS, host::MachineId, lab::Lab, web::ui::Feedback};
 
 #[doc(hidden)]
 pub use crate::web::deprecated::state_panel::*;
@@ -8,8 +8,10 @@ pub use crate::web::deprecated::state_panel::*;
 /// A tab in the cluster panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PanelTab {
-    /// The Users tab, which lists the HSM users.
+    /// The Diagram tab, which shows the machines, the network, and the HSMs.
     #[default]
+    Diagram,
+    /// The Users tab, which lists the HSM users.
     Users,
     /// The Keys tab, which lists the keys stored on the HSMs.
     Keys,
@@ -17,7 +19,7 @@ pub enum PanelTab {
     Audit,
     /// The Files tab, where the learner can view and edit files on the simulated machines.
     Files,
-    /// The Commands tab, a reference for the HSM tools' commands.
+    /// The Commands tab, a reference for the lab's tools.
     Commands,
     /// The Faults tab, which has controls for simulating HSM faults.
     Faults,
@@ -25,7 +27,8 @@ pub enum PanelTab {
 
 impl PanelTab {
     /// Every tab, in display order.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
+        Self::Diagram,
         Self::Users,
         Self::Keys,
         Self::Audit,
@@ -33,6 +36,46 @@ impl PanelTab {
         Self::Commands,
         Self::Faults,
     ];
+
+    /// Returns the tab that's most useful at the start of `lab`.
+    pub fn initial(lab: &Lab) -> Self {
+        let Some(lesson) = lab.lesson() else {
+            return Self::Diagram;
+        };
+        let tab = match lesson.featured_view.as_deref() {
+            Some("audit") => Self::Audit,
+            Some(_) => Self::Diagram,
+            None if lab.start().preset.is_for_key_management() => Self::Keys,
+            None if lesson.id == SHELL_BASICS => Self::Files,
+            None => Self::Users,
+        };
+        if lab.conceals(tab.view_name()) {
+            Self::Commands
+        } else {
+            tab
+        }
+    }
+
+    /// Returns the name that lessons use for the tab, such as `picture` for the diagram.
+    pub const fn view_name(self) -> &'static str {
+        match self {
+            Self::Diagram => "picture",
+            _ => self.id(),
+        }
+    }
+
+    /// Returns the stable name used in the tab's element IDs, such as `users` in `tab-users`.
+    pub const fn id(self) -> &'static str {
+        match self {
+            Self::Diagram => "diagram",
+            Self::Users => "users",
+            Self::Keys => "keys",
+            Self::Audit => "audit",
+            Self::Files => "files",
+            Self::Commands => "commands",
+            Self::Faults => "faults",
+        }
+    }
 }
 
 /// The cluster panel's selections, filters, and search text. None of it is saved.
@@ -40,12 +83,12 @@ impl PanelTab {
 pub struct PanelState {
     /// The tab that the cluster panel is showing.
     pub tab: PanelTab,
-    /// Whether the panel is expanded. If this is `None`, the selected tab determines the width.
-    pub wide: Option<bool>,
+    /// Whether the panel is expanded to take more of the page's height.
+    pub expanded: bool,
     /// How many extra pages of rows the learner has requested in the selected tab.
     pub extra_pages: usize,
     /// The panel's status message. It's cleared by the next [`PanelChange`].
-    pub status: String,
+    pub status: Option<Feedback>,
     /// The search text for each tab, indexed by [`PanelTab`].
     searches: [String; PanelTab::ALL.len()],
     /// The selection in the Commands tab, as `(selected tool, program running at the time)`. It
@@ -70,8 +113,8 @@ pub struct PanelState {
 pub enum PanelChange {
     /// Switches to a tab.
     Tab(PanelTab),
-    /// Expands (`true`) or narrows (`false`) the panel.
-    Wide(bool),
+    /// Expands (`true`) or shrinks (`false`) the panel.
+    Expand(bool),
     /// Sets the selected tab's search text.
     Search(String),
     /// Shows the next batch of rows in the selected tab.
@@ -92,7 +135,7 @@ pub enum PanelChange {
     /// Starts (`true`) or stops (`false`) editing the open file.
     EditFile(bool),
     /// Shows a status message in the cluster panel until the next `PanelChange`.
-    Status(String),
+    Status(Feedback),
 }
 
 impl PanelState {
@@ -103,13 +146,13 @@ impl PanelState {
 
     /// Applies a change and clears the previous status message.
     pub fn apply(&mut self, change: PanelChange) {
-        self.status.clear();
+        self.status = None;
         match change {
             PanelChange::Tab(tab) => {
                 self.tab = tab;
                 self.extra_pages = 0;
             }
-            PanelChange::Wide(wide) => self.wide = Some(wide),
+            PanelChange::Expand(expanded) => self.expanded = expanded,
             PanelChange::Search(text) => {
                 self.searches[self.tab as usize] = text;
                 self.extra_pages = 0;
@@ -132,7 +175,7 @@ impl PanelState {
                 self.files_editing = false;
             }
             PanelChange::EditFile(editing) => self.files_editing = editing,
-            PanelChange::Status(text) => self.status = text,
+            PanelChange::Status(feedback) => self.status = Some(feedback),
         }
     }
 }

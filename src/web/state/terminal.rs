@@ -9,6 +9,9 @@ use crate::{
     view::{History, Screen},
 };
 
+/// The prompts with which Bash and cmd ask for the rest of a command.
+const CONTINUATION_PROMPTS: [&str; 2] = ["> ", "More? "];
+
 /// A request to put text in a terminal's input field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fill {
@@ -37,6 +40,10 @@ pub struct Terminal {
     history_key: HistoryKey,
     /// Lines that have been submitted and are waiting for the program to prompt for input.
     queued: VecDeque<String>,
+    /// The rest of a code block that's being inserted one line at a time.
+    lines_to_insert: VecDeque<String>,
+    /// The value of `submitted_lines` when a line was last inserted.
+    inserted_at: u64,
     due: Option<LabTime>,
     job: Option<Rc<Job>>,
     is_stuck: bool,
@@ -135,9 +142,41 @@ impl Terminal {
         Some(line)
     }
 
-    /// Discards the lines that the program hasn't read yet.
+    /// Discards the lines that the program hasn't read yet, and any that are waiting to be
+    /// inserted.
     pub fn discard_queued(&mut self) {
         self.queued.clear();
+        self.lines_to_insert.clear();
+    }
+
+    /// Returns how many lines of a code block are still waiting to be inserted.
+    pub fn lines_to_insert(&self) -> usize {
+        self.lines_to_insert.len()
+    }
+
+    /// Puts the first of `lines` in the input field and keeps the rest for
+    /// [`Self::insert_next_line`].
+    pub fn insert(&mut self, lines: Vec<String>) {
+        self.lines_to_insert = lines.into();
+        self.fill_from_block();
+    }
+
+    /// Inserts a code block's next line if the learner has entered the previous one. It waits while
+    /// a command is asking a question, such as for a confirmation or a password.
+    pub fn insert_next_line(&mut self) {
+        let wants_command = self.screen.prompt().is_some_and(|prompt| {
+            prompt.kind == PromptKind::Command || CONTINUATION_PROMPTS.contains(&&*prompt.text)
+        });
+        if wants_command && self.queued.is_empty() && self.submitted_lines > self.inserted_at {
+            self.fill_from_block();
+        }
+    }
+
+    fn fill_from_block(&mut self) {
+        if let Some(line) = self.lines_to_insert.pop_front() {
+            self.inserted_at = self.submitted_lines;
+            self.fill_input(line);
+        }
     }
 
     /// Clears the timer or job that the program was waiting for. Call this before applying each

@@ -74,8 +74,9 @@ impl Model {
         self.change_count += 1;
     }
 
-    /// Puts text in a terminal's input field. At a password prompt, this shows a notice instead.
-    pub(super) fn fill(&mut self, id: TerminalId, text: String) {
+    /// Starts inserting `lines` in a terminal's input field. At a password prompt, this shows a
+    /// notice instead.
+    pub(super) fn insert(&mut self, id: TerminalId, lines: Vec<String>) {
         let prompt = self
             .terminals
             .iter()
@@ -84,7 +85,7 @@ impl Model {
         if prompt.is_some_and(|prompt| prompt.kind == PromptKind::Hidden) {
             return self.notes.notify(WAITING_FOR_PASSWORD);
         }
-        self.with_terminal(id, |terminal| terminal.fill_input(text));
+        self.with_terminal(id, |terminal| terminal.insert(lines));
         self.reveal_requests += 1;
     }
 

@@ -8,8 +8,9 @@ use crate::{
     view,
     web::{
         addresses, browser,
-        elements::{bullet_list, group, link, list, select, status, text_field},
+        elements::{bullet_list, group, link, list, select, status, text_element, text_field},
         network,
+        ui::{Card, Feedback},
     },
 };
 
@@ -61,21 +62,26 @@ pub fn AnswerKey() -> Html {
 
     let set_id_prefix = id_prefix.setter();
     let set_numbers = numbers.setter();
+    let level = select(
+        "Level",
+        level_options(&id_prefix).collect(),
+        Callback::from(move |event| set_id_prefix.set(browser::event_value(&event))),
+    );
     let form = vec![
-        select(
-            "Level",
-            level_options(&id_prefix).collect(),
-            Callback::from(move |event| set_id_prefix.set(browser::event_value(&event))),
+        group(
+            "div",
+            "field",
+            vec![text_element("span", "", "Level"), level],
         ),
         text_field(
             "Drill numbers",
             "1-8",
             Callback::from(move |text| set_numbers.set(text)),
         ),
-        status(cards.as_ref().err().map_or("", String::as_str)),
     ];
     let content = vec![
-        group("div", "form no-print", form),
+        group("div", "row no-print", form),
+        status(cards.as_ref().err().map(Feedback::error)),
         list("ul", "cards", "Answers", cards.unwrap_or_default()),
     ];
     subpage("", "Answer key", LEAD, content)
@@ -104,6 +110,6 @@ fn answer_card(id: &str, template: &str) -> Option<Html> {
             .iter()
             .map(|finding| view::plain_sentence(finding)),
     );
-    let title = link("", &addresses::lesson_hash(id), &drill.title);
-    Some(group("li", "", vec![title, findings]))
+    let title = link(&addresses::lesson_hash(id), &drill.title);
+    Some(html! { <Card tag="li"><h2 class="card-title">{ title }</h2>{ findings }</Card> })
 }

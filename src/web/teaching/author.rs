@@ -15,8 +15,9 @@ use crate::{
     view,
     web::{
         browser,
-        elements::{button, file_button, group, list, primary_button, status, text_element},
+        elements::{button, group, list, primary_button, status, text_element},
         lesson::ShareForm,
+        ui::{Card, DropZone, Feedback, Tone},
     },
 };
 
@@ -49,18 +50,19 @@ pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
             watch::start(Source::File(file));
         }
     });
-    let mut open_buttons = Vec::new();
-    if watch::supports_file_handles() {
-        let pick = Callback::from(|_| watch::pick_file());
-        open_buttons.push(primary_button("Open and watch file", pick));
-    }
-    open_buttons.push(file_button("Open lesson file", ".toml", false, open));
-
     let mut content = vec![
         group("p", "row", downloads),
-        group("p", "row", open_buttons),
-        status(&watched.as_ref().map(status_message).unwrap_or_default()),
+        html! { <DropZone label="Open lesson file" accept=".toml" on_files={open} /> },
     ];
+    if watch::supports_file_handles() {
+        let pick = button(
+            "Open and watch file",
+            Callback::from(|_| watch::pick_file()),
+        );
+        let help = text_element("span", "help", "Reloads the lesson whenever you save it.");
+        content.push(group("p", "row", vec![pick, help]));
+    }
+    content.push(status(watched.as_ref().map(status_message)));
     if let Some(file) = watched
         && let Ok(versions) = file.versions
     {
@@ -130,7 +132,7 @@ struct VersionProps {
 struct TestRun {
     /// The [`WatchedFile::revision`] that was tested. The outcome is hidden once the file changes.
     revision: u64,
-    summary: String,
+    summary: Feedback,
     failures: Vec<TestFailure>,
 }
 
@@ -166,23 +168,18 @@ fn VersionSection(props: &VersionProps) -> Html {
         button("Run tests", on_test),
     ];
 
-    group(
-        "section",
-        "form",
-        vec![
-            text_element("h2", "", &version.heading()),
-            group("p", "row", buttons),
-            status(current_run.map_or("", |run| &run.summary)),
-            failures,
-            text_element("h2", "", "Share the lesson"),
-            html! {
-                <ShareForm build={Callback::from(move |()| Ok(Rc::clone(&lesson)))} {revision} />
-            },
-        ],
-    )
+    html! {
+        <Card tag="section" heading="h2" title={version.heading()}>
+            { group("p", "row", buttons) }
+            { status(current_run.map(|run| run.summary.clone())) }
+            { failures }
+            <h3>{ "Share the lesson" }</h3>
+            <ShareForm build={Callback::from(move |()| Ok(Rc::clone(&lesson)))} {revision} />
+        </Card>
+    }
 }
 
-fn status_message(file: &WatchedFile) -> String {
+fn status_message(file: &WatchedFile) -> Feedback {
     let name = &file.name;
     let reload_note = if file.auto_reloads {
         " The file reloads whenever you save it, even while you're in the lesson."
@@ -196,15 +193,22 @@ fn status_message(file: &WatchedFile) -> String {
         ),
         Err(reason) => format!("Couldn't load {name}: {reason}."),
     };
-    escape_control(&message).into_owned()
+    let tone = if file.versions.is_ok() {
+        Tone::Success
+    } else {
+        Tone::Danger
+    };
+    Feedback::new(tone, escape_control(&message))
 }
 
 fn run_tests(version: &Version, certificates: Option<Rc<Certificates>>) -> TestRun {
     let tests = LessonTests::new(version.get(), certificates, None).run_all();
     let (summary, failures) = if tests.skipped_job() {
-        (TESTS_NEED_CRYPTO.to_owned(), Vec::new())
+        (Feedback::new(Tone::Warning, TESTS_NEED_CRYPTO), Vec::new())
+    } else if tests.failures.is_empty() {
+        (Feedback::success(tests.summary()), Vec::new())
     } else {
-        (tests.summary(), tests.failures)
+        (Feedback::error(tests.summary()), tests.failures)
     };
     TestRun {
         revision: version.revision,
@@ -215,12 +219,10 @@ fn run_tests(version: &Version, certificates: Option<Rc<Certificates>>) -> TestR
 
 fn failure_card(failure: &TestFailure) -> Html {
     let heading = format!("Line {}: {}", failure.line, failure.message);
-    group(
-        "li",
-        "",
-        vec![
-            text_element("p", "", &heading),
-            text_element("pre", "", &failure.screen.join("\n")),
-        ],
-    )
+    html! {
+        <Card tag="li">
+            { text_element("p", "", &heading) }
+            { text_element("pre", "", &failure.screen.join("\n")) }
+        </Card>
+    }
 }

@@ -19,11 +19,12 @@ use crate::{
         browser,
         effects::after_render,
         elements::{
-            bullet_list, button, file_button, group, quiet_button, safe_text, status, table,
-            text_element,
+            bullet_list, button, group, keyed, primary_button, quiet_button, safe_text, status,
+            table, text_element,
         },
         network,
         pages::result_details,
+        ui::{Badge, Callout, Card, DropZone, Feedback, Tone},
     },
 };
 
@@ -81,24 +82,37 @@ pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> H
     let checked = &files.checked;
     let class = ClassReport::new(checked);
 
-    let mut buttons = vec![file_button("Open result files", ".json", true, on_open)];
+    // Once there are results to look at, the large target shrinks to a button.
+    let mut controls = vec![html! {
+        <DropZone
+            key="open"
+            label="Open result files"
+            accept=".json"
+            multiple=true
+            compact={!checked.is_empty()}
+            on_files={on_open}
+        />
+    }];
     if !checked.is_empty() {
-        buttons.extend([
-            button("Export CSV", on_export),
-            button("Print", Callback::from(|_| browser::print())),
+        controls.extend([
+            keyed(
+                "print",
+                button("Print", Callback::from(|_| browser::print())),
+            ),
+            keyed("export", primary_button("Export CSV", on_export)),
         ]);
     }
 
     let mut content = vec![
-        group("p", "row", buttons),
-        status(&progress_message(&files)),
+        group("div", "row", controls),
+        status(progress_message(&files)),
         warning_list(&class, &files),
     ];
     if !checked.is_empty() {
         content.extend([
-            common_mistakes(&class),
             text_element("h2", "", "Results by learner"),
             results_table(&class, checked, &selected.setter()),
+            common_mistakes(&class),
         ]);
     }
 
@@ -173,20 +187,27 @@ fn is_verified(entry: &CheckedResult) -> bool {
     matches!(entry.verdict, Verdict::Verified(_))
 }
 
-fn progress_message(files: &Files) -> String {
+fn progress_message(files: &Files) -> Option<Feedback> {
     if files.pending > 0 {
-        return format!("Verifying {}…", view::pluralize(files.pending, "file"));
+        let message = format!("Verifying {}…", view::pluralize(files.pending, "file"));
+        return Some(Feedback::new(Tone::Info, message));
     }
     let total = files.checked.len() + files.errors.len();
     if total == 0 {
-        return String::new();
+        return None;
     }
     let verified = files
         .checked
         .iter()
         .filter(|entry| is_verified(entry))
         .count();
-    format!("{verified} of {} verified.", view::pluralize(total, "file"))
+    let tone = if verified == total {
+        Tone::Success
+    } else {
+        Tone::Warning
+    };
+    let message = format!("{verified} of {} verified.", view::pluralize(total, "file"));
+    Some(Feedback::new(tone, message))
 }
 
 /// Renders warnings about unreadable files and unverified results, followed by any remarks from the
@@ -210,7 +231,11 @@ fn warning_list(class: &ClassReport, files: &Files) -> Html {
     let items = warnings
         .iter()
         .map(|text| escape_control(text).into_owned());
-    group("div", "note warning", vec![bullet_list(items)])
+    html! {
+        <Callout tone={Tone::Warning} class="warning" title="Needs a closer look">
+            { bullet_list(items) }
+        </Callout>
+    }
 }
 
 fn common_mistakes(class: &ClassReport) -> Html {
@@ -237,7 +262,7 @@ fn common_mistakes(class: &ClassReport) -> Html {
         .mistakes
         .split_at(class.mistakes.len().min(VISIBLE_MISTAKES));
 
-    let mut children = vec![text_element("h2", "", "Common mistakes")];
+    let mut children = Vec::new();
     if first.is_empty() {
         children.push(text_element("p", "", "No mistakes recorded."));
     } else {
@@ -247,7 +272,7 @@ fn common_mistakes(class: &ClassReport) -> Html {
         let summary = text_element("summary", "", &format!("{} more", rest.len()));
         children.push(group("details", "", vec![summary, list(rest)]));
     }
-    group("section", "form", children)
+    html! { <Card tag="section" heading="h2" title="Common mistakes">{ for children }</Card> }
 }
 
 /// Renders a table with a row for each learner and a column for each exercise.
@@ -278,7 +303,12 @@ fn results_table(
     }
 
     html! {
-        <div class="class-table" role="region" aria-label="Results by learner" tabindex="0">
+        <div
+            class="card flush class-table"
+            role="region"
+            aria-label="Results by learner"
+            tabindex="0"
+        >
             { table(&headings, rows) }
         </div>
     }
@@ -309,8 +339,18 @@ fn result_cell(
         after_render(|| browser::focus(DETAILS_ID));
     });
     let accessible_name = format!("Details: {}, {}", entry.result.name, entry.result.title);
+    let is_complete = entry
+        .result
+        .graded_index()
+        .is_some_and(|index| entry.result.attempts[index].claim.complete);
+    // What an unverified file claims may not be true, so it doesn't get a status color.
+    let (result_tone, verdict_tone) = match (is_verified(entry), is_complete) {
+        (true, true) => (Tone::Success, Tone::Neutral),
+        (true, false) => (Tone::Danger, Tone::Neutral),
+        (false, _) => (Tone::Neutral, Tone::Warning),
+    };
     let verdict = vec![
-        text_element("span", "", entry.verdict.label()),
+        html! { <Badge label={entry.verdict.label()} tone={verdict_tone} /> },
         quiet_button(
             "Details",
             Some(escape_control(&accessible_name).into_owned()),
@@ -323,8 +363,8 @@ fn result_cell(
         "td",
         css_class,
         vec![
-            text_element("strong", "", &progress),
-            text_element("p", "", &counts),
+            html! { <Badge label={progress} tone={result_tone} /> },
+            text_element("p", "help", &counts),
             group("p", "row", verdict),
         ],
     )

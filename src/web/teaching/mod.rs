@@ -21,7 +21,7 @@ use yew::prelude::*;
 
 use super::{
     addresses,
-    elements::{self, group, link, text_element},
+    elements::{self, back_link},
     pages::not_found,
 };
 use crate::{authoring, lab::CustomLesson};
@@ -60,12 +60,13 @@ fn page_hash(page: &str) -> String {
 
 /// Renders an instructor subpage: a link back to the overview, then `title`, `lead`, and `content`.
 fn subpage(class: &str, title: &str, lead: &str, content: Vec<Html>) -> Html {
-    let back = link("", addresses::INSTRUCTORS, "For instructors");
-    let mut children = vec![
-        group("p", "help", vec![back]),
-        text_element("h1", "", title),
-        text_element("p", "lead no-print", lead),
-    ];
+    let mut children = vec![html! {
+        <header class="page-header">
+            { back_link(addresses::INSTRUCTORS, "For instructors") }
+            <h1>{ title }</h1>
+            <p class="lead no-print">{ lead }</p>
+        </header>
+    }];
     children.extend(content);
     elements::page(class, children)
 }

@@ -6,10 +6,11 @@ use super::page_hash;
 use crate::{
     course::{self, drill},
     web::{
-        addresses::{self, LabAddress},
+        addresses::LabAddress,
         browser,
-        elements::{group, link, page, select, status, text_element, text_field},
+        elements::{page, page_header, select, status, text_field},
         lesson::{link_field, parse_time_limit},
+        ui::{Card, Feedback, Tone},
     },
 };
 
@@ -22,59 +23,51 @@ const LOCAL_LINK_HINT: &str = "This link points to a file on your computer. Ask 
 /// The "For instructors" overview page, with a section for each teaching tool.
 #[function_component]
 pub fn Overview() -> Html {
-    let children = vec![
-        text_element("h1", "", "For instructors"),
-        text_element("p", "lead", LEAD),
-        section(
-            "Give an exam",
-            "Turn any lesson or drill into a timed exam with hints and other help turned off, then \
-             share the link with your learners.",
-            html! { <ExamLink /> },
-        ),
-        section(
-            "Create a task",
-            "Break a cluster in the sandbox, then choose \"Create task\" to turn the broken \
-             cluster into an exercise.",
-            link_button("#/sandbox?preset=three-hsms", "Open the sandbox"),
-        ),
-        section(
-            "Write a custom lesson",
-            "Turn your runbook into a lesson with steps, goals, and hints, all in one text file.",
-            link_button(&page_hash("lesson"), "Write a lesson"),
-        ),
-        section(
-            "Review class results",
-            "Verify the result files that learners submit and compare them side by side.",
-            link_button(&page_hash("results"), "Open results"),
-        ),
-        section(
-            "Look up drill answers",
-            "Enter a drill's number to see what's wrong with its cluster.",
-            link_button(&page_hash("answers"), "View answer key"),
-        ),
-        group(
-            "p",
-            "row",
-            vec![link("button quiet", addresses::HOME, "All lessons")],
-        ),
-    ];
-    page("", children)
-}
-
-fn section(title: &str, description: &str, controls: Html) -> Html {
-    group(
-        "section",
-        "section-card",
-        vec![
-            text_element("h2", "", title),
-            text_element("p", "", description),
-            controls,
-        ],
+    let tools = html! {
+        <div class="teach-layout">
+            <Card tag="section" heading="h2" title="Give an exam">
+                <p class="muted">
+                    { "Turn any lesson or drill into a timed exam with hints and other help turned \
+                       off, then share the link with your learners." }
+                </p>
+                <ExamLink />
+            </Card>
+            <ul class="cards" role="list">
+                { tool_card(
+                    "Review class results",
+                    "Verify the result files that learners submit and compare them side by side.",
+                    page_hash("results"),
+                ) }
+                { tool_card(
+                    "Create a task",
+                    "Break a cluster in the sandbox, then choose \"Create task\" to turn it into \
+                     an exercise.",
+                    "#/sandbox?preset=three-hsms".to_owned(),
+                ) }
+                { tool_card(
+                    "Write a custom lesson",
+                    "Turn your runbook into a lesson with steps, goals, and hints, all in one text \
+                     file.",
+                    page_hash("lesson"),
+                ) }
+                { tool_card(
+                    "Look up drill answers",
+                    "Enter a drill's number to see what's wrong with its cluster.",
+                    page_hash("answers"),
+                ) }
+            </ul>
+        </div>
+    };
+    page(
+        "page-wide",
+        vec![page_header("For instructors", LEAD), tools],
     )
 }
 
-fn link_button(url: &str, label: &str) -> Html {
-    group("p", "row", vec![link("button", url, label)])
+fn tool_card(title: &'static str, description: &'static str, href: String) -> Html {
+    html! {
+        <Card tag="li" heading="h2" {title} {href}><p class="muted">{ description }</p></Card>
+    }
 }
 
 /// Returns a `(value, label, is_selected)` option for each drill level, to pass to [`select`]. The
@@ -125,14 +118,17 @@ fn ExamLink() -> Html {
 
     let url = exam_url(&id, &minutes);
     let message = match &url {
-        Ok(url) if url.starts_with("http") => "",
-        Ok(_) => LOCAL_LINK_HINT,
-        Err(error) => error.as_str(),
+        Ok(url) if url.starts_with("http") => None,
+        Ok(_) => Some(Feedback::new(Tone::Info, LOCAL_LINK_HINT)),
+        Err(error) => Some(Feedback::error(error)),
     };
 
     html! {
         <div class="form">
-            { select("Exercise", options, on_select) }
+            <div class="field">
+                <span>{ "Exercise" }</span>
+                { select("Exercise", options, on_select) }
+            </div>
             { drill_number_field }
             { text_field("Time limit in minutes", &minutes, setter_callback(&minutes)) }
             { status(message) }

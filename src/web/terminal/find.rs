@@ -11,7 +11,12 @@ use yew::prelude::*;
 use super::names::output_id;
 use crate::{
     lab::TerminalId,
-    web::{browser, elements::quiet_button, state::LabHandle},
+    web::{
+        browser,
+        elements::quiet_button,
+        state::LabHandle,
+        ui::{Button, Icon, Variant},
+    },
 };
 
 const MAX_MATCHES: usize = 2_000;
@@ -72,8 +77,8 @@ fn SearchBar(SearchBarProps { handle, on_close }: &SearchBarProps) -> Html {
                 oninput={go_to.reform(|_| Target::Newest)}
                 onkeydown={on_key_down(&go_to, on_close)}
             />
-            { arrow_button(&go_to, "Previous match", "↑", Target::Previous) }
-            { arrow_button(&go_to, "Next match", "↓", Target::Next) }
+            { arrow_button(&go_to, "Previous match", Icon::ChevronUp, Target::Previous) }
+            { arrow_button(&go_to, "Next match", Icon::ChevronDown, Target::Next) }
             <span role="status" aria-label="Search results">{ &*status }</span>
             { quiet_button("×", Some("Close search".to_owned()), on_close.reform(|_| ())) }
         </div>
@@ -92,18 +97,9 @@ fn on_key_down(go_to: &Callback<Target>, on_close: &Callback<()>) -> Callback<Ke
     })
 }
 
-fn arrow_button(
-    go_to: &Callback<Target>,
-    label: &'static str,
-    icon: &'static str,
-    target: Target,
-) -> Html {
+fn arrow_button(go_to: &Callback<Target>, label: &'static str, icon: Icon, target: Target) -> Html {
     let onclick = go_to.reform(move |_| target);
-    html! {
-        <button type="button" class="quiet" aria-label={label} title={label} {onclick}>
-            { icon }
-        </button>
-    }
+    html! { <Button name={label} title={label} {icon} variant={Variant::Quiet} {onclick} /> }
 }
 
 /// Sets `index` to the `target` match and scrolls to it. Returns a status such as "3 of 12".

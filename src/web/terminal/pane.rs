@@ -17,7 +17,12 @@ use super::{
 };
 use crate::{
     view::{SAVED_LINES, SCREEN_LINES},
-    web::{browser, effects::after_render, state::LabHandle},
+    web::{
+        browser,
+        effects::after_render,
+        state::LabHandle,
+        ui::{Button, Icon},
+    },
 };
 
 /// Renders all of the lab's terminals and hides all but the active one.
@@ -108,9 +113,12 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 </div>
             </div>
             if auto_scroll.is_scrolled_up {
-                <button type="button" class="jump-to-latest" onclick={on_jump}>
-                    { "↓ Jump to latest" }
-                </button>
+                <Button
+                    class="jump-to-latest"
+                    label="Jump to latest"
+                    icon={Icon::ChevronDown}
+                    onclick={on_jump}
+                />
             }
             { touch_row(handle) }
             <p class="visually-hidden" role="status" aria-label="Output length">

@@ -4,31 +4,30 @@
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use crate::web::{browser, elements::primary_button, state::LabHandle};
+use crate::web::{browser, elements::primary_button, state::LabHandle, ui::Dialog};
 
 const DIALOG_ID: &str = "plain-text";
 const TEXT_AREA_ID: &str = "plain-text-field";
-const TITLE_ID: &str = "plain-text-title";
+const TITLE: &str = "Output as plain text";
 
 /// Renders the dialog that shows terminal output as plain text. The dialog stays closed and empty
 /// until [`open`] is called.
 pub fn dialog() -> Html {
-    let on_close = Callback::from(|_| {
-        browser::close_dialog(DIALOG_ID);
-        with_text_area(|text_area| text_area.set_value(""));
-    });
+    let actions = primary_button(
+        "Close",
+        Callback::from(|_| browser::close_dialog(DIALOG_ID)),
+    );
+    let on_close = |_| with_text_area(|text_area| text_area.set_value(""));
     html! {
-        <dialog id={DIALOG_ID} class="plain-text" aria-labelledby={TITLE_ID}>
-            <h2 id={TITLE_ID}>{ "Output as plain text" }</h2>
+        <Dialog id={DIALOG_ID} class="plain-text" title={TITLE} {actions} {on_close}>
             <textarea
                 id={TEXT_AREA_ID}
-                aria-labelledby={TITLE_ID}
+                aria-label={TITLE}
                 readonly=true
                 spellcheck="false"
                 wrap="off"
             />
-            <p class="row">{ primary_button("Close", on_close) }</p>
-        </dialog>
+        </Dialog>
     }
 }
 

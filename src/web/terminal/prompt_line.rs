@@ -90,7 +90,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
                 { text_node(&search_status(handle, search.as_ref())) }
             </p>
             <p class="prompt-status" role="status" aria-label="Queued lines">
-                { queue_status(handle.model().queued_lines(terminal)) }
+                { queue_status(handle) }
             </p>
         </>
     }
@@ -200,11 +200,16 @@ fn update_wrapped_line(event: &Event) {
     }
 }
 
-fn queue_status(count: usize) -> String {
-    match count {
-        0 => String::new(),
-        1 => "1 line queued. Press Ctrl-C to discard it.".to_owned(),
-        count => format!("{count} lines queued. Press Ctrl-C to discard them."),
+fn queue_status(handle: &LabHandle) -> String {
+    let queued = handle.model().queued_lines(handle.terminal_id());
+    match (queued, handle.terminal().lines_to_insert()) {
+        (0, 0) => String::new(),
+        (0, 1) => "1 more line to insert after this one. Press Ctrl-C to cancel.".to_owned(),
+        (0, count) => {
+            format!("{count} more lines to insert, one at a time. Press Ctrl-C to cancel.")
+        }
+        (1, _) => "1 line queued. Press Ctrl-C to discard it.".to_owned(),
+        (count, _) => format!("{count} lines queued. Press Ctrl-C to discard them."),
     }
 }
 

@@ -10,8 +10,9 @@ use crate::{
     web::{
         browser,
         effects::after_render,
-        elements::{bool_attribute, group, keyed, quiet_button, toggle},
+        elements::{group, keyed, quiet_button, toggle},
         state::{Action, LabHandle},
+        ui::{Button, Icon, Variant},
     },
 };
 
@@ -35,15 +36,13 @@ pub fn toolbar(
         .map(|terminal| terminal_tab(handle, terminal.id))
         .collect();
     let open_button = html! {
-        <button
-            type="button"
-            class="quiet"
+        <Button
+            label="+"
+            name="Open another terminal"
             title="Open another terminal on the same machine"
-            aria-label="Open another terminal"
+            variant={Variant::Quiet}
             onclick={act_and_focus(handle, handle.terminal_id(), Action::OpenTerminal)}
-        >
-            { "+" }
-        </button>
+        />
     };
     let switcher = [tabs, open_button];
 
@@ -128,18 +127,29 @@ fn view_toggles(handle: &LabHandle, previous_view: &mut &'static str) -> [Html; 
     } else {
         "projector"
     };
+    let toggle = |icon: Icon, label: &'static str, name: &'static str, pressed: bool, view| {
+        let handle = handle.clone();
+        let onclick = move |_| handle.change_setting("view", view);
+        html! { <Button {label} {name} {icon} {pressed} variant={Variant::Quiet} {onclick} /> }
+    };
     [
-        view_toggle(handle, "left", "Left panel", shows_lesson, lesson_toggled),
-        view_toggle(
-            handle,
-            "right",
+        toggle(
+            Icon::PanelLeft,
+            "Sidebar",
+            "Sidebar",
+            shows_lesson,
+            lesson_toggled,
+        ),
+        toggle(
+            Icon::PanelBottom,
+            "Cluster",
             "Cluster panel",
             shows_cluster,
             cluster_toggled,
         ),
-        view_toggle(
-            handle,
-            "top",
+        toggle(
+            Icon::Screen,
+            "Projector",
             "Projector view",
             is_projector,
             projector_toggled,
@@ -154,28 +164,6 @@ const fn view_with_panes(lesson: bool, cluster: bool) -> &'static str {
         (true, false) => "lesson",
         (false, true) => "cluster",
         (false, false) => "none",
-    }
-}
-
-/// Renders a button that changes the `view` setting to `next_view`. The style sheet draws its icon.
-fn view_toggle(
-    handle: &LabHandle,
-    icon_class: &'static str,
-    label: &'static str,
-    is_pressed: bool,
-    next_view: &'static str,
-) -> Html {
-    let handle = handle.clone();
-    let onclick = Callback::from(move |_| handle.change_setting("view", next_view));
-    html! {
-        <button
-            type="button"
-            class={classes!("view-toggle", icon_class)}
-            aria-pressed={bool_attribute(is_pressed)}
-            aria-label={label}
-            title={label}
-            {onclick}
-        />
     }
 }
 
@@ -196,16 +184,15 @@ fn text_size_button(
 
     // Start the accessible name with the visible text so that voice control can find the button.
     html! {
-        <button
-            type="button"
-            class="quiet"
-            aria-label={format!("{icon} {label}")}
+        <Button
+            label={icon}
+            class="text-size"
+            name={format!("{icon} {label}")}
             title={label}
+            variant={Variant::Quiet}
             disabled={next_size.is_none()}
             {onclick}
-        >
-            { icon }
-        </button>
+        />
     }
 }
 

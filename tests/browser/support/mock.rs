@@ -42,13 +42,6 @@ pub fn run_js(body: &str, arguments: &[&JsValue]) -> JsValue {
         .unwrap()
 }
 
-/// Accepts every `confirm()` dialog until the guard is dropped.
-pub fn accept_confirmations() -> Override {
-    Override::new(&js_sys::global(), "confirm", |_| {
-        run_js("return () => true", &[])
-    })
-}
-
 /// Makes `fetch` return `response` until the guard is dropped.
 ///
 /// `response` is a JavaScript expression, which can refer to the requested path as `file`.

@@ -19,8 +19,8 @@ pub use self::{
     },
     files::{choose_files, download, download_result},
     lessons::lesson_text,
-    mock::{Override, accept_confirmations, mock_fetch, run_js},
-    page::TestPage,
+    mock::{Override, mock_fetch, run_js},
+    page::{TestPage, find_button},
     storage::{
         all_records, fail_writes_if, local_storage, read_record, sorted_records,
         write_from_other_tab,

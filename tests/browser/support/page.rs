@@ -129,11 +129,26 @@ impl TestPage {
         find_button(&self.root, text)
     }
 
-    /// Clicks the first button whose text is exactly `text`, then waits for the page to render.
+    /// Clicks the first button whose text or `aria-label` is exactly `text`, then waits for the
+    /// page to render.
     pub async fn click(&self, text: &str) {
         self.button(text)
             .unwrap_or_else(|| panic!("no button {text}"))
             .click();
+        wait_for_render().await;
+    }
+
+    /// Selects the choice labeled `text` in a segmented control outside the Settings dialog.
+    pub async fn choose(&self, text: &str) {
+        let labels = self
+            .root
+            .query_selector_all("main .segmented label")
+            .unwrap();
+        let label = (0..labels.length())
+            .filter_map(|index| labels.get(index))
+            .find(|label| label.text_content().as_deref() == Some(text))
+            .unwrap_or_else(|| panic!("no choice {text}"));
+        label.unchecked_into::<HtmlElement>().click();
         wait_for_render().await;
     }
 
@@ -265,9 +280,14 @@ impl Drop for TestPage {
     }
 }
 
-fn find_button(parent: &Element, text: &str) -> Option<HtmlElement> {
+/// Finds a button by its text or label. One in a closed dialog is the last resort.
+pub fn find_button(parent: &Element, text: &str) -> Option<HtmlElement> {
     let buttons = parent.query_selector_all("button").unwrap();
     (0..buttons.length())
         .filter_map(|index| buttons.get(index)?.dyn_into::<HtmlElement>().ok())
-        .find(|button| button.text_content().as_deref() == Some(text))
+        .filter(|button| {
+            button.text_content().as_deref() == Some(text)
+                || button.get_attribute("aria-label").as_deref() == Some(text)
+        })
+        .min_by_key(|button| button.closest("dialog:not([open])").unwrap().is_some())
 }

@@ -76,6 +76,12 @@ impl Page {
         self.tap_on(&format!("page.button({})", json!(name)));
     }
 
+    /// Taps the radio button with the given label.
+    #[track_caller]
+    pub fn tap_radio(&self, label: &str) {
+        self.tap_on(&format!("named({})?.labels[0]", json!(label)));
+    }
+
     /// Taps the center of the element that `expression` evaluates to, once nothing covers it.
     #[track_caller]
     pub(super) fn tap_on(&self, expression: &str) {

@@ -210,7 +210,6 @@ fn lesson_with_staged_account_opens_before_chunks_load() {
     let page = Page::start_nonblocking();
     page.site().set_fault(ANY_CHUNK, Fault::Hangs);
     page.goto_nonblocking("#/lesson/repair-closed-port");
-    page.await_text("Security group");
     page.await_cluster_state("INITIALIZED");
 }
 

@@ -17,6 +17,9 @@ use crate::{
 const PHONE_WIDTH: u32 = 360;
 const PHONE_HEIGHT: u32 = 740;
 
+/// The home page's status for the CMU course after its first lesson.
+const COURSE_PROGRESS: &str = "In progress";
+
 #[test]
 fn activate_linux_by_keyboard() {
     activate_by_keyboard(&LINUX);
@@ -66,7 +69,12 @@ fn long_input_line_wraps_and_shows_caret() {
 /// moves the focus.
 fn activate_by_keyboard(lesson: &Lesson) {
     let page = Page::open("#/");
-    page.tab_to(lesson.title);
+    // Tab stops on the selected radio button, and the arrow keys select another one.
+    page.tab_to("Linux");
+    if lesson.route == WINDOWS.route {
+        page.press(Key::Right);
+    }
+    page.tab_to("Start lesson");
     page.press(Key::Enter);
     page.await_prompt(lesson.laptop_prompt);
     page.tab_to(CONNECT_BUTTON);
@@ -86,14 +94,17 @@ fn activate_by_keyboard(lesson: &Lesson) {
 
     page.tab_to("All lessons");
     page.press(Key::Enter);
-    page.await_text("Completed");
+    page.await_text(COURSE_PROGRESS);
     page.assert_no_errors();
 }
 
 /// Completes the lesson on a phone-sized screen, using only taps and on-screen keyboard input.
 fn activate_by_touch(lesson: &Lesson) {
     let page = Page::open_in_frame("#/", PHONE_WIDTH, PHONE_HEIGHT);
-    page.tap(lesson.title);
+    if lesson.route == WINDOWS.route {
+        page.tap_radio("Windows");
+    }
+    page.tap("Start lesson");
     page.tap(CONNECT_BUTTON);
     page.await_prompt(lesson.instance_prompt);
     for (line, prompt) in lesson.all_lines() {
@@ -113,6 +124,6 @@ fn activate_by_touch(lesson: &Lesson) {
     page.await_all_steps_done();
 
     page.tap("All lessons");
-    page.await_text("Completed");
+    page.await_text(COURSE_PROGRESS);
     page.assert_no_errors();
 }

@@ -100,6 +100,24 @@ fn slow_app_replaces_loading_warning_when_it_starts() {
     }
 }
 
+#[test]
+fn home_page_is_readable_before_the_app_loads() {
+    let hero = "['h1', '.lead', 'a.primary'].map(selector => {
+        const element = document.querySelector(selector);
+        return shown(element) ? element.textContent + (element.hash ?? '') : '';
+    })";
+    let page = Page::start_nonblocking();
+    page.site().set_fault("_bg.wasm", Fault::Hangs);
+    page.goto_nonblocking("#/");
+    page.await_button("Start lesson");
+    let before: Vec<String> = page.eval(hero);
+
+    page.site().clear_fault();
+    page.await_text("Fix something broken");
+    assert_eq!(before, page.eval::<Vec<String>>(hero));
+    assert_eq!(before[2], format!("Start lesson{}", LINUX.route));
+}
+
 /// Simulates one first visit per fault, applying the fault to files whose names contain `file`.
 ///
 /// Only `make test-long` tries every fault. Otherwise, `shard` selects a quarter of them. Together,

@@ -1,4 +1,4 @@
-//! Tests that notifications, such as the offline-ready message, don't cover or shift other content.
+//! Tests that notifications, such as the offline-ready message, don't get in the learner's way.
 
 use crate::{
     lesson::{CONNECT_BUTTON, LINUX},
@@ -7,35 +7,27 @@ use crate::{
 };
 
 #[test]
-fn notification_covers_nothing() {
+fn notification_leaves_the_step_and_the_terminal_uncovered() {
     for (width, height) in [(1440, 900), (360, 740)] {
         let page = Page::open(LINUX.route);
         page.resize(width, height);
+        page.click(CONNECT_BUTTON);
         page.await_text(OFFLINE_READY);
 
-        let covers_nothing = "(({ top, bottom, left, right }) => {
-            const within = element => named('App notifications').contains(element);
-            return [
-                [left, top], [right - 1, top], [left, bottom - 1], [right - 1, bottom - 1]
-            ].every(([x, y]) => {
-                const all = document.elementsFromPoint(x, y).filter(element => !within(element));
-                return all.every(element => element.contains(named('App notifications')));
-            });
-        })(named('App notifications').getBoundingClientRect())";
-        assert!(page.eval::<bool>(covers_nothing), "at width {width}");
+        for selector in [".current-step .code-block", ".scroller"] {
+            let overlaps = format!(
+                "((a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom
+                    && b.top < a.bottom)(
+                    named('App notifications').getBoundingClientRect(),
+                    document.querySelector('{selector}').getBoundingClientRect())"
+            );
+            assert!(!page.eval::<bool>(&overlaps), "{selector} at width {width}");
+        }
         let page_width: u32 = page.eval("document.documentElement.scrollWidth");
         assert!(
             page_width <= width,
             "the page is {page_width} pixels wide at width {width}"
         );
-
-        page.click("Dismiss");
-        let header_rows = "new Set(['HSM Dojo', 'Lessons', 'Settings'].map(name =>
-            (({ top, height }) => Math.round((top + height / 2) / 8))(
-                page.button(name).getBoundingClientRect()))).size";
-        page.wait_until("the header to fit on one row", || {
-            page.eval::<u32>(header_rows) == 1
-        });
         page.assert_no_errors();
     }
 }

@@ -67,7 +67,7 @@ fn lessons_open_offline_without_earlier_visit() {
         page.reload();
         page.wait_for("a prompt after the reload", || page.prompt());
         page.execute("location.hash = '#/'", Vec::new());
-        page.await_text("You activate a real cluster only once");
+        page.await_text("Fix something broken");
     }
     page.assert_no_errors();
 }
@@ -201,8 +201,8 @@ fn update_is_not_offered_during_lesson() {
     page.reload();
     page.await_text(UPDATE_AVAILABLE);
 
-    page.click("Lessons");
-    page.click(LINUX.title);
+    page.click("Learn");
+    page.click("Start lesson");
     page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance_prompt);
     for (line, prompt) in LINUX.activation_lines() {

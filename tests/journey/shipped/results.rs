@@ -60,8 +60,8 @@ fn exam_with_key_generation_verifies_natively_and_in_another_browser() {
     }
 
     page.await_text("Choose \"Submit\"");
-    page.execute("window.confirm = () => true", Vec::new());
     page.click("Submit");
+    page.click("Submit exam");
     let path = download_result(&page, &directory, "Ann");
     page.assert_no_errors();
 

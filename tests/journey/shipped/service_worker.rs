@@ -113,7 +113,7 @@ fn redirect_during_update(page: &Page, start_redirecting: &dyn Fn()) {
 
     page.eval::<bool>(CHECK_FOR_UPDATE);
     if page.eval("navigator.serviceWorker.ready.then(registration => !!registration.waiting)") {
-        page.click("Lessons");
+        page.click("Learn");
         page.click("Update now");
         await_version_b(page);
     }

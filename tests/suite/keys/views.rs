@@ -36,21 +36,10 @@ fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
         "16 (0x10); AES 128; encrypt decrypt wrap unwrap; extractable; on 10.0.1.10 only; true"
     );
 
-    for wide in [false, true] {
-        let cards = view::diagram(&shell.0.lab, wide).cards;
-        let lines: Vec<_> = cards
-            .iter()
-            .flat_map(|card| &card.labels)
-            .filter(|label| label.text.contains("key"))
-            .map(|label| &*label.text)
-            .collect();
-        assert_eq!(
-            lines,
-            [
-                "11 keys, 6 extractable",
-                "key sent",
-                "10/11 keys, 5 extractable"
-            ]
-        );
-    }
+    let diagram = view::diagram(&shell.0.lab);
+    let facts: Vec<_> = diagram.hsms().flat_map(|card| &card.facts).collect();
+    assert_eq!(
+        facts,
+        ["11 keys, 6 extractable", "10/11 keys, 5 extractable"]
+    );
 }

@@ -1,13 +1,12 @@
-//! Tests the layout and labels of the cluster diagram.
-//!
-//! The first two cards are the laptop and the client instance, and the rest are the HSMs.
+//! Tests what the cluster diagram shows.
 
 use hsm_dojo::{
-    clock::LabTime,
+    cloud::ClusterState,
+    course,
     host::{Flavour, Preset},
     hsm::UserType,
-    lab::{FIRST_TERMINAL, Fault, Input, Lab, NodeChange, Start},
-    view::{self, Area, Card},
+    lab::{Fault, Input, Lab, NodeChange, Start},
+    view::{self, HsmCard, HsmStatus, Link, Login},
 };
 
 use super::view::{CLI, CMU};
@@ -19,210 +18,108 @@ use crate::{
     },
 };
 
-/// Creates a lab with `count` HSMs, each with more users than fit on its card in the diagram.
-fn lab_with_hsms(count: usize) -> Lab {
-    let mut lab = Lab::new(Start::sandbox(Preset::Single, Flavour::Linux, 1), None);
-    let addresses: Vec<_> = (0..count)
-        .map(|index| format!("10.0.{}.{}", index / 9, index + 100))
-        .collect();
-    lab.set_world(Preset::OutOfSync.world_at(Flavour::Linux, 1, &addresses));
-    lab
+fn cards(terminal: &Terminal) -> Vec<HsmCard> {
+    view::diagram(&terminal.lab).hsms().cloned().collect()
 }
 
-fn is_inside(inner: Area, outer: Area) -> bool {
-    inner.x >= outer.x
-        && inner.y >= outer.y
-        && inner.x + inner.width <= outer.x + outer.width
-        && inner.y + inner.height <= outer.y + outer.height
+fn facts(terminal: &Terminal) -> Vec<String> {
+    let cards = cards(terminal).into_iter();
+    cards.flat_map(|card| card.facts).collect()
 }
 
-fn are_disjoint(a: Area, b: Area) -> bool {
-    a.x + a.width <= b.x || b.x + b.width <= a.x || a.y + a.height <= b.y || b.y + b.height <= a.y
-}
-
-/// Asserts that no cards or labels overlap, that everything is within bounds, and that no two HSM
-/// cards have the same first label.
-fn assert_valid_layout(lab: &Lab, wide: bool) {
-    let count = lab.world().cluster.nodes().len();
-    let diagram = view::diagram(lab, wide);
-    let canvas = Area {
-        x: 0,
-        y: 0,
-        width: diagram.width,
-        height: diagram.height,
-    };
-    assert_eq!(diagram.cards.len(), count + 2);
-
-    for (index, card) in diagram.cards.iter().enumerate() {
-        assert!(
-            is_inside(card.area, canvas),
-            "{index} of {count}: {:?} in {canvas:?}",
-            card.area
-        );
-        for other in &diagram.cards[..index] {
-            assert!(are_disjoint(card.area, other.area), "{index} of {count}");
-        }
-
-        // Labels must be spaced vertically, but the user count may share a line with another label.
-        let mut lines: Vec<_> = card
-            .labels
-            .iter()
-            .map(|label| (label.y, label.class == "count"))
-            .collect();
-        lines.sort_unstable();
-        for (&(y, is_count), &(next_y, next_is_count)) in lines.iter().zip(lines.iter().skip(1)) {
-            if is_count == next_is_count {
-                assert!(next_y - y >= 9, "{index} of {count}");
-            }
-        }
-
-        for label in &card.labels {
-            let anchor = Area {
-                x: label.x,
-                y: label.y,
-                width: 0,
-                height: 0,
-            };
-            assert!(
-                is_inside(anchor, card.area),
-                "{index} of {count}: {label:?}"
-            );
-        }
-        if let Some(gate) = card.icon {
-            let size = 32 * gate.scale_percent / 100;
-            let gate = Area {
-                x: gate.x,
-                y: gate.y,
-                width: size,
-                height: size,
-            };
-            assert!(
-                is_inside(gate, card.area),
-                "{index} of {count}: {gate:?} in {:?}",
-                card.area
-            );
-        }
-    }
-
-    let mut addresses: Vec<_> = diagram.cards[2..]
-        .iter()
-        .filter_map(|card| card.labels.first())
-        .map(|label| &label.text)
-        .collect();
-    addresses.sort();
-    addresses.dedup();
-    assert_eq!(addresses.len(), count, "{addresses:?}");
-}
-
-fn quorum_labels(lab: &Lab, wide: bool) -> Vec<String> {
-    view::diagram(lab, wide)
-        .cards
-        .iter()
-        .flat_map(|card| &card.labels)
-        .filter(|label| label.class == "quorum")
-        .map(|label| label.text.clone())
+fn reached_milestones(terminal: &Terminal) -> Vec<&'static str> {
+    let milestones = view::diagram(&terminal.lab).milestones.into_iter();
+    milestones
+        .filter(|(_, is_reached)| *is_reached)
+        .map(|(label, _)| label)
         .collect()
 }
 
-fn has_visible_fault_marker(card: &Card) -> bool {
-    let Some(label) = card.labels.iter().find(|label| label.class == "fault") else {
-        return false;
-    };
-    let marker = Area {
-        x: label.x,
-        y: label.y,
-        width: 8,
-        height: 0,
-    };
-    is_inside(marker, card.area)
+#[test]
+fn every_hsm_appears_once_in_its_availability_zone() {
+    for preset in Preset::ALL {
+        let lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
+        let nodes = lab.world().cluster.nodes();
+        let diagram = view::diagram(&lab);
+        assert_eq!(diagram.hsms().count(), nodes.len(), "{}", preset.id());
+
+        for zone in diagram.cluster.iter().flat_map(|cluster| &cluster.zones) {
+            for card in &zone.hsms {
+                let node = &nodes[card.index.unwrap()];
+                assert_eq!(card.address, node.eni_ip);
+                assert_eq!(zone.name, node.availability_zone);
+            }
+        }
+    }
 }
 
 #[test]
-fn cards_do_not_overlap_for_any_number_of_hsms() {
-    for wide in [false, true] {
-        for count in 0..=28 {
-            assert_valid_layout(&lab_with_hsms(count), wide);
-        }
+fn cards_are_compact_beyond_three_hsms() {
+    let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
+    let is_detailed =
+        |terminal: &Terminal| view::diagram(&terminal.lab).cluster.unwrap().is_detailed;
+    assert!(is_detailed(&terminal));
+    terminal.apply(Input::AddHsm);
+    assert!(!is_detailed(&terminal));
+}
+
+#[test]
+fn diagram_follows_cluster_setup() {
+    let empty = view::diagram(&Terminal::sandbox(Preset::EmptyAccount).lab);
+    assert_eq!(empty.cluster, None);
+    assert_eq!(empty.link, Link::Idle);
+    assert!(empty.milestones.iter().all(|(_, is_reached)| !is_reached));
+
+    let mut terminal = Terminal::lesson("create-and-initialize");
+    let mut statuses = Vec::new();
+    for step in course::built_in("create-and-initialize").unwrap().steps {
+        terminal.play_solution(&step.id);
+        statuses.extend(cards(&terminal).iter().map(|card| card.status));
     }
+    statuses.dedup();
+    assert_eq!(statuses, [HsmStatus::Creating, HsmStatus::Ready]);
+    assert_eq!(terminal.cluster().state(), ClusterState::Initialized);
+    assert_eq!(
+        reached_milestones(&terminal),
+        ["Cluster created", "First HSM", "CSR signed", "Initialized"]
+    );
+    assert_eq!(view::diagram(&terminal.lab).link, Link::Blocked);
+}
+
+#[test]
+fn milestones_are_omitted_if_the_lab_starts_with_an_active_cluster() {
+    let diagram = view::diagram(&Terminal::sandbox(Preset::Single).lab);
+    assert_eq!(diagram.milestones, []);
 }
 
 #[test]
 fn each_card_shows_its_quorum_state() {
-    assert_eq!(quorum_labels(&lab_with_hsms(2), true), [""; 0]);
-    assert_eq!(
-        quorum_labels(&with_keys_on_one_hsm(false).lab, true),
-        ["1 quorum key"]
-    );
+    assert_eq!(facts(&Terminal::sandbox(Preset::Quorum)), [""; 0]);
+    assert_eq!(facts(&with_keys_on_one_hsm(false)), ["1 quorum key"]);
 
     let mut terminal = with_token();
-    assert_eq!(
-        quorum_labels(&terminal.lab, true),
-        ["token 1: 0 of 2 approvals"; 2]
-    );
+    assert_eq!(facts(&terminal), ["token 1: 0 of 2 approvals"; 2]);
     terminal.play(&["delToken 1"]);
-    assert_eq!(quorum_labels(&terminal.lab, true), ["quorum: 2 of 2"; 2]);
+    assert_eq!(facts(&terminal), ["quorum: 2 of 2"; 2]);
 }
 
 #[test]
-fn quorum_label_adds_a_line_when_there_is_room() {
-    let mut terminal = with_token();
-    for count in 2..=28 {
-        for wide in [false, true] {
-            assert_valid_layout(&terminal.lab, wide);
-            let height = |lab: &Lab| view::diagram(lab, wide).cards[2].area.height;
-            let extra_height = height(&terminal.lab) - height(&lab_with_hsms(count));
-            let has_label = !quorum_labels(&terminal.lab, wide).is_empty();
-            let expected = if has_label { 14 } else { 0 };
-            assert_eq!(extra_height, expected, "{count}, {wide}");
-        }
-        terminal.apply(Input::AddHsm);
+fn key_token_needs_the_approvals_that_the_key_requires() {
+    let mut terminal = Terminal::lesson("key-quorum");
+    let mut tokens = Vec::new();
+    for step in course::built_in("key-quorum").unwrap().steps {
+        terminal.play_solution(&step.id);
+        tokens.extend(facts(&terminal));
+    }
+    tokens.retain(|fact| fact.starts_with("token"));
+    assert!(!tokens.is_empty());
+    for token in tokens {
+        assert!(token.ends_with("of 2 approvals"), "{token}");
     }
 }
 
 #[test]
-fn slow_and_unreachable_hsms_are_marked_in_every_layout() {
-    for wide in [false, true] {
-        for count in 1..=28 {
-            let mut lab = lab_with_hsms(count);
-            for (index, fault) in [(0, Fault::Unreachable), (count - 1, Fault::Slow)] {
-                let address = lab.world().cluster.nodes()[index].eni_ip.clone();
-                lab.apply(
-                    LabTime::default(),
-                    FIRST_TERMINAL,
-                    Input::Fault {
-                        address,
-                        change: NodeChange::Faults(vec![fault]),
-                    },
-                );
-            }
-
-            // With a single HSM, the second fault replaces the first.
-            let (faulty, subject, first_status) = if count == 1 {
-                (1, "1 HSM is", "slow")
-            } else {
-                (2, "2 HSMs are", "unreachable")
-            };
-            let diagram = view::diagram(&lab, wide);
-            let marked = diagram
-                .cards
-                .iter()
-                .filter(|card| has_visible_fault_marker(card));
-            assert_eq!(marked.count(), faulty, "{count}");
-            assert!(
-                diagram
-                    .summary
-                    .ends_with(&format!(" {subject} slow or unreachable.")),
-                "{}",
-                diagram.summary
-            );
-            let description = view::hsm_description(&lab, &lab.world().cluster.nodes()[0]);
-            assert!(description.contains(first_status));
-        }
-    }
-}
-
-#[test]
-fn card_is_linked_only_if_its_hsm_is_connected_and_reachable() {
+fn faults_are_marked_and_break_the_connection() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.apply(Input::Fault {
         address: "10.0.2.9".to_owned(),
@@ -231,61 +128,51 @@ fn card_is_linked_only_if_its_hsm_is_connected_and_reachable() {
             name: "admin".to_owned(),
         },
     });
-    let linked = |terminal: &Terminal| {
-        let diagram = view::diagram(&terminal.lab, true);
-        diagram.cards[2..]
-            .iter()
-            .map(|card| card.connected)
-            .collect::<Vec<_>>()
-    };
+    // Another client's session isn't one of this lab's connections.
+    assert_eq!(view::diagram(&terminal.lab).link, Link::Idle);
+    assert_eq!(
+        cards(&terminal)[0].users[0].text,
+        "admin CO logged in elsewhere"
+    );
 
-    assert_eq!(linked(&terminal), vec![false; 3]);
     terminal.play(&[CMU]);
-    assert_eq!(linked(&terminal), vec![true; 3]);
     set_fault(&mut terminal, "10.0.3.11", Fault::Unreachable);
-    assert_eq!(linked(&terminal), vec![true, false, true]);
-
-    let description = view::hsm_description(&terminal.lab, &terminal.cluster().nodes()[0]);
-    assert!(
-        description.contains("admin logged in elsewhere"),
-        "{description}"
+    set_fault(&mut terminal, "10.0.1.12", Fault::Slow);
+    let states: Vec<_> = cards(&terminal)
+        .iter()
+        .map(|card| (card.status, card.is_connected))
+        .collect();
+    assert_eq!(
+        states,
+        [
+            (HsmStatus::Ready, true),
+            (HsmStatus::Unreachable, false),
+            (HsmStatus::Slow, true)
+        ]
     );
+    assert_eq!(view::diagram(&terminal.lab).link, Link::Connected);
+
+    let description = view::hsm_description(&terminal.lab, &terminal.cluster().nodes()[1]);
+    assert!(description.contains("unreachable"), "{description}");
 }
 
 #[test]
-fn long_labels_are_truncated() {
-    let mut lab = lab_with_hsms(1);
-    lab.set_world(Preset::Single.world_at(
-        Flavour::Linux,
-        1,
-        &["a-host-name.that.is.much.too.long.example".to_owned()],
-    ));
-    let diagram = view::diagram(&lab, false);
-    assert!(
-        diagram.cards[2].labels[0].text.ends_with('…'),
-        "{:?}",
-        diagram.cards[2].labels
-    );
-}
-
-#[test]
-fn login_label_starts_with_the_user_name() {
+fn logins_name_their_terminal_if_there_are_several() {
     let mut terminal = Terminal::cmu(Preset::Quorum);
-    let login_labels = |terminal: &Terminal| -> Vec<String> {
-        view::diagram(&terminal.lab, false).cards[2]
-            .labels
-            .iter()
-            .filter(|label| label.class == "has-login")
-            .map(|label| label.text.clone())
+    let logins = |terminal: &Terminal| -> Vec<String> {
+        let users = cards(terminal).remove(0).users.into_iter();
+        users
+            .filter(|user| user.state == Login::LoggedIn)
+            .map(|user| user.text)
             .collect()
     };
 
     terminal.play(&["loginHSM CO officer1 password1"]);
-    assert_eq!(login_labels(&terminal), ["officer1 CO logged in"]);
+    assert_eq!(logins(&terminal), ["officer1 CO logged in"]);
     terminal.play(&["^elsewhere loginHSM CO officer2 password2"]);
     assert_eq!(
-        login_labels(&terminal),
-        ["officer1 CO in (T1)", "officer2 CO in (T2)"]
+        logins(&terminal),
+        ["officer1 CO logged in (T1)", "officer2 CO logged in (T2)"]
     );
 }
 
@@ -294,8 +181,9 @@ fn diagram_names_the_running_tool() {
     for (start, name) in [(CMU, "CMU"), (CLI, "CloudHSM CLI")] {
         let mut terminal = Terminal::sandbox(Preset::Single);
         terminal.play(&[start]);
-        let diagram = view::diagram(&terminal.lab, false);
-        assert_eq!(diagram.cards[1].labels.last().unwrap().text, name);
+        let diagram = view::diagram(&terminal.lab);
+        assert_eq!(diagram.instance.programs, [name]);
+        assert_eq!(diagram.laptop.programs, [""; 0]);
     }
 }
 
@@ -303,22 +191,9 @@ fn diagram_names_the_running_tool() {
 fn single_hsm_card_lists_users_and_counts_the_rest() {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["^as-admin"]);
-    for users in 3..=8 {
+    for users in 3..=5 {
         terminal.play(&[&format!("createUser CU user{users} password1"), "y"]);
-        let labels = view::diagram(&terminal.lab, false).cards.remove(2).labels;
-        let listed = labels
-            .iter()
-            .filter(|label| ["user", "has-login"].contains(&label.class))
-            .count();
-        let more = labels
-            .into_iter()
-            .find(|label| label.class == "more")
-            .map(|label| label.text);
-        assert_eq!(
-            more,
-            (listed < users).then(|| format!("and {} more", users - listed))
-        );
-        assert_eq!(more.is_some(), users > 6);
-        assert_valid_layout(&terminal.lab, false);
+        let card = cards(&terminal).remove(0);
+        assert_eq!((card.users.len(), card.unlisted_users), (3, users - 3));
     }
 }

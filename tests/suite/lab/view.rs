@@ -1,18 +1,19 @@
 //! Tests that the views match the lab's state: the user table, the audit log, the diagram's pulses
 //! (animations for new audit events), and the command and file lists.
 //!
-//! The diagram's layout and labels are tested in [`super::diagram`].
+//! The rest of the diagram is tested in [`super::diagram`].
 
 use std::collections::BTreeSet;
 
 use hsm_dojo::{
+    clock::Era,
     cloudhsm_cli::{self, role_name},
     cmu,
     host::{ClientFiles, Flavour, Preset, Software},
     hsm::{AuditLog, Hsm, UserType},
     hsm_text::user_type_name,
     lab::{Input, Lab, Start},
-    view::{self, AuditFilter, Diagram, Pulses},
+    view::{self, AuditFilter, Diagram, Login, Pulses},
 };
 use proptest::prelude::*;
 
@@ -69,29 +70,18 @@ fn is_logged_in(hsm: &Hsm, id: u32) -> bool {
     hsm.logged_in_users().any(|user| user.id() == id)
 }
 
-/// Asserts that the diagram has one card per HSM, in order, and that each card's labels and gate
+/// Asserts that the diagram has one card per HSM, and that each card's labels and gate
 /// icon reflect the HSM's state.
 fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
     let nodes = lab.world().cluster.nodes();
-    assert_eq!(
-        diagram.cards.len(),
-        nodes.len() + 2,
-        "there's a card for each of the two machines and for each HSM"
-    );
-    for (node, card) in nodes.iter().zip(&diagram.cards[2..]) {
+    assert_eq!(diagram.hsms().count(), nodes.len());
+    for card in diagram.hsms() {
+        let node = &nodes[card.index.unwrap()];
         let hsm = node.hsm();
-        let gate = card.icon.unwrap();
-        let text: Vec<_> = card
-            .labels
-            .iter()
-            .map(|label| label.text.as_str())
-            .collect();
-        assert!(text.contains(&node.eni_ip.as_str()), "{text:?}");
-        assert!(
-            text.contains(&format!("{} users", hsm.users().len()).as_str()),
-            "{text:?}"
-        );
-        assert_eq!(card.connected, hsm.clients().next().is_some());
+        let gate = card.icon;
+        assert_eq!(card.address, node.eni_ip);
+        assert_eq!(card.users.len() + card.unlisted_users, hsm.users().len());
+        assert_eq!(card.is_connected, hsm.clients().next().is_some());
         assert_eq!(gate.open, hsm.logged_in_users().next().is_some());
         assert_eq!(
             gate.locked,
@@ -105,20 +95,15 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
         );
 
         // Each locked or logged-in user gets exactly one label.
-        let label_count = |class: &str| {
-            card.labels
-                .iter()
-                .filter(|label| label.class == class)
-                .count()
-        };
+        let label_count = |state| card.users.iter().filter(|user| user.state == state).count();
         let locked = hsm
             .users()
             .iter()
             .filter(|user| hsm.is_locked(user))
             .count();
-        assert_eq!(label_count("locked"), locked);
+        assert_eq!(label_count(Login::Locked), locked);
         assert_eq!(
-            label_count("has-login"),
+            label_count(Login::LoggedIn),
             hsm.users()
                 .iter()
                 .filter(|user| is_logged_in(hsm, user.id()) && !hsm.is_locked(user))
@@ -200,9 +185,7 @@ proptest! {
             });
             prop_assert!(!grown || pulses.number == number + 1, "a new record starts a pulse");
 
-            for wide in [false, true] {
-                assert_diagram_matches(lab, &view::diagram(lab, wide));
-            }
+            assert_diagram_matches(lab, &view::diagram(lab));
             assert_user_table_matches(lab);
             assert_audit_view_matches(lab);
         }
@@ -397,7 +380,7 @@ fn audit_log_can_be_filtered() {
 #[test]
 fn cloudhsm_cli_commands_are_listed_with_supported_options() {
     let names = |find| {
-        view::commands(cloudhsm_cli::PROGRAM, find)
+        view::commands(cloudhsm_cli::PROGRAM, Era::Y2026, find)
             .into_iter()
             .map(|row| row.name)
             .collect::<Vec<_>>()
@@ -417,7 +400,7 @@ fn cloudhsm_cli_commands_are_listed_with_supported_options() {
         ["key wrap rsa-aes", "key wrap rsa-oaep", "key wrap rsa-pkcs"]
     );
 
-    let create = &view::commands(cloudhsm_cli::PROGRAM, "user create")[0];
+    let create = &view::commands(cloudhsm_cli::PROGRAM, Era::Y2026, "user create")[0];
     assert_eq!(
         create.syntax,
         "user create --username <USERNAME> --role <ROLE> [--password <PASSWORD>] [--approval \
@@ -429,8 +412,60 @@ fn cloudhsm_cli_commands_are_listed_with_supported_options() {
     );
     assert_eq!(create.description, "Create a new user");
 
-    assert_eq!(view::commands(cmu::PROGRAM, "").len(), cmu::COMMANDS.len());
+    assert_eq!(
+        view::commands(cmu::PROGRAM, Era::Y2026, "").len(),
+        cmu::COMMANDS.len()
+    );
     assert!(names("createUser").is_empty());
+}
+
+#[test]
+fn aws_commands_are_listed_with_their_options_and_a_description() {
+    let rows = view::commands("aws", Era::Y2026, "");
+    for row in &rows {
+        assert!(!row.description.is_empty(), "{}", row.name);
+    }
+    assert!(view::commands("aws", Era::Y2023, "").len() < rows.len());
+
+    let create = &view::commands("aws", Era::Y2026, "create-hsm")[0];
+    assert_eq!(
+        create.syntax,
+        "aws cloudhsmv2 create-hsm --cluster-id <value> --availability-zone <value> [--ip-address \
+         <value>]"
+    );
+}
+
+#[test]
+fn openssl_commands_work_as_listed() {
+    let mut terminal = Terminal::sandbox(Preset::EmptyAccount);
+    terminal.play(&["echo text > FILE"]);
+    for (index, row) in view::commands("openssl", Era::Y2026, "").iter().enumerate() {
+        // Each placeholder becomes a file name, so later commands use the output of earlier ones.
+        let line = row
+            .syntax
+            .replace("[-subj <SUBJECT>]", &format!("-subj /CN=example{index}"))
+            .replace("[-aes256] ", "")
+            .replace("[-d] ", "")
+            .replace("-noout -out <KEY>", "-noout -out EC_KEY")
+            .replace(['<', '>'], "");
+        terminal.play(&[format!("{line} || echo {} >> failed", row.name)]);
+    }
+    assert_eq!(
+        view::file(&terminal.lab.world().instance, "/home/ec2-user/failed"),
+        None
+    );
+    assert!(view::file(&terminal.lab.world().instance, "/home/ec2-user/CERT").is_some());
+}
+
+#[test]
+fn reference_covers_the_tools_in_the_lab() {
+    let tools = |id| view::reference_tools(Terminal::lesson(id).lab.world());
+    assert_eq!(tools("create-and-initialize"), ["aws", "openssl"]);
+    assert_eq!(
+        tools("first-key"),
+        [cloudhsm_cli::PROGRAM, "aws", "openssl"]
+    );
+    assert_eq!(tools("activate-linux")[0], cmu::PROGRAM);
 }
 
 #[test]

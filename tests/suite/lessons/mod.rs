@@ -15,6 +15,7 @@ mod hosts;
 mod loader_errors;
 mod lockout;
 mod playing;
+mod presentation;
 mod random_input;
 mod show_me;
 mod staging;

@@ -230,7 +230,7 @@ fn modified_account_is_rejected_or_usable() {
                 return;
             };
             let mut terminal = Terminal::from_lab(lab);
-            drop(hsm_dojo::view::account(terminal.lab.world()));
+            drop(hsm_dojo::view::diagram(&terminal.lab));
             terminal.play(&[
                 "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; \
                  aws ec2 describe-security-groups; sleep 400",

@@ -334,6 +334,14 @@ impl ClusterRecord {
             .find(|subnet| subnet.zone == zone)
     }
 
+    /// Iterates over the Availability Zones where the cluster has a subnet.
+    pub fn zones(&self) -> impl Iterator<Item = &'static str> {
+        self.subnets
+            .iter()
+            .filter_map(|id| Subnet::find(id))
+            .map(|subnet| subnet.zone)
+    }
+
     /// Creates the security group for the cluster whose ID is `id`. The group's only rule lets its
     /// members connect to the HSMs.
     pub(super) fn new_group(&self, id: &str) -> SecurityGroup {

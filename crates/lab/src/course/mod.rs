@@ -13,6 +13,7 @@
 //! solution. A [`Tally`] counts that help along with the attempt's time, commands, and mistakes.
 
 mod catalog;
+mod courses;
 pub mod drill;
 mod goal;
 mod guide;
@@ -26,6 +27,7 @@ pub use catalog::LESSON_FILES;
 pub use catalog::{Entry, Exercise, LessonMismatch, SHELL_BASICS, catalog};
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};
+pub use courses::{COURSES, Course, CourseLesson};
 pub use dojo_lesson::{
     Block, Change, ConditionalText, Document, EventPattern, Fact, Goal, Inline, Lesson, Note,
     Quantifier, Situation, Step, Stream, UserState, WorldChange,

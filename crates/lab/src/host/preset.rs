@@ -130,6 +130,24 @@ impl Preset {
         }
     }
 
+    /// Returns the name that learners see in the list of scenarios.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Activation => "Ready to activate",
+            Self::Single => "One HSM",
+            Self::ThreeHsms => "Three HSMs",
+            Self::OutOfSync => "Users out of sync",
+            Self::Quorum => "Ready for a quorum",
+            Self::OldCluster => "Cluster from before 2018",
+            Self::Big => "Largest possible cluster",
+            Self::NewClient => "Unconfigured client",
+            Self::EmptyAccount => "Empty AWS account",
+            Self::EmptyAccount2023 => "Empty AWS account in 2023",
+            Self::Keys => "Sample keys",
+            Self::ActiveCluster => "Ready for keys",
+        }
+    }
+
     /// Returns a short description for learners, including any credentials that they need.
     pub const fn summary(self) -> &'static str {
         match self {

@@ -158,9 +158,19 @@ impl Lab {
         course::expand_document(&Document(blocks), &scene)
     }
 
-    /// Returns `true` if the front end should hide `view` (`users`, `audit`, or `picture`) because
-    /// it would give away the answer to the current step.
+    /// Returns `true` if the front end should hide `view` (`users`, `keys`, `audit`, or `picture`)
+    /// because it would give away the answer to the current step.
+    ///
+    /// A drill hides the simulator's inside views of the cluster until it's solved. It keeps the
+    /// audit log unless the step hides it, because operators can read that on a real cluster too.
     pub fn conceals(&self, view: &str) -> bool {
+        let is_unsolved_drill = self
+            .lesson()
+            .is_some_and(|lesson| !lesson.findings.is_empty())
+            && !self.is_complete();
+        if is_unsolved_drill && ["users", "keys", "picture"].contains(&view) {
+            return true;
+        }
         self.current_step()
             .is_some_and(|step| step.hidden_views.iter().any(|concealed| concealed == view))
     }

@@ -36,7 +36,7 @@ pub fn hsm_description(lab: &Lab, node: &Node) -> String {
     for user in hsm.users().iter().filter(|user| hsm.is_locked(user)) {
         text += &format!(", {} locked out", user.name());
     }
-    if let Some((_, fault)) = slow_or_unreachable(node) {
+    if let Some(fault) = slow_or_unreachable(node) {
         text += &format!(", {fault}");
     }
     if let Some(quorum) = quorum_status(hsm) {
@@ -82,7 +82,7 @@ pub(super) fn quorum_status(hsm: &Hsm) -> Option<String> {
             "token {}: {} of {} approvals",
             token.id(),
             token.approvers().len(),
-            hsm.m_value(token.service())
+            hsm.required_approvals(token)
         ));
     }
 
@@ -152,13 +152,12 @@ fn login_origins_in_full(lab: &Lab, hsm: &Hsm, user: &User) -> String {
     }
 }
 
-/// Returns the symbol and label for an HSM that's slow or unreachable, or `None` if it's neither.
-pub(super) fn slow_or_unreachable(node: &Node) -> Option<(&'static str, &'static str)> {
+fn slow_or_unreachable(node: &Node) -> Option<&'static str> {
     let faults = node.faults();
     if !faults.is_reachable() {
-        Some(("✕", "unreachable"))
+        Some("unreachable")
     } else if faults.is_slow() {
-        Some(("…", "slow"))
+        Some("slow")
     } else {
         None
     }

@@ -1,7 +1,7 @@
 //! Headings and other lesson text that the web app and the `hsm-dojo` command share.
 
 use crate::{
-    course::{Inline, StepState},
+    course::{Inline, Step, StepState},
     lab::Lab,
 };
 
@@ -32,6 +32,19 @@ pub fn step_position(lab: &Lab) -> Option<String> {
         .iter()
         .position(|(_, state)| *state == StepState::Current)?;
     Some(format!("Step {} of {}", index + 1, steps.len()))
+}
+
+/// Returns the step whose explanation belongs above the current step: the last one that the learner
+/// completed in order. Steps that were completed early are shown separately, in full.
+pub fn last_completed_step(lab: &Lab) -> Option<&Step> {
+    let early = lab.steps_completed_early();
+    lab.steps()
+        .into_iter()
+        .take_while(|(_, state)| *state != StepState::Current)
+        .filter(|(_, state)| *state == StepState::Done)
+        .map(|(step, _)| step)
+        .filter(|step| early.iter().all(|other| other.id != step.id))
+        .last()
 }
 
 /// Converts a sentence to plain text, dropping its formatting.

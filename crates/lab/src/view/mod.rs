@@ -8,13 +8,14 @@
 //! A few types store front-end state that isn't part of the simulation: a terminal's [`Screen`] and
 //! [`History`], the diagram's animations ([`Pulses`]), and the web app's [`Settings`].
 
-mod account;
 mod audit;
+mod code_block;
 mod commands;
 mod diagram;
 mod format;
 mod history;
 mod hsm;
+mod hsm_card;
 mod keys;
 mod lesson;
 mod listing;
@@ -24,22 +25,23 @@ mod settings;
 mod summary;
 mod users;
 
-pub use account::{AccountView, Zone, account};
 pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
-pub use commands::{CommandRow, commands, installed_tools, tool_name};
-pub use diagram::{Area, Card, Diagram, HsmIcon, Label, diagram};
+pub use code_block::{break_long_commands, input_lines, is_long_line};
+pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
+pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
 pub use format::{format_minutes, format_stopwatch, pluralize};
 pub use history::History;
 pub use hsm::{hsm_description, important_users};
+pub use hsm_card::{HsmCard, HsmIcon, HsmStatus, Login, UserLine};
 pub use keys::{KeyRow, keys};
 pub use lesson::{
     COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING, RECAP_HEADING,
-    SITUATION_HEADING, plain_sentence, step_position,
+    SITUATION_HEADING, last_completed_step, plain_sentence, step_position,
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};
 pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen, ScreenPosition};
-pub use settings::{SETTINGS, Setting, Settings, WIDTHS, percentage};
+pub use settings::{SETTINGS, Setting, SettingGroup, Settings, WIDTHS, percentage};
 pub use summary::{Summary, mistakes, summary};
 pub use users::{UserCell, UserRow, users};
 

@@ -12,6 +12,8 @@ pub struct Setting {
     /// The setting's key in saved data. The page's root element also exposes the current value as a
     /// `data-<id>` attribute.
     pub id: &'static str,
+    /// The section of the Settings dialog that the setting appears in.
+    pub group: SettingGroup,
     /// The label in the Settings dialog.
     pub title: &'static str,
     /// An explanation for the Settings dialog, or an empty string if the label is enough.
@@ -20,14 +22,50 @@ pub struct Setting {
     pub options: &'static [(&'static str, &'static str)],
 }
 
+/// A section of the Settings dialog.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SettingGroup {
+    /// Colors, text size, and motion.
+    Appearance,
+    /// How the terminal displays output and responds to keys.
+    Terminal,
+    /// The lab page's layout and pace.
+    Lab,
+}
+
+impl SettingGroup {
+    /// Every group, in display order.
+    pub const ALL: [Self; 3] = [Self::Appearance, Self::Terminal, Self::Lab];
+
+    /// Returns the section's heading.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Appearance => "Appearance",
+            Self::Terminal => "Terminal",
+            Self::Lab => "Lessons and sandbox",
+        }
+    }
+}
+
+impl Setting {
+    /// Returns the options in display order. Sizes go from smallest to largest, even if the default
+    /// isn't the smallest.
+    pub fn sorted_options(&self) -> Vec<(&'static str, &'static str)> {
+        let mut options = self.options.to_vec();
+        options.sort_by_key(|(value, _)| value.parse::<u32>().ok());
+        options
+    }
+}
+
 /// Every setting, in the order shown in the Settings dialog.
 pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "theme",
+        group: SettingGroup::Appearance,
         title: "Theme",
         help: "",
         options: &[
-            ("system", "System default"),
+            ("system", "System"),
             ("light", "Light"),
             ("dark", "Dark"),
             ("contrast", "High contrast"),
@@ -35,6 +73,7 @@ pub const SETTINGS: [Setting; 10] = [
     },
     Setting {
         id: "text",
+        group: SettingGroup::Appearance,
         title: "Text size",
         help: "",
         options: &[
@@ -47,57 +86,60 @@ pub const SETTINGS: [Setting; 10] = [
     },
     Setting {
         id: "terminal",
+        group: SettingGroup::Terminal,
         title: "Terminal text size",
         help: "Adjusts the terminal text relative to the overall text size.",
         options: &[
-            ("100", "Default"),
-            ("85", "Small"),
-            ("115", "Large"),
-            ("135", "Larger"),
-            ("160", "Largest"),
+            ("100", "100%"),
+            ("85", "85%"),
+            ("115", "115%"),
+            ("135", "135%"),
+            ("160", "160%"),
         ],
     },
     Setting {
         id: "lines",
-        title: "Terminal line wrapping",
+        group: SettingGroup::Terminal,
+        title: "Wrap long lines",
         help: "Line wrapping only changes the display. It doesn't add line breaks to text that you \
             copy.",
         options: &[
-            ("auto", "Wrap, except in tables"),
-            ("break", "Always wrap"),
-            ("scroll", "Never wrap"),
+            ("auto", "Except tables"),
+            ("break", "Always"),
+            ("scroll", "Never"),
         ],
     },
     Setting {
         id: "view",
-        title: "Side panels",
-        help: "Choose what appears next to the terminal when the window is wide enough.",
+        group: SettingGroup::Lab,
+        title: "Panels",
+        help: "What appears next to the terminal in a wide window. Projector view shows the \
+            current step in large text.",
         options: &[
-            ("all", "Lesson and cluster"),
+            ("all", "Both"),
             ("lesson", "Lesson only"),
             ("cluster", "Cluster only"),
             ("none", "None"),
-            ("projector", "Projector view (current step, large text)"),
+            ("projector", "Projector"),
         ],
     },
     Setting {
         id: "table",
+        group: SettingGroup::Lab,
         title: "User table for multiple HSMs",
         help: "",
         options: &[("users", "One row per user"), ("hsms", "One row per HSM")],
     },
     Setting {
         id: "motion",
+        group: SettingGroup::Appearance,
         title: "Animations",
         help: "",
-        options: &[
-            ("system", "System default"),
-            ("full", "On"),
-            ("still", "Off"),
-        ],
+        options: &[("system", "System"), ("full", "On"), ("still", "Off")],
     },
     Setting {
         id: "waiting",
+        group: SettingGroup::Lab,
         title: "Simulated delays",
         help: "Some commands take a while on a real cluster, and HSM Dojo simulates that delay. A \
             shorter delay doesn't change a command's output.",
@@ -109,6 +151,7 @@ pub const SETTINGS: [Setting; 10] = [
     },
     Setting {
         id: "assist",
+        group: SettingGroup::Terminal,
         title: "Tab completion and coaching",
         help: "When this setting is on, the Tab key completes commands and paths, and a built-in \
             coach offers tips during lessons. The real CloudHSM Management Utility (CMU) has \
@@ -117,6 +160,7 @@ pub const SETTINGS: [Setting; 10] = [
     },
     Setting {
         id: "keys",
+        group: SettingGroup::Lab,
         title: "App keyboard shortcuts",
         help: "Terminal shortcuts, such as Ctrl-C, still work when you turn off the app's \
             shortcuts.",
@@ -264,6 +308,16 @@ mod tests {
         );
         assert!(settings.is("theme", "dark"));
         assert!(settings.is("motion", "system"));
+    }
+
+    #[test]
+    fn sizes_are_listed_from_smallest_to_largest() {
+        let values = |id| -> Vec<_> {
+            let options = SETTINGS[setting_index(id).unwrap()].sorted_options();
+            options.into_iter().map(|(value, _)| value).collect()
+        };
+        assert_eq!(values("terminal"), ["85", "100", "115", "135", "160"]);
+        assert_eq!(values("motion"), ["system", "full", "still"]);
     }
 
     #[test]

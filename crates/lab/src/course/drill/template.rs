@@ -62,8 +62,8 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .iter_mut()
         .find(|step| step.id == REPAIR_STEP)
     {
-        // Show the handoff sheet here too, because the lesson's introduction is collapsed by the
-        // time this step starts.
+        // Show the handoff sheet here too, because the lesson's introduction has scrolled out of
+        // view by the time this step starts.
         set_sheet(&mut step.text, drill.sheet());
         step.hints.truncate(1);
         step.hints.extend(drill.hints());

@@ -1,39 +1,56 @@
-//! The command reference for the HSM tools, generated from the tables that define their commands.
+//! The command reference for the HSM tools, the AWS CLI, and OpenSSL.
 
-use dojo_base::arguments::CommandSpec;
+mod aws;
+mod openssl;
+
+use dojo_base::{arguments::CommandSpec, clock::Era};
 use dojo_cluster::{
-    cloudhsm_cli,
+    aws_cli, cloudhsm_cli,
     cloudhsm_cli::{STARTUP_ONLY_OPTIONS, table},
     cmu, kmu,
 };
 
-use crate::host::World;
+use crate::host::{Flavour, World};
 
-/// Each tool's executable name and display name.
-const TOOLS: [(&str, &str); 3] = [
-    (cloudhsm_cli::PROGRAM, "CloudHSM CLI"),
-    (cmu::PROGRAM, "CMU"),
-    (kmu::PROGRAM, "KMU"),
-];
+const OPENSSL: &str = "openssl";
 
-/// Returns the display name of an HSM tool, such as `CMU` for `cloudhsm_mgmt_util`. Other program
-/// names are returned unchanged.
+/// The executable names of the HSM tools.
+const HSM_TOOLS: [&str; 3] = [cloudhsm_cli::PROGRAM, cmu::PROGRAM, kmu::PROGRAM];
+
+/// Returns a tool's display name, such as `CMU` for `cloudhsm_mgmt_util`. Other program names are
+/// returned unchanged.
 pub fn tool_name(program: &str) -> &str {
-    TOOLS
-        .iter()
-        .find(|(tool, _)| *tool == program)
-        .map_or(program, |(_, name)| name)
+    match program {
+        cloudhsm_cli::PROGRAM => "CloudHSM CLI",
+        cmu::PROGRAM => "CMU",
+        kmu::PROGRAM => "KMU",
+        aws_cli::PROGRAM => "AWS CLI",
+        OPENSSL => "OpenSSL",
+        _ => program,
+    }
 }
 
 /// Returns the executable names of the HSM tools on the client instance. KMU is included only if
 /// the cluster has keys.
 pub fn installed_tools(world: &World) -> Vec<&'static str> {
-    TOOLS
-        .iter()
-        .map(|(program, _)| *program)
+    HSM_TOOLS
+        .into_iter()
         .filter(|program| *program != kmu::PROGRAM || world.cluster.has_keys())
         .filter(|program| world.instance.files.has_program(program))
         .collect()
+}
+
+/// Returns the executable names of the installed tools that have a command reference, starting with
+/// the HSM tools.
+pub fn reference_tools(world: &World) -> Vec<&'static str> {
+    let mut tools = installed_tools(world);
+    tools.push(aws_cli::PROGRAM);
+    // OpenSSL is part of the operating system on Linux, but a separate download on Windows.
+    let instance = &world.instance;
+    if instance.flavour == Flavour::Linux || instance.files.has_program(OPENSSL) {
+        tools.push(OPENSSL);
+    }
+    tools
 }
 
 /// One command's entry in the command reference.
@@ -43,15 +60,16 @@ pub struct CommandRow {
     pub name: String,
     /// A usage line with the command's name and parameters.
     pub syntax: String,
-    /// The short description from the tool's own help.
+    /// A short description. For an HSM tool, it comes from the tool's own help.
     pub description: &'static str,
     /// The parameters that need an explanation, as `(syntax, accepted values)` pairs.
     pub params: Vec<(String, String)>,
 }
 
 /// Returns the simulated commands in `program` whose syntax or description contains `query`
-/// (ignoring case). An unrecognized `program` is treated as CMU.
-pub fn commands(program: &str, query: &str) -> Vec<CommandRow> {
+/// (ignoring case). `era` determines which AWS operations exist. An unrecognized `program` is
+/// treated as CMU.
+pub fn commands(program: &str, era: Era, query: &str) -> Vec<CommandRow> {
     let mut rows = Vec::new();
     match program {
         cloudhsm_cli::PROGRAM => collect_cli_rows(&mut vec![&table::ROOT], &mut rows),
@@ -61,6 +79,8 @@ pub fn commands(program: &str, query: &str) -> Vec<CommandRow> {
             description: command.description,
             params: Vec::new(),
         })),
+        aws_cli::PROGRAM => rows.extend(aws::rows(era)),
+        OPENSSL => rows.extend(openssl::rows()),
         _ => rows.extend(cmu::COMMANDS.iter().map(|command| cmu_row(command))),
     }
 

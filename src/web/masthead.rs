@@ -1,0 +1,54 @@
+//! The header at the top of every page.
+
+use yew::prelude::*;
+
+use super::{
+    addresses::{self, LabAddress, Route},
+    browser,
+};
+
+/// The app's sections, as `(URL fragment, label)` pairs.
+const SECTIONS: [(&str, &str); 4] = [
+    (addresses::HOME, "Learn"),
+    (addresses::PRACTICE, "Practice"),
+    (addresses::SANDBOX, "Sandbox"),
+    (addresses::INSTRUCTORS, "Teach"),
+];
+
+/// Renders the logo, the links to the sections, and the Settings button with its dialog.
+pub fn masthead(route: &Route, settings_dialog: Html) -> Html {
+    let current = section(route);
+    let links = SECTIONS.map(|(href, label)| {
+        let is_current = current == Some(href);
+        html! { <a {href} aria-current={is_current.then_some("true")}>{ label }</a> }
+    });
+    html! {
+        <header class="masthead">
+            <a class="brand" href={addresses::HOME}>
+                <img src={browser::icon_url()} alt="" width="26" height="26" />
+                <span>{ "HSM Dojo" }</span>
+            </a>
+            <nav aria-label="Main">{ for links }</nav>
+            { settings_dialog }
+        </header>
+    }
+}
+
+/// Returns the URL fragment of the section that `route` belongs to.
+fn section(route: &Route) -> Option<&'static str> {
+    match route {
+        Route::Home | Route::Course(_) | Route::Worksheet(_) => Some(addresses::HOME),
+        Route::Practice | Route::Tasks(_) => Some(addresses::PRACTICE),
+        Route::Instructors(_) => Some(addresses::INSTRUCTORS),
+        Route::Lab(address) | Route::Result(address) => Some(match address {
+            LabAddress::Sandbox { .. } => addresses::SANDBOX,
+            LabAddress::Lesson { exercise, .. }
+                if !exercise.is_drill() && !exercise.entry.is_repair_drill() =>
+            {
+                addresses::HOME
+            }
+            LabAddress::Lesson { .. } | LabAddress::Custom { .. } => addresses::PRACTICE,
+        }),
+        Route::Unknown(_) => None,
+    }
+}

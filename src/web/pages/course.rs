@@ -1,0 +1,132 @@
+//! A course's page, which lists its lessons, and the card that links to it from the home page.
+
+use yew::prelude::*;
+
+use super::{footer::footer, learning};
+use crate::{
+    course::{Course, CourseLesson, Entry},
+    view,
+    web::{
+        addresses::{self, lesson_hash},
+        elements::{back_link, page},
+        storage::{self, SavedProgress},
+        ui::{Badge, Button, Card, Icon, ProgressBar, Tone, Variant},
+    },
+};
+
+/// Properties for [`CoursePage`].
+#[derive(PartialEq, Properties)]
+pub struct CoursePageProps {
+    /// The course to show.
+    pub course: &'static Course,
+}
+
+/// A course's page. It reads the learner's progress once, when it's first rendered.
+#[function_component]
+pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
+    let progress = use_memo((), |()| storage::read_progress().0);
+    let lessons = course.lessons();
+    let next = learning::next_in_course(course, &progress);
+    let minutes: u32 = lessons.iter().map(|lesson| lesson.linux.minutes).sum();
+
+    let (label, target) = match next {
+        Some(lesson) => ("Continue course", lesson),
+        None if learning::completed_count(course, &progress) > 0 => {
+            ("Review course", lessons[0].linux)
+        }
+        None => ("Start course", lessons[0].linux),
+    };
+    let items = lessons
+        .iter()
+        .map(|lesson| lesson_item(*lesson, &progress, next));
+
+    let contents = html! {
+        <>
+            <header class="page-header">
+                { back_link(addresses::HOME, "All courses") }
+                <h1>{ course.title }</h1>
+                <p class="lead">{ course.summary }</p>
+                <p class="muted">{ course.audience }</p>
+                <p class="row">
+                    <Badge label={course.tool} />
+                    <Badge label={view::pluralize(lessons.len(), "lesson")} />
+                    <Badge label={format!("{minutes} min")} icon={Icon::Clock} />
+                </p>
+            </header>
+            <div class="course-start">
+                <Button {label} variant={Variant::Primary} href={lesson_hash(target.id)} />
+                { course_progress(course, &progress) }
+            </div>
+            <Card class="flush">
+                <ol class="lesson-list" role="list" aria-label="Lessons">{ for items }</ol>
+            </Card>
+        </>
+    };
+    page("", vec![contents, footer()])
+}
+
+/// Renders a course's card for the home page.
+pub fn course_card(course: &Course, progress: &SavedProgress) -> Html {
+    let status = if learning::completed_count(course, progress) == course.lessons().len() {
+        html! { <Badge label="Completed" tone={Tone::Success} /> }
+    } else if learning::next_in_course(course, progress).is_some() {
+        html! { <Badge label="In progress" tone={Tone::Info} icon={Icon::Clock} /> }
+    } else {
+        Html::default()
+    };
+    let header = html! { <p class="row"><Badge label={course.tool} />{ status }</p> };
+    html! {
+        <Card
+            tag="li"
+            class="course-card"
+            title={course.title}
+            href={addresses::course_hash(course)}
+            {header}
+        >
+            <p class="help">{ course.summary }</p>
+            { course_progress(course, progress) }
+        </Card>
+    }
+}
+
+fn course_progress(course: &Course, progress: &SavedProgress) -> Html {
+    let value = learning::completed_count(course, progress);
+    let max = course.lessons().len();
+    html! {
+        <p class="progress-row">
+            <ProgressBar name={format!("Lessons completed in {}", course.title)} {value} {max} />
+            <span>{ format!("{value} of {max}") }</span>
+        </p>
+    }
+}
+
+fn lesson_item(lesson: CourseLesson, progress: &SavedProgress, next: Option<&Entry>) -> Html {
+    let entry = lesson.linux;
+    let current = lesson.versions().find(|version| Some(*version) == next);
+    let (state, status) = if learning::is_complete(lesson, progress) {
+        let badge = html! { <Badge label="Completed" tone={Tone::Success} /> };
+        ("done", badge)
+    } else if let Some(version) = current {
+        let label = match progress.lesson(version.id).done.len().min(version.steps) {
+            0 => "Up next".to_owned(),
+            done => format!("{done} of {} steps", version.steps),
+        };
+        let badge = html! { <Badge {label} tone={Tone::Info} icon={Icon::ArrowRight} /> };
+        ("current", badge)
+    } else {
+        let badge = html! { <Badge label={format!("{} min", entry.minutes)} /> };
+        ("todo", badge)
+    };
+    html! {
+        <li data-state={state}>
+            <h2 class="card-title">
+                <a class="card-link" href={lesson_hash(entry.id)}>{ entry.title }</a>
+            </h2>
+            { status }
+            <p class="help">{ entry.summary }</p>
+            if let Some(windows) = lesson.windows {
+                <p class="help"><a href={lesson_hash(windows.id)}>{ windows.title }</a></p>
+            }
+        </li>
+    }
+}

@@ -1,0 +1,21 @@
+//! The footer of the Learn and Practice pages.
+
+use yew::prelude::*;
+
+use crate::{course::SHELL_BASICS, web::addresses};
+
+pub fn footer() -> Html {
+    html! {
+        <footer class="page-footer">
+            <p>
+                { "Everything runs in your browser. Use made-up passwords here, never real ones. \
+                   HSM Dojo isn't affiliated with any vendor." }
+            </p>
+            <p class="row">
+                <a href={addresses::lesson_hash(SHELL_BASICS)}>{ "Shell basics" }</a>
+                <a href={addresses::WORKSHEET}>{ "Password worksheet" }</a>
+                <a href={addresses::TASKS}>{ "Open a task" }</a>
+            </p>
+        </footer>
+    }
+}

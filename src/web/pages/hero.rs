@@ -1,0 +1,124 @@
+//! The top of the home page: the headline, the choice of activation lesson, and a sample session.
+//!
+//! `index.html` has a copy of the headline, the introduction, and the default link, so that they're
+//! readable before the app loads. A test checks that the two match.
+
+use yew::prelude::*;
+
+use crate::{
+    course::Exercise,
+    web::{
+        addresses::lesson_hash,
+        ui::{Badge, Button, Card, Icon, Segmented, Tone, Variant},
+    },
+};
+
+const HEADLINE: &str = "Practice AWS CloudHSM before it counts";
+
+const LEAD: &str = "You activate a hardware security module (HSM) cluster once, with a password \
+    nobody can recover. Rehearse it here with the real commands. It's free, needs no AWS account, \
+    and works offline.";
+
+const TOOL_HELP: &str = "CloudHSM Management Utility (CMU) is the cloudhsm_mgmt_util tool in older \
+    runbooks. For a new cluster, choose CloudHSM CLI.";
+
+/// The tools, as `(start of the lesson ID, label)` pairs. The first is the default.
+const TOOLS: [(&str, &str); 2] = [
+    ("activate", "CMU"),
+    ("activate-cloudhsm-cli", "CloudHSM CLI"),
+];
+
+/// The operating systems, as `(end of the lesson ID, label)` pairs. The first is the default.
+const SYSTEMS: [(&str, &str); 2] = [("linux", "Linux"), ("windows", "Windows")];
+
+/// Excerpts from an activation with each of the [`TOOLS`], as `(prompt, text)` pairs. A line with
+/// no prompt is output.
+const SESSIONS: [[(&str, &str); 8]; 2] = [
+    [
+        ("aws-cloudhsm>", "loginHSM PRECO admin password"),
+        ("", ""),
+        ("", "loginHSM success on server 0(server1)"),
+        ("aws-cloudhsm>", "changePswd PRECO admin ********"),
+        ("", "…"),
+        ("Do you want to continue(y/n)?", "y"),
+        ("", "Changing password for admin(PRECO) on 1 nodes"),
+        ("aws-cloudhsm>", ""),
+    ],
+    [
+        ("aws-cloudhsm > ", "cluster activate"),
+        ("Enter password:", ""),
+        ("Confirm password:", ""),
+        ("", "{"),
+        ("", "  \"error_code\": 0,"),
+        ("", "  \"data\": \"Cluster activation successful\""),
+        ("", "}"),
+        ("aws-cloudhsm > ", ""),
+    ],
+];
+
+#[function_component]
+pub fn Hero() -> Html {
+    let tool = use_state_eq(|| TOOLS[0].0);
+    let system = use_state_eq(|| SYSTEMS[0].0);
+    let id = format!("{}-{}", *tool, *system);
+    let minutes = Exercise::find(&id).map_or(0, |lesson| lesson.entry.minutes);
+    let session = &SESSIONS[usize::from(*tool != TOOLS[0].0)];
+
+    let set_tool = tool.setter();
+    let set_system = system.setter();
+    html! {
+        <div class="hero">
+            <div class="hero-text">
+                <h1>{ HEADLINE }</h1>
+                <p class="lead">{ LEAD }</p>
+                <Card class="activation-card">
+                    <div class="row">
+                        <h2 class="card-title">{ "Activate a cluster" }</h2>
+                        <Badge label={format!("{minutes} min")} />
+                    </div>
+                    <div class="activation-choices">
+                        <Segmented
+                            id="tool"
+                            name="Tool"
+                            options={TOOLS.to_vec()}
+                            value={*tool}
+                            on_change={move |value| set_tool.set(value)}
+                        />
+                        <Segmented
+                            id="system"
+                            name="Operating system"
+                            options={SYSTEMS.to_vec()}
+                            value={*system}
+                            on_change={move |value| set_system.set(value)}
+                        />
+                        <Button
+                            label="Start lesson"
+                            variant={Variant::Primary}
+                            href={lesson_hash(&id)}
+                        />
+                    </div>
+                    <p class="help">{ TOOL_HELP }</p>
+                </Card>
+            </div>
+            { sample_session(session) }
+        </div>
+    }
+}
+
+fn sample_session(lines: &[(&'static str, &'static str)]) -> Html {
+    let lines = lines.iter().map(|&(prompt, text)| {
+        let class = (!prompt.is_empty()).then_some("typed");
+        html! { <><span class="prompt">{ prompt }</span><span {class}>{ text }</span>{ "\n" }</> }
+    });
+    html! {
+        <div class="sample-session" aria-hidden="true">
+            <pre>{ for lines }</pre>
+            <p class="row">
+                <span class="help">{ "Cluster state" }</span>
+                <Badge label="INITIALIZED" />
+                { Icon::ArrowRight.render() }
+                <Badge label="ACTIVE" tone={Tone::Success} />
+            </p>
+        </div>
+    }
+}

@@ -1,0 +1,77 @@
+//! Works out how far the learner is through each course, and which lesson to suggest.
+
+use crate::{
+    course::{self, Course, CourseLesson, Entry, drill},
+    web::storage::SavedProgress,
+};
+
+/// Returns `true` if the learner has completed some of a lesson's steps but not the lesson.
+pub fn is_in_progress(lesson: &Entry, progress: &SavedProgress) -> bool {
+    let record = progress.lesson(lesson.id);
+    !record.complete && !record.done.is_empty()
+}
+
+/// Returns `true` if the learner has completed either version of `lesson`.
+pub fn is_complete(lesson: CourseLesson, progress: &SavedProgress) -> bool {
+    lesson
+        .versions()
+        .any(|version| progress.lesson(version.id).complete)
+}
+
+pub fn completed_count(course: &Course, progress: &SavedProgress) -> usize {
+    let lessons = course.lessons().into_iter();
+    lessons
+        .filter(|lesson| is_complete(*lesson, progress))
+        .count()
+}
+
+/// Returns the lesson to suggest, or `None` if the course hasn't been started or is finished.
+///
+/// In order of preference, this picks a lesson that's in progress, the lesson after the last
+/// completed one, or a lesson that the learner skipped.
+pub fn next_in_course(course: &Course, progress: &SavedProgress) -> Option<&'static Entry> {
+    let lessons = course.lessons();
+    let in_progress = lessons
+        .iter()
+        .filter(|lesson| !is_complete(**lesson, progress))
+        .flat_map(|lesson| lesson.versions())
+        .filter(|version| is_in_progress(version, progress))
+        .last();
+    if in_progress.is_some() {
+        return in_progress;
+    }
+
+    let last_complete = lessons
+        .iter()
+        .rposition(|lesson| is_complete(*lesson, progress))?;
+    let (before, after) = lessons.split_at(last_complete);
+    after
+        .iter()
+        .chain(before)
+        .find(|lesson| !is_complete(**lesson, progress))
+        .map(|lesson| lesson.linux)
+}
+
+/// Returns the lesson that a returning learner most likely wants to open.
+///
+/// An unfinished lesson comes first. Otherwise, this continues the course in which the learner most
+/// recently completed a lesson.
+pub fn lesson_to_continue(progress: &SavedProgress) -> Option<&'static Entry> {
+    let recent_courses = progress
+        .results()
+        .filter_map(|(id, _)| Course::of(course::Exercise::find(id)?.entry));
+    let suggestions: Vec<_> = recent_courses
+        .chain(&course::COURSES)
+        .filter_map(|course| next_in_course(course, progress))
+        .collect();
+    let standalone = course::catalog()
+        .iter()
+        .filter(|entry| Course::of(entry).is_none() && !drill::is_template(entry.id));
+
+    suggestions
+        .iter()
+        .copied()
+        .chain(standalone)
+        .find(|lesson| is_in_progress(lesson, progress))
+        .or(suggestions.first().copied())
+}

@@ -1,0 +1,21 @@
+//! The sandbox pane and its scenario dialog.
+
+use hsm_dojo::host::Preset;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::{TestPage, assert_contains};
+
+#[wasm_bindgen_test]
+async fn dialog_links_to_every_other_scenario_by_its_title() {
+    let page = TestPage::fresh("#/sandbox?preset=single").await;
+    assert_eq!(page.text(".scenario h2"), "One HSM");
+    page.click("Change scenario").await;
+    assert!(page.get("#scenarios").has_attribute("open"));
+    assert_contains(&page.text("#scenarios li:not(:has(a))"), "Current");
+
+    page.choose("Windows").await;
+    for preset in Preset::ALL {
+        let link = format!("[href='#/sandbox?preset={}&host=windows']", preset.id());
+        assert_eq!(page.text(&link), preset.title());
+    }
+}

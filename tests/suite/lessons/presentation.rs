@@ -1,0 +1,109 @@
+//! Tests how the built-in lessons are presented: code blocks, explanations, recaps, and what a
+//! drill hides.
+
+use hsm_dojo::{
+    course::{self, Block, Course, Exercise},
+    host::Flavour,
+    lab::Input,
+    view,
+};
+
+use crate::support::Terminal;
+
+#[test]
+fn broken_commands_work_when_typed_as_displayed() {
+    for id in ["create-and-initialize", "create-and-initialize-windows"] {
+        let lesson = course::built_in(id).unwrap();
+        let flavour = Flavour::find(&lesson.host).unwrap();
+        let mut terminal = Terminal::lesson(id);
+        let mut broken = 0;
+        for step in &lesson.steps {
+            for line in &step.solution {
+                let displayed = view::break_long_commands(&terminal.expand(line), flavour);
+                let lines: Vec<_> = displayed.split('\n').collect();
+                broken += usize::from(lines.len() > 1);
+                terminal.play(&lines);
+            }
+        }
+        assert!(broken > 3, "{id}: {broken}");
+        assert!(terminal.lab.is_complete(), "{id}");
+    }
+}
+
+#[test]
+fn activation_commands_are_never_broken() {
+    for id in ["activate-linux", "activate-windows"] {
+        let lesson = course::built_in(id).unwrap();
+        let flavour = Flavour::find(&lesson.host).unwrap();
+        for block in lesson.steps.iter().flat_map(|step| &step.text.0) {
+            if let Block::Code(code) = block {
+                assert_eq!(view::break_long_commands(code, flavour), *code);
+            }
+        }
+    }
+}
+
+#[test]
+fn explanation_belongs_to_the_step_that_was_just_completed() {
+    let mut terminal = Terminal::lesson("activate-linux");
+    let last = |terminal: &Terminal| view::last_completed_step(&terminal.lab).map(|s| s.id.clone());
+    assert_eq!(last(&terminal), None);
+    for id in ["connect", "start-cmu", "list-users", "log-in"] {
+        terminal.play_solution(id);
+        assert_eq!(last(&terminal).as_deref(), Some(id));
+    }
+    terminal.apply(Input::Undo);
+    assert_eq!(last(&terminal).as_deref(), Some("list-users"));
+}
+
+#[test]
+fn every_lesson_in_a_course_has_a_recap() {
+    for entry in course::catalog() {
+        if Course::of(entry).is_some() {
+            let lesson = course::built_in(entry.id).unwrap();
+            assert!(!lesson.recap.is_empty(), "{}", entry.id);
+        }
+    }
+}
+
+#[test]
+fn every_troubleshooting_scenario_shows_its_symptom() {
+    for entry in course::catalog() {
+        assert_eq!(
+            entry.symptom.is_some(),
+            entry.is_repair_drill(),
+            "{}",
+            entry.id
+        );
+        let Some(symptom) = entry.symptom else {
+            continue;
+        };
+        let lesson = course::built_in(entry.id).unwrap();
+        let mut blocks = lesson.steps.iter().flat_map(|step| &step.text.0);
+        let is_shown = blocks.any(|block| match block {
+            Block::Code(code) => code.contains(symptom),
+            Block::Paragraph(sentence) => view::plain_sentence(sentence).contains(symptom),
+            Block::List(_) => false,
+        });
+        assert!(is_shown, "{}: {symptom}", entry.id);
+    }
+}
+
+#[test]
+fn drills_hide_the_inside_of_the_cluster_until_they_are_solved() {
+    for id in [
+        "repair-closed-port",
+        "repair-key-cannot-sign",
+        "drill-quorum-1",
+    ] {
+        assert!(Exercise::find(id).is_some(), "{id}");
+        let mut terminal = Terminal::lesson(id);
+        for step in course::built_in(id).unwrap().steps {
+            for view in ["picture", "users", "keys"] {
+                assert!(terminal.lab.conceals(view), "{id}: {view} in {}", step.id);
+            }
+            terminal.play_solution(&step.id);
+        }
+        assert!(!terminal.lab.conceals("picture"), "{id}");
+    }
+}
