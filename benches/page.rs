@@ -103,10 +103,10 @@ const COMPARISON_ENV_VAR: &str = "HSM_DOJO_BESIDE";
 
 /// A script that exposes the app's WebAssembly memory as `window.memory`.
 const EXPOSE_MEMORY: &str = "
-    const instantiate = WebAssembly.instantiateStreaming;
-    WebAssembly.instantiateStreaming = async (...program) => {
+    const instantiate = WebAssembly.instantiate;
+    WebAssembly.instantiate = async (...program) => {
         const started = await instantiate(...program);
-        window.memory = started.instance.exports.memory;
+        window.memory ??= started.instance.exports.memory;
         return started;
     };";
 
@@ -134,18 +134,20 @@ const RUN_FIRST_COMMAND: &str = "
         }
     }).observe(document, { childList: true, subtree: true, characterData: true });";
 
-/// A script that records when the first prompt appears (`window.promptAt`) and when the Users table
-/// appears (`window.wholeAt`). The table's code downloads last, so it marks the end of loading.
+/// A script that records when the first prompt appears (`window.promptAt`) and when the last chunk
+/// has downloaded (`window.wholeAt`).
 const WATCH_PAGE_LOAD: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
         const terminal = input?.closest('[aria-label=\"Terminal\"]');
         const prompt = terminal?.querySelector('.prompt-line .prompt')?.textContent;
         if (prompt && window.promptAt === undefined) window.promptAt = performance.now();
-        if (window.wholeAt === undefined && document.querySelector('#panel-users table')) {
-            window.wholeAt = performance.now();
-        }
     };
+    new PerformanceObserver(entries => {
+        for (const { name, responseEnd } of entries.getEntries()) {
+            if (name.includes('-later-rest-')) window.wholeAt = responseEnd;
+        }
+    }).observe({ type: 'resource' });
     new MutationObserver(seen)
         .observe(document, { childList: true, subtree: true, characterData: true });";
 

@@ -28,7 +28,8 @@
 
     const start = async () => {
         if (isHome()) await firstPaint();
-        const answer = fetch(program, { integrity });
+        // The integrity check already rules out streaming, and compiling from bytes keeps the work off the main thread.
+        const answer = fetch(program, { integrity }).then(response => response.arrayBuffer());
         // The module may fail first.
         answer.catch(() => {});
         const { default: init } = await import(glue.src);

@@ -46,7 +46,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     // Reports the outcome of the learner's last action, such as an import.
     let status_message = use_state(|| None);
     use_title(&route, &status_message);
-    use_effect_with(route.clone(), |_| browser::scroll_to_top());
+    use_scroll_reset(&route);
 
     // Incrementing this remounts the current page, which makes it read storage again.
     let generation = use_state_eq(|| 0_u32);
@@ -162,6 +162,19 @@ fn use_title(route: &Route, status_message: &UseStateHandle<Option<Feedback>>) {
             }
         },
     );
+}
+
+/// Scrolls to the top whenever the learner changes pages.
+///
+/// This skips the first render, because the learner might already be reading the static home page.
+#[hook]
+fn use_scroll_reset(route: &Route) {
+    let is_first_render = use_mut_ref(|| true);
+    use_effect_with(route.clone(), move |_| {
+        if !is_first_render.replace(false) {
+            browser::scroll_to_top();
+        }
+    });
 }
 
 /// Copies the settings to the root element, where the style sheets read them.

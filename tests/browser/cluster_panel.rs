@@ -82,7 +82,7 @@ async fn diagram_animates_each_event_once() {
     assert!(!pulse.is_connected());
     assert!(page.find(".flash:not(.failed)").is_some());
     assert!(page.find(".gate.open:not(.activated)").is_some());
-    assert_eq!(page.text(".milestones .next"), "Active: next");
+    assert_eq!(page.text(".milestones .next"), "Activate: next");
 
     page.submit_all(&["changePswd PRECO admin new-one-1", "y"])
         .await;

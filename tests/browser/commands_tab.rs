@@ -37,7 +37,11 @@ async fn commands_tab_follows_running_tool_unless_overridden() {
     page.click("Commands").await;
     let first_command = || page.text("#panel-commands h3");
     let selected_tool = || page.text("#panel-commands .segmented .selected");
-    assert_eq!(first_command(), "cluster activate [--password <PASSWORD>]");
+    assert_eq!(first_command(), "cluster activate");
+    assert_eq!(
+        page.text("#panel-commands .syntax"),
+        "cluster activate [--password <PASSWORD>]"
+    );
     assert_eq!(selected_tool(), "CloudHSM CLI");
 
     page.submit(CMU).await;

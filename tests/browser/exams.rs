@@ -21,7 +21,7 @@ const CONNECT: &str = "Connect to the client instance";
 async fn attempts_survive_starting_over_and_importing_older_files() {
     let page = TestPage::fresh(LESSON).await;
     page.click(CONNECT).await;
-    let lab = download(&page, "Export this lab").await;
+    let lab = page.in_settings(download(&page, "Export this lab")).await;
     let everything = download(&page, "Export everything").await;
     page.click("Hint").await;
     page.click("Start over").await;
@@ -55,7 +55,7 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
 async fn exported_lab_carries_attempt_to_another_browser() {
     let page = TestPage::fresh(LESSON).await;
     page.submit("pwd").await;
-    let file = download(&page, "Export this lab").await;
+    let file = page.in_settings(download(&page, "Export this lab")).await;
     page.close().await;
     let page = TestPage::fresh("#/").await;
     import_text(&file).unwrap();
@@ -102,7 +102,7 @@ async fn exam_is_timed_disables_help_and_cannot_be_retaken() {
     assert!(page.find(".unmet-conditions").is_none());
     assert!(page.text("[role=timer]").ends_with(" left"));
 
-    let file = download(&page, "Export this lab").await;
+    let file = page.in_settings(download(&page, "Export this lab")).await;
     assert_contains(&import_text(&file).unwrap_err(), "can't replace an exam");
 
     // During an exam, the lesson's other URLs redirect back to the exam.

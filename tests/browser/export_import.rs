@@ -21,7 +21,7 @@ const LESSON: &str = "#/lesson/activate-linux";
 const SCREEN: &str = "hsm-dojo.1.screen.sandbox.activation.linux";
 const UNDO: &str = "hsm-dojo.1.trail.sandbox.activation.linux";
 
-/// Clicks `button` and intercepts the download. Returns the file's name and contents.
+/// Clicks `button` in the Settings dialog and intercepts the download. Returns the file's name and contents.
 async fn capture_download(page: &TestPage, button: &str) -> (String, String) {
     let captured = js_sys::Object::new();
     let capture_blob = Function::new_with_args(
@@ -40,7 +40,7 @@ async fn capture_download(page: &TestPage, button: &str) -> (String, String) {
         capture_name.call1(&JsValue::NULL, &captured).unwrap()
     });
 
-    page.click(button).await;
+    page.in_settings(page.click(button)).await;
     drop((blob_mock, click_mock));
 
     let blob: Blob = Reflect::get(&captured, &"blob".into())
@@ -63,6 +63,7 @@ async fn import_file(page: &TestPage, text: &str) {
     let file = File::new_with_str_sequence(&Array::of1(&text.into()), "chosen.json").unwrap();
     let data = DataTransfer::new().unwrap();
     data.items().add_with_file(&file).unwrap();
+    page.click("Settings").await;
     let input: HtmlInputElement = page.get("input[type='file']").unchecked_into();
     input.set_files(data.files().as_ref());
 
@@ -74,6 +75,7 @@ async fn import_file(page: &TestPage, text: &str) {
         status_message(page) != before
     })
     .await;
+    settings::close();
     wait_for_render().await;
 }
 
@@ -631,7 +633,8 @@ async fn imported_progress_and_settings_apply_immediately() {
     let root = root_element();
     assert_eq!(root.get_attribute("data-theme").as_deref(), Some("dark"));
 
-    page.click_element("input[name='text'][value='150']").await;
+    page.in_settings(page.click_element("input[name='text'][value='150']"))
+        .await;
     let expected = r#"{"format":1,"chosen":[["theme","dark"],["text","150"]]}"#;
     assert_eq!(
         read_record("hsm-dojo.1.settings").as_deref(),

@@ -146,7 +146,7 @@ async fn simulates_other_logins_and_adds_and_removes_hsms() {
     page.click("Add an HSM from a backup").await;
     assert_eq!(selected_option(&page, "Condition", "10.0.1.11"), "healthy");
     for address in ["10.0.2.9", SECOND_HSM, "10.0.1.12", "10.0.1.11"] {
-        let label = format!("Remove {address}");
+        let label = format!("Remove HSM {address}");
         page.click_element(&format!("#panel-faults [aria-label='{label}']"))
             .await;
         assert!(

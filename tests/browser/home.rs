@@ -1,7 +1,7 @@
 //! The Learn and Practice sections: the home page, course pages, scenarios, and drill numbers.
 
 use hsm_dojo::{
-    course::{COURSES, CourseLesson, drill},
+    course::{COURSES, drill},
     web::storage,
 };
 use wasm_bindgen::JsCast;
@@ -66,12 +66,15 @@ async fn each_course_has_a_page_that_lists_its_lessons() {
     for (course, address) in COURSES.iter().zip(addresses) {
         let page = TestPage::open(&address).await;
         assert_eq!(page.text("h1"), course.title);
-        let lessons = course.lessons().into_iter();
-        let expected: Vec<_> = lessons
-            .flat_map(CourseLesson::versions)
-            .map(|lesson| format!("#/lesson/{}", lesson.id))
-            .collect();
-        assert_eq!(links(&page.get(".lesson-list"), "a"), expected);
+        let lessons = course.lessons();
+        let href = |id| format!("#/lesson/{id}");
+        let linux: Vec<_> = lessons.iter().map(|lesson| href(lesson.linux.id)).collect();
+        assert_eq!(links(&page.get(".lesson-list"), "a"), linux);
+
+        for version in lessons.iter().filter_map(|lesson| lesson.windows) {
+            page.choose("Windows").await;
+            assert!(links(&page.get(".lesson-list"), "a").contains(&href(version.id)));
+        }
         page.close().await;
     }
 
@@ -103,10 +106,32 @@ async fn returning_learner_can_continue_an_unfinished_lesson() {
 
     let page = TestPage::open("#/").await;
     assert_eq!(
-        links(&page.get(".continue-card"), "a"),
+        links(&page.get("main"), ".primary"),
         ["#/lesson/activate-windows"]
     );
     assert_contains(&page.text(".continue-card"), "1 of 8 steps done");
+}
+
+#[wasm_bindgen_test]
+async fn suggestions_follow_the_learners_operating_system() {
+    let progress = r#"{"format":1,"lessons":{
+        "create-and-initialize-windows":{"complete":true,"done":["a"]},
+        "verify-identity":{"complete":true,"done":["a"]}}}"#;
+    let page = TestPage::with_record("#/", storage::PROGRESS_KEY, progress).await;
+    let suggestion = |page: &TestPage| links(&page.get("main"), ".primary");
+    assert_eq!(
+        suggestion(&page),
+        ["#/lesson/install-and-configure-windows"]
+    );
+    page.close().await;
+
+    let page = TestPage::open("#/course/build-a-cluster").await;
+    assert_eq!(
+        suggestion(&page),
+        ["#/lesson/install-and-configure-windows"]
+    );
+    page.choose("Linux").await;
+    assert_eq!(suggestion(&page), ["#/lesson/install-and-configure"]);
 }
 
 #[wasm_bindgen_test]
@@ -156,8 +181,9 @@ async fn drill_number_selects_fixed_drills() {
     let page = TestPage::fresh("#/practice").await;
     let drills = || links(&page.get(".drills"), "a");
     let random = drills();
-    let levels = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.name()));
-    let numbered = [&levels[..], &["#/lesson/drill-4711".to_owned()]].concat();
+    let numbered = ["#/lesson/drill-easy-4711", "#/lesson/drill-4711"]
+        .map(String::from)
+        .to_vec();
 
     for (text, expected) in [
         (" 4711", &numbered),
@@ -173,5 +199,14 @@ async fn drill_number_selects_fixed_drills() {
                 .contains("isn't a valid drill number"),
             text == "47x"
         );
+    }
+
+    set_field(&page, ".drill-number input", "7");
+    for (label, level) in ["Easy", "Medium", "Hard", "Coverage", "Quorum"]
+        .into_iter()
+        .zip(drill::Level::ALL)
+    {
+        page.choose(label).await;
+        assert_eq!(drills()[0], format!("#/lesson/drill-{}-7", level.name()));
     }
 }

@@ -108,7 +108,7 @@ async fn hints_appear_one_at_a_time_and_reset_on_next_step() {
 
     page.click("Hint").await;
     assert_eq!(hints(), 1);
-    page.button("Hint 2 of 3").unwrap().click();
+    page.button("Next hint (2 of 3)").unwrap().click();
     wait_for_render().await;
     assert_eq!(hints(), 2);
 
@@ -533,7 +533,7 @@ async fn new_step_is_announced_outside_panes() {
 #[wasm_bindgen_test]
 async fn focus_stays_in_lesson_when_button_disappears() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    for label in ["Hint", "Hint 2 of 3", "Hint 3 of 3"] {
+    for label in ["Hint", "Next hint (2 of 3)", "Next hint (3 of 3)"] {
         page.click(label).await;
     }
     assert_eq!(focused_id(), "hints");
@@ -613,7 +613,8 @@ async fn step_shows_what_is_missing_after_failed_try() {
 
     page.submit("loginHSM PRECO admin wrong-one").await;
     assert!(
-        page.text(".unmet-conditions").starts_with("Still to do:"),
+        page.text(".unmet-conditions")
+            .starts_with("This step isn't done yet:"),
         "{}",
         page.text(".unmet-conditions")
     );
@@ -669,10 +670,8 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
     assert_eq!(page.step_state("repair"), "done");
 
     let result = page.text("[aria-label='Lesson result']");
-    assert!(
-        result.starts_with("Lesson completeWhat was wrong"),
-        "{result}"
-    );
+    assert!(result.starts_with("Lesson complete"), "{result}");
+    assert_eq!(page.text(".lesson-summary h3"), "What was wrong");
     assert_contains(&result, "payroll was missing from 10.0.3.11.");
     assert!(page.find(".diagram").is_some());
     assert_contains(

@@ -75,10 +75,14 @@ async fn failed_fetch_shows_reason_and_can_be_retried() {
     assert_eq!(page.text("main [role='status']"), "Loading lesson…");
     assert!(page.find("h1").is_none());
     assert!(page.find("[aria-label='Terminal']").is_none());
-    assert!(
-        page.button("Export this lab").is_none(),
-        "there's no lab to export yet"
-    );
+    page.in_settings(async {
+        assert!(page.button("Export everything").is_some());
+        assert!(
+            page.button("Export this lab").is_none(),
+            "there's no lab to export yet"
+        );
+    })
+    .await;
     drop(pending);
 
     // A network failure shows an error with a retry button.

@@ -14,23 +14,23 @@ fn root_attribute(name: &str) -> String {
 }
 
 async fn choose_setting(page: &TestPage, setting: &str, value: &str) {
-    page.click_element(&format!("input[name='{setting}'][value='{value}']"))
-        .await;
+    let selector = format!("input[name='{setting}'][value='{value}']");
+    page.in_settings(page.click_element(&selector)).await;
 }
 
 #[wasm_bindgen_test]
 async fn settings_apply_immediately_and_survive_reload() {
     let page = TestPage::fresh("#/").await;
     assert_eq!(root_attribute("data-theme"), "system");
-    page.click("Settings").await;
-    let dialog: HtmlDialogElement = page.get("#settings").dyn_into().unwrap();
-    assert!(dialog.open());
 
     choose_setting(&page, "theme", "dark").await;
     choose_setting(&page, "text", "150").await;
     assert_eq!(root_attribute("data-theme"), "dark");
     assert_eq!(root_attribute("data-text"), "150");
 
+    let dialog: HtmlDialogElement = page.get("#settings").dyn_into().unwrap();
+    page.click("Settings").await;
+    assert!(dialog.open());
     page.click("Done").await;
     assert!(!dialog.open());
     let page = page.reload().await;

@@ -66,7 +66,7 @@ async fn task_keeps_learners_work_and_hides_authors_history() {
     page.submit_all(&SOLUTION).await;
     page.click("I'm done").await;
     let id = browser::hash().replace("#/lesson/", "");
-    let lab = download(&page, "Export this lab").await;
+    let lab = page.in_settings(download(&page, "Export this lab")).await;
     let (result, _) = download_result(&page, &id, "Ann").await;
     assert!(result.attempts[0].claim.complete);
     assert_eq!(read_record(LAB), learners_lab);

@@ -97,7 +97,7 @@ impl Route {
             Self::Worksheet(_) => "Password worksheet",
             Self::Result(_) => "Your result",
             Self::Tasks(_) => "Your tasks",
-            Self::Instructors(_) => "For instructors",
+            Self::Instructors(_) => "Teach",
             Self::Unknown(_) => "Page not found",
         };
         format!("{page} · HSM Dojo")

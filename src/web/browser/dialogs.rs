@@ -19,6 +19,11 @@ pub fn open_dialog(id: &str) {
     }
 }
 
+/// Returns `true` if the `<dialog>` with this ID is open.
+pub fn is_showing_dialog(id: &str) -> bool {
+    element_as::<HtmlDialogElement>(id).is_some_and(|dialog| dialog.open())
+}
+
 /// Closes the `<dialog>` with this ID, if it exists.
 pub fn close_dialog(id: &str) {
     if let Some(dialog) = element_as::<HtmlDialogElement>(id) {

@@ -15,7 +15,7 @@ mod worker;
 
 pub use calendar::{local_time, now, now_millis};
 pub use clipboard::copy;
-pub use dialogs::{close_dialog, open_dialog, print};
+pub use dialogs::{close_dialog, is_showing_dialog, open_dialog, print};
 pub use document::{
     add_nav_link, element, element_as, event_value, field_value, focus, focus_is_within,
     focus_terminal, focus_terminal_without_scrolling, has_selection, has_unsaved_edits, icon_url,
@@ -30,6 +30,6 @@ pub use network::fetch_text;
 pub use promise::{await_callback, when_settled};
 pub use window::{
     WIDE_MIN_WIDTH, base_url, fit_above_keyboard, hash, is_wide, micros, navigate, query_parameter,
-    reload, replace, restart_at_home, scroll_to_top, seed, width,
+    reload, replace, restart_at_home, scroll_to_top, seed, when_idle, width,
 };
 pub use worker::Worker;

@@ -1,7 +1,8 @@
 //! The browser window's clock, random number generator, URL, and size.
 
 use gloo::events::EventListener;
-use web_sys::{Event, UrlSearchParams, VisualViewport};
+use wasm_bindgen::{JsCast, closure::Closure};
+use web_sys::{Event, IdleRequestOptions, UrlSearchParams, VisualViewport};
 
 use super::set_root_style;
 
@@ -139,5 +140,23 @@ pub fn is_wide() -> bool {
 pub fn scroll_to_top() {
     if let Some(window) = web_sys::window() {
         window.scroll_to_with_x_and_y(0.0, 0.0);
+    }
+}
+
+/// Runs `task` when the browser is idle, or after `timeout_millis` if it stays busy.
+///
+/// Safari doesn't support idle callbacks, so there `task` runs as soon as possible.
+pub fn when_idle(timeout_millis: u32, task: impl FnOnce() + 'static) {
+    let Some(window) = web_sys::window() else {
+        return;
+    };
+    let options = IdleRequestOptions::new();
+    options.set_timeout(timeout_millis);
+    let task: js_sys::Function = Closure::once_into_js(task).unchecked_into();
+    if window
+        .request_idle_callback_with_options(&task, &options)
+        .is_err()
+    {
+        _ = window.set_timeout_with_callback(&task);
     }
 }

@@ -32,7 +32,12 @@ pub fn code_block(handle: &LabHandle, code: &str) -> Html {
 
     html! {
         <div class="code-block">
-            <pre><code>{ for displayed.split_inclusive('\n').map(code_line) }</code></pre>
+            // Wrapping would hide where each of several lines really ends, so they scroll instead.
+            if displayed.contains('\n') {
+                <pre class="multiline" tabindex="0"><code>{ text_node(&displayed) }</code></pre>
+            } else {
+                <pre><code>{ code_line(&displayed) }</code></pre>
+            }
             <div class="row">
                 // The line may wrap on screen, and pressing Enter at the wrap would run half of it.
                 if view::is_long_line(&displayed) {
@@ -55,8 +60,8 @@ pub fn code_block(handle: &LabHandle, code: &str) -> Html {
 /// after a path separator, and in the middle of a name only as a last resort.
 fn code_line(line: &str) -> Html {
     let mut children = Vec::new();
-    for token in line.split_inclusive([' ', '\n']) {
-        let word = token.trim_end_matches([' ', '\n']);
+    for token in line.split_inclusive(' ') {
+        let word = token.trim_end_matches(' ');
         let whitespace = &token[word.len()..];
 
         let mut segments = Vec::new();

@@ -89,7 +89,10 @@ fn next_hint_button(handle: &LabHandle, available: &Hints) -> Option<Html> {
     let revealed = ladder.revealed(available).len();
     let (label, revealed_after_click) = match ladder.peek(available)? {
         Hint::Situation(_) => ("Where am I?".to_owned(), revealed),
-        Hint::Step { .. } => (format!("Hint {} of {total}", revealed + 1), revealed + 1),
+        Hint::Step { .. } => (
+            format!("Next hint ({} of {total})", revealed + 1),
+            revealed + 1,
+        ),
     };
     let label = if revealed == 0 { "Hint" } else { &label };
 

@@ -29,13 +29,15 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     // The shell basics lesson teaches how to connect, so it doesn't offer the shortcut.
     let connect = html! {
         if !handle.model().is_connected() && lesson.id != SHELL_BASICS {
-            <Button
-                label="Connect to the client instance"
-                title="A simulator shortcut that skips the connection command"
-                icon={Icon::ArrowRight}
-                variant={Variant::Quiet}
-                onclick={on_connect.reform(|_| ())}
-            />
+            <span class="shortcut">
+                { "Shortcut:" }
+                <Button
+                    label="Connect to the client instance"
+                    title="Skips the connection command"
+                    variant={Variant::Quiet}
+                    onclick={on_connect.reform(|_| ())}
+                />
+            </span>
         }
     };
 
@@ -85,10 +87,6 @@ fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
         .filter(|(_, state)| matches!(state, StepState::Done | StepState::Skipped))
         .count();
     let position = view::step_position(lab).unwrap_or_else(|| "Complete".to_owned());
-    let course = match handle.address() {
-        LabAddress::Lesson { exercise, .. } => Course::of(exercise.entry),
-        _ => None,
-    };
     // This can't be an anchor link, because the app uses the URL fragment for routing.
     let show_steps = |_| {
         browser::scroll_into_view(STEP_LIST_ID);
@@ -98,7 +96,7 @@ fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
     html! {
         <div class="lesson-header">
             <div class="lesson-title">
-                if let Some(course) = course {
+                if let Some(course) = course(handle) {
                     <a href={addresses::course_hash(course)}>{ course.title }</a>
                 }
                 <h1>{ safe_text(&lesson.title) }</h1>
@@ -119,14 +117,38 @@ fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
     }
 }
 
+fn course(handle: &LabHandle) -> Option<&'static Course> {
+    match handle.address() {
+        LabAddress::Lesson { exercise, .. } => Course::of(exercise.entry),
+        _ => None,
+    }
+}
+
 fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
+    // A course's page already says who its lessons are for.
+    let shows_audience = !lesson.audience.is_empty() && course(handle).is_none();
+    let show_step = |_| {
+        browser::scroll_into_view("current-step");
+        browser::focus("current-step-title");
+    };
     html! {
-        <details class="overview" open=true>
-            <summary>{ "Overview" }</summary>
-            { lesson_prose(handle, &lesson.text) }
-            if !lesson.audience.is_empty() {
-                <p class="help">{ safe_text(&format!("Audience: {}", lesson.audience)) }</p>
+        <div class="overview-frame">
+            <details class="overview" open=true>
+                <summary>{ "Overview" }</summary>
+                { lesson_prose(handle, &lesson.text) }
+                if shows_audience {
+                    <p class="help">{ safe_text(&format!("Audience: {}", lesson.audience)) }</p>
+                }
+            </details>
+            if handle.model().current_step().is_some() {
+                <Button
+                    label="Go to the step"
+                    icon={Icon::ChevronDown}
+                    class="icon-last"
+                    variant={Variant::Quiet}
+                    onclick={show_step}
+                />
             }
-        </details>
+        </div>
     }
 }

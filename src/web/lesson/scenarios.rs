@@ -4,10 +4,11 @@ use yew::prelude::*;
 
 use crate::{
     host::{Flavour, Preset},
+    view,
     web::{
         addresses::LabAddress,
         browser,
-        ui::{Badge, Button, Card, Dialog, Icon, Segmented, Tone},
+        ui::{self, Badge, Button, Card, Dialog, Icon, Segmented, Tone},
     },
 };
 
@@ -49,9 +50,6 @@ pub struct ScenarioPickerProps {
 #[function_component]
 pub fn ScenarioPicker(props: &ScenarioPickerProps) -> Html {
     let flavour = use_state_eq(|| props.flavour);
-    let set_flavour = flavour.setter();
-    let on_change = move |id| set_flavour.set(Flavour::find(id).unwrap_or_default());
-    let systems = Flavour::ALL.map(|flavour| (flavour.id(), system_name(flavour)));
 
     let groups = GROUPS.map(|(title, presets)| {
         let cards = presets.iter().map(|&preset| {
@@ -60,7 +58,7 @@ pub fn ScenarioPicker(props: &ScenarioPickerProps) -> Html {
         });
         html! {
             <section class="section">
-                <h3>{ title }</h3>
+                <h3 class="eyebrow">{ title }</h3>
                 <ul class="card-grid" role="list">{ for cards }</ul>
             </section>
         }
@@ -69,22 +67,26 @@ pub fn ScenarioPicker(props: &ScenarioPickerProps) -> Html {
     let actions = html! { <Button label="Cancel" onclick={close} /> };
     html! {
         <>
-            <Button label="Change scenario" onclick={|_| browser::open_dialog(DIALOG_ID)} />
+            <Button label="Change scenario" onclick={|_| ui::open_dialog(DIALOG_ID)} />
             <Dialog id={DIALOG_ID} class="scenario-picker" title="Choose a scenario" {actions}>
                 <div class="section-header">
                     <p class="help">{ "Your work is saved separately for each scenario." }</p>
-                    <Segmented
-                        id="scenario-system"
-                        name="Operating system"
-                        options={systems.to_vec()}
-                        value={flavour.id()}
-                        {on_change}
-                    />
+                    { system_picker("scenario-system", &flavour) }
                 </div>
                 { for groups }
             </Dialog>
         </>
     }
+}
+
+/// Renders a choice of Linux or Windows that updates `flavour`. `id` must be unique on the page.
+pub fn system_picker(id: &'static str, flavour: &UseStateHandle<Flavour>) -> Html {
+    let options = Flavour::ALL
+        .map(|flavour| (flavour.id(), system_name(flavour)))
+        .to_vec();
+    let set_flavour = flavour.setter();
+    let on_change = move |id| set_flavour.set(Flavour::find(id).unwrap_or_default());
+    html! { <Segmented {id} name="Operating system" {options} value={flavour.id()} {on_change} /> }
 }
 
 pub const fn system_name(flavour: Flavour) -> &'static str {
@@ -96,12 +98,10 @@ pub const fn system_name(flavour: Flavour) -> &'static str {
 
 fn scenario_card(preset: Preset, flavour: Flavour, is_current: bool) -> Html {
     let href = (!is_current).then(|| LabAddress::Sandbox { preset, flavour }.hash());
-    // The rest of the summary lists passwords, which the sandbox pane shows.
-    let summary = preset.summary();
-    let description = summary.split_inclusive(". ").next().unwrap_or(summary);
+    let class = classes!(is_current.then_some("current"));
     html! {
-        <Card tag="li" heading="h4" title={preset.title()} {href}>
-            <p class="help">{ description.trim_end() }</p>
+        <Card tag="li" heading="h4" title={preset.title()} {href} {class}>
+            <p class="help">{ view::purpose(preset) }</p>
             if is_current {
                 <Badge label="Current" tone={Tone::Info} icon={Icon::Check} />
             }

@@ -133,8 +133,14 @@ fn LinkField(LinkFieldProps { link }: &LinkFieldProps) -> Html {
     };
     html! {
         <div class="form">
-            <textarea aria-label="Link" readonly=true rows="3" value={link.clone()} />
-            <div class="row">{ button("Copy link", on_copy) }{ status((*message).clone()) }</div>
+            <div class="field">
+                <span>{ "Link" }</span>
+                <textarea aria-label="Link" readonly=true rows="2" value={link.clone()} />
+            </div>
+            <div class="row">
+                { primary_button("Copy link", on_copy) }
+                { status((*message).clone()) }
+            </div>
         </div>
     }
 }

@@ -39,10 +39,10 @@ pub fn lesson_summary(handle: &LabHandle) -> Html {
                     if lab.is_exam() {
                         <p>{ "Choose \"Submit\" to see your result." }</p>
                     } else {
+                        { description_list(&summary.stats) }
                         { recap(view::FINDINGS_HEADING, &lesson.findings) }
                         { recap(view::RECAP_HEADING, &lesson.recap) }
                         { mistakes(&summary) }
-                        { description_list(&summary.stats) }
                         { next_actions(handle, lesson) }
                     }
                 </Card>

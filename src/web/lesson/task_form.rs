@@ -162,7 +162,7 @@ fn closed_form(handle: &LabHandle, save: &Callback<FormState>) -> Html {
     html! {
         <p id={CLOSED_FORM_ID} tabindex="-1" class="row">
             { button("Create task", onclick) }
-            { text_element("span", "help", "Turn this lab into an exercise for learners.") }
+            { text_element("span", "help", "Turn this setup into a task for learners.") }
         </p>
     }
 }

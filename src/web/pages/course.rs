@@ -2,13 +2,18 @@
 
 use yew::prelude::*;
 
-use super::{footer::footer, learning};
+use super::{
+    footer::footer,
+    learning::{self, version},
+};
 use crate::{
     course::{Course, CourseLesson, Entry},
+    host::Flavour,
     view,
     web::{
         addresses::{self, lesson_hash},
         elements::{back_link, page},
+        lesson::system_picker,
         storage::{self, SavedProgress},
         ui::{Badge, Button, Card, Icon, ProgressBar, Tone, Variant},
     },
@@ -25,28 +30,28 @@ pub struct CoursePageProps {
 #[function_component]
 pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
     let progress = use_memo((), |()| storage::read_progress().0);
+    let system = use_state_eq(|| learning::preferred_system(&progress));
     let lessons = course.lessons();
-    let next = learning::next_in_course(course, &progress);
+    let next = learning::next_in_course(course, &progress, *system);
     let minutes: u32 = lessons.iter().map(|lesson| lesson.linux.minutes).sum();
 
     let (label, target) = match next {
         Some(lesson) => ("Continue course", lesson),
         None if learning::completed_count(course, &progress) > 0 => {
-            ("Review course", lessons[0].linux)
+            ("Review course", version(lessons[0], *system))
         }
-        None => ("Start course", lessons[0].linux),
+        None => ("Start course", version(lessons[0], *system)),
     };
     let items = lessons
         .iter()
-        .map(|lesson| lesson_item(*lesson, &progress, next));
+        .map(|lesson| lesson_item(*lesson, *system, &progress, next));
 
     let contents = html! {
         <>
             <header class="page-header">
-                { back_link(addresses::HOME, "All courses") }
+                { back_link(addresses::HOME, "Learn") }
                 <h1>{ course.title }</h1>
-                <p class="lead">{ course.summary }</p>
-                <p class="muted">{ course.audience }</p>
+                <p class="lead">{ course.summary }{ " " }{ course.audience }</p>
                 <p class="row">
                     <Badge label={course.tool} />
                     <Badge label={view::pluralize(lessons.len(), "lesson")} />
@@ -56,6 +61,9 @@ pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
             <div class="course-start">
                 <Button {label} variant={Variant::Primary} href={lesson_hash(target.id)} />
                 { course_progress(course, &progress) }
+                if lessons.iter().any(|lesson| lesson.windows.is_some()) {
+                    { system_picker("course-system", &system) }
+                }
             </div>
             <Card class="flush">
                 <ol class="lesson-list" role="list" aria-label="Lessons">{ for items }</ol>
@@ -69,7 +77,7 @@ pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
 pub fn course_card(course: &Course, progress: &SavedProgress) -> Html {
     let status = if learning::completed_count(course, progress) == course.lessons().len() {
         html! { <Badge label="Completed" tone={Tone::Success} /> }
-    } else if learning::next_in_course(course, progress).is_some() {
+    } else if learning::next_in_course(course, progress, Flavour::Linux).is_some() {
         html! { <Badge label="In progress" tone={Tone::Info} icon={Icon::Clock} /> }
     } else {
         Html::default()
@@ -100,8 +108,13 @@ fn course_progress(course: &Course, progress: &SavedProgress) -> Html {
     }
 }
 
-fn lesson_item(lesson: CourseLesson, progress: &SavedProgress, next: Option<&Entry>) -> Html {
-    let entry = lesson.linux;
+fn lesson_item(
+    lesson: CourseLesson,
+    system: Flavour,
+    progress: &SavedProgress,
+    next: Option<&Entry>,
+) -> Html {
+    let entry = version(lesson, system);
     let current = lesson.versions().find(|version| Some(*version) == next);
     let (state, status) = if learning::is_complete(lesson, progress) {
         let badge = html! { <Badge label="Completed" tone={Tone::Success} /> };
@@ -118,14 +131,14 @@ fn lesson_item(lesson: CourseLesson, progress: &SavedProgress, next: Option<&Ent
         ("todo", badge)
     };
     html! {
-        <li data-state={state}>
+        <li class="with-arrow" data-state={state}>
             <h2 class="card-title">
                 <a class="card-link" href={lesson_hash(entry.id)}>{ entry.title }</a>
             </h2>
             { status }
             <p class="help">{ entry.summary }</p>
-            if let Some(windows) = lesson.windows {
-                <p class="help"><a href={lesson_hash(windows.id)}>{ windows.title }</a></p>
+            if system == Flavour::Windows && lesson.windows.is_none() {
+                <p class="help">{ "This lesson uses Linux." }</p>
             }
         </li>
     }

@@ -14,39 +14,67 @@ use crate::{
         addresses::lesson_hash,
         browser,
         storage::{AttemptSummary, SavedProgress},
-        ui::{Button, Card},
+        ui::{Button, Card, Segmented, Variant},
     },
 };
 
 const MAX_RECENT_RESULTS: usize = 5;
 
-const INTRO: &str = "Each drill generates a different broken cluster. Coverage drills use CloudHSM \
-    CLI, and the others use CMU.";
+/// Each level's label and description, in the same order as [`Level::ALL`].
+const LEVELS: [(&str, &str); Level::ALL.len()] = [
+    (
+        "Easy",
+        "Use CMU to fix one problem that shows up in the list of users.",
+    ),
+    ("Medium", "Use CMU to find and fix two problems."),
+    ("Hard", "Use CMU to find and fix three or four problems."),
+    (
+        "Coverage",
+        "Use CloudHSM CLI to repair users that differ between HSMs.",
+    ),
+    (
+        "Quorum",
+        "Use CMU to find out why the HSMs reject a colleague's approval.",
+    ),
+];
+
+const NUMBER_HELP: &str = "Each drill generates a different broken cluster. The same level and \
+    number always give the same one.";
+
+const INVALID_NUMBER: &str = "That isn't a valid drill number, so you'll get a random drill.";
 
 #[derive(PartialEq, Properties)]
 pub struct DrillsProps {
     pub progress: Rc<SavedProgress>,
 }
 
-/// A link to a drill at each level, followed by the learner's recent results.
+/// A form for starting a drill, followed by the learner's recent results.
 ///
 /// The drills are random unless the learner enters a drill number. Random drills get short numbers
 /// so that they're easy to share.
 #[function_component]
 pub fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
-    // Memoize the seed so that the links to random drills don't change between renders.
+    // Memoize the seed so that the link to a random drill doesn't change between renders.
     let seed = use_memo((), |()| browser::seed());
     let number_text = use_state_eq(String::new);
+    let level = use_state_eq(|| Level::Easy);
     let number = number_text.parse().ok();
-    let help = match number {
-        Some(_) => {
-            "Choose the level you were assigned. The same number gives a different drill at each \
-             level."
-        }
-        None if number_text.is_empty() => "To repeat a drill or share one, enter its number first.",
-        None => "That isn't a valid drill number, so you'll get a random drill.",
+    let id = match number {
+        Some(number) => DrillId {
+            level: Some(*level),
+            number,
+        },
+        None => DrillId::random(*level, *seed),
     };
+    let is_invalid = number.is_none() && !number_text.is_empty();
 
+    let options: Vec<_> = Level::ALL
+        .into_iter()
+        .zip(LEVELS)
+        .map(|(level, (label, _))| (level.name(), label))
+        .collect();
+    let set_level = level.setter();
+    let on_change = move |name| set_level.set(Level::from_name(name).unwrap_or(Level::Easy));
     let set_number_text = number_text.setter();
     let oninput = move |event: InputEvent| {
         set_number_text.set(browser::event_value(&event).trim().to_owned());
@@ -58,13 +86,26 @@ pub fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
         .collect();
     html! {
         <Card tag="section" class="drills" heading="h2" title="Drills">
-            <p class="muted">{ INTRO }</p>
-            <p class="row">{ for drill_links(number, *seed) }</p>
-            <label class="field drill-number">
-                <span>{ "Drill number (optional)" }</span>
-                <input type="text" inputmode="numeric" autocomplete="off" {oninput} />
-            </label>
-            <p class="help" role="status">{ help }</p>
+            <p class="muted">{ NUMBER_HELP }</p>
+            <div class="drill-form">
+                <Segmented id="level" name="Level" {options} value={level.name()} {on_change} />
+                <label class="field drill-number">
+                    <span>{ "Drill number (optional)" }</span>
+                    <input type="text" inputmode="numeric" autocomplete="off" {oninput} />
+                </label>
+                <Button
+                    label="Start drill"
+                    variant={Variant::Primary}
+                    href={lesson_hash(&id.to_string())}
+                />
+            </div>
+            <p class="help" role="status">
+                { LEVELS[*level as usize].1 }
+                if is_invalid {
+                    { " " }{ INVALID_NUMBER }
+                }
+            </p>
+            { number.map(unleveled_link) }
             if !results.is_empty() {
                 <h3>{ "Recent results" }</h3>
                 <ul class="bullet-list" aria-label="Recent results">{ for results }</ul>
@@ -73,31 +114,18 @@ pub fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
     }
 }
 
-fn drill_links(number: Option<u32>, seed: u64) -> Vec<Html> {
-    let link = |id: DrillId, label: String| {
-        html! { <Button {label} href={lesson_hash(&id.to_string())} /> }
+/// Renders a link to a drill that was assigned by its number alone.
+fn unleveled_link(number: u32) -> Html {
+    let id = DrillId {
+        level: None,
+        number,
     };
-
-    let mut links = Vec::new();
-    for level in Level::ALL {
-        let id = match number {
-            Some(number) => DrillId {
-                level: Some(level),
-                number,
-            },
-            None => DrillId::random(level, seed),
-        };
-        let (initial, rest) = level.name().split_at(1);
-        links.push(link(id, initial.to_uppercase() + rest));
+    html! {
+        <p class="help">
+            { "Were you given a number without a level? " }
+            <a href={lesson_hash(&id.to_string())}>{ format!("Open drill {number}") }</a>
+        </p>
     }
-    if let Some(number) = number {
-        let id = DrillId {
-            level: None,
-            number,
-        };
-        links.push(link(id, format!("Drill {number} (no level)")));
-    }
-    links
 }
 
 /// Renders an item for the list of recent results, or returns `None` if `id` isn't a drill.

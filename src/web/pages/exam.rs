@@ -13,9 +13,9 @@ use crate::{
         addresses::{self, LabAddress},
         browser,
         effects::after_render,
-        elements::{bullet_list, page, primary_button, text_element},
+        elements::{description_list, page, primary_button, text_element},
         storage::ExamSession,
-        ui::{Badge, Card, ConfirmButton, Icon, Tone, Variant},
+        ui::{Badge, Callout, Card, ConfirmButton, Icon, Tone, Variant},
     },
 };
 
@@ -26,15 +26,26 @@ const TICK_MILLIS: u32 = 250;
 /// The countdown's warning thresholds, in minutes remaining. Sorted in ascending order.
 const WARNING_MINUTES: [u64; 2] = [1, 5];
 
-const RULES: [&str; 4] = [
-    "Hints, coaching tips, \"Show me,\" and \"Undo\" are turned off. As on a real HSM, you can't \
-     take back a command.",
-    "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, the \
-     exam is submitted automatically.",
-    "After the exam, enter your name and download a result file to send to your instructor.",
-    "The result file includes everything you type, along with your earlier attempts at this \
-     exercise, so use only made-up passwords.",
+/// The rules that follow the time limit, as `(summary, details)` pairs.
+const RULES: [(&str, &str); 3] = [
+    (
+        "One attempt",
+        "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, \
+         the exam is submitted automatically.",
+    ),
+    (
+        "No hints or undo",
+        "Hints, coaching tips, \"Show me,\" and \"Undo\" are turned off. As on a real HSM, you \
+         can't take back a command.",
+    ),
+    (
+        "Send your result",
+        "After the exam, enter your name and download a result file to send to your instructor.",
+    ),
 ];
+
+const PASSWORD_WARNING: &str = "The result file includes everything you type, along with your \
+    earlier attempts at this exercise, so use only made-up passwords.";
 
 const RETAKE_WARNING: &str = "This exercise has already been taken as an exam in this browser. \
     Only the first exam attempt counts. If you take the exam again, your new attempt is listed in \
@@ -122,24 +133,23 @@ fn introduction(
          it keeps running if you leave or reload the page.",
         view::pluralize(minutes as usize, "minute")
     );
-    let mut rules = vec![time_limit];
-    rules.extend(RULES.map(str::to_owned));
-    if !ExamSession::started_exams(address).is_empty() {
-        rules.push(RETAKE_WARNING.to_owned());
-    }
+    let mut rules = vec![("Time limit", time_limit)];
+    rules.extend(RULES.map(|(summary, details)| (summary, details.to_owned())));
+    let is_retake = !ExamSession::started_exams(address).is_empty();
 
     let onclick = on_start.reform(|_| after_render(|| browser::focus("main")));
     let children = vec![html! {
         <>
             <header class="page-header">
-                <p class="row">
-                    <Badge label="Exam" tone={Tone::Info} />
-                    <Badge label={format!("{minutes} min")} icon={Icon::Clock} />
-                </p>
+                <p class="eyebrow">{ format!("{minutes}-minute exam") }</p>
                 { text_element("h1", "", &lesson.title) }
             </header>
-            <Card heading="h2" title="Before you start">
-                { bullet_list(rules) }
+            <Card class="exam-rules" heading="h2" title="Before you start">
+                { description_list(&rules) }
+                <Callout tone={Tone::Info}><p>{ PASSWORD_WARNING }</p></Callout>
+                if is_retake {
+                    <Callout tone={Tone::Warning}><p>{ RETAKE_WARNING }</p></Callout>
+                }
                 <p class="row">{ primary_button("Start exam", onclick) }</p>
             </Card>
         </>

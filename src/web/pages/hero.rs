@@ -6,21 +6,17 @@
 use yew::prelude::*;
 
 use crate::{
-    course::Exercise,
+    course::{COURSES, Exercise},
     web::{
-        addresses::lesson_hash,
+        addresses::{course_hash, lesson_hash},
         ui::{Badge, Button, Card, Icon, Segmented, Tone, Variant},
     },
 };
 
 const HEADLINE: &str = "Practice AWS CloudHSM before it counts";
 
-const LEAD: &str = "You activate a hardware security module (HSM) cluster once, with a password \
-    nobody can recover. Rehearse it here with the real commands. It's free, needs no AWS account, \
-    and works offline.";
-
-const TOOL_HELP: &str = "CloudHSM Management Utility (CMU) is the cloudhsm_mgmt_util tool in older \
-    runbooks. For a new cluster, choose CloudHSM CLI.";
+const LEAD: &str = "You activate a cluster once, with a password nobody can recover. Rehearse it \
+    here with the real commands. It's free and needs no AWS account.";
 
 /// The tools, as `(start of the lesson ID, label)` pairs. The first is the default.
 const TOOLS: [(&str, &str); 2] = [
@@ -56,13 +52,24 @@ const SESSIONS: [[(&str, &str); 8]; 2] = [
     ],
 ];
 
+#[derive(PartialEq, Properties)]
+pub struct HeroProps {
+    /// A returning learner's "Continue" card. It replaces the sample session, and its button
+    /// becomes the page's primary action.
+    pub continue_card: Option<Html>,
+}
+
 #[function_component]
-pub fn Hero() -> Html {
+pub fn Hero(HeroProps { continue_card }: &HeroProps) -> Html {
     let tool = use_state_eq(|| TOOLS[0].0);
     let system = use_state_eq(|| SYSTEMS[0].0);
     let id = format!("{}-{}", *tool, *system);
     let minutes = Exercise::find(&id).map_or(0, |lesson| lesson.entry.minutes);
     let session = &SESSIONS[usize::from(*tool != TOOLS[0].0)];
+    let (variant, aside) = match continue_card {
+        Some(card) => (Variant::Secondary, card.clone()),
+        None => (Variant::Primary, sample_session(session)),
+    };
 
     let set_tool = tool.setter();
     let set_system = system.setter();
@@ -71,36 +78,42 @@ pub fn Hero() -> Html {
             <div class="hero-text">
                 <h1>{ HEADLINE }</h1>
                 <p class="lead">{ LEAD }</p>
-                <Card class="activation-card">
-                    <div class="row">
-                        <h2 class="card-title">{ "Activate a cluster" }</h2>
-                        <Badge label={format!("{minutes} min")} />
-                    </div>
-                    <div class="activation-choices">
-                        <Segmented
-                            id="tool"
-                            name="Tool"
-                            options={TOOLS.to_vec()}
-                            value={*tool}
-                            on_change={move |value| set_tool.set(value)}
-                        />
-                        <Segmented
-                            id="system"
-                            name="Operating system"
-                            options={SYSTEMS.to_vec()}
-                            value={*system}
-                            on_change={move |value| set_system.set(value)}
-                        />
-                        <Button
-                            label="Start lesson"
-                            variant={Variant::Primary}
-                            href={lesson_hash(&id)}
-                        />
-                    </div>
-                    <p class="help">{ TOOL_HELP }</p>
-                </Card>
             </div>
-            { sample_session(session) }
+            { aside }
+            <Card class="activation-card">
+                <div class="row">
+                    <h2 class="card-title">{ "Activate a cluster" }</h2>
+                    <Badge label={format!("{minutes} min")} />
+                </div>
+                <p class="tool-help">
+                    { "Choose CMU if your runbook uses " }
+                    <code>{ "cloudhsm_mgmt_util" }</code>
+                    { ". Otherwise, choose its replacement, CloudHSM CLI." }
+                </p>
+                <div class="activation-choices">
+                    <Segmented
+                        id="tool"
+                        name="Tool"
+                        options={TOOLS.to_vec()}
+                        value={*tool}
+                        on_change={move |value| set_tool.set(value)}
+                    />
+                    <Segmented
+                        id="system"
+                        name="Operating system"
+                        options={SYSTEMS.to_vec()}
+                        value={*system}
+                        on_change={move |value| set_system.set(value)}
+                    />
+                    <Button label="Start lesson" {variant} href={lesson_hash(&id)} />
+                </div>
+                <p class="no-cluster">
+                    <strong>{ "No cluster yet?" }</strong>
+                    <a href={course_hash(&COURSES[0])}>
+                        { "Build one from scratch" }{ Icon::ArrowRight.render() }
+                    </a>
+                </p>
+            </Card>
         </div>
     }
 }

@@ -16,7 +16,7 @@ use crate::{
         addresses::{self, lesson_hash},
         elements::{page, safe_text},
         storage::{self, SavedProgress},
-        ui::{Button, Callout, Card, Icon, Tone, Variant},
+        ui::{Button, Callout, Card, Icon, ProgressBar, Tone, Variant},
     },
 };
 
@@ -33,16 +33,15 @@ pub fn Home() -> Html {
     let loaded = use_memo((), |()| storage::read_progress());
     let (progress, warning) = &*loaded;
 
+    let continue_card =
+        learning::lesson_to_continue(progress).map(|lesson| continue_card(lesson, progress));
     let contents = html! {
         <>
-            <Hero />
+            <Hero {continue_card} />
             if let Some(warning) = warning {
                 <div role="status">
                     <Callout tone={Tone::Warning}><p>{ safe_text(warning) }</p></Callout>
                 </div>
-            }
-            if let Some(lesson) = learning::lesson_to_continue(progress) {
-                { continue_card(lesson, progress) }
             }
             { courses(progress) }
             { featured_scenarios(progress) }
@@ -57,20 +56,18 @@ fn continue_card(lesson: &Entry, progress: &SavedProgress) -> Html {
         0 => "Up next".to_owned(),
         done => format!("{done} of {} steps done", lesson.steps),
     };
-    let caption = match Course::of(lesson) {
-        Some(course) => format!("{} · {status}", course.title),
-        None => status,
-    };
     html! {
         <Card tag="section" class="continue-card">
-            <div>
-                <h2 class="card-title">{ lesson.title }</h2>
-                <p class="help">{ caption }</p>
-            </div>
+            <p class="eyebrow">{ Course::of(lesson).map_or("Welcome back", |course| course.title) }</p>
+            <h2>{ lesson.title }</h2>
+            <p class="progress-row">
+                <ProgressBar name="Steps completed" value={steps_done} max={lesson.steps} />
+                <span>{ status }</span>
+            </p>
             <Button
                 label="Continue"
                 name={format!("Continue: {}", lesson.title)}
-                icon={Icon::Play}
+                variant={Variant::Primary}
                 href={lesson_hash(lesson.id)}
             />
         </Card>
@@ -83,9 +80,7 @@ fn courses(progress: &SavedProgress) -> Html {
             <div class="section-header">
                 <h2>{ "Courses" }</h2>
                 <p class="help">
-                    { "No cluster yet? Start with " }
-                    <a href={addresses::course_hash(&COURSES[0])}>{ COURSES[0].title }</a>
-                    { ". New to the command line? Take " }
+                    { "New to the command line? Take " }
                     <a href={lesson_hash(SHELL_BASICS)}>{ "Shell basics" }</a>
                     { "." }
                 </p>
@@ -100,7 +95,7 @@ fn courses(progress: &SavedProgress) -> Html {
 fn featured_scenarios(progress: &SavedProgress) -> Html {
     let cards = scenarios()
         .filter(|scenario| FEATURED_SCENARIOS.contains(&scenario.id))
-        .map(|scenario| scenario_card(scenario, progress));
+        .map(|scenario| scenario_card(scenario, "h3", progress));
     html! {
         <section class="section">
             <div class="section-header">

@@ -2,6 +2,7 @@
 
 use crate::{
     course::{self, Course, CourseLesson, Entry, drill},
+    host::Flavour,
     web::storage::SavedProgress,
 };
 
@@ -25,11 +26,40 @@ pub fn completed_count(course: &Course, progress: &SavedProgress) -> usize {
         .count()
 }
 
+/// Returns the version of `lesson` for `system`. Some lessons are only for Linux.
+pub fn version(lesson: CourseLesson, system: Flavour) -> &'static Entry {
+    lesson
+        .windows
+        .filter(|_| system == Flavour::Windows)
+        .unwrap_or(lesson.linux)
+}
+
+/// Returns Windows if the learner has worked on more Windows lessons than their Linux versions.
+pub fn preferred_system(progress: &SavedProgress) -> Flavour {
+    let is_started = |lesson: &&Entry| !progress.lesson(lesson.id).done.is_empty();
+    let (linux, windows): (Vec<_>, Vec<_>) = course::COURSES
+        .iter()
+        .flat_map(Course::lessons)
+        .filter_map(|lesson| Some((lesson.linux, lesson.windows?)))
+        .unzip();
+    let count = |lessons: Vec<&Entry>| lessons.into_iter().filter(is_started).count();
+    if count(windows) > count(linux) {
+        Flavour::Windows
+    } else {
+        Flavour::Linux
+    }
+}
+
 /// Returns the lesson to suggest, or `None` if the course hasn't been started or is finished.
 ///
 /// In order of preference, this picks a lesson that's in progress, the lesson after the last
-/// completed one, or a lesson that the learner skipped.
-pub fn next_in_course(course: &Course, progress: &SavedProgress) -> Option<&'static Entry> {
+/// completed one, or a lesson that the learner skipped. `system` selects the version of a lesson
+/// that the learner hasn't started.
+pub fn next_in_course(
+    course: &Course,
+    progress: &SavedProgress,
+    system: Flavour,
+) -> Option<&'static Entry> {
     let lessons = course.lessons();
     let in_progress = lessons
         .iter()
@@ -49,7 +79,7 @@ pub fn next_in_course(course: &Course, progress: &SavedProgress) -> Option<&'sta
         .iter()
         .chain(before)
         .find(|lesson| !is_complete(**lesson, progress))
-        .map(|lesson| lesson.linux)
+        .map(|lesson| version(*lesson, system))
 }
 
 /// Returns the lesson that a returning learner most likely wants to open.
@@ -60,9 +90,10 @@ pub fn lesson_to_continue(progress: &SavedProgress) -> Option<&'static Entry> {
     let recent_courses = progress
         .results()
         .filter_map(|(id, _)| Course::of(course::Exercise::find(id)?.entry));
+    let system = preferred_system(progress);
     let suggestions: Vec<_> = recent_courses
         .chain(&course::COURSES)
-        .filter_map(|course| next_in_course(course, progress))
+        .filter_map(|course| next_in_course(course, progress, system))
         .collect();
     let standalone = course::catalog()
         .iter()

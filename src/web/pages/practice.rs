@@ -26,12 +26,26 @@ pub fn Practice() -> Html {
     let set_query = query.setter();
     let oninput = move |event: InputEvent| set_query.set(browser::event_value(&event));
 
-    let cards: Vec<_> = scenarios()
+    let matches: Vec<_> = scenarios()
         .filter(|scenario| matches_query(scenario, &query))
-        .map(|scenario| scenario_card(scenario, &progress))
         .collect();
+    let groups =
+        [("Cluster and client setup", false), ("Keys", true)].map(|(title, is_about_keys)| {
+            let cards: Vec<_> = matches
+                .iter()
+                .filter(|scenario| scenario.is_about_keys() == is_about_keys)
+                .map(|scenario| scenario_card(scenario, "h4", &progress))
+                .collect();
+            html! {
+                if !cards.is_empty() {
+                    <h3 class="eyebrow">{ title }</h3>
+                    <ul class="card-grid scenario-cards" role="list">{ for cards }</ul>
+                }
+            }
+        });
     let contents = html! {
         <>
+            <Drills progress={progress.clone()} />
             <section class="section">
                 <div class="section-header">
                     <h2>{ "Troubleshooting scenarios" }</h2>
@@ -45,18 +59,17 @@ pub fn Practice() -> Html {
                     />
                 </div>
                 <p class="visually-hidden" role="status">
-                    { view::pluralize(cards.len(), "scenario") }
+                    { view::pluralize(matches.len(), "scenario") }
                 </p>
-                if cards.is_empty() {
+                if matches.is_empty() {
                     <EmptyState icon={Icon::Search} title="No scenario matches that message">
                         <p>{ "Try a shorter part of the message, without IDs or file names." }</p>
                     </EmptyState>
                 } else {
-                    <ul class="card-grid scenario-cards" role="list">{ for cards }</ul>
+                    { for groups }
                 }
             </section>
-            <Drills progress={progress.clone()} />
-            <Card tag="section" class="continue-card">
+            <Card tag="section" class="action-card">
                 <div>
                     <h2 class="card-title">{ "Have a task from your instructor?" }</h2>
                     <p class="help">{ "Open its file, or return to a task that you started." }</p>
@@ -88,21 +101,22 @@ fn matches_query(scenario: &Entry, query: &str) -> bool {
         || scenario.summary.to_lowercase().contains(&query)
 }
 
-pub fn scenario_card(scenario: &Entry, progress: &SavedProgress) -> Html {
-    let header = html! { <code class="symptom">{ scenario.symptom }</code> };
+/// Renders a scenario's card. `heading` is the element for its title, such as `h3`.
+pub fn scenario_card(scenario: &Entry, heading: &'static str, progress: &SavedProgress) -> Html {
+    let symptom = scenario.symptom.unwrap_or_default();
+    let ellipsis = symptom.starts_with(char::is_lowercase).then_some("…");
     html! {
         <Card
             key={scenario.id}
             tag="li"
             class="scenario-card"
             title={scenario.title}
+            {heading}
             href={lesson_hash(scenario.id)}
-            {header}
         >
+            <code class="symptom">{ ellipsis }{ symptom }</code>
             if progress.lesson(scenario.id).complete {
                 <Badge label="Solved" tone={Tone::Success} />
-            } else {
-                <Badge label={format!("{} min", scenario.minutes)} />
             }
         </Card>
     }

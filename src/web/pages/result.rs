@@ -52,10 +52,10 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
             <p class="eyebrow">{ eyebrow }</p>
             <h1>{ safe_text(&lesson.title) }</h1>
             <p class="verdict">{ verdict_badge(&graded.claim) }</p>
-            <p class="lead">{ graded.claim.stats() }</p>
+            <p class="muted">{ graded.claim.stats() }</p>
         </header>
     };
-    let mut children = vec![header, export_form(lesson, &name, &message)];
+    let mut children = vec![header, export_form(lesson, is_exam, &name, &message)];
     if unreadable_count > 0 {
         let warning = format!(
             "Couldn't read {}. The data may have been saved by a newer version of HSM Dojo. \
@@ -91,6 +91,7 @@ fn practice_link(lesson: &Lesson, variant: Variant) -> Html {
 /// Renders the name field and the Download and Print buttons, both of which require a valid name.
 fn export_form(
     lesson: &Rc<Lesson>,
+    is_exam: bool,
     name: &UseStateHandle<String>,
     message: &UseStateHandle<Option<Feedback>>,
 ) -> Html {
@@ -125,8 +126,13 @@ fn export_form(
         group("p", "row", buttons),
         status((**message).clone()),
     ];
+    let title = if is_exam {
+        "Send your result to your instructor"
+    } else {
+        "Save your result"
+    };
     html! {
-        <Card class="no-print" heading="h2" title="Save your result">
+        <Card class="no-print" heading="h2" {title}>
             { for controls }
             { text_element("p", "help", PRIVACY_NOTICE) }
         </Card>

@@ -17,21 +17,22 @@ use crate::{
 /// could be arbitrarily long.
 const MAX_ITEMS: usize = 500;
 
-/// Renders the learner's name, the exercise, and the details of each attempt.
+/// Renders the details of each attempt, followed by the learner's name and the exercise.
 pub fn result_details(result: &ResultFile) -> Html {
     let exercise = format!("{} ({})", result.title, result.exercise);
-    let header = description_list(&[
+    let file_details = description_list(&[
         ("Name", escape(&result.name)),
         ("Date", escape(&browser::local_time(&result.date))),
         ("Exercise", escape(&exercise)),
         ("HSM Dojo version", escape(&result.version)),
     ]);
 
-    let mut children = vec![header];
+    let mut children = Vec::new();
     for (index, attempt) in result.attempts.iter().enumerate().take(MAX_ITEMS) {
         let mark_as_graded = result.graded_index() == Some(index) && result.attempts.len() > 1;
         children.push(attempt_section(index + 1, attempt, mark_as_graded));
     }
+    children.push(html! { <Card class="file-details">{ file_details }</Card> });
     group("div", "result-details", children)
 }
 

@@ -84,6 +84,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     } else {
         "in-sandbox"
     };
+    let notes_class = (!handle.model().notes().is_empty()).then_some("has-notes");
     // A lesson can feature one tab of the cluster panel, such as the audit log. That tab
     // stays on screen in projector view.
     let featured_section = lesson
@@ -93,7 +94,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
         <main
             id="main"
             tabindex="-1"
-            class={classes!("workspace", mode_class, pane.class())}
+            class={classes!("workspace", mode_class, pane.class(), notes_class)}
             data-shows={featured_section.unwrap_or_default().to_owned()}
         >
             { text_element("h1", "visually-hidden fallback-heading", title) }

@@ -53,9 +53,22 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     vec![
         group("div", "row", controls),
         row_count(handle, rows.len(), total, "record", "Show earlier"),
-        html! { <ol role="list" class="audit" aria-label="Audit records">{ for items }</ol> },
+        html! {
+            <div class={classes!("audit-table", has_multiple_hsms.then_some("with-address"))}>
+                { column_headers(has_multiple_hsms) }
+                <ol role="list" class="audit" aria-label="Audit records">{ for items }</ol>
+            </div>
+        },
         html! { <div id={END_ID} /> },
     ]
+}
+
+/// Renders the headers for sighted learners. A screen reader reads each record as one line.
+fn column_headers(show_address: bool) -> Html {
+    let address = if show_address { "HSM" } else { "" };
+    let headers = ["Time", "No.", address, "Operation", "User or key", "Result"]
+        .map(|header| text_element("span", "", header));
+    html! { <p class="audit-header" aria-hidden="true">{ for headers }</p> }
 }
 
 /// Keeps the newest audit record in view while the Audit log tab is open and auto-scroll is on.

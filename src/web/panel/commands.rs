@@ -108,11 +108,14 @@ fn selected_tool(
 }
 
 fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'static str>) -> Html {
-    // Wrap each word in an element so that the line can't break after an option's hyphens.
-    let words = command
+    // Each option and its value go in one element, so that the line breaks between options.
+    let arguments = command
         .syntax
-        .split_inclusive(' ')
-        .map(|word| text_element("span", "word", word));
+        .strip_prefix(&command.name)
+        .unwrap_or_default();
+    let arguments = split_at_options(arguments)
+        .into_iter()
+        .map(|part| text_element("span", "word", part));
     let definitions = command.params.iter().map(|(param, help)| {
         html! { <><dt>{ safe_text(param) }</dt><dd>{ safe_text(help) }</dd></> }
     });
@@ -125,8 +128,9 @@ fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'stati
     };
     html! {
         <section class="command">
-            <h3>{ for words }</h3>
+            <h3>{ safe_text(&command.name) }</h3>
             <div class="row">
+                <CopyButton text={command.syntax.clone()} {on_blocked} />
                 <Button
                     label="Insert"
                     name={format!("Insert {}", command.name)}
@@ -134,7 +138,6 @@ fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'stati
                     variant={Variant::Quiet}
                     onclick={on_insert}
                 />
-                <CopyButton text={command.syntax.clone()} {on_blocked} />
             </div>
             <p>
                 if let Some(label) = tool {
@@ -142,9 +145,26 @@ fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'stati
                 }
                 { command.description }
             </p>
+            if command.syntax != command.name {
+                <p class="syntax">{ safe_text(&command.name) }{ for arguments }</p>
+            }
             if !command.params.is_empty() {
                 <dl>{ for definitions }</dl>
             }
         </section>
     }
+}
+
+/// Splits a usage line before each option or optional group. No text is lost.
+fn split_at_options(text: &str) -> Vec<&str> {
+    let mut parts = Vec::new();
+    let mut start = 0;
+    for (index, _) in text.match_indices(' ') {
+        if text[index + 1..].starts_with(['-', '[']) {
+            parts.push(&text[start..=index]);
+            start = index + 1;
+        }
+    }
+    parts.push(&text[start..]);
+    parts
 }

@@ -60,10 +60,10 @@ fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
     });
     // The button disappears along with the HSM, so move focus elsewhere.
     let onclick = then_focus(on_remove, [ADD_HSM_ID, ADD_HSM_ID]);
-    let name = format!("Remove {address}");
+    let name = format!("Remove HSM {address}");
     let header = vec![
         text_element("h3", "", address),
-        html! { <Button label="Remove" {name} variant={Variant::Quiet} {onclick} /> },
+        html! { <Button label="Remove HSM" {name} variant={Variant::Quiet} {onclick} /> },
     ];
 
     let faults = fault_options(node.faults());

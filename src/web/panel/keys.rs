@@ -32,10 +32,18 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
         }];
     }
 
-    let cells = rows
-        .iter()
-        .map(|row| vec![key_cell(row), users_cell(row), usage_cell(row)]);
-    let key_table = table(&["Key", "Users", "Usage"], cells.collect());
+    let cells = rows.iter().map(|row| {
+        vec![
+            html! { <th scope="row">{ text_node(&row.key.label) }</th> },
+            text_element("td", "", &row.kind),
+            text_element("td", "key-handle", &row.handle),
+            users_cell(row),
+            usage_cell(row),
+            location_cell(row),
+        ]
+    });
+    let headers = ["Label", "Type", "Handle", "Owner", "Usage", "Location"];
+    let key_table = table(&headers, cells.collect());
     let container = group("div", "key-table", vec![key_table]);
     if query.is_empty() && total <= SEARCH_THRESHOLD {
         return vec![container];
@@ -47,19 +55,14 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     ]
 }
 
-fn key_cell(row: &KeyRow) -> Html {
-    let location_class = if row.is_out_of_sync {
-        "mismatch-note"
-    } else {
-        "cell-caption"
-    };
-    let children = vec![
-        text_node(&row.key.label),
-        caption(&row.kind),
-        caption(&row.handle),
-        text_element("span", location_class, &row.location),
-    ];
-    group("td", "", children)
+fn location_cell(row: &KeyRow) -> Html {
+    html! {
+        if row.is_out_of_sync {
+            <td class="mismatch-text">{ Icon::Warning.render() }{ text_node(&row.location) }</td>
+        } else {
+            <td>{ text_node(&row.location) }</td>
+        }
+    }
 }
 
 fn users_cell(row: &KeyRow) -> Html {
@@ -78,7 +81,7 @@ fn users_cell(row: &KeyRow) -> Html {
         let quorum = format!("signing requires {} approvals", key.quorum.usage);
         children.push(caption(&quorum));
     }
-    group("td", "", children)
+    group("td", "key-owner", children)
 }
 
 fn usage_cell(row: &KeyRow) -> Html {

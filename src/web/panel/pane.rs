@@ -33,7 +33,7 @@ pub fn cluster_panel(handle: &LabHandle) -> Html {
             aria-label="Cluster"
         >
             <div class="cluster-header">
-                <h2 class="visually-hidden">{ "Cluster" }</h2>
+                <h2>{ "Cluster" }</h2>
                 { tab_list(handle) }
                 { state_badge(handle.model().lab().world().cluster.state()) }
                 <Button

@@ -123,7 +123,11 @@ fn comparison(
     let handle = handle.clone();
     let onclick = Callback::from(move |_| handle.change_setting("table", other_layout));
     let transpose_button = toggle("One row per HSM", row_per_hsm, onclick);
-    [table, group("p", "row", vec![transpose_button])]
+    let caption = text_element("span", "muted", "User ID on each HSM");
+    [
+        group("p", "row table-header", vec![caption, transpose_button]),
+        table,
+    ]
 }
 
 /// Renders a row for each user and a column for each HSM, or the reverse if `row_per_hsm` is set.
@@ -188,8 +192,7 @@ fn hsm_cell(user: &UserRow, cell: &Option<UserCell>) -> Html {
         ""
     };
     let Some(cell) = cell else {
-        let label = text_element("span", "visually-hidden", "missing");
-        return group("td", class, vec![text_node("–"), label]);
+        return html! { <td class={classes!(class, "missing")}><Badge label="missing" tone={Tone::Warning} /></td> };
     };
 
     let mut children = vec![text_node(&cell.id.to_string())];
@@ -228,7 +231,7 @@ fn short_role(user_type: UserType) -> &'static str {
     role_name(user_type).split('(').next().unwrap_or_default()
 }
 
-/// Renders a user's type, with the equivalent CloudHSM CLI role below it if `show_roles` is set.
+/// Renders a user's type, with the equivalent CloudHSM CLI role next to it if `show_roles` is set.
 fn type_cell(user: &UserRow, show_roles: bool) -> Html {
     let mut children = vec![text_node(&user.types(user_type_name))];
     if show_roles {

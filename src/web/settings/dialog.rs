@@ -9,7 +9,7 @@ use crate::{
         browser, deferred,
         elements::{group, primary_button, text_element},
         storage,
-        ui::{Button, ConfirmButton, Dialog, Feedback, Icon, Segmented, Variant},
+        ui::{self, Button, ConfirmButton, Dialog, Feedback, Icon, Segmented, Variant},
     },
 };
 
@@ -64,10 +64,12 @@ pub struct SettingsDialog<'a> {
 pub fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html {
     let status = dialog.status.clone();
     let onclick = Callback::from(move |_| {
+        ui::open_dialog(DIALOG_ID);
         rerender(&status);
-        browser::open_dialog(DIALOG_ID);
     });
     let body = match deferred::learner_pages() {
+        // The form is large and reads storage, so rendering it with every page would be slow.
+        _ if !browser::is_showing_dialog(DIALOG_ID) => Vec::new(),
         Some(pages) => (pages.settings)(dialog),
         None => vec![placeholder.clone()],
     };
@@ -96,11 +98,7 @@ pub fn close() {
 /// Call this only through [`deferred`]. A direct call would pull its code into the app's initial
 /// download.
 pub fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
-    let mut sections = vec![saved_work_section(
-        dialog.status,
-        dialog.in_lab,
-        dialog.on_import,
-    )];
+    let mut sections = Vec::new();
     for group in SettingGroup::ALL {
         let rows = SETTINGS
             .iter()
@@ -110,7 +108,11 @@ pub fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
             <section class="settings-group"><h3>{ group.title() }</h3>{ for rows }</section>
         });
     }
-    sections.extend([shortcut_reference(), erase_section()]);
+    sections.extend([
+        shortcut_reference(),
+        saved_work_section(dialog.status, dialog.in_lab, dialog.on_import),
+        erase_section(),
+    ]);
     sections
 }
 

@@ -81,10 +81,7 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
         return Handout::read(text).map(Contents::Task);
     }
     if file["kind"] == "result" {
-        return Err(
-            "it's a result file. To open results, choose \"For instructors\" on the home page"
-                .to_owned(),
-        );
+        return Err("it's a result file. Open it from the Teach page instead".to_owned());
     }
 
     let records = &file["records"];

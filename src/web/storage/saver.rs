@@ -2,7 +2,7 @@
 //! handled in [`saving`](mod@super::saving).
 //!
 //! Attempts, progress, and the lab are written immediately, with progress before the lab. Terminal
-//! output, undo history, and large labs are written 300 ms after the input, or as soon as the page
+//! output, undo history, and large labs are written shortly after the input, or as soon as the page
 //! is hidden or closed. The first save also asks the browser to make storage persistent.
 //!
 //! A tab may write a lab's records only if it was the last tab to read or write them. If another

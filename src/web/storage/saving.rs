@@ -24,6 +24,9 @@ use crate::web::{
 /// How long to wait after an input before writing the screens, the undo history, or a large lab.
 const FLUSH_DELAY_MILLIS: u32 = 300;
 
+/// How much longer those writes can wait for the browser to be idle.
+const IDLE_WAIT_MILLIS: u32 = 200;
+
 /// A saver and its flush timer, shared by the component and the event listeners.
 #[derive(Clone)]
 struct SharedSaver {
@@ -159,7 +162,14 @@ impl SharedSaver {
         self.is_flush_scheduled.set(true);
         let shared = self.clone();
         // This drops the previous timer, whose writes have already been flushed.
-        *self.timer.borrow_mut() = Some(Timeout::new(FLUSH_DELAY_MILLIS, move || shared.flush()));
+        *self.timer.borrow_mut() = Some(Timeout::new(FLUSH_DELAY_MILLIS, move || {
+            // A flush takes about half a frame, so don't let it delay a command's output.
+            browser::when_idle(IDLE_WAIT_MILLIS, move || {
+                if shared.is_flush_scheduled.get() {
+                    shared.flush();
+                }
+            });
+        }));
     }
 
     fn flush(&self) {
@@ -177,6 +187,7 @@ impl SharedSaver {
 
     fn close(&self) {
         _ = self.timer.take();
+        self.is_flush_scheduled.set(false);
         self.saver.borrow_mut().close();
         CURRENT.with_borrow_mut(|current| {
             if current

@@ -5,12 +5,12 @@ use yew::{platform::spawn_local, prelude::*};
 use super::{overview::level_options, subpage};
 use crate::{
     course::Exercise,
-    view,
     web::{
         addresses, browser,
-        elements::{bullet_list, group, link, list, select, status, text_element, text_field},
+        elements::{group, link, list, select, status, text_element, text_field},
+        lesson::list_item,
         network,
-        ui::{Card, Feedback},
+        ui::Feedback,
     },
 };
 
@@ -44,7 +44,7 @@ pub fn AnswerKey() -> Html {
         .as_ref()
         .filter(|(file, _)| sample_drill.is_some_and(|drill| drill.entry.file == *file))
         .map(|(_, text)| text);
-    let cards = match (parse_numbers(&numbers), template) {
+    let answers = match (parse_numbers(&numbers), template) {
         (None, _) => Err(format!(
             "Enter one drill number (such as 4711), a range (1-8), or a list (12, 40). You can \
              look up {DRILLS_MAX} drills at most."
@@ -56,7 +56,7 @@ pub fn AnswerKey() -> Html {
         ),
         (Some(numbers), Some(Some(template))) => Ok(numbers
             .iter()
-            .filter_map(|number| answer_card(&format!("{}{number}", *id_prefix), template))
+            .filter_map(|number| answer(&format!("{}{number}", *id_prefix), template))
             .collect()),
     };
 
@@ -81,8 +81,13 @@ pub fn AnswerKey() -> Html {
     ];
     let content = vec![
         group("div", "row no-print", form),
-        status(cards.as_ref().err().map(Feedback::error)),
-        list("ul", "cards", "Answers", cards.unwrap_or_default()),
+        status(answers.as_ref().err().map(Feedback::error)),
+        list(
+            "ul",
+            "card flush divided-list answers",
+            "Answers",
+            answers.unwrap_or_default(),
+        ),
     ];
     subpage("", "Answer key", LEAD, content)
 }
@@ -100,16 +105,16 @@ fn parse_numbers(text: &str) -> Option<Vec<u32>> {
     (1..=DRILLS_MAX).contains(&numbers.len()).then_some(numbers)
 }
 
-/// Renders a card that lists what's wrong with the cluster in drill `id`. `template` is the text of
+/// Renders a list item that says what's wrong with the cluster in drill `id`. `template` is the text of
 /// the lesson file for the drill's level.
-fn answer_card(id: &str, template: &str) -> Option<Html> {
+fn answer(id: &str, template: &str) -> Option<Html> {
     let drill = Exercise::find(id)?.read(template).ok()?;
-    let findings = bullet_list(
-        drill
-            .findings
-            .iter()
-            .map(|finding| view::plain_sentence(finding)),
-    );
+    let findings = drill.findings.iter().map(|finding| list_item(finding));
     let title = link(&addresses::lesson_hash(id), &drill.title);
-    Some(html! { <Card tag="li"><h2 class="card-title">{ title }</h2>{ findings }</Card> })
+    Some(html! {
+        <li>
+            <h2 class="card-title">{ title }</h2>
+            <div class="prose"><ul>{ for findings }</ul></div>
+        </li>
+    })
 }

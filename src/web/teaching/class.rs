@@ -124,7 +124,12 @@ pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> H
         content.push(entry_details(entry));
     }
     content.push(text_element("p", "small-print", VERIFICATION_DISCLAIMER));
-    subpage("page-wide", "Class results", LEAD, content)
+    let class = if checked.is_empty() {
+        "page-wide"
+    } else {
+        "page-wide has-results"
+    };
+    subpage(class, "Class results", LEAD, content)
 }
 
 /// Verifies the files one at a time, updating the page after each. Exact duplicates are ignored.
@@ -251,12 +256,12 @@ fn common_mistakes(class: &ClassReport) -> Html {
             "",
             vec![
                 text_element("p", "", &escape_control(&mistake.text)),
-                text_element("p", "audience", &escape_control(&learners)),
+                text_element("p", "muted", &escape_control(&learners)),
             ],
         )
     };
     let list = |mistakes: &[results::CommonMistake]| {
-        group("ul", "bullet-list", mistakes.iter().map(item).collect())
+        group("ul", "divided-list", mistakes.iter().map(item).collect())
     };
     let (first, rest) = class
         .mistakes
@@ -358,16 +363,15 @@ fn result_cell(
         ),
     ];
 
-    let css_class = if is_verified(entry) { "" } else { "unverified" };
-    group(
-        "td",
-        css_class,
-        vec![
-            html! { <Badge label={progress} tone={result_tone} /> },
-            text_element("p", "help", &counts),
-            group("p", "row", verdict),
-        ],
-    )
+    html! {
+        <td class={(!is_verified(entry)).then_some("unverified")}>
+            <div class="result-cell">
+                <Badge label={progress} tone={result_tone} />
+                { text_element("p", "muted", &counts) }
+                { group("p", "row", verdict) }
+            </div>
+        </td>
+    }
 }
 
 fn entry_details(entry: &CheckedResult) -> Html {

@@ -62,7 +62,7 @@ fn page_hash(page: &str) -> String {
 fn subpage(class: &str, title: &str, lead: &str, content: Vec<Html>) -> Html {
     let mut children = vec![html! {
         <header class="page-header">
-            { back_link(addresses::INSTRUCTORS, "For instructors") }
+            { back_link(addresses::INSTRUCTORS, "Teach") }
             <h1>{ title }</h1>
             <p class="lead no-print">{ lead }</p>
         </header>

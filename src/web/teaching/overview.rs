@@ -20,7 +20,7 @@ const LOCAL_LINK_HINT: &str = "This link points to a file on your computer. Ask 
     their own copy of HSM Dojo, then add the last part of this link (starting with the #) to the \
     end of the URL in their browser.";
 
-/// The "For instructors" overview page, with a section for each teaching tool.
+/// The Teach page, with a section for each teaching tool.
 #[function_component]
 pub fn Overview() -> Html {
     let tools = html! {
@@ -60,13 +60,15 @@ pub fn Overview() -> Html {
     };
     page(
         "page-wide",
-        vec![page_header("For instructors", LEAD), tools],
+        vec![page_header("Teach with HSM Dojo", LEAD), tools],
     )
 }
 
 fn tool_card(title: &'static str, description: &'static str, href: String) -> Html {
     html! {
-        <Card tag="li" heading="h2" {title} {href}><p class="muted">{ description }</p></Card>
+        <Card tag="li" class="with-arrow" heading="h2" {title} {href}>
+            <p class="muted">{ description }</p>
+        </Card>
     }
 }
 
@@ -75,7 +77,7 @@ fn tool_card(title: &'static str, description: &'static str, href: String) -> Ht
 pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, String, bool)> {
     drill::Level::ALL.into_iter().map(move |level| {
         let value = format!("{}-{}-", drill::TEMPLATE, level.name());
-        let label = format!("Drill: {}", level.name());
+        let label = format!("Drill ({})", level.name());
         let is_selected = value == selected;
         (value, label, is_selected)
     })

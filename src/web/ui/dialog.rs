@@ -9,10 +9,22 @@ use crate::web::{browser, elements::safe_text};
 /// The ID of the confirmation dialog. Only one is in the document at a time.
 const CONFIRM_ID: &str = "confirm";
 
+/// Opens the [`Dialog`] with this ID and focuses its title.
+///
+/// The browser would otherwise focus the scrolling body and draw a focus ring around all of it.
+pub fn open_dialog(id: &str) {
+    browser::open_dialog(id);
+    browser::focus(&title_id(id));
+}
+
+fn title_id(dialog_id: &str) -> String {
+    format!("{dialog_id}-title")
+}
+
 /// Properties for [`Dialog`].
 #[derive(PartialEq, Properties)]
 pub struct DialogProps {
-    /// The element ID to pass to [`browser::open_dialog`] and [`browser::close_dialog`].
+    /// The element ID to pass to [`open_dialog`] and [`browser::close_dialog`].
     pub id: &'static str,
     /// The heading, which is also the dialog's accessible name.
     pub title: AttrValue,
@@ -31,7 +43,7 @@ pub struct DialogProps {
 /// A modal dialog, which stays hidden until it's opened by its ID.
 #[function_component]
 pub fn Dialog(props: &DialogProps) -> Html {
-    let title_id = format!("{}-title", props.id);
+    let title_id = title_id(props.id);
     html! {
         <dialog
             id={props.id}
@@ -39,7 +51,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
             aria-labelledby={title_id.clone()}
             onclose={&props.on_close}
         >
-            <h2 id={title_id}>{ safe_text(&props.title) }</h2>
+            <h2 id={title_id} tabindex="-1">{ safe_text(&props.title) }</h2>
             <div class="dialog-body">{ props.children.clone() }</div>
             <div class="dialog-actions">{ props.actions.clone() }</div>
         </dialog>

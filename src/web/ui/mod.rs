@@ -22,7 +22,7 @@ pub use badge::Badge;
 pub use button::{Button, CopyButton, Variant};
 pub use callout::{Callout, Status};
 pub use card::Card;
-pub use dialog::{ConfirmButton, Dialog};
+pub use dialog::{ConfirmButton, Dialog, open_dialog};
 pub use drop_zone::DropZone;
 pub use empty_state::EmptyState;
 pub use icon::Icon;

@@ -138,6 +138,14 @@ impl TestPage {
         wait_for_render().await;
     }
 
+    /// Opens the Settings dialog, runs `action`, and closes the dialog.
+    pub async fn in_settings<T>(&self, action: impl Future<Output = T>) -> T {
+        self.click("Settings").await;
+        let output = action.await;
+        browser::close_dialog("settings");
+        output
+    }
+
     /// Selects the choice labeled `text` in a segmented control outside the Settings dialog.
     pub async fn choose(&self, text: &str) {
         let labels = self

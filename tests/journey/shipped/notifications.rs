@@ -33,12 +33,14 @@ fn notification_leaves_the_step_and_the_terminal_uncovered() {
 }
 
 #[test]
-fn notification_does_not_shift_lesson_on_phone() {
+fn notification_does_not_move_or_resize_the_lab_on_phone() {
     let page = Page::open_in_frame(LINUX.route, 360, 740);
     page.await_button(CONNECT_BUTTON);
 
-    let button_top = "page.button('Connect to the client instance').getBoundingClientRect().top";
-    let before: f64 = page.eval(button_top);
+    let positions =
+        "[page.button('Connect to the client instance'), document.querySelector('main')]
+        .map(element => element.getBoundingClientRect().bottom)";
+    let before: Vec<f64> = page.eval(positions);
     page.await_text(OFFLINE_READY);
-    assert_eq!(page.eval::<f64>(button_top), before);
+    assert_eq!(page.eval::<Vec<f64>>(positions), before);
 }

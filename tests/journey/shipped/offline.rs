@@ -215,14 +215,14 @@ fn update_is_not_offered_during_lesson() {
 #[test]
 fn update_applied_in_one_tab_is_offered_in_other() {
     let page = Page::start();
-    // Intercept the 10-second timer that dismisses the offline notification, so that the test
+    // Intercept the six-second timer that dismisses the offline notification, so that the test
     // controls when it fires.
     page.add_init_script(
         "{
             const [set, clear] = [setTimeout, clearTimeout];
             window.held = new Set();
             window.setTimeout = (act, delay) =>
-                delay === 10000 ? (held.add(act), act) : set(act, delay);
+                delay === 6000 ? (held.add(act), act) : set(act, delay);
             window.clearTimeout = timer => held.delete(timer) || clear(timer);
         }",
     );

@@ -68,6 +68,7 @@ fn diagram_follows_cluster_setup() {
     let empty = view::diagram(&Terminal::sandbox(Preset::EmptyAccount).lab);
     assert_eq!(empty.cluster, None);
     assert_eq!(empty.link, Link::Idle);
+    assert_eq!(empty.milestones[0].0, "Create a cluster");
     assert!(empty.milestones.iter().all(|(_, is_reached)| !is_reached));
 
     let mut terminal = Terminal::lesson("create-and-initialize");
@@ -81,7 +82,7 @@ fn diagram_follows_cluster_setup() {
     assert_eq!(terminal.cluster().state(), ClusterState::Initialized);
     assert_eq!(
         reached_milestones(&terminal),
-        ["Cluster created", "First HSM", "CSR signed", "Initialized"]
+        ["Cluster created", "HSM added", "CSR signed", "Initialized"]
     );
     assert_eq!(view::diagram(&terminal.lab).link, Link::Blocked);
 }

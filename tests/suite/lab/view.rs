@@ -519,3 +519,32 @@ fn files_are_listed_by_directory_with_full_paths() {
         );
     }
 }
+
+#[test]
+fn every_listed_user_can_log_in() {
+    for preset in Preset::ALL {
+        for user in view::credentials(preset) {
+            let mut terminal = Terminal::sandbox(preset);
+            let (name, password) = (user.name, user.password);
+            let expected = if view::installed_tools(terminal.lab.world()).contains(&cmu::PROGRAM) {
+                terminal.start_cmu(Flavour::Linux);
+                terminal.play(&[format!("loginHSM {} {name} {password}", user.user_type)]);
+                "loginHSM success"
+            } else {
+                let role = if user.user_type == "CO" {
+                    "admin"
+                } else {
+                    "crypto-user"
+                };
+                let login = format!("login --username {name} --role {role} --password {password}");
+                terminal.play(&["^start-cli", &login]);
+                "\"error_code\": 0"
+            };
+            assert!(
+                terminal.screen.contains(expected),
+                "{name} in {preset:?}: {}",
+                terminal.screen
+            );
+        }
+    }
+}

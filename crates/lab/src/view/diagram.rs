@@ -38,8 +38,8 @@ pub struct Diagram {
     pub cluster: Option<ClusterCard>,
     /// The ID and state of each of the account's other clusters.
     pub other_clusters: Vec<(String, ClusterState)>,
-    /// The stages of cluster setup, as `(label, is_reached)` pairs. The list is empty if the lab
-    /// started with an active cluster.
+    /// The stages of cluster setup, as `(label, is_reached)` pairs. A stage that hasn't been reached
+    /// is worded as an action. The list is empty if the lab started with an active cluster.
     pub milestones: Vec<(&'static str, bool)>,
 }
 
@@ -215,11 +215,13 @@ fn milestones(
     let is_claimed = state.is_claimed();
     let has_first_hsm = record.is_some_and(|record| record.identity().is_some());
     let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);
+    let milestone =
+        |action, result, is_reached| (if is_reached { result } else { action }, is_reached);
     vec![
-        ("Cluster created", is_created),
-        ("First HSM", is_claimed || has_first_hsm),
-        ("CSR signed", is_claimed || is_signed(world)),
-        ("Initialized", is_initialized),
-        ("Active", state == ClusterState::Active),
+        milestone("Create a cluster", "Cluster created", is_created),
+        milestone("Add an HSM", "HSM added", is_claimed || has_first_hsm),
+        milestone("Sign the CSR", "CSR signed", is_claimed || is_signed(world)),
+        milestone("Initialize", "Initialized", is_initialized),
+        milestone("Activate", "Activated", state == ClusterState::Active),
     ]
 }

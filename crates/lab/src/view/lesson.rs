@@ -13,7 +13,7 @@ pub const CONCEALED_MESSAGE: &str =
     "This information is hidden for now so that you can work it out yourself.";
 
 /// The heading for the unmet parts of a step's goal.
-pub const MISSING_HEADING: &str = "Still to do:";
+pub const MISSING_HEADING: &str = "This step isn't done yet:";
 
 /// The heading above the instructions for a step that the learner completed before reaching it.
 pub const COMPLETED_EARLY_HEADING: &str =

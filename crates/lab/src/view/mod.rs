@@ -20,6 +20,7 @@ mod keys;
 mod lesson;
 mod listing;
 mod pulse;
+mod scenario;
 mod screen;
 mod settings;
 mod summary;
@@ -40,6 +41,7 @@ pub use lesson::{
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};
+pub use scenario::{Credentials, credentials, purpose};
 pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen, ScreenPosition};
 pub use settings::{SETTINGS, Setting, SettingGroup, Settings, WIDTHS, percentage};
 pub use summary::{Summary, mistakes, summary};
