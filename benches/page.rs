@@ -295,6 +295,9 @@ fn time_first_visit(directory: &Path, route: &str, script: &str, variable: &str)
     let browser = Browser::open();
     let site = site::Site::start();
     site.serve(directory);
+    // learnGitBranching loads analytics from the internet, which shouldn't count toward its time.
+    browser.cdp("Network.enable", json!({}));
+    browser.cdp("Network.setBlockedURLs", json!({ "urls": ["https://*"] }));
     browser.cdp(
         "Page.addScriptToEvaluateOnNewDocument",
         json!({ "source": script }),

@@ -110,6 +110,10 @@ async fn returning_learner_can_continue_an_unfinished_lesson() {
         ["#/lesson/activate-windows"]
     );
     assert_contains(&page.text(".continue-card"), "1 of 8 steps done");
+
+    assert_eq!(page.text(".activation-card .button"), "Start lesson");
+    page.choose("Windows").await;
+    assert_eq!(page.text(".activation-card .button"), "Resume lesson");
 }
 
 #[wasm_bindgen_test]

@@ -185,6 +185,31 @@ fn progress_and_undo_stay_visible() {
 }
 
 #[test]
+fn hint_button_and_new_hint_are_in_view_on_a_long_step() {
+    let page = Page::open(LINUX.route);
+    page.resize(1280, 600);
+    page.click("Connect to the client instance");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("listUsers", CMU_PROMPT);
+
+    let is_in_view = |element: &str| {
+        format!(
+            "(element => (({{ x, bottom }}) => element.contains(
+                document.elementFromPoint(x + 20, bottom - 4)))(element.getBoundingClientRect())
+            )({element})"
+        )
+    };
+    page.wait_until_js("the Hint button", &is_in_view("page.button('Hint')"));
+    page.click("Hint");
+    page.wait_until_js(
+        "the hint",
+        &is_in_view("document.querySelector('#hints li')"),
+    );
+    page.assert_no_errors();
+}
+
+#[test]
 fn on_screen_keyboard_leaves_prompt_and_note_reachable() {
     let page = Page::open(LINUX.route);
     page.resize(360, 740);

@@ -4,6 +4,7 @@ use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
     Document, Element, Event, FocusOptions, HtmlElement, HtmlInputElement, HtmlTextAreaElement,
+    ScrollIntoViewOptions, ScrollLogicalPosition,
 };
 
 use crate::{lab::TerminalId, view::Settings};
@@ -79,6 +80,15 @@ pub fn scroll_into_view(id: &str) -> bool {
         element.scroll_into_view();
     }
     is_visible
+}
+
+/// Scrolls just far enough to show the first element that matches `selector`, if there is one.
+pub fn reveal(selector: &str) {
+    if let Some(element) = document().and_then(|document| document.query_selector(selector).ok()?) {
+        let options = ScrollIntoViewOptions::new();
+        options.set_block(ScrollLogicalPosition::Nearest);
+        element.scroll_into_view_with_scroll_into_view_options(&options);
+    }
 }
 
 /// Returns the URL of the page's favicon.

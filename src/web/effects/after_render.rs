@@ -29,3 +29,11 @@ pub fn then_focus(onclick: Callback<MouseEvent>, ids: [&'static str; 2]) -> Call
         focus_after_render(ids);
     })
 }
+
+/// Wraps a click handler so that it also scrolls to the element that matches `selector`.
+pub fn then_reveal(onclick: Callback<MouseEvent>, selector: &'static str) -> Callback<MouseEvent> {
+    Callback::from(move |event| {
+        onclick.emit(event);
+        after_render(move || browser::reveal(selector));
+    })
+}

@@ -13,6 +13,9 @@ use crate::{
     },
 };
 
+/// How a line ends if the command continues on the next one, in Bash and in Command Prompt.
+const CONTINUATIONS: [&str; 2] = [" \\", " ^"];
+
 /// Renders code with buttons to copy it or insert it at the prompt. Inserting never runs anything.
 ///
 /// A long shell command is displayed and copied with line continuations, but inserted as one line.
@@ -32,12 +35,7 @@ pub fn code_block(handle: &LabHandle, code: &str) -> Html {
 
     html! {
         <div class="code-block">
-            // Wrapping would hide where each of several lines really ends, so they scroll instead.
-            if displayed.contains('\n') {
-                <pre class="multiline" tabindex="0"><code>{ text_node(&displayed) }</code></pre>
-            } else {
-                <pre><code>{ code_line(&displayed) }</code></pre>
-            }
+            <pre><code>{ for displayed.split_inclusive('\n').map(code_line) }</code></pre>
             <div class="row">
                 // The line may wrap on screen, and pressing Enter at the wrap would run half of it.
                 if view::is_long_line(&displayed) {
@@ -57,20 +55,35 @@ pub fn code_block(handle: &LabHandle, code: &str) -> Html {
 }
 
 /// Renders a line of code with preferred wrap points. It wraps between words if possible, otherwise
-/// after a path separator, and in the middle of a name only as a last resort.
+/// after a path separator or a comma, and in the middle of a name only as a last resort.
 fn code_line(line: &str) -> Html {
-    let mut children = Vec::new();
-    for token in line.split_inclusive(' ') {
-        let word = token.trim_end_matches(' ');
-        let whitespace = &token[word.len()..];
+    let text = line.trim_end_matches('\n');
+    // A continuation character stays with the last word, so that it never wraps by itself.
+    let command = CONTINUATIONS
+        .iter()
+        .find_map(|continuation| text.strip_suffix(continuation))
+        .filter(|command| command.ends_with(|last| last != ' '))
+        .unwrap_or(text);
 
-        let mut segments = Vec::new();
-        for segment in word.split_inclusive(['/', '\\']) {
-            segments.push(text_element("span", "segment", segment));
-            segments.push(group("wbr", "", Vec::new()));
+    let mut children = Vec::new();
+    let mut tokens = command.split_inclusive(' ').peekable();
+    while let Some(token) = tokens.next() {
+        let word = token.trim_end_matches(' ');
+        let mut segments: Vec<_> = word
+            .split_inclusive(['/', '\\', ','])
+            .map(str::to_owned)
+            .collect();
+        if tokens.peek().is_none()
+            && let Some(last) = segments.last_mut()
+        {
+            last.push_str(&text[command.len()..]);
         }
-        children.push(group("span", "word", segments));
-        children.push(text_node(whitespace));
+        let segments = segments.iter().map(|segment| {
+            html! { <>{ text_element("span", "segment", segment) }<wbr /></> }
+        });
+        children.push(group("span", "word", segments.collect()));
+        children.push(text_node(&token[word.len()..]));
     }
+    children.push(text_node(&line[text.len()..]));
     group("span", "code-line", children)
 }

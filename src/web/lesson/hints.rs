@@ -8,7 +8,7 @@ use crate::{
     lab::Input,
     view,
     web::{
-        effects::then_focus,
+        effects::{then_focus, then_reveal},
         elements::{button, group, primary_button},
         state::{Action, LabHandle},
         ui::{Button, Callout, Icon, Tone, Variant},
@@ -69,6 +69,7 @@ fn hint_item(title: Option<&'static str>, text: Html) -> Html {
 /// Returns the click handler for "I'm done."
 ///
 /// If the click completes the step, the button disappears, so focus moves to the next step.
+/// Otherwise, the pane scrolls to what's missing.
 fn on_done(handle: &LabHandle) -> Callback<MouseEvent> {
     let onclick = handle.on_click(Action::Check);
     if handle
@@ -78,7 +79,7 @@ fn on_done(handle: &LabHandle) -> Callback<MouseEvent> {
     {
         then_focus(onclick, STEP_FOCUS_TARGETS)
     } else {
-        onclick
+        then_reveal(onclick, ".unmet-conditions")
     }
 }
 
@@ -96,7 +97,7 @@ fn next_hint_button(handle: &LabHandle, available: &Hints) -> Option<Html> {
     };
     let label = if revealed == 0 { "Hint" } else { &label };
 
-    let mut onclick = handle.on_click(Action::Hint);
+    let mut onclick = then_reveal(handle.on_click(Action::Hint), "#hints > :last-child");
     if revealed_after_click == total {
         // "Show me" takes this button's place after the last hint. Move focus to the list so that
         // the learner doesn't start a demonstration by accident.

@@ -30,10 +30,9 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     let connect = html! {
         if !handle.model().is_connected() && lesson.id != SHELL_BASICS {
             <span class="shortcut">
-                { "Shortcut:" }
+                { "Skip the typing:" }
                 <Button
                     label="Connect to the client instance"
-                    title="Skips the connection command"
                     variant={Variant::Quiet}
                     onclick={on_connect.reform(|_| ())}
                 />
@@ -143,7 +142,7 @@ fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
             if handle.model().current_step().is_some() {
                 <Button
                     label="Go to the step"
-                    icon={Icon::ChevronDown}
+                    icon={Icon::ArrowDown}
                     class="icon-last"
                     variant={Variant::Quiet}
                     onclick={show_step}

@@ -152,7 +152,10 @@ fn TaskForm(TaskFormProps { handle }: &TaskFormProps) -> Html {
 fn closed_form(handle: &LabHandle, save: &Callback<FormState>) -> Html {
     let handle = handle.clone();
     let onclick = save.reform(move |_| {
-        after_render(|| browser::focus(TITLE_ID));
+        after_render(|| {
+            browser::scroll_into_view(TITLE_ID);
+            browser::focus(TITLE_ID);
+        });
         FormState {
             draft: Draft::default(),
             start: capture_start(&handle),

@@ -59,11 +59,11 @@ pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
                 </p>
             </header>
             <div class="course-start">
-                <Button {label} variant={Variant::Primary} href={lesson_hash(target.id)} />
-                { course_progress(course, &progress) }
                 if lessons.iter().any(|lesson| lesson.windows.is_some()) {
                     { system_picker("course-system", &system) }
                 }
+                <Button {label} variant={Variant::Primary} href={lesson_hash(target.id)} />
+                { course_progress(course, &progress) }
             </div>
             <Card class="flush">
                 <ol class="lesson-list" role="list" aria-label="Lessons">{ for items }</ol>
@@ -103,7 +103,7 @@ fn course_progress(course: &Course, progress: &SavedProgress) -> Html {
     html! {
         <p class="progress-row">
             <ProgressBar name={format!("Lessons completed in {}", course.title)} {value} {max} />
-            <span>{ format!("{value} of {max}") }</span>
+            <span>{ format!("{value} of {max} lessons") }</span>
         </p>
     }
 }

@@ -91,7 +91,13 @@ pub fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
                 <Segmented id="level" name="Level" {options} value={level.name()} {on_change} />
                 <label class="field drill-number">
                     <span>{ "Drill number (optional)" }</span>
-                    <input type="text" inputmode="numeric" autocomplete="off" {oninput} />
+                    <input
+                        type="text"
+                        inputmode="numeric"
+                        placeholder="Random"
+                        autocomplete="off"
+                        {oninput}
+                    />
                 </label>
                 <Button
                     label="Start drill"

@@ -193,6 +193,11 @@ fn Countdown(props: &CountdownProps) -> Html {
         let remaining = view::pluralize(minutes as usize, "minute");
         format!("Less than {remaining} left.")
     });
+    let consequence = format!(
+        "You still have {}. After you submit, you can't change your work, and any steps you \
+        haven't finished count as incomplete.",
+        view::format_minutes(*seconds_left as usize * 1000)
+    );
     html! {
         <section class={classes!("exam-bar", threshold.map(|_| "time-low"))} aria-label="Exam">
             if threshold.is_some() {
@@ -207,7 +212,7 @@ fn Countdown(props: &CountdownProps) -> Html {
             <ConfirmButton
                 label="Submit"
                 question="Submit the exam?"
-                consequence="You won't be able to keep working on it."
+                {consequence}
                 confirm_label="Submit exam"
                 confirm_variant={Variant::Primary}
                 {on_confirm}

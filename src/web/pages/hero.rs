@@ -3,20 +3,24 @@
 //! `index.html` has a copy of the headline, the introduction, and the default link, so that they're
 //! readable before the app loads. A test checks that the two match.
 
+use std::rc::Rc;
+
 use yew::prelude::*;
 
+use super::learning;
 use crate::{
     course::{COURSES, Exercise},
     web::{
         addresses::{course_hash, lesson_hash},
+        storage::SavedProgress,
         ui::{Badge, Button, Card, Icon, Segmented, Tone, Variant},
     },
 };
 
 const HEADLINE: &str = "Practice AWS CloudHSM before it counts";
 
-const LEAD: &str = "You activate a cluster once, with a password nobody can recover. Rehearse it \
-    here with the real commands. It's free and needs no AWS account.";
+const LEAD: &str = "You activate a cluster once, with a password nobody can recover. Rehearse \
+    the real commands in this simulator. It's free and needs no AWS account.";
 
 /// The tools, as `(start of the lesson ID, label)` pairs. The first is the default.
 const TOOLS: [(&str, &str); 2] = [
@@ -57,14 +61,26 @@ pub struct HeroProps {
     /// A returning learner's "Continue" card. It replaces the sample session, and its button
     /// becomes the page's primary action.
     pub continue_card: Option<Html>,
+    pub progress: Rc<SavedProgress>,
 }
 
 #[function_component]
-pub fn Hero(HeroProps { continue_card }: &HeroProps) -> Html {
+pub fn Hero(
+    HeroProps {
+        continue_card,
+        progress,
+    }: &HeroProps,
+) -> Html {
     let tool = use_state_eq(|| TOOLS[0].0);
     let system = use_state_eq(|| SYSTEMS[0].0);
     let id = format!("{}-{}", *tool, *system);
-    let minutes = Exercise::find(&id).map_or(0, |lesson| lesson.entry.minutes);
+    let lesson = Exercise::find(&id).map(|exercise| exercise.entry);
+    let minutes = lesson.map_or(0, |lesson| lesson.minutes);
+    let label = if lesson.is_some_and(|lesson| learning::is_in_progress(lesson, progress)) {
+        "Resume lesson"
+    } else {
+        "Start lesson"
+    };
     let session = &SESSIONS[usize::from(*tool != TOOLS[0].0)];
     let (variant, aside) = match continue_card {
         Some(card) => (Variant::Secondary, card.clone()),
@@ -86,7 +102,7 @@ pub fn Hero(HeroProps { continue_card }: &HeroProps) -> Html {
                     <Badge label={format!("{minutes} min")} />
                 </div>
                 <p class="tool-help">
-                    { "Choose CMU if your runbook uses " }
+                    { "Choose CloudHSM Management Utility (CMU) if your runbook uses " }
                     <code>{ "cloudhsm_mgmt_util" }</code>
                     { ". Otherwise, choose its replacement, CloudHSM CLI." }
                 </p>
@@ -105,7 +121,7 @@ pub fn Hero(HeroProps { continue_card }: &HeroProps) -> Html {
                         value={*system}
                         on_change={move |value| set_system.set(value)}
                     />
-                    <Button label="Start lesson" {variant} href={lesson_hash(&id)} />
+                    <Button {label} {variant} href={lesson_hash(&id)} />
                 </div>
                 <p class="no-cluster">
                     <strong>{ "No cluster yet?" }</strong>

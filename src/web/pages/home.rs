@@ -1,6 +1,8 @@
 //! The home page, which is the Learn section: the activation lesson, the courses, and a few
 //! troubleshooting scenarios.
 
+use std::rc::Rc;
+
 use yew::prelude::*;
 
 use super::{
@@ -30,14 +32,17 @@ const FEATURED_SCENARIOS: [&str; 3] = [
 /// The home page. It reads the learner's progress once, when it's first rendered.
 #[function_component]
 pub fn Home() -> Html {
-    let loaded = use_memo((), |()| storage::read_progress());
+    let loaded = use_memo((), |()| {
+        let (progress, warning) = storage::read_progress();
+        (Rc::new(progress), warning)
+    });
     let (progress, warning) = &*loaded;
 
     let continue_card =
         learning::lesson_to_continue(progress).map(|lesson| continue_card(lesson, progress));
     let contents = html! {
         <>
-            <Hero {continue_card} />
+            <Hero {continue_card} progress={progress.clone()} />
             if let Some(warning) = warning {
                 <div role="status">
                     <Callout tone={Tone::Warning}><p>{ safe_text(warning) }</p></Callout>

@@ -52,7 +52,7 @@ pub fn Practice() -> Html {
                     <input
                         type="search"
                         aria-label="Search by error message"
-                        placeholder="Paste an error message"
+                        placeholder="Search by error message"
                         autocomplete="off"
                         spellcheck="false"
                         {oninput}
@@ -109,7 +109,7 @@ pub fn scenario_card(scenario: &Entry, heading: &'static str, progress: &SavedPr
         <Card
             key={scenario.id}
             tag="li"
-            class="scenario-card"
+            class="scenario-card with-arrow"
             title={scenario.title}
             {heading}
             href={lesson_hash(scenario.id)}
@@ -117,6 +117,8 @@ pub fn scenario_card(scenario: &Entry, heading: &'static str, progress: &SavedPr
             <code class="symptom">{ ellipsis }{ symptom }</code>
             if progress.lesson(scenario.id).complete {
                 <Badge label="Solved" tone={Tone::Success} />
+            } else {
+                <Badge label={format!("{} min", scenario.minutes)} />
             }
         </Card>
     }

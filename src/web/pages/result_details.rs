@@ -32,7 +32,7 @@ pub fn result_details(result: &ResultFile) -> Html {
         let mark_as_graded = result.graded_index() == Some(index) && result.attempts.len() > 1;
         children.push(attempt_section(index + 1, attempt, mark_as_graded));
     }
-    children.push(html! { <Card class="file-details">{ file_details }</Card> });
+    children.push(group("div", "file-details", vec![file_details]));
     group("div", "result-details", children)
 }
 
@@ -54,7 +54,12 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
         </div>
     };
 
-    let mut children = vec![header, statistics(attempt)];
+    let mut children = vec![header];
+    if let Some(step) = claim.stopped_at.as_ref().filter(|_| claim.steps > 1) {
+        let text = format!("Stopped at: {}", escape(step));
+        children.push(text_element("p", "", &text));
+    }
+    children.push(statistics(attempt));
     if !claim.mistakes.is_empty() {
         let mistakes = claim.mistakes.iter().take(MAX_ITEMS).map(|mistake| {
             let count = view::pluralize(mistake.times, "time");
@@ -88,10 +93,6 @@ fn statistics(attempt: &AttemptEntry) -> Html {
     } else {
         escape(&claim.shown.join("; "))
     };
-    let stopped_at = match &claim.stopped_at {
-        Some(step) if claim.steps > 1 => escape(step),
-        _ => String::new(),
-    };
 
     // `description_list` omits rows with an empty value.
     description_list(&[
@@ -100,17 +101,13 @@ fn statistics(attempt: &AttemptEntry) -> Html {
             "Last activity",
             escape(&browser::local_time(&attempt.ended)),
         ),
-        (
-            "Time",
-            format!("{} min", view::format_stopwatch(claim.seconds)),
-        ),
+        ("Time", view::format_duration(claim.seconds)),
         ("Commands", claim.commands.to_string()),
         ("Hints", claim.hints.to_string()),
         ("Undos", claim.undone.to_string()),
         ("Mistakes", claim.mistake_count().to_string()),
         ("Failed \"I'm done\" checks", failed_checks),
         ("Used \"Show me\" on", demonstrated_steps),
-        ("Stopped at", stopped_at),
     ])
 }
 

@@ -105,11 +105,15 @@ fn cluster_frame(cluster: &ClusterCard, pulses: &Pulses) -> Html {
         pulses.activated.then_some("activated"),
         (!cluster.is_detailed).then_some("compact")
     );
+    // A large cluster's HSMs are too many to count at a glance.
+    let count = cluster.zones.iter().map(|zone| zone.hsms.len()).sum();
+    let count = (!cluster.is_detailed).then(|| view::pluralize(count, "HSM"));
+    let caption: Vec<_> = count.into_iter().chain(cluster.hsm_type.clone()).collect();
     html! {
         <div {class}>
             <p class="cluster-title">
                 <strong>{ safe_text(&cluster.id) }</strong>
-                <span>{ cluster.hsm_type.as_deref().map(safe_text) }</span>
+                <span>{ safe_text(&caption.join(", ")) }</span>
             </p>
             <div class="zones">{ for zones }</div>
         </div>

@@ -338,7 +338,10 @@ fn result_cell(
     entry: &CheckedResult,
     set_selected: UseStateSetter<Option<usize>>,
 ) -> Html {
-    let [progress, counts] = entry.status_and_details();
+    let [progress, details] = entry.status_and_details();
+    let counts = details
+        .split([',', ';'])
+        .map(|count| text_element("span", "", count));
     let show_details = Callback::from(move |_| {
         set_selected.set(Some(index));
         after_render(|| browser::focus(DETAILS_ID));
@@ -366,8 +369,8 @@ fn result_cell(
     html! {
         <td class={(!is_verified(entry)).then_some("unverified")}>
             <div class="result-cell">
-                <Badge label={progress} tone={result_tone} />
-                { text_element("p", "muted", &counts) }
+                <p><Badge label={progress} tone={result_tone} /></p>
+                { group("p", "result-counts", counts.collect()) }
                 { group("p", "row", verdict) }
             </div>
         </td>

@@ -49,7 +49,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
         Some("Space: next page, q: quit")
     } else if screen.is_empty() && !is_masked {
         // Show a placeholder, since an empty screen gives no other hint about where to type.
-        Some("Type a command and press Enter")
+        Some("Type a command")
     } else {
         None
     };

@@ -6,6 +6,7 @@ use yew::prelude::*;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each variant is named after what it shows")]
 pub enum Icon {
+    ArrowDown,
     ArrowLeft,
     ArrowRight,
     Check,
@@ -48,6 +49,7 @@ impl Icon {
 
     const fn path(self) -> &'static str {
         match self {
+            Self::ArrowDown => "M8 3v10M4 9l4 4 4-4",
             Self::ArrowLeft => "M13 8H3m4-4L3 8l4 4",
             Self::ArrowRight => "M3 8h10M9 4l4 4-4 4",
             Self::Check => "m3 8.5 3.5 3.5L13 4.5",

@@ -169,7 +169,7 @@ impl Claim {
             .fold(0, |count, mistake| count.saturating_add(mistake.times))
     }
 
-    /// Formats the time and counts, as in `4:05 min, 12 commands, 1 hint, 0 mistakes`.
+    /// Formats the time and counts, as in `4 min 5 s, 12 commands, 1 hint, 0 mistakes`.
     pub fn stats(&self) -> String {
         let counts = [
             view::pluralize(self.commands, "command"),
@@ -182,9 +182,6 @@ impl Claim {
         } else {
             String::new()
         };
-        format!(
-            "{} min, {counts}{undone}",
-            view::format_stopwatch(self.seconds)
-        )
+        format!("{}, {counts}{undone}", view::format_duration(self.seconds))
     }
 }

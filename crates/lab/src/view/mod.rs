@@ -30,7 +30,7 @@ pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
 pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
 pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
-pub use format::{format_minutes, format_stopwatch, pluralize};
+pub use format::{format_duration, format_minutes, format_stopwatch, pluralize};
 pub use history::History;
 pub use hsm::{hsm_description, important_users};
 pub use hsm_card::{HsmCard, HsmIcon, HsmStatus, Login, UserLine};
