@@ -45,6 +45,9 @@ const FRAME_BUDGET_MS: f64 = 16.0;
 const LARGE_OUTPUT_BUDGET_MS: f64 = 100.0;
 const MEMORY_BUDGET_MB: f64 = 100.0;
 
+/// Lighthouse's performance score varies by several points between runs, so report the median.
+const LIGHTHOUSE_RUNS: usize = 5;
+
 /// The maximum allowed slowdown: a command's time at the end of a long session, divided by its time
 /// in a new session.
 const SLOWDOWN_BUDGET: f64 = 1.5;
@@ -135,13 +138,14 @@ const RUN_FIRST_COMMAND: &str = "
     }).observe(document, { childList: true, subtree: true, characterData: true });";
 
 /// A script that records when the first prompt appears (`window.promptAt`) and when the last chunk
-/// has downloaded (`window.wholeAt`).
+/// has downloaded (`window.wholeAt`). It moves the pointer, because the last chunk waits for that.
 const WATCH_PAGE_LOAD: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
         const terminal = input?.closest('[aria-label=\"Terminal\"]');
         const prompt = terminal?.querySelector('.prompt-line .prompt')?.textContent;
         if (prompt && window.promptAt === undefined) window.promptAt = performance.now();
+        if (prompt) dispatchEvent(new Event('pointermove'));
     };
     new PerformanceObserver(entries => {
         for (const { name, responseEnd } of entries.getEntries()) {
@@ -173,10 +177,12 @@ fn lighthouse_scores() {
     for route in ["#/", LINUX.route] {
         let site = site::Site::start();
         let _lock = driver::lock_machine();
-        let report = lighthouse::audit(&format!("{}{route}", site.app_url()), &["performance"]);
-        for (name, score) in &report.scores {
-            println!("Lighthouse, {name}, {route:24} {score:6.0}");
-        }
+        let url = format!("{}{route}", site.app_url());
+        let mut scores: Vec<_> = (0..LIGHTHOUSE_RUNS)
+            .map(|_| lighthouse::audit(&url, &["performance"]).scores[0].1)
+            .collect();
+        let score = median(&mut scores);
+        println!("Lighthouse performance, {route:24} {score:6.0}  (all runs: {scores:.0?})");
     }
 }
 

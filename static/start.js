@@ -14,20 +14,27 @@
     const isOurs = address => address === offline || address === worker;
     window.trustedTypes?.createPolicy('default', { createScriptURL: address => isOurs(address) ? address : null });
 
-    // The page has the top of the home page in it. The style sheet shows that or a loading message, depending on the URL.
-    const isHome = () => ['', '#', '#/'].includes(location.hash) && !location.search;
-    const showStart = () => { document.documentElement.dataset.start = isHome() ? 'home' : 'loading'; };
+    // index.html has static previews of two pages. The style sheet shows one of them or a loading message.
+    const previews = { '': 'home', '#/': 'home', '#/lesson/activate-linux': 'lesson' };
+    const preview = () => location.search ? undefined : previews[location.hash];
+    const showStart = () => {
+        const { dataset } = document.documentElement;
+        if (preview()) dataset.start = preview();
+        else delete dataset.start;
+    };
     showStart();
     addEventListener('hashchange', showStart);
 
     // On a slow connection, the program would compete with the style sheet and delay the text. A hidden page is never painted.
     const firstPaint = () => new Promise(resolve => {
-        requestAnimationFrame(() => setTimeout(resolve));
+        new PerformanceObserver(entries => {
+            if (entries.getEntriesByName('first-contentful-paint').length) resolve();
+        }).observe({ type: 'paint', buffered: true });
         setTimeout(resolve, 1000);
     });
 
     const start = async () => {
-        if (isHome()) await firstPaint();
+        if (preview()) await firstPaint();
         // The integrity check already rules out streaming, and compiling from bytes keeps the work off the main thread.
         const answer = fetch(program, { integrity }).then(response => response.arrayBuffer());
         // The module may fail first.

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use gloo::timers::callback::Timeout;
+use gloo::{events::EventListener, timers::callback::Timeout};
 use yew::prelude::*;
 
 use super::{
@@ -15,6 +15,13 @@ use crate::host::Flavour;
 
 /// How long to postpone a chunk's download while the first screen is still loading.
 const POSTPONE_MILLIS: u32 = 500;
+
+/// How long to wait for the learner to do something before loading the remaining chunks anyway, so
+/// that the app can work offline.
+const INACTIVE_MILLIS: u32 = 3_000;
+
+/// The events that show that someone is using the page.
+const ACTIVITY_EVENTS: [&str; 4] = ["pointermove", "pointerdown", "keydown", "scroll"];
 
 /// How long to wait before automatically retrying a failed download.
 const RETRY_DELAY_MILLIS: u32 = 60_000;
@@ -29,6 +36,17 @@ enum Status {
     Failed,
     /// Another attempt is in progress after a failure.
     Retrying,
+}
+
+/// When to start downloading a chunk.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Urgency {
+    /// Start right away.
+    Now,
+    /// Give the first screen's own requests a head start.
+    Soon,
+    /// Don't start yet.
+    Later,
 }
 
 /// A function that downloads and registers a code chunk. It calls `on_done` even if it fails.
@@ -87,13 +105,55 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
         .find(|chunk| !deferred::is_loaded(*chunk))
 }
 
+/// Decides when to download `chunk`. `has_lesson` is `false` while the page's lesson is loading.
+///
+/// A chunk that isn't needed right away waits until someone uses the page, so that starting it
+/// doesn't keep the browser busy while the page first appears.
+#[hook]
+pub fn use_urgency(
+    route: &Route,
+    chunk: Option<Chunk>,
+    needs_rest: bool,
+    has_lesson: bool,
+) -> Urgency {
+    let is_active = use_is_active();
+    let is_for_first_commands = matches!(route, Route::Lab(_)) && chunk != Some(Chunk::Rest);
+    if needs_rest {
+        Urgency::Now
+    } else if !has_lesson {
+        Urgency::Soon
+    } else if is_active || is_for_first_commands {
+        Urgency::Now
+    } else {
+        Urgency::Later
+    }
+}
+
+/// Returns `true` once the learner has interacted with the page, or after [`INACTIVE_MILLIS`].
+#[hook]
+fn use_is_active() -> bool {
+    let is_active = use_state_eq(|| false);
+    let setter = is_active.setter();
+    use_effect_with(*is_active, move |is_active| {
+        let watchers = web_sys::window().filter(|_| !is_active).map(|window| {
+            let listeners = ACTIVITY_EVENTS.map(|event| {
+                let setter = setter.clone();
+                EventListener::new(&window, event, move |_| setter.set(true))
+            });
+            let timer = Timeout::new(INACTIVE_MILLIS, move || setter.set(true));
+            (listeners, timer)
+        });
+        move || drop(watchers)
+    });
+    *is_active
+}
+
 /// Downloads `chunk` and returns a placeholder to show in the meantime. Returns `None` if `chunk`
 /// is `None`.
 ///
-/// Unless `immediately` is set, the download starts after a short delay. A failed download is
-/// retried.
+/// A failed download is retried.
 #[hook]
-pub fn use_chunk(chunk: Option<Chunk>, immediately: bool) -> Option<Html> {
+pub fn use_chunk(chunk: Option<Chunk>, urgency: Urgency) -> Option<Html> {
     // Setting this state re-renders the calling component, which then requests the next chunk.
     let last_attempt = use_state(|| None);
     let status = match *last_attempt {
@@ -117,12 +177,12 @@ pub fn use_chunk(chunk: Option<Chunk>, immediately: bool) -> Option<Html> {
     });
 
     let on_timeout = start_download.clone();
-    use_effect_with((chunk, status, immediately), move |_| {
-        let delay = match status {
-            Status::Loading if immediately => Some(0),
-            Status::Loading => Some(POSTPONE_MILLIS),
-            Status::Failed => Some(RETRY_DELAY_MILLIS),
-            Status::Retrying => None,
+    use_effect_with((chunk, status, urgency), move |_| {
+        let delay = match (status, urgency) {
+            (Status::Loading, Urgency::Now) => Some(0),
+            (Status::Loading, Urgency::Soon) => Some(POSTPONE_MILLIS),
+            (Status::Failed, _) => Some(RETRY_DELAY_MILLIS),
+            (Status::Loading, Urgency::Later) | (Status::Retrying, _) => None,
         };
         let timer = chunk
             .and(delay)

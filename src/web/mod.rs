@@ -65,6 +65,7 @@ pub fn run() {
 fn mount() {
     if let Some(root) = browser::element("app") {
         browser::fit_above_keyboard();
+        network::keep_preview();
         let mut app = yew::Renderer::<app::App>::with_root(root).render();
         network::fetch_certificates(move |certificates| {
             app.update(app::AppProps {

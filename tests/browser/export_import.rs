@@ -21,7 +21,8 @@ const LESSON: &str = "#/lesson/activate-linux";
 const SCREEN: &str = "hsm-dojo.1.screen.sandbox.activation.linux";
 const UNDO: &str = "hsm-dojo.1.trail.sandbox.activation.linux";
 
-/// Clicks `button` in the Settings dialog and intercepts the download. Returns the file's name and contents.
+/// Clicks `button` in the Settings dialog and intercepts the download. Returns the file's name and
+/// contents.
 async fn capture_download(page: &TestPage, button: &str) -> (String, String) {
     let captured = js_sys::Object::new();
     let capture_blob = Function::new_with_args(

@@ -40,7 +40,7 @@ async fn one_primary_link_opens_the_chosen_activation_lesson() {
 }
 
 #[wasm_bindgen_test]
-async fn static_page_matches_the_home_page() {
+async fn static_previews_match_the_pages_that_replace_them() {
     let html = document().create_element("div").unwrap();
     let source = include_str!("../../index.html");
     html.set_inner_html(&source[source.find("<body>").unwrap()..]);
@@ -54,6 +54,18 @@ async fn static_page_matches_the_home_page() {
         links(&html, ".primary"),
         links(&page.get("main"), ".primary")
     );
+    page.close().await;
+
+    let preview = html.query_selector("#lesson-preview").unwrap().unwrap();
+    let address = preview.get_attribute("data-hash").unwrap();
+    assert_eq!(links(&html, ".primary"), [address.as_str()]);
+    let page = TestPage::fresh(&address).await;
+    for selector in [".lesson-title h1", ".prose"] {
+        let element = preview.query_selector(selector).unwrap().unwrap();
+        let text = element.text_content().unwrap();
+        let text: String = text.lines().map(str::trim).collect();
+        assert_eq!(text, page.text(selector));
+    }
 }
 
 #[wasm_bindgen_test]

@@ -2,9 +2,14 @@
 //!
 //! A lab can't be opened without its lesson, so saved state isn't read until the lesson has loaded.
 
-use std::{cell::RefCell, rc::Rc, sync::OnceLock};
+use std::{
+    cell::{OnceCell, RefCell},
+    rc::Rc,
+    sync::OnceLock,
+};
 
 use gloo::timers::callback::Timeout;
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::{
@@ -29,6 +34,19 @@ const WORK_IS_SAVED: &str = "Any work you've done in this lesson is still saved 
 
 /// The file name and contents of each lesson that's compiled into this build.
 static INCLUDED: OnceLock<&[(&str, &str)]> = OnceLock::new();
+
+thread_local! {
+    /// The static overview of the default lesson, from `index.html`.
+    static PREVIEW: OnceCell<Element> = const { OnceCell::new() };
+}
+
+/// Saves the static lesson preview, so that it can stay on screen until its lesson has loaded. Call
+/// this before the app replaces the page's contents.
+pub fn keep_preview() {
+    if let Some(element) = browser::element("lesson-preview") {
+        _ = PREVIEW.with(|preview| preview.set(element));
+    }
+}
 
 /// Registers lessons that are compiled into this build and don't need to be fetched. Each entry is
 /// a file name and its contents.
@@ -190,13 +208,17 @@ fn start_fetch(
     let set_failure = set_failure.clone();
     browser::fetch_text(exercise.entry.file, move |response| {
         let result = loader.borrow_mut().receive(exercise, response);
-        if loader.borrow().visit == visit {
-            set_failure.set(result.err().map(|status| Failure {
-                visit,
-                status,
-                retrying: false,
-            }));
-        }
+        // Parsing the lesson and rendering it are both slow the first time, so yield in between.
+        Timeout::new(0, move || {
+            if loader.borrow().visit == visit {
+                set_failure.set(result.err().map(|status| Failure {
+                    visit,
+                    status,
+                    retrying: false,
+                }));
+            }
+        })
+        .forget();
     });
 }
 
@@ -218,6 +240,11 @@ fn report_if_slow(
 }
 
 fn loading_page() -> Html {
+    if let Some(preview) = PREVIEW.with(|preview| preview.get().cloned())
+        && preview.get_attribute("data-hash") == Some(browser::hash())
+    {
+        return Html::VRef(preview.into());
+    }
     page(
         "",
         vec![html! { <p class="loading delayed" role="status">{ "Loading lesson…" }</p> }],

@@ -105,8 +105,8 @@ fn parse_numbers(text: &str) -> Option<Vec<u32>> {
     (1..=DRILLS_MAX).contains(&numbers.len()).then_some(numbers)
 }
 
-/// Renders a list item that says what's wrong with the cluster in drill `id`. `template` is the text of
-/// the lesson file for the drill's level.
+/// Renders a list item that says what's wrong with the cluster in drill `id`. `template` is the
+/// text of the lesson file for the drill's level.
 fn answer(id: &str, template: &str) -> Option<Html> {
     let drill = Exercise::find(id)?.read(template).ok()?;
     let findings = drill.findings.iter().map(|finding| list_item(finding));

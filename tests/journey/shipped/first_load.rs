@@ -118,6 +118,21 @@ fn home_page_is_readable_before_the_app_loads() {
     assert_eq!(before[2], format!("Start lesson{}", LINUX.route));
 }
 
+#[test]
+fn default_lesson_overview_is_readable_until_the_lesson_loads() {
+    let overview = "whose default password is public knowledge";
+    let page = Page::start_nonblocking();
+    page.site().set_fault("activate-linux", Fault::Hangs);
+    page.goto_nonblocking(LINUX.route);
+    page.await_button("Settings");
+    page.await_text(overview);
+    assert!(page.eval::<bool>("shown(document.getElementById('lesson-preview'))"));
+
+    page.site().clear_fault();
+    page.await_prompt(LINUX.laptop_prompt);
+    assert!(page.eval::<bool>("!document.getElementById('lesson-preview')"));
+}
+
 /// Simulates one first visit per fault, applying the fault to files whose names contain `file`.
 ///
 /// Only `make test-long` tries every fault. Otherwise, `shard` selects a quarter of them. Together,

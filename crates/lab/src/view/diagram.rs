@@ -38,8 +38,8 @@ pub struct Diagram {
     pub cluster: Option<ClusterCard>,
     /// The ID and state of each of the account's other clusters.
     pub other_clusters: Vec<(String, ClusterState)>,
-    /// The stages of cluster setup, as `(label, is_reached)` pairs. A stage that hasn't been reached
-    /// is worded as an action. The list is empty if the lab started with an active cluster.
+    /// The stages of cluster setup, as `(label, is_reached)` pairs. A stage that hasn't been
+    /// reached is worded as an action. The list is empty if the lab started with an active cluster.
     pub milestones: Vec<(&'static str, bool)>,
 }
 
