@@ -102,7 +102,7 @@ test-shipped: scorm ## Test the release build, offline mode, single file and LMS
 	@scripts/setup browser platforms
 	$(DRIVER) $(SHIPPED) --skip page_audits:: $(ONLY)
 
-audit: build ## Run axe-core on every page in every theme, and Lighthouse on the release build
+audit: build ## Run axe-core on every page, and Lighthouse, on the release build
 	@scripts/setup browser audits
 	$(DRIVER) $(SHIPPED) page_audits::
 
@@ -127,7 +127,7 @@ test-journey: ## Run the end-to-end tests on a development build (filter with ON
 	$(DRIVER) HSM_DOJO_DIST="$(CURDIR)/target/plain" $(JOURNEY) --skip shipped:: --skip page_audits:: $(ONLY)
 
 test-long: export HSM_DOJO_TEST_EFFORT := full
-test-long: test-native test-shipped ## Run every randomized test case and inject every file failure in a browser (slow)
+test-long: test-native test-shipped audit ## Run every randomized test case, file failure and theme audit (slow)
 
 # The suite compares the lab with a record of these programs, and starts none of them. RENEW=1 records new lines.
 oracle: ## Compare the recorded output of bash, jq, openssl and others with this machine's

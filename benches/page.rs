@@ -138,14 +138,13 @@ const RUN_FIRST_COMMAND: &str = "
     }).observe(document, { childList: true, subtree: true, characterData: true });";
 
 /// A script that records when the first prompt appears (`window.promptAt`) and when the last chunk
-/// has downloaded (`window.wholeAt`). It moves the pointer, because the last chunk waits for that.
+/// has downloaded (`window.wholeAt`).
 const WATCH_PAGE_LOAD: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
         const terminal = input?.closest('[aria-label=\"Terminal\"]');
         const prompt = terminal?.querySelector('.prompt-line .prompt')?.textContent;
         if (prompt && window.promptAt === undefined) window.promptAt = performance.now();
-        if (prompt) dispatchEvent(new Event('pointermove'));
     };
     new PerformanceObserver(entries => {
         for (const { name, responseEnd } of entries.getEntries()) {

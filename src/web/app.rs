@@ -71,7 +71,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let needs_rest =
         *route_needs_rest || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
     let next_chunk = loading::next_chunk(&route, needs_rest);
-    let urgency = loading::use_urgency(&route, next_chunk, needs_rest, lesson.is_ok());
+    let urgency = loading::use_urgency(&route, needs_rest, lesson.is_ok());
     let placeholder = loading::use_chunk(next_chunk, urgency);
     let is_waiting = next_chunk.is_some() && needs_rest;
     let offline_status = network::use_offline(placeholder.is_none());

@@ -105,27 +105,19 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
         .find(|chunk| !deferred::is_loaded(*chunk))
 }
 
-/// Decides when to download `chunk`. `has_lesson` is `false` while the page's lesson is loading.
+/// Decides when to download the next chunk. `has_lesson` is `false` while a lesson is loading.
 ///
-/// A chunk that isn't needed right away waits until someone uses the page, so that starting it
-/// doesn't keep the browser busy while the page first appears.
+/// A page that needs no chunk waits until someone uses it, so that starting the chunks doesn't keep
+/// the browser busy while the page first appears.
 #[hook]
-pub fn use_urgency(
-    route: &Route,
-    chunk: Option<Chunk>,
-    needs_rest: bool,
-    has_lesson: bool,
-) -> Urgency {
+pub fn use_urgency(route: &Route, needs_rest: bool, has_lesson: bool) -> Urgency {
     let is_active = use_is_active();
-    let is_for_first_commands = matches!(route, Route::Lab(_)) && chunk != Some(Chunk::Rest);
-    if needs_rest {
-        Urgency::Now
-    } else if !has_lesson {
-        Urgency::Soon
-    } else if is_active || is_for_first_commands {
-        Urgency::Now
-    } else {
-        Urgency::Later
+    match route {
+        _ if needs_rest => Urgency::Now,
+        Route::Lab(_) if has_lesson => Urgency::Now,
+        Route::Lab(_) => Urgency::Soon,
+        _ if is_active => Urgency::Now,
+        _ => Urgency::Later,
     }
 }
 

@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, fs, path::PathBuf};
 use serde_json::{Value, json};
 
 use crate::{
+    effort,
     lesson::{CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
     page::Page,
 };
@@ -104,7 +105,10 @@ const SCENES: &[Scene] = &[
     Scene {
         name: "a hidden diagram",
         route: "#/lesson/repair-closed-port",
-        setup: |page| page.await_text("Hidden for now"),
+        setup: |page| {
+            page.click("Diagram");
+            page.await_text("Hidden for now");
+        },
     },
     Scene {
         name: "an empty account",
@@ -282,6 +286,12 @@ const THEMES: &[Theme] = &[
     },
 ];
 
+/// How many of the [`THEMES`], counting from the first, every scene is checked in.
+const COMMON_THEMES: usize = 2;
+
+/// The other themes rotate among the scenes, so each one is checked on one scene in this many.
+const THEME_ROTATION: usize = 4;
+
 /// The panes that a phone shows one at a time.
 const PANES: [&str; 3] = ["Lesson", "Terminal", "Cluster"];
 
@@ -325,11 +335,11 @@ fn is_lesson(scene: &Scene) -> bool {
 fn assert_no_findings(scenes: impl Iterator<Item = &'static Scene>) {
     let page = Page::open("#/");
     let mut findings = Vec::new();
-    for scene in scenes {
+    for (index, scene) in scenes.enumerate() {
         page.clear_local_storage();
         page.goto(scene.route);
         (scene.setup)(&page);
-        findings.extend(axe_in_every_theme(&page, scene.name));
+        findings.extend(axe_findings(&page, scene.name, index));
     }
     assert!(findings.is_empty(), "{findings:#?}");
 }
@@ -344,22 +354,27 @@ fn phone_layout_passes_axe_in_every_theme() {
     page.run("loginHSM CO admin password", CMU_PROMPT);
 
     let mut findings = Vec::new();
-    for pane in PANES {
+    for (index, pane) in PANES.into_iter().enumerate() {
         page.click(pane);
-        findings.extend(axe_in_every_theme(&page, pane));
+        findings.extend(axe_findings(&page, pane, index));
     }
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
-/// Runs axe on the current page in every theme. Returns the affected themes for each finding. Each
-/// finding's text is prefixed with `scene` to identify the page state.
+/// Runs axe on the current page. Returns the affected themes for each finding. Each finding's text
+/// is prefixed with `scene` to identify the page state.
 ///
-/// The first theme is checked against every rule. The others only need [`COLOR_RULES`].
-fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static str>> {
+/// Only `make test-long` checks every theme. Otherwise, `shard` selects the less common ones. The
+/// first theme is checked against every rule. The others only need [`COLOR_RULES`].
+fn axe_findings(page: &Page, scene: &str, shard: usize) -> BTreeMap<String, Vec<&'static str>> {
     page.execute(&read_npm_file("axe-core/axe.min.js"), Vec::new());
 
     let mut findings = BTreeMap::<String, Vec<_>>::new();
-    for (index, theme) in THEMES.iter().enumerate() {
+    let (common, others) = THEMES.split_at(COMMON_THEMES);
+    let themes = common
+        .iter()
+        .chain(effort::shard(others, shard, THEME_ROTATION));
+    for (index, theme) in themes.enumerate() {
         page.emulate_media(theme.media_features);
         page.execute(
             &format!(

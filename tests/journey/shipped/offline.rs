@@ -43,7 +43,7 @@ fn app_works_offline_after_first_load() {
     page.await_prompt(CMU_PROMPT);
 
     page.execute("location.href = './?from=somewhere#/sandbox'", Vec::new());
-    page.await_text("Experiment freely on the client instance");
+    page.await_text("Experiment freely");
     page.await_prompt(LINUX.instance_prompt);
     assert!(
         !page.text().contains(OFFLINE_READY),
@@ -102,7 +102,7 @@ fn failed_lesson_loads_once_server_is_back() {
     page.await_text("Either you're offline");
 
     page.execute("location.hash = '#/sandbox'", Vec::new());
-    page.await_text("Experiment freely on the client instance");
+    page.await_text("Experiment freely");
     page.execute("history.back()", Vec::new());
     page.await_text("Either you're offline");
 
