@@ -300,6 +300,8 @@ fn time_first_visit(directory: &Path, route: &str, script: &str, variable: &str)
     let browser = Browser::open();
     let site = site::Site::start();
     site.serve(directory);
+    // The test server adds a strict policy to a page that has none, which stops learnGitBranching.
+    browser.cdp("Page.setBypassCSP", json!({ "enabled": true }));
     // learnGitBranching loads analytics from the internet, which shouldn't count toward its time.
     browser.cdp("Network.enable", json!({}));
     browser.cdp("Network.setBlockedURLs", json!({ "urls": ["https://*"] }));
