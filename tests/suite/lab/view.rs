@@ -548,3 +548,10 @@ fn every_listed_user_can_log_in() {
         }
     }
 }
+
+#[test]
+fn durations_show_minutes_only_when_there_are_any() {
+    assert_eq!(view::format_duration(59), "59 s");
+    assert_eq!(view::format_duration(60), "1 min 0 s");
+    assert_eq!(view::format_duration(245), "4 min 5 s");
+}
