@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use crate::{
-    CmuMode, Comparison, KeyPurpose, Milestone, Place, PromptName, ReviewCheck, ReviewStatus,
-    UserKind,
+    ClusterOrigin, CmuMode, Comparison, KeyPurpose, Milestone, Place, PromptName, ReviewCheck,
+    ReviewStatus, UserKind,
     events::{suggestion, unknown_field},
     parse_value,
 };
@@ -36,6 +36,8 @@ pub enum Fact {
     /// Cluster setup has reached this milestone.
     #[serde(rename = "road")]
     Milestone(Milestone),
+    /// The account has a cluster with this origin, and that cluster has reached this milestone.
+    MilestoneOf(ClusterOrigin, Milestone),
     /// A user with this name and type exists.
     #[serde(rename = "user-is")]
     UserExists {
@@ -309,6 +311,18 @@ pub static FACTS: &[FactKind] = &[
     }),
     kind("road", &["is"], |fields| {
         Ok(Fact::Milestone(fields.one_of("is")?))
+    }),
+    kind("original", &["is"], |fields| {
+        Ok(Fact::MilestoneOf(
+            ClusterOrigin::Original,
+            fields.one_of("is")?,
+        ))
+    }),
+    kind("restored", &["is"], |fields| {
+        Ok(Fact::MilestoneOf(
+            ClusterOrigin::Restored,
+            fields.one_of("is")?,
+        ))
     }),
     kind("healthy", &[], |_| Ok(Fact::AllHealthy)),
     kind("planned", &["is", "on"], |fields| {

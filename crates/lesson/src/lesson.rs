@@ -186,6 +186,9 @@ pub struct Step {
     /// What the runbook tells its reader to do if the step fails.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_failure: Option<Document>,
+    /// Whether the step makes sense only in the lab, so that a runbook leaves it out.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lab_only: bool,
     /// Extra instructions that appear only in certain states, in display order.
     pub asides: Vec<ConditionalText>,
     /// The views that a front end must hide because they'd give away the answer: `users`, `audit`,

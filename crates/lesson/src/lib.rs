@@ -28,7 +28,7 @@ pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};
 pub use goal::Goal;
 pub use lesson::{Change, ConditionalText, Lesson, Note, Situation, Step, UserState, WorldChange};
 pub use review::{ReviewCheck, ReviewStatus};
-pub use setup::{CertificateProblem, Milestone, Stage};
+pub use setup::{CertificateProblem, ClusterOrigin, Milestone, Stage};
 pub use values::{CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind, parse_value};
 
 #[doc(hidden)]

@@ -64,6 +64,14 @@ pub enum Milestone {
     KeyStorePassword,
     /// The client instance's security groups let the learner connect from their local computer.
     RemoteAccess,
+    /// CloudHSM CLI is configured with the trust anchor and one of the cluster's HSMs.
+    Configured,
+    /// The account has a `READY` backup in the lab's Region.
+    BackupReady,
+    /// The account has a `READY` backup in the lab's Region that's set to never expire.
+    BackupKept,
+    /// A backup has been copied to another Region, or is being copied.
+    BackupCopied,
 }
 
 impl Milestone {
@@ -124,8 +132,23 @@ impl Milestone {
                 "The client instance's security groups no longer let you connect to it from your \
                  local computer."
             }
+            Self::Configured => "CloudHSM CLI isn't configured to connect to the cluster.",
+            Self::BackupReady => "Your AWS account doesn't have a `READY` backup.",
+            Self::BackupKept => "None of your backups is set to never expire.",
+            Self::BackupCopied => "You haven't copied a backup to another Region.",
         }
     }
+}
+
+/// Tells a cluster apart from a copy of it when the account has both.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, EnumString)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+pub enum ClusterOrigin {
+    /// The oldest cluster that wasn't created from a backup.
+    Original,
+    /// The oldest cluster that was created from a backup.
+    Restored,
 }
 
 /// A part of cluster setup that the simulator does for the learner.
@@ -160,6 +183,12 @@ pub enum Stage {
     Configured,
     /// Attaches the cluster's security group to the client instance.
     Ports,
+    /// Deletes the CA's key from the learner's home directory.
+    CaKeyRemoved,
+    /// Adds an HSM to an active cluster, in its second Availability Zone.
+    SecondHsm,
+    /// Copies the newest backup to `us-east-1`.
+    BackupCopied,
     /// Deletes an active cluster's second HSM and reconfigures the tools on the client instance.
     OneHsm,
     /// Creates a custom key store with the password `password1`.

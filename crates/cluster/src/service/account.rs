@@ -140,8 +140,10 @@ impl HsmPhase {
 /// A backup of a cluster's users, keys, and certificates (`docs/reference/lifecycle.md` §12).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backup {
-    pub(super) id: String,
-    pub(super) region: String,
+    /// The backup ID, which starts with `backup-`.
+    pub id: String,
+    /// The Region that stores the backup.
+    pub region: String,
     /// The backed-up data, used to restore a cluster.
     pub(super) cluster: ClusterImage,
     pub(super) hsm_type: String,
@@ -154,10 +156,18 @@ pub struct Backup {
     pub(super) due: Option<LabTime>,
     /// When the backup will be permanently removed, if it's pending deletion.
     #[serde(rename = "ends")]
-    pub(super) deletion_time: Option<LabTime>,
-    pub(super) never_expires: bool,
+    pub deletion_time: Option<LabTime>,
+    /// Whether the backup is exempt from its cluster's retention policy.
+    pub never_expires: bool,
     pub(super) tags: Tags,
     pub(super) policy: Option<String>,
+}
+
+impl Backup {
+    /// Returns `true` if the backup is complete and isn't pending deletion.
+    pub const fn is_ready(&self) -> bool {
+        self.due.is_none() && self.deletion_time.is_none()
+    }
 }
 
 impl Account {
@@ -305,6 +315,11 @@ pub(super) fn derived_id(kind: &str, owner: &str, salt: &Salt) -> String {
 }
 
 impl ClusterRecord {
+    /// Returns `true` if the cluster was created from a backup.
+    pub const fn is_restored(&self) -> bool {
+        self.source_backup.is_some()
+    }
+
     /// Returns the CSR and certificates of the cluster's first HSM, or `None` until that HSM is
     /// ready. The API includes them only while the cluster is `UNINITIALIZED`.
     pub fn identity(&self) -> Option<Identity> {

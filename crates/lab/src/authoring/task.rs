@@ -134,6 +134,7 @@ impl Draft {
             explanation: None,
             expected_output: None,
             on_failure: None,
+            lab_only: false,
             asides: Vec::new(),
             hidden_views: HIDEABLE[HIDDEN_BY_DEFAULT..]
                 .iter()

@@ -11,6 +11,8 @@
 //! | `{tries}` | How many more failed logins would lock that user out of at least one HSM |
 //! | `{cluster}`, `{group}` | The ID of the current cluster or its security group |
 //! | `{address}` | The IP address of the cluster's first HSM |
+//! | `{original cluster}`, `{restored address}` | The same values for a particular cluster |
+//! | `{backup}` | The ID of the newest backup that's ready |
 //! | `{store}` | The ID of the AWS KMS custom key store |
 //! | `{spare:label=a,sign=true}` | The check value of an unwanted duplicate key labeled `a` |
 //!
@@ -78,6 +80,7 @@ fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
         ["refused"] => last_failed_login(scene).map(|(name, _)| name.clone()),
         ["tries"] => Some(tries_left(scene)?.to_string()),
         [name] => account::placeholder_value(scene.world, name),
+        [origin, name] => account::placeholder_value_of(scene.world, origin.parse().ok()?, name),
         _ => None,
     }
 }

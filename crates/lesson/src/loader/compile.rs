@@ -344,6 +344,7 @@ impl Source<'_> {
                 .as_ref()
                 .map(|text| self.document(text, "steps.on_failure"))
                 .transpose()?,
+            lab_only: raw.lab_only,
             asides: try_map(&raw.asides, |aside| self.aside(aside, step_ids))?,
             hidden_views: without_spans(&raw.conceals),
             needs_confirmation: raw.by_word,

@@ -57,7 +57,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
             ),
         },
         Fact::Milestone(milestone) => milestone.unmet_message().to_owned(),
-        Fact::KeyWith { .. } => return None,
+        Fact::MilestoneOf(..) | Fact::KeyWith { .. } => return None,
         Fact::NoOtherUsers(_) => "At least one HSM has a user that shouldn't be there.".to_owned(),
         Fact::LockedOut { name, on } => format!("`{name}` isn't locked out{}.", negative_scope(on)),
         Fact::Failures { name, min: 1, on } => format!(

@@ -266,6 +266,9 @@ pub(super) struct RawStep {
     pub expect: Option<Spanned<String>>,
     /// What the runbook tells its reader to do if the step fails, in Markdown.
     pub on_failure: Option<Spanned<String>>,
+    /// Leaves the step out of the runbook, because it makes sense only in the lab.
+    #[serde(default)]
+    pub lab_only: bool,
     /// Extra instructions that appear only while a condition is true.
     #[serde(default)]
     pub asides: Vec<RawAside>,

@@ -80,6 +80,8 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 users_agree(pair[0].hsm(), pair[1].hsm(), *comparison, name.as_deref())
             }),
             Fact::Milestone(milestone) => account::has_reached(world, *milestone),
+            Fact::MilestoneOf(origin, milestone) => account::with_cluster(world, *origin)
+                .is_some_and(|world| account::has_reached(&world, *milestone)),
             // These two facts check every HSM, so without this guard they could be vacuously true
             // for an uninitialized cluster.
             Fact::Configured | Fact::AllHealthy if !cluster.state().is_claimed() => false,

@@ -5,7 +5,7 @@ use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
     hsm::first_certificate,
-    service::{Account, ClusterRecord, HsmPhase, KeyStore, identity::Identity},
+    service::{Account, ClusterRecord, HsmPhase, KeyStore, identity::Identity, network::REGION},
 };
 use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
@@ -87,6 +87,12 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
             nodes.any(|node| store.knows_password(node.hsm()))
         }),
         Milestone::RemoteAccess => world.account().is_none_or(Account::allows_remote_access),
+        Milestone::Configured => world.is_cli_configured(),
+        Milestone::BackupReady => world.ready_backups().next().is_some(),
+        Milestone::BackupKept => world.ready_backups().any(|backup| backup.never_expires),
+        Milestone::BackupCopied => world
+            .backups()
+            .any(|backup| backup.region != REGION && backup.deletion_time.is_none()),
     }
 }
 

@@ -8,15 +8,16 @@ mod staging;
 
 use dojo_base::clock::Era;
 use dojo_cluster::{
-    cloud::Cluster,
+    cloud::{Cluster, ClusterState},
     hsm::{Client, Hsm},
-    service::{Account, ClusterRecord, KeyStore, identity},
+    service::{Account, Backup, ClusterRecord, KeyStore, identity, network::REGION},
 };
+use dojo_lesson::ClusterOrigin;
 
 pub use self::facts::is_signed;
 pub(crate) use self::{
     facts::{certifies_hsm_key, has_reached, is_customer_ca},
-    placeholders::placeholder_value,
+    placeholders::{placeholder_value, placeholder_value_of},
     staging::complete_stage,
 };
 use super::World;
@@ -37,6 +38,20 @@ pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
     Some(identity::pem(name))
 }
 
+/// Returns a copy of `world` in which the cluster with the given `origin` is the current cluster,
+/// or `None` if the account has no such cluster.
+pub(crate) fn with_cluster(world: &World, origin: ClusterOrigin) -> Option<World> {
+    let record = world
+        .account()?
+        .clusters
+        .iter()
+        .filter(|record| record.is_restored() == (origin == ClusterOrigin::Restored))
+        .min_by_key(|record| record.cluster.state() == ClusterState::DeleteInProgress)?;
+    let mut world = world.clone();
+    world.cluster.select_id(record.cluster.id());
+    Some(world)
+}
+
 impl World {
     /// Returns the simulated time period, which determines the software versions in use.
     pub fn era(&self) -> Era {
@@ -51,6 +66,19 @@ impl World {
 
     fn cluster_record(&self) -> Option<&ClusterRecord> {
         self.account()?.selected_record()
+    }
+
+    /// Iterates over the account's backups in every Region, oldest first.
+    fn backups(&self) -> impl DoubleEndedIterator<Item = &Backup> {
+        self.account()
+            .into_iter()
+            .flat_map(|account| account.backups.iter())
+    }
+
+    /// Iterates over the backups that a cluster in the lab's Region can be created from.
+    fn ready_backups(&self) -> impl DoubleEndedIterator<Item = &Backup> {
+        self.backups()
+            .filter(|backup| backup.region == REGION && backup.is_ready())
     }
 
     fn newest_key_store(&self) -> Option<&KeyStore> {

@@ -24,9 +24,9 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
                 json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets });
             call(world, Service::CloudHsm, "CreateCluster", &request)
         }
-        Stage::Hsm => create_hsm(world),
+        Stage::Hsm => create_hsm(world, ZONES[0]),
         Stage::FailedHsm => {
-            create_hsm(world)?;
+            create_hsm(world, ZONES[0])?;
             cluster_record_mut(world)?.degrade_first_hsm()
         }
         Stage::ReplacedHsm => {
@@ -36,7 +36,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
                 .find(|slot| slot.phase == HsmPhase::Uninitialized)?;
             let address = unclaimed.address.clone();
             delete_hsm(world, &address)?;
-            create_hsm(world)
+            create_hsm(world, ZONES[0])
         }
         Stage::Request => {
             // There's no CSR until the first HSM is ready. The command in AWS's guide writes an
@@ -77,6 +77,19 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             let request = json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group] });
             call(world, Service::Ec2, "ModifyInstanceAttribute", &request)
         }
+        Stage::CaKeyRemoved => world
+            .put_file(MachineId::Instance, "customerCA.key", None)
+            .ok(),
+        Stage::SecondHsm => {
+            // Take the backup that follows activation first.
+            world.settle();
+            create_hsm(world, ZONES[1])
+        }
+        Stage::BackupCopied => {
+            let backup = &world.ready_backups().next_back()?.id;
+            let request = json!({ "BackupId": backup, "DestinationRegion": "us-east-1" });
+            call(world, Service::CloudHsm, "CopyBackupToRegion", &request)
+        }
         Stage::OneHsm => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
             delete_hsm(world, &address)?;
@@ -103,8 +116,8 @@ fn cluster_record_mut(world: &mut World) -> Option<&mut ClusterRecord> {
     world.cluster.account_mut()?.selected_record_mut()
 }
 
-fn create_hsm(world: &mut World) -> Option<()> {
-    let request = json!({ "ClusterId": world.cluster.id(), "AvailabilityZone": ZONES[0] });
+fn create_hsm(world: &mut World, zone: &str) -> Option<()> {
+    let request = json!({ "ClusterId": world.cluster.id(), "AvailabilityZone": zone });
     call(world, Service::CloudHsm, "CreateHsm", &request)
 }
 
