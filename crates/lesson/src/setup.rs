@@ -68,7 +68,7 @@ pub enum Milestone {
     Configured,
     /// The account has a `READY` backup in the lab's Region.
     BackupReady,
-    /// The account has a `READY` backup in the lab's Region that's set to never expire.
+    /// The newest `READY` backup in the lab's Region is set to never expire.
     BackupKept,
     /// A backup has been copied to another Region, or is being copied.
     BackupCopied,
@@ -134,7 +134,7 @@ impl Milestone {
             }
             Self::Configured => "CloudHSM CLI isn't configured to connect to the cluster.",
             Self::BackupReady => "Your AWS account doesn't have a `READY` backup.",
-            Self::BackupKept => "None of your backups is set to never expire.",
+            Self::BackupKept => "Your newest backup isn't set to never expire.",
             Self::BackupCopied => "You haven't copied a backup to another Region.",
         }
     }
@@ -183,6 +183,8 @@ pub enum Stage {
     Configured,
     /// Attaches the cluster's security group to the client instance.
     Ports,
+    /// Encrypts the CA's key in the learner's home directory with the passphrase `Ginkakuji9`.
+    CaKeyEncrypted,
     /// Deletes the CA's key from the learner's home directory.
     CaKeyRemoved,
     /// Adds an HSM to an active cluster, in its second Availability Zone.

@@ -158,7 +158,7 @@ impl<'a> Interpreter<'a> {
                     self.start_cli()?;
                 }
             }
-            ("as-admin", "") => self.log_in("{password admin co12345}")?,
+            ("as-admin", "") => self.log_in("{password admin co12345 Kiyomizu7}")?,
             ("wrong-password", "") => self.log_in("wrong-1")?,
             ("token-in-hand", "") => self.solve_until_token()?,
             ("activate", "") => self.run(&["^log-in", "^change-password"])?,

@@ -89,7 +89,10 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
         Milestone::RemoteAccess => world.account().is_none_or(Account::allows_remote_access),
         Milestone::Configured => world.is_cli_configured(),
         Milestone::BackupReady => world.ready_backups().next().is_some(),
-        Milestone::BackupKept => world.ready_backups().any(|backup| backup.never_expires),
+        Milestone::BackupKept => world
+            .ready_backups()
+            .next_back()
+            .is_some_and(|backup| backup.never_expires),
         Milestone::BackupCopied => world
             .backups()
             .any(|backup| backup.region != REGION && backup.deletion_time.is_none()),

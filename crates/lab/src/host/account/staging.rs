@@ -77,6 +77,11 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             let request = json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group] });
             call(world, Service::Ec2, "ModifyInstanceAttribute", &request)
         }
+        Stage::CaKeyEncrypted => write_file(
+            world,
+            "customerCA.key",
+            identity::pem("encrypted customer key"),
+        ),
         Stage::CaKeyRemoved => world
             .put_file(MachineId::Instance, "customerCA.key", None)
             .ok(),
