@@ -226,8 +226,8 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
             .risk(format!("{RISK} This affects {}.", list_names(names)))
             .fix(
                 "Create each missing user again, and reset each password that differs. If a user's \
-                 IDs differ, delete the user and create it again. You can't delete a user who owns \
-                 keys, so in that case, replace the HSM that differs.",
+                 IDs differ, delete the HSM that's wrong and then add a new one, which is copied \
+                 from the others.",
             );
     }
 
