@@ -693,3 +693,64 @@ fn drill_completes_only_on_a_check_and_has_a_finding_per_problem() {
         );
     }
 }
+
+/// Chooses **I'm done** in a drill, and returns the feedback on what's still wrong.
+fn feedback(drill: &mut Terminal) -> String {
+    drill.apply(Input::Check);
+    assert!(!drill.lab.is_complete(), "{}", drill.screen);
+    format!("{:?}", drill.lab.step_feedback(FIRST_TERMINAL, true))
+}
+
+fn before_repair(id: &str) -> (Terminal, Vec<String>) {
+    let drill = Terminal::before(id, "repair");
+    let solution = repair_solution(&drill);
+    (drill, solution)
+}
+
+#[test]
+fn officer_with_a_listed_users_name_is_an_extra_user() {
+    for (id, lines) in [
+        (
+            "drill-easy-7",
+            &["createUser CO signing Meadow7136", "y"][..],
+        ),
+        (
+            "drill-coverage-7",
+            &["user create --username tls_edge --role admin --password Lantern3025"],
+        ),
+    ] {
+        let (mut drill, solution) = before_repair(id);
+        drill.play(&solution);
+        drill.play(lines);
+        assert!(
+            feedback(&mut drill).contains("a user that isn't listed"),
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn coverage_drill_reports_a_missing_user_only_as_missing() {
+    let feedback = feedback(&mut before_repair("drill-coverage-7").0);
+    assert!(feedback.contains("is missing"), "{feedback}");
+    assert!(!feedback.contains("password"), "{feedback}");
+}
+
+#[test]
+fn coverage_drill_fails_if_admin_is_locked_out() {
+    let (mut drill, solution) = before_repair("drill-coverage-7");
+    drill.play(&solution);
+    drill.play(&["logout"]);
+    drill.play(&["^wrong-password"; 18]);
+    assert!(feedback(&mut drill).contains("locked out"));
+}
+
+#[test]
+fn quorum_drill_fails_if_an_officer_is_deleted() {
+    let (mut drill, solution) = before_repair("drill-quorum-7");
+    let approve = &solution[..solution.len() - 2];
+    drill.play(approve);
+    drill.play(&["deleteUser CO officer5"]);
+    drill.play(&solution);
+    assert!(feedback(&mut drill).contains("You deleted a crypto officer"));
+}

@@ -15,7 +15,7 @@ use super::{
         Drill, at_command_prompt, create_user, hint, initial_change, not, paragraph, user_change,
         with_message,
     },
-    users::{CRYPTO_USER_NAMES, LEFTOVER_NAMES, LOCKED_OUT, User},
+    users::{CRYPTO_USER_NAMES, LEFTOVER_NAMES, LOCKED_OUT, User, no_other_users},
 };
 
 const OFFICER_NAMES: [&str; 4] = ["officer_2", "ines", "marek", "olga"];
@@ -497,10 +497,6 @@ impl Drill for CmuDrill {
     }
 
     fn goal(&self) -> Goal {
-        let names = self
-            .sheet_users()
-            .map(|user| user.name.to_owned())
-            .collect();
         Goal::AllOf(vec![
             with_message(
                 "The HSMs in CMU's configuration file don't match the handoff sheet.",
@@ -517,7 +513,7 @@ impl Drill for CmuDrill {
             ),
             with_message(
                 "At least one HSM has a user that isn't listed on the handoff sheet.",
-                Goal::Fact(Fact::NoOtherUsers(names)),
+                no_other_users(self.sheet_users()),
             ),
             with_message(
                 "The HSMs don't all have the same users.",
@@ -528,7 +524,7 @@ impl Drill for CmuDrill {
             ),
             with_message(
                 "On at least one HSM, a user's password doesn't match the handoff sheet.",
-                self.for_every_user(password_matches_where_present),
+                self.for_every_user(User::has_password_where_present),
             ),
             with_message(
                 "A user listed on the handoff sheet is locked out on at least one HSM.",
@@ -544,17 +540,4 @@ impl Drill for CmuDrill {
             .map(|problem| self.finding(problem))
             .collect()
     }
-}
-
-/// Builds a goal that checks `user`'s password on each HSM where the user exists. Skipping the
-/// other HSMs keeps a missing user from also being reported as having the wrong password.
-fn password_matches_where_present(user: &User) -> Goal {
-    let per_server = SERVERS.map(|address| {
-        let on = Quantifier::At(address.to_owned());
-        Goal::AnyOf(vec![
-            not(user.exists(on.clone())),
-            Goal::Fact(user.has_password(on)),
-        ])
-    });
-    Goal::AllOf(per_server.into())
 }

@@ -2,7 +2,7 @@
 //! HSM was added while the cluster was in use, which left the users out of sync. The learner finds
 //! and fixes the differences (`docs/reference/cloudhsm-cli.md` §14).
 
-use dojo_lesson::{Block, Change, ConditionalText, Fact, Goal, Lesson, Quantifier, UserState};
+use dojo_lesson::{Block, Change, ConditionalText, Goal, Lesson, Quantifier, UserState};
 
 use super::{
     DrillId, SERVERS,
@@ -10,7 +10,7 @@ use super::{
         self, Drill, at_command_prompt, create_user, hint, not, paragraph, user_change,
         with_message,
     },
-    users::{CRYPTO_USER_NAMES, LEFTOVER_NAMES, LOCKED_OUT, User},
+    users::{CRYPTO_USER_NAMES, LEFTOVER_NAMES, LOCKED_OUT, User, no_other_users},
 };
 
 const USER_COUNT: usize = 4;
@@ -66,10 +66,6 @@ impl CoverageDrill {
             users,
             problems,
         }
-    }
-
-    fn for_every_user(&self, goal: impl Fn(&User) -> Goal) -> Goal {
-        Goal::AllOf(self.users.iter().map(goal).collect())
     }
 
     /// Returns the three hints for `problem`: where to look, what's wrong, and how to fix it.
@@ -181,29 +177,25 @@ impl Drill for CoverageDrill {
 
     fn goal(&self) -> Goal {
         let admin = User::admin();
-        let mut names = vec![admin.name.to_owned()];
-        names.extend(self.users.iter().map(|user| user.name.to_owned()));
-        let has_password = |user: &User| Goal::Fact(user.has_password(Quantifier::Everywhere));
+        let users = || [&admin].into_iter().chain(&self.users);
+        let for_every_user = |goal: fn(&User) -> Goal| Goal::AllOf(users().map(goal).collect());
 
         Goal::AllOf(vec![
             with_message(
                 "A user listed on the worksheet is missing from at least one HSM.",
-                self.for_every_user(|user| Goal::Fact(user.exists(Quantifier::Everywhere))),
+                for_every_user(|user| Goal::Fact(user.exists(Quantifier::Everywhere))),
             ),
             with_message(
                 "At least one HSM has a user that isn't listed on the worksheet.",
-                Goal::Fact(Fact::NoOtherUsers(names)),
+                no_other_users(users()),
             ),
             with_message(
                 "On at least one HSM, a user's password doesn't match the worksheet.",
-                Goal::AllOf(vec![
-                    has_password(&admin),
-                    self.for_every_user(has_password),
-                ]),
+                for_every_user(User::has_password_where_present),
             ),
             with_message(
                 "A user listed on the worksheet is locked out on at least one HSM.",
-                self.for_every_user(|user| not(user.locked_out(Quantifier::Somewhere))),
+                for_every_user(|user| not(user.locked_out(Quantifier::Somewhere))),
             ),
             at_command_prompt(),
         ])

@@ -17,6 +17,9 @@ const APPROVAL_FILE: &str = "approval.txt";
 const SIGNING_SCRIPT: &str = "sign.sh";
 const GET_TOKEN: &str = "getToken 3 officer1 officer1.token";
 
+/// The crypto officers that the learner could delete by mistake.
+const OTHER_OFFICERS: [&str; 3] = ["officer2", "officer3", "officer5"];
+
 /// The ID of the template step where the learner gets a quorum token.
 const TOKEN_STEP: &str = "look";
 
@@ -199,6 +202,13 @@ impl Drill for QuorumDrill {
     }
 
     fn goal(&self) -> Goal {
+        let officer_exists = |name: &str| {
+            Goal::Fact(Fact::UserExists {
+                name: name.to_owned(),
+                user_type: UserKind::Co,
+                on: Quantifier::Everywhere,
+            })
+        };
         Goal::AllOf(vec![
             with_message(
                 "The new crypto user doesn't exist on every HSM yet.",
@@ -207,6 +217,14 @@ impl Drill for QuorumDrill {
             with_message(
                 "The new crypto user doesn't have the required password on every HSM.",
                 Goal::Fact(self.user.has_password(Quantifier::Everywhere)),
+            ),
+            with_message(
+                "You deleted a crypto officer. The cluster should have the same officers as before.",
+                Goal::AllOf(OTHER_OFFICERS.map(officer_exists).into()),
+            ),
+            with_message(
+                "You created a crypto officer with the new crypto user's name.",
+                self.user.has_no_namesake(),
             ),
             at_command_prompt(),
         ])

@@ -1,8 +1,8 @@
 //! The HSM users that appear in drills, and the goal conditions that apply to them.
 
-use dojo_lesson::{Fact, Quantifier, UserKind, UserState};
+use dojo_lesson::{Fact, Goal, Quantifier, UserKind, UserState};
 
-use super::prng::Prng;
+use super::{SERVERS, prng::Prng, template::not};
 
 pub(super) const CRYPTO_USER_NAMES: [&str; 6] = [
     "payroll", "billing", "archive", "tls_edge", "signing", "kiosk",
@@ -73,10 +73,47 @@ impl User {
         }
     }
 
+    /// Builds a goal that checks the password on each HSM where the user exists. Skipping the other
+    /// HSMs keeps a missing user from also being reported as having the wrong password.
+    pub fn has_password_where_present(&self) -> Goal {
+        let per_server = SERVERS.map(|address| {
+            let on = Quantifier::At(address.to_owned());
+            Goal::AnyOf(vec![
+                not(self.exists(on.clone())),
+                Goal::Fact(self.has_password(on)),
+            ])
+        });
+        Goal::AllOf(per_server.into())
+    }
+
+    /// Builds a goal that no HSM has a user with this name and the other type. Facts about
+    /// passwords and lockouts go by name alone, so such a user could satisfy them instead.
+    pub fn has_no_namesake(&self) -> Goal {
+        let user_type = if self.user_type == UserKind::Cu {
+            UserKind::Co
+        } else {
+            UserKind::Cu
+        };
+        let namesake = Self {
+            user_type,
+            ..self.clone()
+        };
+        not(namesake.exists(Quantifier::Somewhere))
+    }
+
     pub fn locked_out(&self, on: Quantifier) -> Fact {
         Fact::LockedOut {
             name: self.name.to_owned(),
             on,
         }
     }
+}
+
+/// Builds a goal that every user on the HSMs is either one of `users` or the appliance user.
+pub(super) fn no_other_users<'a>(users: impl Iterator<Item = &'a User>) -> Goal {
+    let (names, mut goals): (Vec<_>, Vec<_>) = users
+        .map(|user| (user.name.to_owned(), user.has_no_namesake()))
+        .unzip();
+    goals.push(Goal::Fact(Fact::NoOtherUsers(names)));
+    Goal::AllOf(goals)
 }
