@@ -40,11 +40,10 @@ async fn old_output_collapses_to_plain_text() {
     let early_output = page.output();
     let early_count = output_element_count();
     paste_and_wait(&page, &"pwd\n".repeat(1_000)).await;
-    assert!(
-        output_element_count() < early_count + 500,
-        "1,000 more commands grew the output from {early_count} to {} elements",
-        output_element_count()
-    );
+    wait_until("1,000 more commands to add fewer than 500 elements", || {
+        output_element_count() < early_count + 500
+    })
+    .await;
 
     let output = page.output();
     assert!(

@@ -54,10 +54,13 @@ fn long_session_is_announced_once() {
             page.paste(&"pwd\n".repeat(100));
             page.await_prompt(LINUX.instance_prompt);
         }
+        page.wait_for("old output to collapse", || {
+            page.eval::<bool>(
+                "document.querySelector('[role=log] > .block[aria-live=off]') !== null",
+            )
+            .then_some(())
+        });
     });
-    assert!(
-        page.eval::<bool>("document.querySelector('[role=log] > .block[aria-live=off]') !== null")
-    );
 
     let announced = announced_in(&announcements, OUTPUT_REGION).concat();
     assert_eq!(announced.matches("/home/").count(), 800);

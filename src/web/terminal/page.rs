@@ -6,6 +6,7 @@
 
 use std::rc::Rc;
 
+use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
 use super::block::{BlockView, unstyled_lines};
@@ -13,6 +14,10 @@ use crate::view::{PAGE_BLOCKS, Page, Screen};
 
 /// A scrollback page is rendered as plain text when it's more than this many lines from the bottom.
 const RECENT_LINES: usize = 500;
+
+/// How long a page keeps its styling after it becomes old. Converting it takes about as long as
+/// running a command, so it waits until that command's output has been painted.
+const CONVERSION_DELAY_MS: u32 = 50;
 
 #[derive(Clone, Properties)]
 struct PageProps {
@@ -38,9 +43,13 @@ fn PageView(props: &PageProps) -> Html {
 
     // Once a page is plain text, it stays that way even after an undo. Switching back would create
     // new elements, which screen readers would announce.
-    let is_plain_text = use_mut_ref(|| false);
-    *is_plain_text.borrow_mut() |= props.is_old;
-    if *is_plain_text.borrow() {
+    let is_plain_text = use_state_eq(|| props.is_old);
+    let setter = is_plain_text.setter();
+    use_effect_with(props.is_old, |is_old| {
+        let timer = is_old.then(|| Timeout::new(CONVERSION_DELAY_MS, move || setter.set(true)));
+        move || drop(timer)
+    });
+    if *is_plain_text {
         return unstyled_lines(page.iter().flat_map(|block| block.visible_lines()));
     }
 
