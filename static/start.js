@@ -37,9 +37,10 @@
     const start = async () => {
         // In a wide window, a lesson opens with its terminal ready for typing, so the program matters as much as the text.
         const showsTerminal = preview() === 'lesson' && matchMedia('(width >= 48rem)').matches;
-        if (preview() && !showsTerminal) await firstPaint();
-        // The integrity check already rules out streaming, and compiling from bytes keeps the work off the main thread.
-        const answer = fetch(program, { integrity }).then(response => response.arrayBuffer());
+        const isReading = preview() && !showsTerminal;
+        if (isReading) await firstPaint();
+        // Compiling from the response starts the app sooner, but compiling from bytes keeps a preview more responsive meanwhile.
+        const answer = fetch(program, { integrity }).then(response => isReading ? response.arrayBuffer() : response);
         // The module may fail first.
         answer.catch(() => {});
         const { default: init } = await import(glue.src);
