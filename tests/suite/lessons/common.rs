@@ -2,8 +2,8 @@
 
 use dojo_lesson::loader::{LoadedLesson, StepTests};
 use hsm_dojo::{
-    course::{self, Guide, Lesson, Step, StepState},
-    lab::{FIRST_TERMINAL, Input},
+    course::{self, Lesson, StepState},
+    lab::FIRST_TERMINAL,
 };
 
 use crate::support::{self, Terminal};
@@ -80,25 +80,6 @@ pub fn is_dead_end(terminal: &Terminal) -> bool {
         .lab
         .situation(FIRST_TERMINAL)
         .is_some_and(|situation| situation.recovery.is_empty())
-}
-
-/// Types every line that **Show me** offers for `step`, then asks the lab to check the step.
-pub fn follow_guide(terminal: &mut Terminal, step: &Step) {
-    // The guide leaves a placeholder wherever the learner has to choose a password.
-    let password = if step.id == "change-password" {
-        "<Own-Passw0rd>"
-    } else {
-        "Own-Passw0rd"
-    };
-
-    let mut guide = Guide::new(step);
-    while let Some(line) = terminal
-        .lab
-        .next_demonstration_line(FIRST_TERMINAL, &mut guide)
-    {
-        terminal.play(&[line.replace(course::PASSWORD_PLACEHOLDER, password)]);
-    }
-    terminal.apply(Input::Check);
 }
 
 /// Collects failures across lessons so that an author sees all of them in one run.

@@ -15,8 +15,7 @@ use proptest::{
 };
 
 use super::common::{
-    Failures, authored_lessons, current_situation, follow_guide, is_completed, is_dead_end,
-    terminal_at_start,
+    Failures, authored_lessons, current_situation, is_completed, is_dead_end, terminal_at_start,
 };
 use crate::support::{Terminal, effort};
 
@@ -87,7 +86,7 @@ fn guide_completes_the_step_after_random_input() {
             let Some(step) = terminal.lab.current_step().cloned() else {
                 continue;
             };
-            follow_guide(&mut terminal, &step);
+            terminal.follow_guide(&step);
 
             // During cluster setup, a random line can become the CA key's passphrase. **Show me**
             // can't know that passphrase, so it stops and lets the learner type it.

@@ -7,8 +7,7 @@ use hsm_dojo::{
 };
 
 use super::common::{
-    Failures, authored_lessons, follow_guide, is_completed, is_dead_end, step_tests,
-    terminal_before,
+    Failures, authored_lessons, is_completed, is_dead_end, step_tests, terminal_before,
 };
 use crate::support::{Terminal, effort};
 
@@ -50,7 +49,7 @@ fn guide_finishes_the_lesson_after_any_test_script() {
                 if is_dead_end(&terminal) {
                     break;
                 }
-                follow_guide(&mut terminal, &step);
+                terminal.follow_guide(&step);
                 if !is_completed(&terminal, &step.id) {
                     let message = format!("the guide didn't complete {} after {script:?}", step.id);
                     failures.add(&terminal, &message);

@@ -566,9 +566,15 @@ fn saved_lessons_can_be_completed() {
     for (name, record) in samples_of_kind("lab") {
         if name.starts_with("lesson-") || name.starts_with("drill-") {
             let mut terminal = open_lab(record);
-            while let Some(step) = terminal.lab.current_step().map(|step| step.id.clone()) {
-                terminal.play_solution(&step);
-                assert!(terminal.completed_steps().contains(&step), "{name}: {step}");
+            while let Some(step) = terminal.lab.current_step().cloned() {
+                terminal.follow_guide(&step);
+                let completed = terminal.completed_steps();
+                assert!(
+                    completed.contains(&step.id),
+                    "{name}: {}\n{}",
+                    step.id,
+                    terminal.screen
+                );
             }
             assert!(terminal.lab.is_complete(), "{name}: {}", terminal.screen);
         }

@@ -6,7 +6,7 @@ use hsm_dojo::{
     authoring::script::{self, ScriptDriver},
     clock::LabTime,
     cloud::Cluster,
-    course::{Exercise, Scene},
+    course::{self, Exercise, Guide, Scene, Step},
     host::{Flavour, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, PromptKind, Start, TerminalId},
     program::Waiting,
@@ -157,6 +157,22 @@ impl Terminal {
         };
         let solution = step.solution.clone();
         self.attempt(&solution);
+    }
+
+    /// Types every line that **Show me** offers for `step`, then asks the lab to check the step.
+    pub fn follow_guide(&mut self, step: &Step) {
+        // The guide leaves a placeholder wherever the learner has to choose a password.
+        let password = if step.id == "change-password" {
+            "<Own-Passw0rd>"
+        } else {
+            "Own-Passw0rd"
+        };
+
+        let mut guide = Guide::new(step);
+        while let Some(line) = self.lab.next_demonstration_line(FIRST_TERMINAL, &mut guide) {
+            self.play(&[line.replace(course::PASSWORD_PLACEHOLDER, password)]);
+        }
+        self.apply(Input::Check);
     }
 
     /// Sends an input to the first terminal and runs its program until the next prompt.
