@@ -154,12 +154,12 @@ async fn suggests_lesson_after_last_completed_one() {
         format!(r#"{{"format":1,"lessons":{{"{id}":{{"complete":true,"done":["a"]}}}}}}"#)
     };
     for (last, next) in [
-        ("activate-cloudhsm-cli-linux", "users-cloudhsm-cli"),
+        ("activate-cloudhsm-cli-linux", "second-admin-and-hsm"),
         // Completing either activation lesson is enough to move on.
         ("activate-linux", "users"),
         ("activate-windows", "users"),
         // After the last lesson in a course, the suggestion wraps around to the first.
-        ("quorum-cloudhsm-cli", "activate-cloudhsm-cli-linux"),
+        ("quorum-cloudhsm-cli", "users-cloudhsm-cli"),
     ] {
         let page =
             TestPage::with_record("#/", storage::PROGRESS_KEY, &progress_with_completed(last))

@@ -7,6 +7,7 @@ fn reloading_after_each_line_does_not_affect_cluster_setup() {
     for id in [
         "the-whole-road",
         "verify-identity",
+        "create-cluster-windows",
         "create-and-initialize-windows",
         "install-and-configure-windows",
     ] {

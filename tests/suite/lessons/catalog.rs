@@ -41,13 +41,20 @@ fn lessons_are_in_order_and_have_hints() {
         "quorum-cloudhsm-cli",
     ];
     let cluster_setup = [
+        "plan-cluster",
+        "create-cluster",
+        "create-cluster-windows",
+        "verify-identity",
         "create-and-initialize",
         "create-and-initialize-windows",
-        "verify-identity",
-    ];
-    let client = [
         "install-and-configure",
         "install-and-configure-windows",
+    ];
+    let production = [
+        "second-admin-and-hsm",
+        "review-cluster",
+        "back-up-and-restore",
+        "tear-down",
         "the-whole-road",
     ];
     let keys = [
@@ -69,7 +76,7 @@ fn lessons_are_in_order_and_have_hints() {
             &quorum,
             &cloudhsm_cli,
             &cluster_setup,
-            &client,
+            &production,
             &keys,
             &practice
         ]

@@ -37,7 +37,8 @@ fn final_cluster_state(id: &str) -> &'static str {
         .trim_start_matches("repair-")
     {
         "old-type" | "no-mode" => "CREATE_IN_PROGRESS",
-        "verify-identity" | "zone" | "degraded" => "UNINITIALIZED",
+        "plan-cluster" | "tear-down" => "NO CLUSTER",
+        "create-cluster" | "verify-identity" | "zone" | "degraded" => "UNINITIALIZED",
         "empty-csr" | "stale-csr" | "same-file" => "INITIALIZE_IN_PROGRESS",
         "create-and-initialize"
         | "install-and-configure"

@@ -568,7 +568,15 @@ fn lesson_without_typed_lines_starts_without_running_a_program() {
     }
     assert_eq!(
         with_typed_lines,
-        ["audit-log", "quorum-in-use", "drill-quorum"]
+        [
+            "audit-log",
+            "quorum-in-use",
+            "second-admin-and-hsm",
+            "review-cluster",
+            "back-up-and-restore",
+            "tear-down",
+            "drill-quorum"
+        ]
     );
 }
 

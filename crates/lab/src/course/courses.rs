@@ -1,6 +1,6 @@
 //! Groups the built-in lessons into courses.
 
-use super::{Entry, SHELL_BASICS, catalog, drill};
+use super::{Entry, catalog};
 
 /// A sequence of lessons on one topic.
 #[derive(Debug)]
@@ -15,7 +15,10 @@ pub struct Course {
     pub summary: &'static str,
     /// Who should take the course, and what they should know first.
     pub audience: &'static str,
-    includes: fn(&Entry) -> bool,
+    /// The lessons in order, each by its ID without a `-linux` or `-windows` suffix.
+    lesson_names: &'static [&'static str],
+    /// The name of the last lesson in the course's runbook, or `None` if there's no runbook.
+    runbook_end: Option<&'static str>,
 }
 
 impl PartialEq for Course {
@@ -29,21 +32,41 @@ impl PartialEq for Course {
 pub static COURSES: [Course; 4] = [
     Course {
         id: "build-a-cluster",
-        title: "Build a cluster",
+        title: "Build a production cluster",
         tool: "AWS CLI",
-        summary: "Start with an empty AWS account, create a cluster, prove that you own it, and \
-            set up the client.",
-        audience: "Start here if you don't have a cluster yet.",
-        includes: |lesson| lesson.client == "none",
+        summary: "Plan, create, and activate a cluster, make it safe for production, and test a \
+            restore. You leave with a runbook.",
+        audience: "Start here if you don't have a cluster yet. Each lesson starts where the \
+            previous one ends.",
+        lesson_names: &[
+            "plan-cluster",
+            "create-cluster",
+            "verify-identity",
+            "create-and-initialize",
+            "install-and-configure",
+            "activate-cloudhsm-cli",
+            "second-admin-and-hsm",
+            "review-cluster",
+            "back-up-and-restore",
+            "tear-down",
+            "the-whole-road",
+        ],
+        // Restoring and tearing down have their own runbooks, so that no one deletes a production
+        // cluster by following this one to the end.
+        runbook_end: Some("review-cluster"),
     },
     Course {
         id: "manage-users",
         title: "Manage users",
         tool: "CloudHSM CLI",
-        summary: "Activate a cluster, create and unlock users, require approvals, and move over \
-            from CMU.",
+        summary: "Create and unlock users, require approvals, and move over from CMU.",
         audience: "For new clusters. CloudHSM CLI is the management tool in Client SDK 5.",
-        includes: |lesson| ["sdk-5", "both"].contains(&lesson.client) && !lesson.is_about_keys(),
+        lesson_names: &[
+            "users-cloudhsm-cli",
+            "from-cmu-to-cloudhsm-cli",
+            "quorum-cloudhsm-cli",
+        ],
+        runbook_end: None,
     },
     Course {
         id: "work-with-keys",
@@ -52,7 +75,14 @@ pub static COURSES: [Course; 4] = [
         summary: "Generate, share, and wrap keys, sign with them, and connect a custom key store \
             to AWS KMS.",
         audience: "Each lesson starts with an active cluster. It helps to know how users log in.",
-        includes: Entry::is_about_keys,
+        lesson_names: &[
+            "first-key",
+            "who-may-use-a-key",
+            "key-on-one-hsm",
+            "key-quorum",
+            "key-store",
+        ],
+        runbook_end: None,
     },
     Course {
         id: "operate-with-cmu",
@@ -63,7 +93,20 @@ pub static COURSES: [Course; 4] = [
         audience: "For older clusters, existing runbooks, and other clouds. CloudHSM Management \
             Utility (CMU) is part of Client SDK 3. SDK versions 3.4.4 and earlier have reached end \
             of support, and the HSM type they use was retired on March 31, 2026.",
-        includes: |lesson| lesson.client == "sdk-3",
+        lesson_names: &[
+            "activate",
+            "users",
+            "lockout",
+            "second-officer",
+            "several-hsms",
+            "out-of-sync",
+            "audit-log",
+            "automation",
+            "quorum-first-time",
+            "quorum-in-use",
+            "two-factor",
+        ],
+        runbook_end: None,
     },
 ];
 
@@ -92,36 +135,55 @@ impl Course {
     /// Returns the course that `lesson` belongs to. Drills, troubleshooting scenarios, and the
     /// shell basics lesson don't belong to one.
     pub fn of(lesson: &Entry) -> Option<&'static Self> {
-        let is_standalone =
-            drill::is_template(lesson.id) || lesson.is_repair_drill() || lesson.id == SHELL_BASICS;
         COURSES
             .iter()
-            .find(|course| !is_standalone && (course.includes)(lesson))
+            .find(|course| course.lesson_names.contains(&name(lesson)))
     }
 
     /// Returns the course's lessons in order.
     pub fn lessons(&self) -> Vec<CourseLesson> {
-        let mut lessons: Vec<CourseLesson> = Vec::new();
-        for entry in catalog() {
-            if Self::of(entry) != Some(self) {
-                continue;
-            }
-            // In the catalog, a Windows version directly follows its Linux version.
-            match lessons.last_mut() {
-                Some(lesson) if entry.host == "windows" => lesson.windows = Some(entry),
-                _ => lessons.push(CourseLesson {
-                    linux: entry,
-                    windows: None,
-                }),
-            }
-        }
+        let lesson = |wanted: &&str| {
+            let version = |host| {
+                let mut entries = catalog().iter();
+                entries.find(|entry| name(entry) == *wanted && entry.host == host)
+            };
+            Some(CourseLesson {
+                linux: version("linux")?,
+                windows: version("windows"),
+            })
+        };
+        self.lesson_names.iter().filter_map(lesson).collect()
+    }
+
+    /// Returns the lessons that make up the course's runbook, which is for Linux. The list is empty
+    /// if the course has no runbook.
+    pub fn runbook_lessons(&self) -> Vec<&'static Entry> {
+        let mut lessons: Vec<_> = self.lessons().iter().map(|lesson| lesson.linux).collect();
+        let end = lessons
+            .iter()
+            .position(|lesson| Some(name(lesson)) == self.runbook_end);
+        lessons.truncate(end.map_or(0, |index| index + 1));
         lessons
     }
+
+    /// Returns `true` if the course has a runbook that covers several of its lessons.
+    pub const fn has_runbook(&self) -> bool {
+        self.runbook_end.is_some()
+    }
+}
+
+/// Returns the part of a lesson's ID that its Linux and Windows versions share.
+fn name(lesson: &Entry) -> &'static str {
+    lesson
+        .id
+        .trim_end_matches("-linux")
+        .trim_end_matches("-windows")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::course::SHELL_BASICS;
 
     #[test]
     fn every_ordinary_lesson_is_in_exactly_one_course() {
@@ -140,13 +202,14 @@ mod tests {
     }
 
     #[test]
-    fn windows_versions_are_paired_with_their_linux_versions() {
-        for lesson in COURSES.iter().flat_map(Course::lessons) {
-            assert_eq!(lesson.linux.host, "linux");
-            if let Some(windows) = lesson.windows {
-                let stem = lesson.linux.id.trim_end_matches("-linux");
-                assert_eq!(windows.id, format!("{stem}-windows"));
-            }
+    fn every_listed_lesson_exists() {
+        for course in &COURSES {
+            let found: Vec<_> = course
+                .lessons()
+                .iter()
+                .map(|lesson| name(lesson.linux))
+                .collect();
+            assert_eq!(found, course.lesson_names);
         }
     }
 }

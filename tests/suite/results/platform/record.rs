@@ -101,6 +101,7 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
 
             let Some(saved_lab) = saved_lab else {
                 assert_eq!(standard, SCORM_12, "the lab for {} should fit", lesson.id);
+                assert!(!lesson.id.starts_with("activate"), "{}", lesson.id);
                 continue;
             };
             let restored = support::load_lab(&saved_lab).unwrap();
@@ -114,10 +115,10 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
     // The remaining labs are too large for SCORM 1.2 because their keys and certificates don't
     // compress.
     assert_eq!(
-        fit_in_scorm_12, 27,
+        fit_in_scorm_12, 30,
         "labs that fit within SCORM 1.2's size limit"
     );
-    assert_eq!(course::lessons().len(), 49);
+    assert_eq!(course::lessons().len(), 56);
 }
 
 #[test]
