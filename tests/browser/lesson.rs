@@ -373,7 +373,7 @@ async fn block_of_several_lines_is_inserted_one_line_at_a_time() {
 
 #[wasm_bindgen_test]
 async fn long_shell_command_is_shown_with_continuations_but_inserted_as_one_line() {
-    let page = TestPage::fresh("#/lesson/create-and-initialize").await;
+    let page = TestPage::fresh("#/lesson/create-cluster").await;
     page.click(CONNECT).await;
     assert_contains(&page.text(".current-step pre"), " \\\n  --");
 

@@ -71,11 +71,15 @@ fn diagram_follows_cluster_setup() {
     assert_eq!(empty.milestones[0].0, "Create a cluster");
     assert!(empty.milestones.iter().all(|(_, is_reached)| !is_reached));
 
-    let mut terminal = Terminal::lesson("create-and-initialize");
+    let mut terminal = Terminal::lesson("create-cluster");
     let mut statuses = Vec::new();
-    for step in course::built_in("create-and-initialize").unwrap().steps {
-        terminal.play_solution(&step.id);
-        statuses.extend(cards(&terminal).iter().map(|card| card.status));
+    for id in ["create-cluster", "create-and-initialize"] {
+        for step in course::built_in(id).unwrap().steps {
+            if !terminal.completed_steps().contains(&step.id) {
+                terminal.play(&step.solution);
+            }
+            statuses.extend(cards(&terminal).iter().map(|card| card.status));
+        }
     }
     statuses.dedup();
     assert_eq!(statuses, [HsmStatus::Creating, HsmStatus::Ready]);

@@ -12,7 +12,12 @@ use crate::support::Terminal;
 
 #[test]
 fn broken_commands_work_when_typed_as_displayed() {
-    for id in ["create-and-initialize", "create-and-initialize-windows"] {
+    for id in [
+        "create-cluster",
+        "create-cluster-windows",
+        "create-and-initialize",
+        "create-and-initialize-windows",
+    ] {
         let lesson = course::built_in(id).unwrap();
         let flavour = Flavour::find(&lesson.host).unwrap();
         let mut terminal = Terminal::lesson(id);
