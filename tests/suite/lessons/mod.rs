@@ -10,6 +10,7 @@ mod authoring;
 mod catalog;
 mod coaching;
 mod common;
+mod course;
 mod drills;
 mod hosts;
 mod loader_errors;

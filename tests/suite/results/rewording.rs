@@ -116,11 +116,16 @@ fn wrong_ids_fail_verification_despite_a_recomputed_checksum() {
 }
 
 #[test]
-fn results_from_the_first_release_are_verified() {
+fn results_from_the_first_release_are_verified_unless_the_lesson_changed() {
     assert_eq!(FIRST_RELEASE.lines().count(), 3);
     for text in FIRST_RELEASE.lines() {
         let stored = ResultFile::read(text).unwrap().result;
         let checked = check(text);
+        // This lesson has a different starting state than it had in that release.
+        if stored.exercise == "activate-cloudhsm-cli-windows" {
+            assert_eq!(checked.verdict, Verdict::OtherVersion(stored.version));
+            continue;
+        }
         assert!(
             matches!(checked.verdict, Verdict::Verified(_)),
             "{}: {}",

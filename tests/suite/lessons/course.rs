@@ -1,0 +1,100 @@
+//! Tests that the lessons in "Build a production cluster" fit together.
+
+use std::collections::BTreeSet;
+
+use hsm_dojo::{
+    course::{self, Course, Entry},
+    host::Flavour,
+};
+
+use crate::support::Terminal;
+
+/// Commands whose output shows where a learner has gotten to. They don't print IDs, which differ
+/// between labs.
+const PROBES: [&str; 7] = [
+    "grep PRETTY_NAME /etc/os-release",
+    "aws cloudhsmv2 describe-clusters --output text --query \
+     \"Clusters[?State!='DELETED'].[State,HsmType,Mode,Hsms[].[AvailabilityZone,EniIp,State]]\"",
+    "aws ec2 describe-instances --query 'length(Reservations[].Instances[].SecurityGroups[])'",
+    "aws cloudhsmv2 describe-backups --region us-east-1 --query 'length(Backups)'",
+    "ls /opt/cloudhsm/bin /opt/cloudhsm/etc",
+    "/opt/cloudhsm/bin/cloudhsm-cli user list | grep -E 'username|role|coverage'",
+    "ls customerCA.*t customerCA.key",
+];
+
+fn lessons(flavour: Flavour) -> Vec<&'static Entry> {
+    let lessons = Course::find("build-a-cluster").unwrap().lessons();
+    let version = |lesson: &course::CourseLesson| match flavour {
+        Flavour::Linux => Some(lesson.linux),
+        Flavour::Windows => lesson.windows,
+    };
+    lessons.iter().filter_map(version).collect()
+}
+
+fn output(terminal: &mut Terminal, command: &str) -> String {
+    let start = terminal.screen.len();
+    terminal.play(&[command]);
+    terminal.screen[start..].to_owned()
+}
+
+/// Returns the output of each probe, and the names of the files in the home directory.
+fn state(mut terminal: Terminal) -> (Vec<String>, BTreeSet<String>) {
+    // Leave CloudHSM CLI if it's running.
+    terminal.play(&["^C"]);
+    let probed = PROBES.map(|probe| output(&mut terminal, probe)).into();
+    let id = terminal.expand("{cluster}");
+    let listing = output(&mut terminal, "ls -1").replace(&id, "CLUSTER");
+    (probed, listing.lines().map(str::to_owned).collect())
+}
+
+#[test]
+fn each_lesson_starts_where_the_previous_solution_ends() {
+    // The last lesson starts over, in an account with no leftover backups or client software.
+    let lessons = lessons(Flavour::Linux);
+    let (_, lessons) = lessons.split_last().unwrap();
+    for pair in lessons.windows(2) {
+        let mut previous = Terminal::lesson(pair[0].id);
+        for step in course::built_in(pair[0].id).unwrap().steps {
+            previous.attempt(&step.solution);
+        }
+        let mut next = Terminal::lesson(pair[1].id);
+        next.play_solution("connect");
+
+        let (end, end_files) = state(previous);
+        let (start, start_files) = state(next);
+        for (end, start) in end.iter().zip(&start) {
+            assert_eq!(end, start, "from {} to {}", pair[0].id, pair[1].id);
+        }
+        // A lesson can leave working files behind, but the next one can't expect new ones.
+        let restored = [
+            "CLUSTER_ClusterCsr.csr",
+            "CLUSTER_CustomerHsmCertificate.crt",
+            "roots",
+        ];
+        for file in start_files.difference(&end_files) {
+            assert!(restored.contains(&file.as_str()), "{}: {file}", pair[1].id);
+        }
+    }
+}
+
+#[test]
+fn each_lesson_suggests_the_next_one_for_its_operating_system() {
+    for flavour in [Flavour::Linux, Flavour::Windows] {
+        for pair in lessons(flavour).windows(2) {
+            assert_eq!(pair[0].next, Some(pair[1].id));
+        }
+    }
+}
+
+#[test]
+fn cloudhsm_cli_lessons_run_on_current_versions() {
+    for entry in course::catalog() {
+        let is_cli_lesson = Course::of(entry).is_some() && entry.client == "sdk-5";
+        if is_cli_lesson {
+            let terminal = Terminal::lesson(entry.id);
+            let account = terminal.lab.world().account().unwrap();
+            let record = account.selected_record().unwrap();
+            assert_eq!(record.hsm_type, "hsm2m.medium", "{}", entry.id);
+        }
+    }
+}
