@@ -41,7 +41,8 @@ fn section(route: &Route) -> Option<&'static str> {
         | Route::Course(_)
         | Route::Worksheet(_)
         | Route::Glossary
-        | Route::Runbook(_) => Some(addresses::HOME),
+        | Route::Runbook(_)
+        | Route::CourseRunbook(_) => Some(addresses::HOME),
         Route::Practice | Route::Tasks(_) => Some(addresses::PRACTICE),
         Route::Instructors(_) => Some(addresses::INSTRUCTORS),
         Route::Lab(address) | Route::Result(address) => Some(match address {

@@ -54,7 +54,7 @@ async fn completed_activation_offers_the_review_and_the_runbook() {
     wait_for_text(&page, "Runbook: Activate a cluster from Linux").await;
     let markdown = download(&page, "Download Markdown").await;
     for text in [page.text("main"), markdown] {
-        assert_contains(&text, "changePswd PRECO admin <NewPassword>");
+        assert_contains(&text, "changePswd PRECO admin <AdminPassword>");
         assert!(!text.contains("Own-Passw0rd"), "{text}");
     }
 }
@@ -74,9 +74,43 @@ async fn exam_hides_the_review_and_the_runbook() {
 }
 
 #[wasm_bindgen_test]
-async fn lesson_without_a_runbook_is_not_found() {
-    let page = TestPage::fresh("#/runbook/users").await;
-    assert_eq!(page.text("h1"), "Page not found");
+async fn exam_on_one_of_its_lessons_hides_the_course_runbook() {
+    let page = TestPage::fresh("#/lesson/verify-identity?exam=30").await;
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    page.close().await;
+
+    let page = TestPage::open("#/runbook/build-a-cluster").await;
+    wait_for_lab(&page).await;
+    assert_eq!(browser::hash(), "#/lesson/verify-identity?exam=30");
+}
+
+#[wasm_bindgen_test]
+async fn lesson_or_course_without_a_runbook_is_not_found() {
+    for id in ["users", "work-with-keys"] {
+        let page = TestPage::fresh(&format!("#/runbook/{id}")).await;
+        assert_eq!(page.text("h1"), "Page not found");
+        page.close().await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn course_and_its_lessons_link_to_the_course_runbook() {
+    let runbook = "#/runbook/build-a-cluster";
+    for hash in ["#/course/build-a-cluster", "#/lesson/verify-identity"] {
+        let page = TestPage::fresh(hash).await;
+        let link = page.get("a[href*='runbook']").get_attribute("href");
+        assert_eq!(link.unwrap(), runbook);
+        page.close().await;
+    }
+
+    let page = TestPage::fresh(runbook).await;
+    wait_for_text(&page, "Runbook: Build a production cluster").await;
+    let markdown = download(&page, "Download Markdown").await;
+    for text in [page.text("main"), markdown] {
+        assert_contains(&text, "Verify an HSM's identity");
+        assert_contains(&text, "create-hsm --cluster-id \"$CLUSTER_ID\"");
+    }
 }
 
 #[wasm_bindgen_test]

@@ -35,9 +35,9 @@ pub fn course_hash(course: &Course) -> String {
     format!("#/course/{}", course.id)
 }
 
-/// Returns the URL fragment of a built-in lesson's runbook.
-pub fn runbook_hash(lesson_id: &str) -> String {
-    format!("#/runbook/{lesson_id}")
+/// Returns the URL fragment of the runbook for the built-in lesson or course with this ID.
+pub fn runbook_hash(id: &str) -> String {
+    format!("#/runbook/{id}")
 }
 
 /// A page of the app, parsed from the URL fragment.
@@ -57,6 +57,8 @@ pub enum Route {
     Glossary,
     /// The runbook for a built-in lesson.
     Runbook(Exercise),
+    /// The runbook for a course.
+    CourseRunbook(&'static Course),
     /// The page that shows the learner's result for the lab at this address.
     Result(LabAddress),
     /// The learner's task list (`None`), or a link to a shared task. For a link, the string is the
@@ -85,9 +87,10 @@ impl Route {
             None if path == "sandbox" => LabAddress::sandbox(query),
             None if path == "worksheet" => return Self::Worksheet(query.to_owned()),
             None if path == "glossary" => return Self::Glossary,
-            Some(("runbook", id)) => match Exercise::find(id) {
-                Some(exercise) => return Self::Runbook(exercise),
-                None => None,
+            Some(("runbook", id)) => match (Exercise::find(id), Course::find(id)) {
+                (Some(exercise), _) => return Self::Runbook(exercise),
+                (_, Some(course)) if course.has_runbook() => return Self::CourseRunbook(course),
+                _ => None,
             },
             None if path == "tasks" => return Self::Tasks(None),
             None if path == "instructors" => return Self::Instructors(String::new()),
@@ -117,6 +120,7 @@ impl Route {
             Self::Worksheet(_) => "Password worksheet",
             Self::Glossary => "Glossary",
             Self::Runbook(exercise) => &format!("Runbook: {}", exercise.title()),
+            Self::CourseRunbook(course) => &format!("Runbook: {}", course.title),
             Self::Result(_) => "Your result",
             Self::Tasks(_) => "Your tasks",
             Self::Instructors(_) => "Teach",

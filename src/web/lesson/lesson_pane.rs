@@ -47,8 +47,7 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
         .is_some_and(|progress| !progress.done().is_empty());
     let has_started = has_progress || !lab.tally().has_no_activity();
     let offers_result = has_started && !lab.is_exam() && !lab.is_complete();
-    let offers_runbook =
-        lesson.has_runbook() && course(handle).is_some() && !lab.is_exam() && !lab.is_complete();
+    let runbook = runbook_link(handle, lesson).filter(|_| !lab.is_exam() && !lab.is_complete());
 
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
@@ -70,12 +69,8 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
                                 <a href={addresses::result_hash(&lesson.id)}>{ "Save result" }</a>
                             </p>
                         }
-                        if offers_runbook {
-                            <p class="help">
-                                <a href={addresses::runbook_hash(&lesson.id)}>
-                                    { "Get these steps as a runbook" }
-                                </a>
-                            </p>
+                        if let Some(href) = runbook {
+                            <p class="help"><a {href}>{ "Get these steps as a runbook" }</a></p>
                         }
                     </div>
                 </div>
@@ -130,6 +125,19 @@ fn course(handle: &LabHandle) -> Option<&'static Course> {
         LabAddress::Lesson { exercise, .. } => Course::of(exercise.entry),
         _ => None,
     }
+}
+
+/// Returns the URL of the lesson's own runbook, or else of a course runbook that includes it.
+pub(super) fn runbook_link(handle: &LabHandle, lesson: &Lesson) -> Option<String> {
+    let course = course(handle)?;
+    if lesson.has_runbook() {
+        return Some(addresses::runbook_hash(&lesson.id));
+    }
+    let is_included = course
+        .runbook_lessons()
+        .iter()
+        .any(|entry| entry.id == lesson.id);
+    is_included.then(|| addresses::runbook_hash(course.id))
 }
 
 fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {

@@ -3,7 +3,7 @@
 
 use yew::prelude::*;
 
-use super::{prose::list_item, steps::STEP_FOCUS_TARGETS};
+use super::{lesson_pane::runbook_link, prose::list_item, steps::STEP_FOCUS_TARGETS};
 use crate::{
     course::{Exercise, Inline, Lesson},
     lab::Input,
@@ -98,8 +98,8 @@ fn next_actions(handle: &LabHandle, lesson: &Lesson) -> Html {
                     href={addresses::lesson_hash(&next.id())}
                 />
             }
-            if lesson.has_runbook() && Exercise::find(&id).is_some() {
-                <Button label="Get the runbook" href={addresses::runbook_hash(&id)} />
+            if let Some(href) = runbook_link(handle, lesson) {
+                <Button label="Get the runbook" {href} />
             }
             <p class="row">
                 <Button label="Save result" {variant} href={addresses::result_hash(&id)} />

@@ -63,6 +63,9 @@ pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
                     { system_picker("course-system", &system) }
                 }
                 <Button {label} variant={Variant::Primary} href={lesson_hash(target.id)} />
+                if course.has_runbook() {
+                    <Button label="Get the runbook" href={addresses::runbook_hash(course.id)} />
+                }
                 { course_progress(course, &progress) }
             </div>
             <Card class="flush">

@@ -7,6 +7,7 @@
 //! the first download.
 
 mod course;
+mod course_runbook;
 mod drills;
 mod exam;
 mod footer;
@@ -54,6 +55,14 @@ pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
         Route::Runbook(exercise) => LabAddress::lesson(&exercise.id())
             .map(|address| page_with_lesson(address, lesson, |lesson| runbook::runbook(&lesson)))
             .unwrap_or_default(),
+        Route::CourseRunbook(course) => course
+            .runbook_lessons()
+            .iter()
+            .filter_map(|entry| LabAddress::lesson(entry.id))
+            .fold(
+                html! { <course_runbook::CourseRunbook course={*course} /> },
+                |page, address| exam::redirect_during_exam(address, page),
+            ),
         Route::Result(address) => page_with_lesson(*address, lesson, |lesson| {
             html! { <result::ResultPage key={&*lesson.id} lesson={Rc::clone(&lesson)} /> }
         }),

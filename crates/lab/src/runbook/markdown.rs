@@ -1,6 +1,6 @@
 //! Formats a runbook as a Markdown file.
 
-use super::{Entry, NOTICE, PASSWORD_NOTE, Runbook, RunbookStep, SIGN_OFF};
+use super::{NOTICE, Runbook, RunbookStep, SIGN_OFF};
 use crate::{
     course::{Block, Inline},
     host::Flavour,
@@ -21,9 +21,13 @@ impl Runbook {
             "## Before you start".to_owned(),
             lines(prerequisites),
         ];
-        for (number, step) in (1..).zip(&self.steps) {
-            blocks.push(format!("## {number}. {}", step.title));
-            blocks.extend(step_blocks(step, self.flavour));
+        for part in &self.parts {
+            blocks.extend(part.title.iter().map(|title| format!("## {title}")));
+            let level = if part.title.is_some() { "###" } else { "##" };
+            for step in &part.steps {
+                blocks.push(format!("{level} {}. {}", step.number, step.title));
+                blocks.extend(step_blocks(step, self.flavour));
+            }
         }
         blocks.push("## Sign-off".to_owned());
         blocks.push(lines(
@@ -38,22 +42,10 @@ fn step_blocks(step: &RunbookStep, flavour: Flavour) -> Vec<String> {
     if let Some(reason) = &step.irreversible {
         blocks.push(format!("> **You can't undo this step.** {reason}"));
     }
-    if !step.variables.is_empty() {
-        let assignments = step
-            .variables
-            .iter()
-            .map(|variable| variable.assignment(flavour));
-        blocks.push("Fill in your own values:".to_owned());
-        blocks.push(code(&lines(assignments)));
-    }
-    if step.has_password() {
-        blocks.push(PASSWORD_NOTE.to_owned());
-    }
+    blocks.extend(step.secrets.iter().map(|secret| secret.instruction()));
     for entry in &step.entries {
-        blocks.push(match entry {
-            Entry::Command(command) => code(command),
-            Entry::Answer(answer) => format!("When prompted, enter `{answer}`."),
-        });
+        blocks.extend(entry.instruction());
+        blocks.extend(entry.code(flavour).as_deref().map(code));
     }
     if let Some(expected) = &step.expected {
         blocks.push(format!("**Look for:** `{expected}`"));

@@ -3,13 +3,16 @@
 //! The commands come from each step's solution, so the lesson's tests cover them too. A runbook is
 //! built without a lab, so it can't contain anything that a learner typed.
 
+mod course;
+mod entry;
 mod markdown;
+mod secrets;
 mod variables;
 
-pub use self::variables::Variable;
-use self::variables::{VARIABLES, insert_variables};
+use self::variables::VARIABLES;
+pub use self::{entry::Entry, secrets::Secret, variables::Variable};
 use crate::{
-    course::{Document, Inline, Lesson, PASSWORD_PLACEHOLDER, Step},
+    course::{Document, Inline, Lesson, Step},
     host::Flavour,
 };
 
@@ -21,9 +24,6 @@ pub const NOTICE: &str = "HSM Dojo generated this runbook from a simulation and 
 /// The labels of the lines to fill in at the end of a runbook.
 pub const SIGN_OFF: [&str; 4] = ["Cluster ID", "Performed by", "Witnessed by", "Date"];
 
-/// Stands in for the password that a lesson's solution sets.
-const NEW_PASSWORD: &str = "<NewPassword>";
-
 /// A procedure with no simulator-specific values in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Runbook {
@@ -31,36 +31,38 @@ pub struct Runbook {
     pub title: String,
     /// What the reader needs before starting, one sentence each.
     pub prerequisites: Vec<Vec<Inline>>,
-    /// The steps, in order.
-    pub steps: Vec<RunbookStep>,
+    /// The steps, in one part per lesson.
+    pub parts: Vec<RunbookPart>,
     /// The operating system, which determines how variables are written.
     pub flavour: Flavour,
+}
+
+/// The steps that come from one lesson.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RunbookPart {
+    /// The lesson's title, or `None` if this is the runbook's only part.
+    pub title: Option<String>,
+    /// The steps, in order.
+    pub steps: Vec<RunbookStep>,
 }
 
 /// One step in a [`Runbook`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunbookStep {
+    /// The step's position in the whole runbook, starting at 1.
+    pub number: usize,
     /// What the step does.
     pub title: String,
     /// Why the step can't be undone, if it can't.
     pub irreversible: Option<String>,
-    /// The variables that this step uses and no earlier step does.
-    pub variables: Vec<&'static Variable>,
+    /// The passwords and passphrases that the reader enters in this step.
+    pub secrets: Vec<&'static Secret>,
     /// What to type, in order.
     pub entries: Vec<Entry>,
-    /// Text that appears in the output if the step succeeds.
+    /// Text that appears in the output if the step succeeds. Its spacing may differ.
     pub expected: Option<String>,
     /// What to do if the step fails.
     pub on_failure: Option<Document>,
-}
-
-/// A line to type in a [`RunbookStep`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Entry {
-    /// A command for the shell or the running tool.
-    Command(String),
-    /// The answer to the previous command's next prompt.
-    Answer(String),
 }
 
 impl Runbook {
@@ -70,87 +72,61 @@ impl Runbook {
             return None;
         }
         let flavour = Flavour::find(&lesson.host)?;
-        let mut unused: Vec<_> = VARIABLES.iter().collect();
-        let steps = lesson
-            .steps
-            .iter()
-            .map(|step| RunbookStep::new(step, lesson, flavour, &mut unused))
-            .collect();
+        let steps = StepWriter::new(flavour).convert(&lesson.steps);
         Some(Self {
             title: lesson.title.clone(),
             prerequisites: lesson.prerequisites.clone(),
-            steps,
+            parts: vec![RunbookPart { title: None, steps }],
             flavour,
         })
     }
+
+    /// Iterates over the steps in every part.
+    pub fn steps(&self) -> impl Iterator<Item = &RunbookStep> {
+        self.parts.iter().flat_map(|part| &part.steps)
+    }
 }
 
-impl RunbookStep {
-    /// Converts a lesson step, and removes the variables that it uses from `unused`.
-    fn new(
-        step: &Step,
-        lesson: &Lesson,
-        flavour: Flavour,
-        unused: &mut Vec<&'static Variable>,
-    ) -> Self {
-        let variables = unused
-            .extract_if(.., |variable| {
-                step.solution.iter().any(|line| variable.is_in(line))
-            })
-            .collect();
-        let password = lesson
-            .chosen_credentials
-            .as_ref()
-            .map(|(_, password)| password);
-        let entries = step
-            .solution
-            .iter()
-            .map(|line| entry(&hide_password(line, password), flavour))
-            .collect();
+/// Converts lesson steps in order, so that it can number them and introduce each variable once.
+struct StepWriter {
+    flavour: Flavour,
+    count: usize,
+    unset_variables: Vec<&'static Variable>,
+}
+
+impl StepWriter {
+    fn new(flavour: Flavour) -> Self {
         Self {
-            title: step.title.clone(),
-            irreversible: step.irreversible.clone(),
-            variables,
-            entries,
-            expected: step.expected_output.clone(),
-            on_failure: step.on_failure.clone(),
+            flavour,
+            count: 0,
+            unset_variables: VARIABLES.iter().collect(),
         }
     }
 
-    /// Returns `true` if a line contains a placeholder for the reader's new password.
-    pub fn has_password(&self) -> bool {
-        self.entries.iter().any(|entry| {
-            let (Entry::Command(line) | Entry::Answer(line)) = entry;
-            line.contains(NEW_PASSWORD)
-        })
+    /// Converts `steps`, leaving out the ones that make sense only in the lab.
+    fn convert<'a>(&mut self, steps: impl IntoIterator<Item = &'a Step>) -> Vec<RunbookStep> {
+        steps
+            .into_iter()
+            .filter(|step| !step.lab_only)
+            .map(|step| self.convert_step(step))
+            .collect()
     }
-}
 
-/// The instruction that goes with a step that has a password placeholder.
-pub const PASSWORD_NOTE: &str = "Replace `<NewPassword>`, including the angle brackets, with the \
-    password on your password worksheet.";
-
-/// Replaces the lesson's made-up password, and any placeholder that stands for it.
-fn hide_password(line: &str, password: Option<&String>) -> String {
-    let mut line = line.replace(PASSWORD_PLACEHOLDER, NEW_PASSWORD);
-    while let Some(start) = line.find("{password ")
-        && let Some(length) = line[start..].find('}')
-    {
-        line.replace_range(start..=start + length, NEW_PASSWORD);
-    }
-    match password {
-        Some(password) => line.replace(password, NEW_PASSWORD),
-        None => line,
-    }
-}
-
-fn entry(line: &str, flavour: Flavour) -> Entry {
-    if let Some(answer) = line.strip_prefix("> ") {
-        Entry::Answer(answer.to_owned())
-    } else if ["y", "yes", NEW_PASSWORD].contains(&line) {
-        Entry::Answer(line.to_owned())
-    } else {
-        let command = line.strip_prefix("$ ").unwrap_or(line);
-        Entry::Command(insert_variables(command, flavour))
+    fn convert_step(&mut self, step: &Step) -> RunbookStep {
+        let lines: Vec<_> = step
+            .solution
+            .iter()
+            .map(|line| secrets::hide(line))
+            .collect();
+        self.count += 1;
+        RunbookStep {
+            number: self.count,
+            title: step.title.clone(),
+            irreversible: step.irreversible.clone(),
+            secrets: secrets::used_in(&lines),
+            entries: entry::from_lines(&lines, self.flavour, &mut self.unset_variables),
+            expected: step.expected_output.clone(),
+            on_failure: step.on_failure.clone(),
+        }
     }
 }
