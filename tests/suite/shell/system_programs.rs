@@ -399,3 +399,15 @@ fn saving_does_not_mask_files_or_variables() {
          I am Captain Nemo\nHarbour-Lamp9\n"
     );
 }
+
+#[test]
+fn unreadable_directory_is_reported_as_permission_denied() {
+    let mut terminal = Terminal::sandbox(Preset::Single);
+    for (command, expected) in [
+        ("grep -r key /root", "grep: /root: Permission denied\n"),
+        ("cat /root", "cat: /root: Permission denied\n"),
+        ("cat /tmp", "cat: /tmp: Is a directory\n"),
+    ] {
+        assert_eq!(last_output(&mut terminal, &[command]), expected);
+    }
+}

@@ -235,11 +235,11 @@ impl Files {
         }
 
         let entry = self.find(path, user)?;
-        if entry.is_directory() {
-            return Err(FileError::IsADirectory);
-        }
         if !entry.allows(user, READ) {
             return Err(FileError::Denied);
+        }
+        if entry.is_directory() {
+            return Err(FileError::IsADirectory);
         }
         Ok(entry.contents.bytes())
     }
