@@ -71,7 +71,7 @@ fn mistakes(summary: &Summary) -> Html {
     html! {
         if !first.is_empty() {
             <div class="prose">
-                <h3>{ "Takeaways from your mistakes" }</h3>
+                <h3>{ view::MISTAKES_HEADING }</h3>
                 { bullet_list(first) }
                 if !rest.is_empty() {
                     <details>

@@ -100,6 +100,23 @@ fn every_lesson_can_be_played_through_a_pipe() {
 }
 
 #[test]
+fn completed_lesson_lists_mistakes_under_their_own_heading() {
+    let native = NativeEnv::new();
+    let solution = solution_input("activate-linux", 0, usize::MAX);
+    for (first_line, has_heading) in [("pwd", false), ("ssh -i cloudhsm-client.pem", true)] {
+        let input = format!("{first_line}\n{solution}");
+        let result = run(native.dojo(&["--lesson", "activate-linux"]), input);
+        let heading = "Takeaways from your mistakes:\nhsm-dojo: - ";
+        assert_eq!(
+            result.stderr.contains(heading),
+            has_heading,
+            "{}",
+            result.stderr
+        );
+    }
+}
+
+#[test]
 fn terminal_command_switches_between_two_terminals() {
     let native = NativeEnv::new();
     let lines = ":terminal\npwd\nexit\ncd /tmp\n:terminal\n:terminal\npwd\n:terminal\ncd /etc\n\

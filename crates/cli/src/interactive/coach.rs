@@ -254,11 +254,12 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     lines.extend(summary(lab, width));
     if lab.offers_review() {
         let headline = Review::of(lab.world()).headline();
-        let offer = format!("{headline}. To see the readiness review, enter :review.");
+        let offer = format!("{headline}. For details, enter :review.");
         lines.extend(prose::wrap(&offer, "", width));
     }
     if let Some(next) = &lesson.next {
         lines.push(format!("Next lesson: hsm-dojo --lesson {next}"));
+        lines.push("To leave this lesson first, press Ctrl-D until hsm-dojo exits.".to_owned());
     }
     lines
 }
@@ -283,7 +284,11 @@ fn summary(lab: &Lab, width: usize) -> Vec<String> {
         .map(|(name, value)| format!("{name}: {value}."))
         .collect();
     let mut lines = prose::wrap(&statistics.join(" "), "", width);
-    for takeaway in summary.takeaways() {
+    let takeaways: Vec<_> = summary.takeaways().collect();
+    if !takeaways.is_empty() {
+        lines.push(format!("{}:", view::MISTAKES_HEADING));
+    }
+    for takeaway in takeaways {
         lines.extend(prose::wrap(&takeaway, "- ", width));
     }
     lines

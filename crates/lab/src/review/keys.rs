@@ -44,7 +44,7 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
 
 pub(super) fn availability(world: &World) -> Finding {
     if !has_reached(world, Milestone::ClientInstalled) {
-        return Finding::not_applicable("There's no key availability check without CloudHSM CLI");
+        return Finding::not_applicable("There are no CloudHSM CLI settings to check yet");
     }
     if has_reached(world, Milestone::AvailabilityChecked) {
         return Finding::passed("The key availability check is on");

@@ -25,6 +25,9 @@ pub const FINDINGS_HEADING: &str = "What was wrong";
 /// The heading for a completed lesson's main points.
 pub const RECAP_HEADING: &str = "What you learned";
 
+/// The heading for the takeaways from the learner's mistakes in a completed lesson.
+pub const MISTAKES_HEADING: &str = "Takeaways from your mistakes";
+
 /// Formats the current step's position, such as `Step 2 of 6`. Returns `None` if no steps remain.
 pub fn step_position(lab: &Lab) -> Option<String> {
     let steps = lab.steps();

@@ -39,8 +39,9 @@ pub use hsm::{hsm_description, important_users};
 pub use hsm_card::{HsmCard, HsmIcon, HsmStatus, Login, UserLine};
 pub use keys::{KeyRow, keys};
 pub use lesson::{
-    COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING, RECAP_HEADING,
-    SITUATION_HEADING, last_completed_step, plain_sentence, step_position,
+    COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING,
+    MISTAKES_HEADING, RECAP_HEADING, SITUATION_HEADING, last_completed_step, plain_sentence,
+    step_position,
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};
