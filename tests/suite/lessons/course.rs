@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use hsm_dojo::{
     course::{self, Course, Entry},
     host::Flavour,
+    lab::FIRST_TERMINAL,
 };
 
 use crate::support::Terminal;
@@ -96,5 +97,34 @@ fn cloudhsm_cli_lessons_run_on_current_versions() {
             let record = account.selected_record().unwrap();
             assert_eq!(record.hsm_type, "hsm2m.medium", "{}", entry.id);
         }
+    }
+}
+
+#[test]
+fn staged_backups_are_ready_and_were_taken_at_different_times() {
+    let mut terminal = Terminal::before("tear-down", "inventory");
+    let describe = "aws cloudhsmv2 describe-backups --output text --query";
+    let copies = output(
+        &mut terminal,
+        &format!("{describe} Backups[].BackupState --region us-east-1"),
+    );
+    assert!(copies.contains("\nREADY\n"), "{copies}");
+
+    let command = format!("{describe} Backups[].[CreateTimestamp] | sort -u | wc -l");
+    let times = output(&mut terminal, &command);
+    assert!(times.contains("\n2\n"), "{times}");
+}
+
+#[test]
+fn public_subnet_is_not_a_dead_end_before_initialization() {
+    for id in ["create-cluster", "the-whole-road"] {
+        let mut terminal = Terminal::lesson(id);
+        terminal.play(&[
+            "^connect",
+            "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids \
+             subnet-0e358c43 subnet-49a1bc00 --query Cluster.ClusterId",
+        ]);
+        assert!(terminal.notes.contains(&"public-subnet".to_owned()), "{id}");
+        assert!(!terminal.lab.is_dead_end(FIRST_TERMINAL), "{id}");
     }
 }

@@ -153,7 +153,7 @@ pub struct Backup {
     /// Region.
     pub(super) copied: Option<(LabTime, String, String)>,
     /// When the backup will be ready, or `None` if it's already ready.
-    pub(super) due: Option<LabTime>,
+    pub due: Option<LabTime>,
     /// When the backup will be permanently removed, if it's pending deletion.
     #[serde(rename = "ends")]
     pub deletion_time: Option<LabTime>,

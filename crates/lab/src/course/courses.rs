@@ -36,8 +36,8 @@ pub static COURSES: [Course; 4] = [
         tool: "AWS CLI",
         summary: "Plan, create, and activate a cluster, make it safe for production, and test a \
             restore. You leave with a runbook.",
-        audience: "Start here if you don't have a cluster yet. Each lesson starts where the \
-            previous one ends.",
+        audience: "Start here if you don't have a cluster yet. Each lesson opens in a new lab \
+            that picks up where the previous one ended.",
         lesson_names: &[
             "plan-cluster",
             "create-cluster",

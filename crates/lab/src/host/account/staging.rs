@@ -86,14 +86,17 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             .put_file(MachineId::Instance, "customerCA.key", None)
             .ok(),
         Stage::SecondHsm => {
-            // Take the backup that follows activation first.
+            // Take the backup that follows activation first, so that it's clearly the older one.
             world.settle();
+            wait_for_backups(world);
             create_hsm(world, ZONES[1])
         }
         Stage::BackupCopied => {
             let backup = &world.ready_backups().next_back()?.id;
             let request = json!({ "BackupId": backup, "DestinationRegion": "us-east-1" });
-            call(world, Service::CloudHsm, "CopyBackupToRegion", &request)
+            call(world, Service::CloudHsm, "CopyBackupToRegion", &request)?;
+            wait_for_backups(world);
+            Some(())
         }
         Stage::OneHsm => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
@@ -170,4 +173,20 @@ fn wait_for_pending(world: &mut World) -> Option<()> {
         world.settle();
     }
     Some(())
+}
+
+/// Advances the clock until every backup is complete.
+fn wait_for_backups(world: &mut World) {
+    if let Some(due) = world.backups().filter_map(|backup| backup.due).max() {
+        world.clock = world.clock.max(due);
+        let World {
+            cluster,
+            clock,
+            salt,
+            ..
+        } = world;
+        if let Some(account) = cluster.account_mut() {
+            account.settle(*clock, salt);
+        }
+    }
 }
