@@ -106,12 +106,14 @@ const COMPARISON_ENV_VAR: &str = "HSM_DOJO_BESIDE";
 
 /// A script that exposes the app's WebAssembly memory as `window.memory`.
 const EXPOSE_MEMORY: &str = "
-    const instantiate = WebAssembly.instantiate;
-    WebAssembly.instantiate = async (...program) => {
-        const started = await instantiate(...program);
-        window.memory ??= started.instance.exports.memory;
-        return started;
-    };";
+    for (const name of ['instantiate', 'instantiateStreaming']) {
+        const instantiate = WebAssembly[name];
+        WebAssembly[name] = async (...program) => {
+            const started = await instantiate(...program);
+            window.memory ??= started.instance.exports.memory;
+            return started;
+        };
+    }";
 
 /// A script that enters `LINE` at the first prompt. When the prompt changes, it sets
 /// `window.answered` to `[milliseconds since navigation, kilobytes downloaded]`.
