@@ -166,6 +166,11 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_text("Before you start"),
     },
     Scene {
+        name: "the course runbook",
+        route: "#/runbook/build-a-cluster",
+        setup: |page| page.await_text("Related runbooks"),
+    },
+    Scene {
         name: "the worksheet",
         route: "#/worksheet",
         setup: |page| page.await_text("Password worksheet"),

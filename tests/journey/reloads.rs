@@ -115,8 +115,22 @@ fn verify_identity_survives_reloads() {
 
 #[test]
 #[ignore = "slow, so it runs in `make test-long`"]
+fn lessons_after_activation_survive_reloads() {
+    for id in [
+        "second-admin-and-hsm",
+        "review-cluster",
+        "back-up-and-restore",
+        "tear-down",
+    ] {
+        complete_with_reloads(id, effort::stride(8, 8));
+    }
+}
+
+#[test]
+#[ignore = "slow, so it runs in `make test-long`"]
 fn windows_cluster_setup_survives_reloads() {
     for id in [
+        "create-cluster-windows",
         "create-and-initialize-windows",
         "install-and-configure-windows",
     ] {
