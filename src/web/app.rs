@@ -88,6 +88,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
     let settings_dialog = settings_dialog(&dialog, &placeholder.clone().unwrap_or_default());
     let header = masthead(&route, settings_dialog);
+    let exam_banners = deferred::learner_pages().map(|pages| (pages.exam_banners)(&route));
     let toast = network::notification_area(&offline_status, &status_message, *in_lesson);
 
     let page = match (route, lesson) {
@@ -136,6 +137,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
         <div class={classes!("app-shell", in_lab.then_some("lab-open"))}>
             <Button class="skip-link" label="Skip to main content" onclick={skip_to_main} />
             { header }
+            { exam_banners }
             { page }
             { toast }
         </div>

@@ -51,6 +51,7 @@ pub(super) struct LearnerPages {
     pub page: fn(&Route, Option<Rc<Lesson>>) -> Html,
     /// Wraps a lab in the exam page if its address has a time limit.
     pub wrap_lab: fn(LabAddress, Option<Rc<Lesson>>, Html) -> Html,
+    pub exam_banners: fn(&Route) -> Html,
     pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
     pub deferred_tab: fn(&LabHandle, PanelTab) -> Vec<Html>,
     pub review_summary: fn(&LabHandle) -> Html,
@@ -61,6 +62,7 @@ pub(super) struct LearnerPages {
 static LEARNER_PAGES: LearnerPages = LearnerPages {
     page: pages::deferred_page,
     wrap_lab: pages::wrap_lab,
+    exam_banners: pages::exam_banners,
     settings: settings::dialog_contents,
     deferred_tab: panel::deferred_tab,
     review_summary: panel::review_summary,

@@ -116,7 +116,8 @@ pub fn use_urgency(route: &Route, needs_rest: bool, has_lesson: bool) -> Urgency
         _ if needs_rest => Urgency::Now,
         Route::Lab(_) if has_lesson => Urgency::Now,
         Route::Lab(_) => Urgency::Soon,
-        _ if is_active => Urgency::Now,
+        // The reminder that an exam is in progress is in a later chunk.
+        _ if is_active || !storage::ExamSession::in_progress().is_empty() => Urgency::Now,
         _ => Urgency::Later,
     }
 }

@@ -163,7 +163,9 @@ async fn exam_ends_at_time_limit_even_without_input() {
         r#"{"format":1,"value":{"began":1000,"is_over":false}}"#,
     );
     wait_for_text(&page, "Exam result").await;
-    assert_eq!(page.text(".verdict"), "0 of 5 steps");
+    assert_eq!(page.text(".verdict"), "Timed out");
+    assert_contains(&page.text("main [role=alert]"), "Time's up.");
+    assert_contains(&page.text("main"), "0 of 5 goals met in 30 min 0 s");
     assert_contains(&read_record(EXAM_SESSION).unwrap(), r#""is_over":true"#);
 }
 
@@ -185,6 +187,43 @@ async fn exam_can_be_submitted_when_storage_is_full() {
 
     let (result, _) = download_result(&page, ID, "Ann").await;
     assert_eq!(result.attempts[0].claim.commands, 1);
+    assert_eq!(result.attempts[0].exam_end.unwrap().name(), "submitted");
+}
+
+#[wasm_bindgen_test]
+async fn running_exam_is_shown_on_other_pages_and_warns_when_time_is_low() {
+    let page = TestPage::fresh(EXAM).await;
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    browser::navigate("#/practice");
+    let bar_says = |text| {
+        page.find(".exam-bar")
+            .and_then(|bar| bar.text_content())
+            .is_some_and(|bar| bar.contains(text))
+    };
+    wait_until("the reminder", || bar_says("Exam in progress")).await;
+    assert_eq!(page.get(".exam-bar a").get_attribute("href").unwrap(), EXAM);
+
+    let began = browser::now_millis() - 26 * 60_000;
+    let session = format!(r#"{{"format":1,"value":{{"began":{began},"is_over":false}}}}"#);
+    write_from_other_tab(EXAM_SESSION, &session);
+    wait_until("the warning", || bar_says("Less than 5 minutes left.")).await;
+    browser::navigate(EXAM);
+    wait_for_lab(&page).await;
+    assert_eq!(
+        page.text(".exam-bar [role=status]"),
+        "Less than 5 minutes left."
+    );
+}
+
+#[wasm_bindgen_test]
+async fn learners_name_is_remembered() {
+    let page = TestPage::fresh(LESSON).await;
+    page.submit("pwd").await;
+    download_result(&page, ID, "Ann").await;
+    let page = page.reload().await;
+    wait_for_text(&page, "Your name").await;
+    assert_eq!(browser::field_value(&page.get("main input")), "Ann");
 }
 
 #[wasm_bindgen_test]
@@ -196,10 +235,8 @@ async fn invalid_exam_address_is_not_found() {
         "#/lesson/users?exam=3o",
         "#/sandbox?exam=5",
     ] {
-        assert_eq!(
-            TestPage::fresh(address).await.text("h1"),
-            "Page not found",
-            "{address}"
-        );
+        let page = TestPage::fresh(address).await;
+        assert_eq!(page.text("h1"), "Page not found", "{address}");
+        assert_contains(&page.text("main"), "from 1 to 600");
     }
 }

@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
     CMU, TestPage, all_records, assert_contains, choose_files, download, download_result,
-    fill_field, read_record, run_js, wait_for_lab, wait_for_render, wait_for_text,
+    fill_field, read_record, run_js, wait_for_lab, wait_for_render, wait_for_text, wait_until,
 };
 
 const SANDBOX: &str = "#/sandbox?preset=single&host=linux";
@@ -102,13 +102,25 @@ async fn task_link_can_include_history_and_exam_time_limit() {
     assert_eq!(page.text("h1"), "This link doesn't work");
     assert!(all_records().is_empty());
 
-    browser::navigate(address);
+    // A period after the link is ignored.
+    browser::navigate(&format!("{address}."));
     wait_for_text(&page, "You have 20 minutes to complete").await;
+
+    // The task can't be practiced before the exam.
+    let exam = browser::hash();
+    browser::navigate(&exam.replace("?exam=20", ""));
+    wait_for_render().await;
+    wait_until("the redirect to the exam", || {
+        browser::hash() == exam && page.button("Start exam").is_some()
+    })
+    .await;
+
     page.click("Start exam").await;
     wait_for_lab(&page).await;
     assert_contains(&page.output(), "riddle");
     assert_contains(&page.output(), "admin ********");
     assert_eq!(page.prompt(), "aws-cloudhsm>");
+    assert!(page.button("I'm done").is_none());
 }
 
 #[wasm_bindgen_test]

@@ -48,12 +48,10 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
     )
     .await;
     wait_for_text(&page, "2 of 4 files verified.").await;
-    let warnings = page.text(".callout.warning");
-    assert_contains(&warnings, "Couldn't open d.json");
-    assert_contains(&warnings, "first change: attempt 1, commands");
+    assert_contains(&page.text(".callout.warning"), "Couldn't open d.json");
     assert!(
         page.text("section li")
-            .starts_with("Run \"help\" to list CMU's commands.2 of 3"),
+            .starts_with("Run \"help\" to list CMU's commands.2 of 2"),
         "{}",
         page.text("section")
     );
@@ -61,10 +59,34 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
     assert!(page.find("main img").is_none());
 
     page.click("Details").await;
-    wait_for_text(&page, "frobnicate").await;
+    wait_for_text(&page, "aws-cloudhsm>frobnicate").await;
     let csv = download(&page, "Export CSV").await;
     assert_contains(&csv, "\"'=Bob\",\"users\"");
     assert!(all_records().is_empty());
+
+    // The results are still there after a visit to another page.
+    browser::navigate("#/instructors");
+    wait_for_text(&page, "Give an exam").await;
+    browser::navigate("#/instructors/results");
+    wait_for_text(&page, "2 of 4 files verified.").await;
+
+    page.get("[aria-label='Details: Cem']")
+        .unchecked_into::<HtmlElement>()
+        .click();
+    wait_for_text(&page, "first change: attempt 1, commands").await;
+    assert!(
+        page.find(".attempt").is_none(),
+        "an edited file's claims are hidden"
+    );
+    page.click("Remove file").await;
+    page.get("dialog[open] .danger")
+        .unchecked_into::<HtmlElement>()
+        .click();
+    wait_for_text(&page, "2 of 3 files verified.").await;
+
+    page.click("Clear all").await;
+    page.click("Clear results").await;
+    wait_for_text(&page, "Explore a sample class").await;
 }
 
 #[wasm_bindgen_test]

@@ -196,6 +196,20 @@ const SCENES: &[Scene] = &[
         setup: submit_exam,
     },
     Scene {
+        name: "the sample class",
+        route: "#/instructors/results",
+        setup: open_sample_class,
+    },
+    Scene {
+        name: "a learner's transcript",
+        route: "#/instructors/results",
+        setup: |page| {
+            open_sample_class(page);
+            page.click("Details");
+            page.await_text("aws-cloudhsm > user list");
+        },
+    },
+    Scene {
         name: "the task editor",
         route: "#/sandbox?preset=single",
         setup: |page| page.click("Create task"),
@@ -423,6 +437,11 @@ fn axe_findings(page: &Page, scene: &str, shard: usize) -> BTreeMap<String, Vec<
         }
     }
     findings
+}
+
+fn open_sample_class(page: &Page) {
+    page.click("Explore a sample class");
+    page.await_text("Most missed goal");
 }
 
 fn start_exam(page: &Page) {

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use crate::{
-    ClusterOrigin, CmuMode, Comparison, KeyPurpose, Milestone, Place, PromptName, ReviewCheck,
-    ReviewStatus, UserKind,
+    ClusterOrigin, CmuMode, Comparison, KeyPurpose, Milestone, Place, PromptName, Resource,
+    ReviewCheck, ReviewStatus, UserKind,
     events::{suggestion, unknown_field},
     parse_value,
 };
@@ -46,6 +46,15 @@ pub enum Fact {
         /// The type that the user must have.
         user_type: UserKind,
         /// The HSMs on which the user must exist.
+        on: Quantifier,
+    },
+    /// A user has a particular ID. A user who's deleted and created again gets a new one.
+    UserId {
+        /// The username to look for.
+        name: String,
+        /// The expected user ID.
+        id: u32,
+        /// The HSMs on which the ID must match.
         on: Quantifier,
     },
     /// The HSMs have no users other than the appliance user and those listed. Holds the allowed
@@ -259,6 +268,17 @@ pub enum Fact {
         /// The name of the PEM file.
         file: String,
     },
+    /// A cluster, user, or key from a task's starting state hasn't been deleted. Only tasks use
+    /// this fact, so it has no syntax in lesson files.
+    StillExists(Resource),
+    /// Every HSM has one particular key from a task's starting state, with the given attributes.
+    /// Only tasks use this fact.
+    OriginalKeyWith {
+        /// The key to look for.
+        key: Resource,
+        /// The attributes, in the same syntax as in [`Fact::KeyWith`].
+        attributes: String,
+    },
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.
@@ -341,6 +361,13 @@ pub static FACTS: &[FactKind] = &[
         Ok(Fact::UserExists {
             name: fields.text("name")?,
             user_type: fields.one_of("type")?,
+            on: fields.on()?,
+        })
+    }),
+    kind("user-id", &["name", "is", "on"], |fields| {
+        Ok(Fact::UserId {
+            name: fields.text("name")?,
+            id: fields.number("is")?.into(),
             on: fields.on()?,
         })
     }),
@@ -533,6 +560,7 @@ impl Fact {
     pub fn on(&self) -> Option<&Quantifier> {
         match self {
             Self::UserExists { on, .. }
+            | Self::UserId { on, .. }
             | Self::LockedOut { on, .. }
             | Self::Failures { on, .. }
             | Self::Officers { on, .. }
@@ -554,6 +582,7 @@ impl Fact {
     pub fn with_on(mut self, hsms: Quantifier) -> Self {
         match &mut self {
             Self::UserExists { on, .. }
+            | Self::UserId { on, .. }
             | Self::LockedOut { on, .. }
             | Self::Failures { on, .. }
             | Self::Officers { on, .. }

@@ -40,6 +40,18 @@ impl Goal {
         }
     }
 
+    /// Returns the facts that the goal mentions, in source order.
+    pub fn facts(&self) -> Vec<&Fact> {
+        match self {
+            Self::AllOf(goals) | Self::AnyOf(goals) | Self::NoneOf(goals) => {
+                goals.iter().flat_map(Self::facts).collect()
+            }
+            Self::Fact(fact) => vec![fact],
+            Self::Event(_) => Vec::new(),
+            Self::WithMessage(goal, _) => goal.facts(),
+        }
+    }
+
     /// Returns `true` if any part of the goal depends on the production readiness review.
     pub fn uses_review(&self) -> bool {
         match self {

@@ -74,7 +74,9 @@ impl Route {
     /// Parses a URL fragment, with or without the leading `#`.
     pub fn parse(hash: &str) -> Self {
         let decoded = percent_decode(hash.strip_prefix('#').unwrap_or(hash));
-        let (path, query) = decoded.split_once('?').unwrap_or((&decoded, ""));
+        // A link in an email often picks up the punctuation that follows it.
+        let link = decoded.trim_end_matches(['.', ',', ';', ':', '!', ')', '>', '"', '\'']);
+        let (path, query) = link.split_once('?').unwrap_or((link, ""));
         let path = path.trim_matches('/');
 
         let lab = match path.split_once('/') {

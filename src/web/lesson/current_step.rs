@@ -8,6 +8,7 @@ use super::{
     prose::{list_item, prose},
 };
 use crate::{
+    course::Step,
     view,
     web::{
         addresses,
@@ -34,10 +35,24 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
             </div>
             { step.irreversible.as_deref().map(irreversible_warning) }
             { prose(handle, &text) }
+            { how_to_finish(handle, step) }
             { unmet_conditions(handle) }
             { hints(handle, step, connect_shortcut) }
         </section>
     }
+}
+
+/// Says how to finish a step that ends the exercise when the learner says so.
+fn how_to_finish(handle: &LabHandle, step: &Step) -> Option<Html> {
+    let lab = handle.model().lab();
+    let text = if lab.is_exam() {
+        "When you're finished, choose \"Submit.\" Your work is checked after the exam ends."
+    } else {
+        "When you're finished, choose \"I'm done\" to check your work."
+    };
+    lab.lesson()?
+        .ends_on_confirmation(step)
+        .then(|| html! { <p class="help">{ text }</p> })
 }
 
 /// Lists the parts of the current step's goal that haven't been met.
@@ -94,7 +109,10 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
 
     let (position, title) = match handle.model().current_step() {
         Some(step) => (progress_label(handle), step.title.as_str()),
-        None => (String::from("Lesson complete"), "View your result"),
+        None => (
+            view::completion_heading(handle.model().lab()).to_owned(),
+            "View your result",
+        ),
     };
     html! {
         <button type="button" class="step-banner" onclick={on_open.reform(|_| ())}>
@@ -113,7 +131,7 @@ pub fn step_status(handle: &LabHandle) -> Html {
         // A lesson is complete once its required steps are done. If it ends with an optional step,
         // "Lesson complete." has already been announced.
         (None, Some((last, _))) if last.optional => "No steps remaining.".to_owned(),
-        (None, Some(_)) => "Lesson complete.".to_owned(),
+        (None, Some(_)) => format!("{}.", view::completion_heading(handle.model().lab())),
         (None, None) => String::new(),
     };
     html! {

@@ -40,7 +40,8 @@ pub fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
 
     let mut buttons = Vec::new();
     buttons.extend(next_hint_button(handle, &available));
-    if step.needs_confirmation {
+    // "Submit" is the only way to end an exam.
+    if step.needs_confirmation && !model.lab().is_exam() {
         buttons.push(primary_button("I'm done", on_done(handle)));
     }
     if !model.lab().is_exam() && !step.solution.is_empty() {

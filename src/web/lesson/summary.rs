@@ -33,7 +33,7 @@ pub fn lesson_summary(handle: &LabHandle) -> Html {
         .map(|(lesson, summary)| {
             html! {
                 <Card tag="section" class="lesson-summary">
-                    <h2>{ Icon::CheckCircle.render() }{ "Lesson complete" }</h2>
+                    <h2>{ Icon::CheckCircle.render() }{ view::completion_heading(lab) }</h2>
                     // An exam omits the findings and takeaways, which could give away answers to
                     // other learners who are still taking it.
                     if lab.is_exam() {

@@ -87,7 +87,7 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
             { text_element("p", "help", GOAL_HELP) }
             { criteria_list }
             { group("p", "row", vec![button("Capture goal from lab", on_capture)]) }
-            <CriterionPicker {on_add} />
+            <CriterionPicker start={props.start.clone()} {on_add} />
             { status((*message).clone()) }
         </fieldset>
     }
@@ -107,7 +107,7 @@ fn criterion_item(props: &GoalEditorProps, criterion: &TaskCriterion) -> Html {
     );
 
     let state_in = |world| {
-        if criterion.is_met(world) {
+        if criterion.is_met(&props.start, world) {
             "met"
         } else {
             "not met"
@@ -124,13 +124,15 @@ fn criterion_item(props: &GoalEditorProps, criterion: &TaskCriterion) -> Html {
 
 #[derive(Clone, PartialEq, Properties)]
 struct CriterionPickerProps {
+    /// The simulated environment at the task's starting point.
+    start: World,
     /// Receives the new condition, or an error message if its values are invalid.
     on_add: Callback<Result<Vec<TaskCriterion>, String>>,
 }
 
 /// A drop-down list of condition types, followed by the fields for the selected type.
 #[function_component]
-fn CriterionPicker(CriterionPickerProps { on_add }: &CriterionPickerProps) -> Html {
+fn CriterionPicker(CriterionPickerProps { start, on_add }: &CriterionPickerProps) -> Html {
     let selected = use_state(|| &CRITERION_KINDS[0]);
     let values = use_mut_ref(|| default_values(&CRITERION_KINDS[0]));
 
@@ -167,7 +169,8 @@ fn CriterionPicker(CriterionPickerProps { on_add }: &CriterionPickerProps) -> Ht
         })
         .collect();
 
-    let onclick = on_add.reform(move |_| new_criterion(selected_id, &values.borrow()));
+    let start = start.clone();
+    let onclick = on_add.reform(move |_| new_criterion(selected_id, &values.borrow(), &start));
     let add_button = group("p", "row", vec![button("Add condition", onclick)]);
     group("div", "form", vec![kind_select, fields, add_button])
 }
@@ -200,10 +203,14 @@ fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callbac
 
 /// Builds and validates the condition entered in the picker. Returns a one-item list because
 /// `on_add` also handles "Capture goal from lab," which can add several conditions at once.
-fn new_criterion(kind_id: &str, values: &[String]) -> Result<Vec<TaskCriterion>, String> {
+fn new_criterion(
+    kind_id: &str,
+    values: &[String],
+    start: &World,
+) -> Result<Vec<TaskCriterion>, String> {
     let values: Vec<_> = values.iter().map(String::as_str).collect();
     let criterion = TaskCriterion::new(kind_id, &values);
-    match criterion.goal() {
+    match criterion.goal(start) {
         Ok(_) => Ok(vec![criterion]),
         Err(error) => Err(format!("Couldn't add the condition: {error}.")),
     }

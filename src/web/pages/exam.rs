@@ -21,17 +21,17 @@ use crate::{
 
 /// How often the countdown checks the time. Checking only once per second would occasionally make
 /// the display skip a second.
-const TICK_MILLIS: u32 = 250;
+pub(super) const TICK_MILLIS: u32 = 250;
 
-/// The countdown's warning thresholds, in minutes remaining. Sorted in ascending order.
-const WARNING_MINUTES: [u64; 2] = [1, 5];
+/// The countdown's warnings, as `(seconds remaining, wording)`. Sorted in ascending order.
+const WARNINGS: [(u64, &str); 3] = [(20, "20 seconds"), (60, "1 minute"), (300, "5 minutes")];
 
 /// The rules that follow the time limit, as `(summary, details)` pairs.
 const RULES: [(&str, &str); 3] = [
     (
         "One attempt",
         "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, \
-         the exam is submitted automatically.",
+         the exam is submitted automatically. You're graded on the state of the lab at that point.",
     ),
     (
         "No hints or undo",
@@ -86,7 +86,7 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
         Some(0) => page("", Vec::new()),
         Some(_) => html! {
             <>
-                <Countdown {address} {minutes} on_end={on_change} />
+                <Countdown {address} on_end={on_change} />
                 { props.workspace.clone() }
             </>
         },
@@ -105,6 +105,33 @@ pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {
         Some(exam) if !is_in_progress(address) => html! { <RedirectToExam {exam} /> },
         _ => page,
     }
+}
+
+/// Returns the exam that has to be submitted before the learner can practice the task at `address`.
+/// Returns `None` if the task wasn't shared as an exam, or if the learner has taken it.
+pub fn pending_exam(address: LabAddress) -> Option<LabAddress> {
+    let minutes = storage::shared_exam_minutes(address)?;
+    ExamSession::started_exams(address)
+        .is_empty()
+        .then(|| address.with_exam(Some(minutes)))
+}
+
+/// Returns `workspace`, or redirects to the task's exam if the learner hasn't taken it yet.
+pub fn practice_or_exam(address: LabAddress, workspace: Html) -> Html {
+    match pending_exam(address) {
+        Some(exam) => html! { <RedirectToExam {exam} /> },
+        None => workspace,
+    }
+}
+
+/// Returns a warning if the exam's time is running low. It changes only at a few thresholds, so
+/// it's suitable for a live region.
+pub(super) fn low_time_warning(exam: LabAddress, seconds_left: u64) -> Option<String> {
+    let limit = u64::from(exam.exam()?) * 60;
+    WARNINGS
+        .into_iter()
+        .find(|&(threshold, _)| seconds_left <= threshold && threshold < limit)
+        .map(|(_, remaining)| format!("Less than {remaining} left."))
 }
 
 fn is_in_progress(exam: LabAddress) -> bool {
@@ -160,17 +187,21 @@ fn introduction(
 #[derive(Clone, PartialEq, Properties)]
 struct CountdownProps {
     address: LabAddress,
-    minutes: u32,
     on_end: Callback<()>,
 }
 
 /// Returns a sentence that counts the required steps that the learner hasn't finished, if any.
 fn unfinished_steps() -> Option<String> {
     let handle = storage::current_lab()?;
-    let steps = handle.model().lab().steps();
-    let count = steps
+    let lab = handle.model().lab();
+    let lesson = lab.lesson()?;
+    // A drill or task ends with a step that's graded at submission. Counting that step would tell
+    // the learner whether their answer is right.
+    let count = lab
+        .steps()
         .iter()
-        .filter(|(step, state)| !step.optional && *state != StepState::Done)
+        .filter(|(step, _)| !step.optional && !lesson.ends_on_confirmation(step))
+        .filter(|(_, state)| *state != StepState::Done)
         .count();
     (count > 0).then(|| {
         let steps = view::pluralize(count, "unfinished step");
@@ -200,21 +231,15 @@ fn Countdown(props: &CountdownProps) -> Html {
 
     let on_confirm = props.on_end.reform(move |()| ExamSession::end(address));
 
-    let threshold = WARNING_MINUTES
-        .into_iter()
-        .find(|&minutes| *seconds_left <= minutes * 60 && minutes < u64::from(props.minutes));
-    let warning = threshold.map(|minutes| {
-        let remaining = view::pluralize(minutes as usize, "minute");
-        format!("Less than {remaining} left.")
-    });
+    let warning = low_time_warning(address, *seconds_left);
     let consequence = format!(
         "You still have {}. {}After you submit, you can't change your work.",
         view::format_minutes(*seconds_left as usize * 1000),
         unfinished_steps().unwrap_or_default()
     );
     html! {
-        <section class={classes!("exam-bar", threshold.map(|_| "time-low"))} aria-label="Exam">
-            if threshold.is_some() {
+        <section class={classes!("exam-bar", warning.as_ref().map(|_| "time-low"))} aria-label="Exam">
+            if warning.is_some() {
                 <Badge label="Time is almost up" tone={Tone::Warning} />
             } else {
                 <Badge label="Exam" tone={Tone::Info} icon={Icon::Clock} />
@@ -222,7 +247,7 @@ fn Countdown(props: &CountdownProps) -> Html {
             <span role="timer" aria-label="Time remaining">
                 { view::format_stopwatch(*seconds_left as usize) }{ " left" }
             </span>
-            <span role="status" class="visually-hidden">{ warning }</span>
+            <span role="status">{ warning }</span>
             <ConfirmButton
                 label="Submit"
                 question="Submit the exam?"

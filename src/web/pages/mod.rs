@@ -10,6 +10,7 @@ mod course;
 mod course_runbook;
 mod drills;
 mod exam;
+mod exam_banner;
 mod footer;
 mod glossary;
 mod hero;
@@ -30,10 +31,11 @@ mod workspace;
 use std::rc::Rc;
 
 pub use course::CoursePage;
+pub use exam_banner::exam_banners;
 pub use home::Home;
 pub use not_found::not_found;
 pub use practice::Practice;
-pub use result_details::{result_details, verdict_badge};
+pub use result_details::{outcome_badge, result_details, verdict_badge};
 pub use workspace::Workspace;
 use yew::prelude::*;
 
@@ -85,7 +87,7 @@ pub fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html
         Some(minutes) => html! {
             <exam::ExamPage key={address.name()} {address} {minutes} {lesson} {workspace} />
         },
-        None => workspace,
+        None => exam::practice_or_exam(address, workspace),
     })
 }
 

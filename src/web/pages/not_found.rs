@@ -2,14 +2,18 @@
 
 use yew::prelude::*;
 
-use crate::web::{
-    addresses,
-    elements::{page, safe_text},
-    ui::{Button, EmptyState, Icon, Variant},
+use crate::{
+    authoring::EXAM_MINUTES,
+    web::{
+        addresses,
+        elements::{page, safe_text},
+        ui::{Button, EmptyState, Icon, Variant},
+    },
 };
 
 /// Renders a "Page not found" message that quotes `address` and links to the home page.
 pub fn not_found(address: &str) -> Html {
+    let has_time_limit = address.contains("?exam") || address.contains("&exam");
     let contents = html! {
         <EmptyState icon={Icon::Search} heading="h1" title="Page not found">
             <p>
@@ -18,6 +22,14 @@ pub fn not_found(address: &str) -> Html {
                 { ". The link may have a typo, or it may be for a different version of HSM Dojo. \
                    Your saved work isn't affected." }
             </p>
+            if has_time_limit {
+                <p>{ format!(
+                    "An exam's time limit must be a whole number of minutes from {} to {}, as in \
+                     ?exam=30.",
+                    EXAM_MINUTES.start(),
+                    EXAM_MINUTES.end()
+                ) }</p>
+            }
             <Button label="All lessons" variant={Variant::Primary} href={addresses::HOME} />
         </EmptyState>
     };

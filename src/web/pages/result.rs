@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::{result_details, verdict_badge};
+use super::{exam::pending_exam, result_details, verdict_badge};
 use crate::{
     course::Lesson,
     results::{NAME_MAX, ResultFile, VERIFICATION_DISCLAIMER},
@@ -16,7 +16,7 @@ use crate::{
             button, group, link_button, page, primary_button, safe_text, status, text_element,
             text_field,
         },
-        storage,
+        storage::{self, ExamSession},
         ui::{Callout, Card, EmptyState, Feedback, Icon, Tone, Variant},
     },
 };
@@ -24,6 +24,11 @@ use crate::{
 const PRIVACY_NOTICE: &str = "The result file includes all your attempts at this exercise in this \
     browser, and everything you typed. Passwords that you entered in a CloudHSM tool are stored as \
     hashes, but anyone with the file can read everything else.";
+
+const TIME_IS_UP: &str = "Time's up. Your exam was submitted automatically.";
+
+const HOW_TO_SEND: &str = "Your instructor doesn't have your result yet. Enter your name, download \
+    the file, and send it the way they asked, such as by email. Don't edit the file.";
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct ResultPageProps {
@@ -33,7 +38,7 @@ pub struct ResultPageProps {
 
 #[function_component]
 pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
-    let name = use_state_eq(String::new);
+    let name = use_state_eq(storage::learner_name);
     let message = use_state_eq(|| None);
     let (result, unreadable_count) = load_result(lesson, &name);
     let Some(index) = result.graded_index() else {
@@ -47,12 +52,23 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     } else {
         "Your result"
     };
+    let (met, total) = graded.claim.score();
+    let summary = format!(
+        "{met} of {} met in {}",
+        view::pluralize(total, "goal"),
+        view::format_duration(graded.elapsed_seconds())
+    );
     let header = html! {
         <header class="page-header">
             <p class="eyebrow">{ eyebrow }</p>
             <h1>{ safe_text(&lesson.title) }</h1>
-            <p class="verdict">{ verdict_badge(&graded.claim) }</p>
-            <p class="muted">{ graded.claim.stats() }</p>
+            <p class="verdict">{ verdict_badge(graded) }</p>
+            <p class="muted">{ summary }</p>
+            if graded.timed_out() {
+                <div role="alert">
+                    <Callout tone={Tone::Warning} icon={Icon::Clock}><p>{ TIME_IS_UP }</p></Callout>
+                </div>
+            }
         </header>
     };
     let mut children = vec![header, export_form(lesson, is_exam, &name, &message)];
@@ -84,6 +100,9 @@ fn no_result_page(lesson: &Lesson) -> Html {
 }
 
 fn practice_link(lesson: &Lesson, variant: Variant) -> Html {
+    if let Some(exam) = LabAddress::lesson(&lesson.id).and_then(pending_exam) {
+        return link_button(variant, &exam.hash(), "Go to the exam");
+    }
     let href = addresses::lesson_hash(&lesson.id);
     link_button(variant, &href, "Practice this exercise")
 }
@@ -103,6 +122,7 @@ fn export_form(
             let outcome = match name.trim().chars().count() {
                 0 => Some(Feedback::error("Enter your name first.")),
                 1..=NAME_MAX => {
+                    storage::save_learner_name(name.trim());
                     let (result, _) = load_result(&lesson, &name);
                     export(&result)
                 }
@@ -122,7 +142,7 @@ fn export_form(
     let set_name = name.setter();
     let on_name_change = Callback::from(move |text| set_name.set(text));
     let controls = [
-        text_field("Your name", "", on_name_change),
+        text_field("Your name", &storage::learner_name(), on_name_change),
         group("p", "row", buttons),
         status((**message).clone()),
     ];
@@ -133,6 +153,9 @@ fn export_form(
     };
     html! {
         <Card class="no-print" heading="h2" {title}>
+            if is_exam {
+                <p>{ HOW_TO_SEND }</p>
+            }
             { for controls }
             { text_element("p", "help", PRIVACY_NOTICE) }
         </Card>
@@ -141,9 +164,14 @@ fn export_form(
 
 /// Builds the result from the saved attempts. Also returns how many attempts couldn't be read.
 fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
-    let custom_lesson = LabAddress::lesson(&lesson.id).and_then(storage::custom_lesson);
+    let address = LabAddress::lesson(&lesson.id);
+    let custom_lesson = address.and_then(storage::custom_lesson);
     let (attempts, unreadable_count) = storage::attempts(&lesson.id);
-    let result = ResultFile::new(name, &browser::now(), lesson, custom_lesson, attempts);
+    let mut result = ResultFile::new(name, &browser::now(), lesson, custom_lesson, attempts);
+    for attempt in &mut result.attempts {
+        let exam = address.map(|address| address.with_exam(attempt.start.exam));
+        attempt.exam_end = exam.and_then(ExamSession::ending);
+    }
     (result, unreadable_count)
 }
 

@@ -4,12 +4,13 @@ use dojo_base::text::escape_control;
 use yew::prelude::*;
 
 use crate::{
-    results::{self, AttemptEntry, Claim, ResultFile},
+    lab::GoalResult,
+    results::{self, AttemptEntry, GradeOutcome, ResultFile},
     view,
     web::{
         browser,
-        elements::{bullet_list, description_list, group, text_element},
-        ui::{Badge, Card, Tone},
+        elements::{bullet_list, description_list, group, list, text_element},
+        ui::{Badge, Card, Icon, Tone},
     },
 };
 
@@ -50,7 +51,7 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
     let header = html! {
         <div class="row">
             <h2 class="card-title">{ format!("Attempt {number}{exam_suffix}{graded_suffix}") }</h2>
-            { verdict_badge(claim) }
+            { verdict_badge(attempt) }
         </div>
     };
 
@@ -59,6 +60,7 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
         let text = format!("Stopped at: {}", escape(step));
         children.push(text_element("p", "", &text));
     }
+    children.extend(goal_list(&claim.goals));
     children.push(statistics(attempt));
     if !claim.mistakes.is_empty() {
         let mistakes = claim.mistakes.iter().take(MAX_ITEMS).map(|mistake| {
@@ -72,13 +74,46 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
 }
 
 /// Renders a badge that says whether an attempt completed the exercise.
-pub fn verdict_badge(claim: &Claim) -> Html {
-    let tone = if claim.complete {
-        Tone::Success
-    } else {
-        Tone::Danger
-    };
-    html! { <Badge label={claim.status()} {tone} /> }
+pub fn verdict_badge(attempt: &AttemptEntry) -> Html {
+    let outcome = GradeOutcome::of(attempt);
+    if outcome == GradeOutcome::TimedOut {
+        return outcome_badge(outcome);
+    }
+    html! { <Badge label={attempt.claim.status()} tone={outcome_tone(outcome)} /> }
+}
+
+/// Renders a badge with a grade's overall result.
+pub fn outcome_badge(outcome: GradeOutcome) -> Html {
+    let icon = (outcome == GradeOutcome::TimedOut).then_some(Icon::Clock);
+    html! { <Badge label={outcome.label()} tone={outcome_tone(outcome)} {icon} /> }
+}
+
+const fn outcome_tone(outcome: GradeOutcome) -> Tone {
+    match outcome {
+        GradeOutcome::Complete => Tone::Success,
+        GradeOutcome::TimedOut => Tone::Warning,
+        GradeOutcome::Incomplete => Tone::Danger,
+        GradeOutcome::NotVerified | GradeOutcome::NotAccepted => Tone::Neutral,
+    }
+}
+
+/// Lists the goals that were met and missed. A safeguard is listed only if it was broken.
+fn goal_list(goals: &[GoalResult]) -> Option<Html> {
+    let items: Vec<_> = goals
+        .iter()
+        .filter(|goal| !(goal.safeguard && goal.met))
+        .take(MAX_ITEMS)
+        .map(|goal| {
+            let (label, tone) = match (goal.met, goal.safeguard) {
+                (true, _) => ("Met", Tone::Success),
+                (false, false) => ("Missed", Tone::Danger),
+                (false, true) => ("Broken", Tone::Danger),
+            };
+            let text = text_element("span", "", &escape(&goal.text));
+            html! { <li><Badge {label} {tone} />{ text }</li> }
+        })
+        .collect();
+    (!items.is_empty()).then(|| list("ul", "goal-list", "Goals", items))
 }
 
 fn statistics(attempt: &AttemptEntry) -> Html {
@@ -94,6 +129,12 @@ fn statistics(attempt: &AttemptEntry) -> Html {
         escape(&claim.shown.join("; "))
     };
 
+    let ending = match attempt.exam_end {
+        Some(end) if end.timed_out => "Time ran out",
+        Some(_) => "Submitted",
+        None => "",
+    };
+
     // `description_list` omits rows with an empty value.
     description_list(&[
         ("Started", escape(&browser::local_time(&attempt.began))),
@@ -101,7 +142,8 @@ fn statistics(attempt: &AttemptEntry) -> Html {
             "Last activity",
             escape(&browser::local_time(&attempt.ended)),
         ),
-        ("Time", view::format_duration(claim.seconds)),
+        ("Time", view::format_duration(attempt.elapsed_seconds())),
+        ("Exam ended", ending.to_owned()),
         ("Commands", claim.commands.to_string()),
         ("Hints", claim.hints.to_string()),
         ("Undos", claim.undone.to_string()),

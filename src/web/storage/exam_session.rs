@@ -3,7 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::{fallback_store, keys::EXAM_PREFIX};
-use crate::web::{addresses::LabAddress, browser};
+use crate::{
+    results::ExamEnd,
+    web::{addresses::LabAddress, browser},
+};
 
 /// The start time and status of an exam.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -13,6 +16,9 @@ pub struct ExamSession {
     pub started_at: u64,
     /// Whether the learner has submitted the exam or run out of time.
     pub is_over: bool,
+    /// How the exam ended. The 2026-12-26 release didn't record this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub end: Option<ExamEnd>,
 }
 
 fn key(address: LabAddress) -> String {
@@ -60,16 +66,55 @@ impl ExamSession {
             let session = Self {
                 started_at: browser::now_millis(),
                 is_over: false,
+                end: None,
             };
             fallback_store::replace(&key(address), &session);
         }
     }
 
-    /// Marks the exam as over. Does nothing if it hasn't started.
-    pub fn end(address: LabAddress) {
-        if let Some(mut session) = Self::of(address) {
-            session.is_over = true;
-            fallback_store::write(&key(address), &session);
+    /// Returns the addresses of all exams that have started and still have time left.
+    pub fn in_progress() -> Vec<LabAddress> {
+        fallback_store::keys(EXAM_PREFIX)
+            .iter()
+            .filter_map(|key| {
+                let (_, id) = key.strip_prefix(EXAM_PREFIX)?.split_once('.')?;
+                Some(LabAddress::lesson(id)?.with_exam(minutes_in_key(key)))
+            })
+            .filter(|exam| Self::seconds_left(*exam).is_some_and(|seconds| seconds > 0))
+            .collect()
+    }
+
+    /// Returns how the exam at `address` ended, or `None` if it hasn't or that wasn't recorded.
+    pub fn ending(address: LabAddress) -> Option<ExamEnd> {
+        let session = Self::of(address)?;
+        if session.is_over {
+            return session.end;
         }
+        // Time can run out while the app is closed.
+        Self::ending_now(address).filter(|end| end.timed_out)
+    }
+
+    /// Marks the exam as over and records how it ended. Does nothing unless it's in progress or has
+    /// just run out of time.
+    pub fn end(address: LabAddress) {
+        if let Some(session) = Self::of(address).filter(|session| !session.is_over) {
+            let ended = Self {
+                is_over: true,
+                end: Self::ending_now(address),
+                ..session
+            };
+            fallback_store::write(&key(address), &ended);
+        }
+    }
+
+    fn ending_now(address: LabAddress) -> Option<ExamEnd> {
+        let seconds_left = u32::try_from(Self::seconds_left(address)?).ok()?;
+        Some(ExamEnd {
+            seconds: address
+                .exam()?
+                .saturating_mul(60)
+                .saturating_sub(seconds_left),
+            timed_out: seconds_left == 0,
+        })
     }
 }

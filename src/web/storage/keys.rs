@@ -19,6 +19,7 @@
 //! | `draft.<name>.start` | The draft's starting point | A lab with its screens |
 //! | `platform.<name>` | Data for a learning platform | `Record` in `platform/record.rs` |
 //! | `learner` | The platform's learner | A digest |
+//! | `name` | The name on the learner's last result | A string |
 //! | `settings` | The settings | `SavedSettings` in `view/settings.rs` |
 //!
 //! The keys of [recovery copies](super::recovery) start with `hsm-dojo.aside.` instead.
@@ -37,6 +38,8 @@ pub const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
 pub const PROGRESS_KEY: &str = "hsm-dojo.1.progress";
 
 pub const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
+
+pub const NAME_KEY: &str = "hsm-dojo.1.name";
 
 pub const LAB_PREFIX: &str = "hsm-dojo.1.lab.";
 

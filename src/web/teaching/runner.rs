@@ -33,8 +33,8 @@ pub struct BrowserRunner {
     certificates: Rc<Certificates>,
     worker: Option<Worker>,
     listener: Listener,
-    /// The URL fragment of the page that started the replay.
-    page_hash: String,
+    /// The URL fragment of the page that started the replay, or `None` to continue on any page.
+    page_hash: Option<String>,
     last_yield_micros: u64,
 }
 
@@ -51,9 +51,14 @@ impl BrowserRunner {
             certificates,
             worker: None,
             listener: Listener::default(),
-            page_hash: browser::hash(),
+            page_hash: Some(browser::hash()),
             last_yield_micros: browser::micros(),
         }
+    }
+
+    /// Lets replays continue after the user navigates to another page.
+    pub fn keep_running_on_other_pages(&mut self) {
+        self.page_hash = None;
     }
 
     /// Starts a worker and waits for its first message, which signals that it's ready.
@@ -95,6 +100,8 @@ impl ReplayRunner for BrowserRunner {
             sleep(Duration::ZERO).await;
             self.last_yield_micros = browser::micros();
         }
-        browser::hash() == self.page_hash
+        self.page_hash
+            .as_ref()
+            .is_none_or(|hash| *hash == browser::hash())
     }
 }

@@ -116,3 +116,41 @@ fn input_queued_before_chunk_loads_is_replayed() {
     let path = download_result(&page, &directory, "Bob");
     assert!(verify(&path).contains("attempt 1: 2 of 5 steps;"));
 }
+
+/// Returns the text of each cell in the class table, row by row.
+fn class_table(page: &Page) -> Vec<Vec<String>> {
+    page.eval(
+        "[...document.querySelectorAll('.class-table tbody tr')]
+            .map(row => [...row.cells].slice(0, -1).map(cell => cell.textContent))",
+    )
+}
+
+#[test]
+fn sample_class_has_the_same_grades_as_the_command_line() {
+    let page = Page::open("#/instructors/results");
+    page.click("Explore a sample class");
+    page.await_text("7 of 8 files verified.");
+
+    let rows: Vec<_> = class_table(&page).iter().map(|row| row.join("|")).collect();
+    assert_eq!(
+        rows,
+        [
+            "Learner A|Complete|3 of 3|8:12|Verified|",
+            "Learner B|Incomplete|1 of 3|3:05|Verified|",
+            "Learner C|Timed out|2 of 3|20:00|Verified|",
+            "Learner D|Incomplete|2 of 3|6:40|Verified|Deleted key payroll",
+            "Learner E|Complete|3 of 3|4:31|Verified|Practiced before the exam",
+            "Learner F|Complete|3 of 3|11:05|Verified|Possible copy",
+            "Learner G|Complete|3 of 3|11:05|Verified|Possible copy",
+            "Learner H|Not accepted|–|–|Edited|",
+        ]
+    );
+    page.await_text("4 of 7");
+
+    page.click("Time");
+    page.click("Time");
+    page.wait_until("the slowest learner to be first", || {
+        class_table(&page)[0][0] == "Learner C"
+    });
+    page.assert_no_errors();
+}

@@ -22,5 +22,6 @@ mod runbooks;
 mod show_me;
 mod staging;
 mod tally;
+mod task_identity;
 mod tasks;
 mod texts;

@@ -82,7 +82,8 @@ fn criteria_are_suggested_from_a_solved_copy() {
             "`bob` exists on every HSM and isn't locked out on any of them.",
             "No HSM has a user named `intern`.",
             "Every HSM has these users: `admin, bob`.",
-            "No HSM has any users other than `admin, bob`."
+            "No HSM has any users other than `admin, bob`.",
+            "Other than `user intern`, none of the original users, keys, or clusters was deleted."
         ]
     );
     assert_eq!(
@@ -117,6 +118,7 @@ fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
         file: String::new(),
         result: learner.result("Bob"),
         verdict: Verdict::Verified(unmet),
+        deleted: Vec::new(),
     }]);
     assert_eq!(class.mistakes[0].text.matches("Goal not met").count(), 1);
 
@@ -302,6 +304,8 @@ fn opens_tasks_results_and_attempts_from_earlier_releases() {
     let mut learner = start_task(&handout.custom_lesson);
     learner.play(&REPAIR).send(Input::Check);
     assert!(learner.lab.is_complete());
+    let goals = learner.lab.task_goals();
+    assert!(goals[0].text.starts_with("bob "), "{goals:?}");
 
     let text = named_sample("result", "monday");
     let ParsedResult { result, first_edit } = ResultFile::read(text).unwrap();
@@ -385,14 +389,17 @@ fn invalid_draft_is_rejected_with_a_reason() {
 fn every_kind_of_criterion_can_be_built_described_and_saved() {
     let sample_value = |(label, choices): &(&str, &[&'static str])| match *label {
         "Number" | "Value" => "2",
+        "Label" => "card-data",
+        label if label.starts_with("Exceptions") => "user bob",
         label if label.starts_with("Attributes") => "label=a",
         _ => choices.first().copied().unwrap_or("bob"),
     };
 
+    let start = Terminal::sandbox(Preset::Keys).lab;
     for kind in CRITERION_KINDS {
         let values: Vec<_> = kind.fields.iter().map(sample_value).collect();
         let criterion = TaskCriterion::new(kind.id, &values);
-        assert!(criterion.goal().is_ok(), "{}", kind.id);
+        assert!(criterion.goal(start.world()).is_ok(), "{}", kind.id);
         for value in &values {
             assert!(criterion.sentence().contains(value), "{}", kind.id);
         }

@@ -10,6 +10,7 @@ fn checked(file: &str, result: ResultFile) -> CheckedResult {
         file: file.to_owned(),
         verdict: verdict(&result.write()),
         result,
+        deleted: Vec::new(),
     }
 }
 
@@ -54,9 +55,10 @@ fn report_has_a_row_per_learner_and_lists_the_most_common_mistake_first() {
     assert_eq!(most_common.text, "Run \"help\" to list CMU's commands.");
     assert_eq!(most_common.learners.join(" "), "Ann Bob Cem");
 
-    let remarks = &class.remarks;
-    assert!(remarks[0].starts_with("Skipped a2:"), "{remarks:?}");
-    assert!(remarks[1].starts_with("Bob and Cem"), "{remarks:?}");
+    assert_eq!(
+        class.skipped,
+        ["Skipped a2: all of its attempts are already in a."]
+    );
 }
 
 #[test]
@@ -95,10 +97,8 @@ fn edited_result_is_not_shown_as_complete() {
     for entry in &mut submission.result.attempts {
         entry.claim.complete = true;
     }
-    assert!(submission.status_and_details()[0].starts_with("Complete"));
     assert_eq!(complete_rows(&submission), 2);
 
     submission.verdict = Verdict::Edited("name".to_owned());
-    assert_eq!(submission.status_and_details()[0], "Not accepted");
     assert_eq!(complete_rows(&submission), 0);
 }

@@ -100,11 +100,12 @@ fn remarks_flag_irregular_exam_attempts() {
     let remarks = results::remarks(&result);
     let prefixes = [
         "3 exceeded the 30-minute",
+        "1 is a practice attempt made before",
         "1 wasn't replayed",
         "2 is the same exam attempt",
         "4 is a practice attempt",
     ];
-    assert_eq!(remarks.len(), 4, "{remarks:?}");
+    assert_eq!(remarks.len(), 5, "{remarks:?}");
     for (remark, prefix) in remarks.iter().zip(prefixes) {
         assert!(
             remark["Attempt ".len()..].starts_with(prefix),

@@ -4,6 +4,7 @@
 mod class;
 mod common;
 mod exams;
+mod grading;
 mod packages;
 mod platform;
 mod replay;

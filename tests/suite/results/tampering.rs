@@ -148,7 +148,7 @@ fn replay_detects_edits_despite_a_recomputed_checksum() {
     // Verification ignores the wording of step titles and coach notes, so skip those fields. The
     // `rewording` module covers them.
     let is_wording = |path: &str| {
-        ["claim/stopped_at", "claim/shown/0", "/teaches"]
+        ["claim/stopped_at", "claim/shown/0", "/teaches", "/text"]
             .iter()
             .any(|suffix| path.ends_with(suffix))
     };

@@ -9,9 +9,10 @@ use dojo_base::{
 };
 use dojo_lab::{
     results,
-    results::{CheckedResult, ClassReport, ResultFile, Verdict},
+    results::{CheckedResult, ClassReport, ExamEnd, Grade, ResultFile},
+    view,
 };
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::input_file;
 use crate::{
@@ -52,17 +53,21 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         }
     }
 
+    // A file that duplicates another one has no grade.
+    let grades = results::grades(&reports);
+    let graded_reports = reports
+        .iter()
+        .enumerate()
+        .map(|(index, report)| (report, grades.iter().find(|grade| grade.index == index)));
     let output = if json {
-        reports
-            .iter()
-            .map(|report| to_json(report) + "\n")
+        graded_reports
+            .map(|(report, grade)| to_json(report, grade) + "\n")
             .collect()
     } else if csv {
         results::csv(&reports)
     } else {
-        reports
-            .iter()
-            .flat_map(report_lines)
+        graded_reports
+            .flat_map(|(report, grade)| report_lines(report, grade))
             .chain(class_lines(&reports))
             .map(|line| escape(&line) + "\n")
             .collect()
@@ -73,9 +78,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     if has_unreadable_file || reports.iter().any(|report| report.verdict.is_invalid()) {
         return Ok(EXIT_FAILED);
     }
-    let all_verified = reports
-        .iter()
-        .all(|report| matches!(report.verdict, Verdict::Verified(_)));
+    let all_verified = reports.iter().all(CheckedResult::is_verified);
     Ok(if all_verified { 0 } else { EXIT_UNVERIFIED })
 }
 
@@ -84,11 +87,12 @@ fn escape(line: &str) -> String {
     escape_bidi(&escape_control(line)).into_owned()
 }
 
-fn report_lines(report: &CheckedResult) -> Vec<String> {
+fn report_lines(report: &CheckedResult, grade: Option<&Grade>) -> Vec<String> {
     let CheckedResult {
         file,
         result,
         verdict,
+        ..
     } = report;
     let mut lines = vec![
         format!("{file}: {verdict}"),
@@ -98,7 +102,13 @@ fn report_lines(report: &CheckedResult) -> Vec<String> {
         ),
     ];
 
-    for (index, attempt) in result.attempts.iter().enumerate() {
+    // Don't repeat the claims in a file that can't be trusted.
+    let attempts = if verdict.is_invalid() {
+        &[]
+    } else {
+        result.attempts.as_slice()
+    };
+    for (index, attempt) in attempts.iter().enumerate() {
         let exam = attempt
             .start
             .exam
@@ -116,14 +126,29 @@ fn report_lines(report: &CheckedResult) -> Vec<String> {
             attempt.claim.stats()
         ));
     }
+    lines.extend(grade.into_iter().flat_map(grade_lines));
     lines
 }
 
-/// Formats the class summary: the most common mistakes, followed by notes for the instructor, such
-/// as which duplicate files were skipped.
+fn grade_lines(grade: &Grade) -> Vec<String> {
+    let mut summary = format!("  result: {}", grade.outcome.label());
+    if let Some(((met, total), seconds)) = grade.score.zip(grade.seconds) {
+        let time = view::format_duration(seconds);
+        summary += &format!(", {met} of {} in {time}", view::pluralize(total, "goal"));
+    }
+    let missed = grade.goals.iter().filter(|goal| !goal.met);
+    let warnings = grade.warnings.iter();
+    [summary]
+        .into_iter()
+        .chain(missed.map(|goal| format!("  missed: {}", goal.text)))
+        .chain(warnings.map(|warning| format!("  warning: {}", warning.message)))
+        .collect()
+}
+
+/// Formats the class summary: the most common mistakes, then the duplicate files that were skipped.
 fn class_lines(reports: &[CheckedResult]) -> Vec<String> {
     let ClassReport {
-        mistakes, remarks, ..
+        mistakes, skipped, ..
     } = ClassReport::new(reports);
     let mut lines = Vec::new();
     if !mistakes.is_empty() {
@@ -136,18 +161,19 @@ fn class_lines(reports: &[CheckedResult]) -> Vec<String> {
             ));
         }
     }
-    if !remarks.is_empty() {
+    if !skipped.is_empty() {
         lines.push(String::new());
-        lines.extend(remarks);
+        lines.extend(skipped);
     }
     lines
 }
 
-fn to_json(report: &CheckedResult) -> String {
+fn to_json(report: &CheckedResult, grade: Option<&Grade>) -> String {
     let CheckedResult {
         file,
         result,
         verdict,
+        ..
     } = report;
     let attempts = result.attempts.iter().enumerate().map(|(index, attempt)| {
         let counts = result.graded_index() == Some(index);
@@ -170,5 +196,22 @@ fn to_json(report: &CheckedResult) -> String {
         "title": result.title,
         "version": result.version,
         "attempts": attempts.collect::<Vec<_>>(),
+        "grade": grade.map(grade_json),
     }))
+}
+
+fn grade_json(grade: &Grade) -> Value {
+    let warnings = grade
+        .warnings
+        .iter()
+        .map(|warning| json!({ "kind": warning.kind.name(), "message": warning.message }));
+    json!({
+        "result": grade.outcome.name(),
+        "goals_met": grade.score.map(|(met, _)| met),
+        "goals_total": grade.score.map(|(_, total)| total),
+        "goals": grade.goals,
+        "elapsed_seconds": grade.seconds,
+        "exam_end": grade.exam_end.map(ExamEnd::name),
+        "warnings": warnings.collect::<Vec<_>>(),
+    })
 }

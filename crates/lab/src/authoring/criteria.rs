@@ -12,6 +12,7 @@ use dojo_lesson::{
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use super::originals;
 use crate::{
     course::{Fact, Goal, Quantifier, Scene},
     host::{World, keys},
@@ -38,10 +39,12 @@ pub struct CriterionKind {
     pub sentence: &'static str,
     /// Each form field's label and allowed values. An empty list allows any text.
     pub fields: &'static [Field],
-    /// Builds the goal from the form's values after validating them. The caller must pass one value
-    /// per field.
-    goal: fn(&[String]) -> Result<Goal, String>,
+    goal: BuildGoal,
 }
+
+/// Validates the form's values and builds the goal. The caller must pass one value per field, along
+/// with the task's starting state.
+type BuildGoal = fn(&[String], &World) -> Result<Goal, String>;
 
 const USER_FIELD: Field = ("User", &[]);
 const USER_TYPES: [&str; 4] = ["CU", "CO", "PCO", "PRECO"];
@@ -50,7 +53,7 @@ const fn kind(
     id: &'static str,
     sentence: &'static str,
     fields: &'static [Field],
-    goal: fn(&[String]) -> Result<Goal, String>,
+    goal: BuildGoal,
 ) -> CriterionKind {
     CriterionKind {
         id,
@@ -66,7 +69,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "user",
         "`{0}` exists on every HSM with the user type `{1}`.",
         &[USER_FIELD, ("Type", &USER_TYPES)],
-        |values| {
+        |values, _| {
             fact_goal(Fact::UserExists {
                 name: username(&values[0])?,
                 user_type: parse_value("type", &values[1])?,
@@ -78,13 +81,13 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "no-user",
         "No HSM has a user named `{0}`.",
         &[USER_FIELD],
-        |values| user_exists(&values[0], &Somewhere).map(not),
+        |values, _| user_exists(&values[0], &Somewhere).map(not),
     ),
     kind(
         "users",
         "Every HSM has these users: `{0}`.",
         &[("Users", &[])],
-        |values| {
+        |values, _| {
             split_names(&values[0])
                 .map(|name| user_exists(name, &Everywhere))
                 .collect::<Result<_, _>>()
@@ -95,7 +98,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "no-other-users",
         "No HSM has any users other than `{0}`.",
         &[("Users", &[])],
-        |values| {
+        |values, _| {
             let mut names = split_names(&values[0]);
             // An empty list fails here, because the empty string isn't a valid username.
             let mut allowed = vec![username(names.next().unwrap_or_default())?];
@@ -109,7 +112,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "password",
         "`{0}` has the password `{1}` on every HSM.",
         &[USER_FIELD, ("Password", &[])],
-        |values| {
+        |values, _| {
             fact_goal(Fact::PasswordIs {
                 name: username(&values[0])?,
                 password: values[1].clone(),
@@ -117,18 +120,19 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
             })
         },
     ),
-    // The user must also exist, so that deleting a user doesn't count as unlocking them.
+    // Deleting a user doesn't count as unlocking them, even if they're created again.
     kind(
         "unlocked",
         "`{0}` exists on every HSM and isn't locked out on any of them.",
         &[USER_FIELD],
-        |values| {
+        |values, start| {
             let locked = Goal::Fact(Fact::LockedOut {
                 name: username(&values[0])?,
                 on: Somewhere,
             });
             Ok(Goal::AllOf(vec![
                 user_exists(&values[0], &Everywhere)?,
+                originals::same_user(start, &values[0]),
                 not(locked),
             ]))
         },
@@ -137,7 +141,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "locked",
         "`{0}` is locked out on every HSM.",
         &[USER_FIELD],
-        |values| {
+        |values, _| {
             fact_goal(Fact::LockedOut {
                 name: username(&values[0])?,
                 on: Everywhere,
@@ -148,7 +152,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "officers",
         "On every HSM, {0} or more crypto officers can log in.",
         &[("Number", &[])],
-        |values| {
+        |values, _| {
             let least: NonZeroU32 = values[0]
                 .parse()
                 .map_err(|_| "the number of officers must be greater than 0")?;
@@ -162,7 +166,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "agree",
         "All HSMs have the same {0}.",
         &[("What to compare", Comparison::VARIANTS)],
-        |values| {
+        |values, _| {
             fact_goal(Fact::HsmsInSync {
                 comparison: parse_value("in", &values[0])?,
                 name: None,
@@ -173,40 +177,40 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "state",
         "The cluster is in the `{0}` state.",
         &[("State", &["ACTIVE", "INITIALIZED", "UNINITIALIZED"])],
-        |values| fact_goal(Fact::ClusterState(values[0].clone())),
+        |values, _| fact_goal(Fact::ClusterState(values[0].clone())),
     ),
     kind(
         "production-ready",
         "The production readiness review has nothing that must be fixed.",
         &[],
-        |_| fact_goal(Fact::ProductionReady),
+        |_, _| fact_goal(Fact::ProductionReady),
     ),
-    kind("healthy", "No HSM has a fault.", &[], |_| {
+    kind("healthy", "No HSM has a fault.", &[], |_, _| {
         fact_goal(Fact::AllHealthy)
     }),
     kind(
         "configured",
         "The HSMs in CMU's configuration file match the HSMs in the cluster.",
         &[],
-        |_| fact_goal(Fact::Configured),
+        |_, _| fact_goal(Fact::Configured),
     ),
     kind(
         "cli-configured",
         "CloudHSM CLI is configured for the cluster.",
         &[],
-        |_| fact_goal(Fact::CliConfigured),
+        |_, _| fact_goal(Fact::CliConfigured),
     ),
     kind(
         "certificate",
         "The client instance has the cluster's issuing certificate.",
         &[],
-        |_| fact_goal(Fact::CertificateInstalled),
+        |_, _| fact_goal(Fact::CertificateInstalled),
     ),
     kind(
         "registered",
         "`{0}` has registered a key for {1} authentication.",
         &[USER_FIELD, ("Purpose", KeyPurpose::VARIANTS)],
-        |values| {
+        |values, _| {
             fact_goal(Fact::KeyRegistered {
                 name: username(&values[0])?,
                 purpose: parse_value("for", &values[1])?,
@@ -219,7 +223,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "m-value",
         "The quorum minimum value for service {0} is set to {1}.",
         &[("Service", &["3", "4"]), ("Value", &[])],
-        |values| {
+        |values, _| {
             fact_goal(Fact::MValue {
                 service: parse_number(&values[0])?,
                 value: parse_number(&values[1])?.into(),
@@ -231,19 +235,49 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "key",
         "Every HSM has a key with the attributes `{0}`.",
         &[("Attributes, such as label=my-key owner=alice", &[])],
-        |values| has_key(&values[0], Everywhere),
+        |values, _| has_key(&values[0], Everywhere),
+    ),
+    kind(
+        "original-key",
+        "On every HSM, the original `{0}` key has the attributes `{1}`.",
+        &[("Label", &[]), ("Attributes, such as shared=bob", &[])],
+        |values, start| {
+            keys::validate_conditions(&values[1])?;
+            originals::same_key_with(start, &values[0], &values[1])
+        },
+    ),
+    kind(
+        "original-key-shared",
+        "On every HSM, the original `{0}` key is shared with `{1}`.",
+        &[("Label", &[]), USER_FIELD],
+        |values, start| {
+            let shared = format!("shared={}", username(&values[1])?);
+            originals::same_key_with(start, &values[0], &shared)
+        },
     ),
     kind(
         "no-key",
         "No HSM has a key with the attributes `{0}`.",
         &[("Attributes, such as label=my-key", &[])],
-        |values| has_key(&values[0], Somewhere).map(not),
+        |values, _| has_key(&values[0], Somewhere).map(not),
+    ),
+    kind(
+        "nothing-deleted",
+        "None of the original users, keys, or clusters was deleted.",
+        &[],
+        |_, start| originals::nothing_deleted(start, ""),
+    ),
+    kind(
+        "nothing-else-deleted",
+        "Other than `{0}`, none of the original users, keys, or clusters was deleted.",
+        &[("Exceptions, such as user intern, key old-key", &[])],
+        |values, start| originals::nothing_deleted(start, &values[0]),
     ),
     kind(
         "file",
         "The file `{0}` exists in the home directory on the client instance.",
         &[("File", &[])],
-        |values| {
+        |values, _| {
             fact_goal(Fact::FileWith {
                 name: Some(values[0].clone()),
                 text: String::new(),
@@ -255,7 +289,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "file-with",
         "The file `{0}` in the home directory contains `{1}`.",
         &[("File", &[]), ("Text", &[])],
-        |values| {
+        |values, _| {
             fact_goal(Fact::FileWith {
                 name: Some(values[0].clone()),
                 text: values[1].clone(),
@@ -367,11 +401,11 @@ impl TaskCriterion {
         }
     }
 
-    /// Converts the condition to a goal that a lesson can check.
+    /// Converts the condition to a goal for a task whose starting state is `start`.
     ///
     /// # Errors
     /// Returns a message for the instructor if the kind is unknown or a value is empty or invalid.
-    pub fn goal(&self) -> Result<Goal, String> {
+    pub fn goal(&self, start: &World) -> Result<Goal, String> {
         let kind = self
             .find_kind()
             .ok_or_else(|| format!("there's no condition named \"{}\"", self.kind))?;
@@ -380,16 +414,17 @@ impl TaskCriterion {
                 return Err(format!("the \"{label}\" field is empty"));
             }
         }
-        (kind.goal)(&self.values)
+        (kind.goal)(&self.values, start)
     }
 
-    /// Returns `true` if the condition is valid and is met in `world`.
-    pub fn is_met(&self, world: &World) -> bool {
+    /// Returns `true` if the condition is valid and is met in `world`, for a task whose starting
+    /// state is `start`.
+    pub fn is_met(&self, start: &World, world: &World) -> bool {
         let scene = Scene {
             world,
             session: None,
         };
-        self.goal()
+        self.goal(start)
             .is_ok_and(|goal| goal.is_met(&scene, &|_| false))
     }
 }

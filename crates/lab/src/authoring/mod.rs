@@ -13,6 +13,7 @@ mod criteria;
 mod handout;
 mod lesson_file;
 mod lesson_tests;
+mod originals;
 pub mod script;
 mod suggest;
 mod task;

@@ -6,7 +6,7 @@ use dojo_cluster::{
     hsm_text::user_type_name,
 };
 
-use super::TaskCriterion;
+use super::{TaskCriterion, originals};
 use crate::{
     course::{Fact, Quantifier, Scene},
     host::World,
@@ -17,12 +17,15 @@ const MAX_LISTED: usize = 40;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
-/// If it finds any, it also suggests requiring exactly the users in `solved`, so that learners
-/// can't add or delete other users along the way.
+/// If it finds any, it also suggests requiring exactly the users in `solved`, and that learners
+/// delete nothing that the instructor kept.
 pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
     for criterion in [start, solved].into_iter().flat_map(candidates) {
-        if !criteria.contains(&criterion) && criterion.is_met(solved) && !criterion.is_met(start) {
+        if !criteria.contains(&criterion)
+            && criterion.is_met(start, solved)
+            && !criterion.is_met(start, start)
+        {
             criteria.push(criterion);
         }
     }
@@ -33,6 +36,15 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         criterion.kind != "unlocked" || is_locked_out(start, &criterion.values[0])
     });
 
+    // If the instructor changed an original key, learners must change that same key.
+    for criterion in &mut criteria {
+        if let Some(pinned) = for_original_key(criterion)
+            && pinned.is_met(start, solved)
+        {
+            *criterion = pinned;
+        }
+    }
+
     let mut names: Vec<_> = users(solved).map(User::name).collect();
     names.sort_unstable();
     names.dedup();
@@ -40,12 +52,35 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         let names = names.join(", ");
         for kind in ["users", "no-other-users"] {
             let criterion = TaskCriterion::new(kind, &[&names]);
-            if criterion.is_met(solved) {
+            if criterion.is_met(start, solved) {
                 criteria.push(criterion);
             }
         }
     }
+
+    if !criteria.is_empty() {
+        let deletions = originals::deletions(start, solved);
+        criteria.push(if deletions.is_empty() {
+            TaskCriterion::new("nothing-deleted", &[])
+        } else {
+            TaskCriterion::new("nothing-else-deleted", &[&deletions.join(", ")])
+        });
+    }
     criteria
+}
+
+/// Rewrites a `key` condition from [`candidates`] so that only an original key can meet it. Returns
+/// `None` for any other kind of condition.
+fn for_original_key(criterion: &TaskCriterion) -> Option<TaskCriterion> {
+    let attributes = criterion
+        .values
+        .first()
+        .filter(|_| criterion.kind == "key")?;
+    let label = attributes.strip_prefix("label=")?;
+    Some(match label.split_once(" shared=") {
+        Some((label, user)) => TaskCriterion::new("original-key-shared", &[label, user]),
+        None => TaskCriterion::new("original-key", &[label, attributes]),
+    })
 }
 
 fn is_locked_out(world: &World, name: &str) -> bool {

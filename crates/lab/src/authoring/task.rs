@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::TaskCriterion;
 use crate::{
     course::{Block, Document, Goal, Lesson, Step, drill::parse_inline},
-    lab::{CustomLesson, Lab, TaskOptions},
+    lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
 };
 
 /// The UI elements that a task can hide from learners, as `(ID, label)` pairs.
@@ -103,10 +103,11 @@ impl Draft {
         if self.criteria.is_empty() {
             return Err("Add at least one goal condition.".to_owned());
         }
+        let start = start.world();
         if self
             .criteria
             .iter()
-            .all(|criterion| criterion.is_met(start.world()))
+            .all(|criterion| criterion.is_met(start, start))
         {
             return Err(
                 "Every goal condition is already true at the start, so learners would have \
@@ -120,8 +121,8 @@ impl Draft {
     fn lesson(&self, start: &Lab) -> Result<Lesson, String> {
         let mut goals = Vec::new();
         for criterion in &self.criteria {
-            let goal = criterion.goal()?;
-            let message = parse_inline(&format!("Goal not met: {}", criterion.sentence()));
+            let goal = criterion.goal(start.world())?;
+            let message = parse_inline(&format!("{UNMET_PREFIX}{}", criterion.sentence()));
             goals.push(Goal::WithMessage(Box::new(goal), message));
         }
 
@@ -158,10 +159,7 @@ impl Draft {
             client: "both".to_owned(),
             chosen_credentials: None,
             changes: Vec::new(),
-            text: parse_text(
-                "This lab was set up for you and doesn't affect your other work. When you finish \
-                 the task, choose \"I'm done.\"",
-            ),
+            text: parse_text("This lab was set up for you and doesn't affect your other work."),
             featured_view: None,
             findings: Vec::new(),
             recap: Vec::new(),

@@ -19,6 +19,7 @@ mod recording;
 mod save;
 pub mod staging;
 mod state;
+mod task_goals;
 mod terminals;
 mod typing_mistakes;
 mod undo;
@@ -41,6 +42,8 @@ pub use input::{Input, LINE_MAX, LineError};
 pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
+pub use task_goals::GoalResult;
+pub(crate) use task_goals::UNMET_PREFIX;
 
 use self::{state::State, undo::UndoHistory};
 pub use crate::host::NodeChange;

@@ -8,6 +8,7 @@ use std::{collections::BTreeSet, rc::Rc};
 use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
+    console::Effect,
     crypto::{Job, JobOutput},
     program::{FileFailure, Waiting},
     saved::is_default,
@@ -16,11 +17,11 @@ use dojo_cluster::{assets::Certificates, hsm::Client};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    FIRST_TERMINAL, Input, Lab, NodeChange, Start, TerminalId, terminals::first_line,
+    FIRST_TERMINAL, GoalResult, Input, Lab, NodeChange, Start, TerminalId, terminals::first_line,
     undo::Snapshot,
 };
 use crate::{
-    course::Tally,
+    course::{Counter, Tally},
     host::{MachineId, Session},
 };
 
@@ -48,6 +49,20 @@ pub struct Outcome {
     /// The IDs of the completed steps.
     #[serde(rename = "done")]
     pub completed_steps: BTreeSet<String>,
+    /// The status of each goal condition if the lab is running a task. Attempts recorded by the
+    /// 2026-12-26 release don't have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goals: Vec<GoalResult>,
+}
+
+impl Outcome {
+    /// Returns `true` if both summaries were taken at the same point in an attempt. This ignores
+    /// `goals`, which older attempts lack.
+    fn is_same_point(&self, other: &Self) -> bool {
+        self.clock == other.clock
+            && self.tally == other.tally
+            && self.completed_steps == other.completed_steps
+    }
 }
 
 /// One entry in an attempt's recording: an input, when it arrived, and which terminal received it.
@@ -241,9 +256,8 @@ impl Lab {
             .map(|progress| progress.done().clone())
             .unwrap_or_default();
 
-        // Ending an exam counts as choosing **I'm done**, but an exam can time out while the web
-        // app is closed and can't record input. So count the current step as complete if it's only
-        // waiting for that confirmation.
+        // An exam has no **I'm done** button and can time out while the web app is closed. So count
+        // the current step as complete if it's only waiting for that confirmation.
         if let Some(step) = self.current_step()
             && self.is_exam()
             && self
@@ -253,10 +267,20 @@ impl Lab {
             completed_steps.insert(step.id.clone());
         }
 
+        // A practice attempt ends when it's complete, so later changes don't count against it. An
+        // exam is graded on its final state.
+        let mut goals = self.task_goals();
+        if !self.is_exam() && self.tally.get(Counter::Completed) > 0 {
+            for goal in &mut goals {
+                goal.met = true;
+            }
+        }
+
         Outcome {
             clock: self.world().clock,
             tally: self.tally.clone(),
             completed_steps,
+            goals,
         }
     }
 
@@ -283,7 +307,7 @@ impl Lab {
         let outcome = self.outcome();
         let matching = self.attempts[..count]
             .iter()
-            .rposition(|attempt| attempt.outcome == outcome);
+            .rposition(|attempt| attempt.outcome.is_same_point(&outcome));
         if let Some(index) = matching {
             let attempt = self.attempts.remove(index);
             self.attempts.push(attempt);
@@ -433,6 +457,16 @@ impl Lab {
         job: Option<(Job, JobOutput)>,
         certificates: &Rc<Certificates>,
     ) {
+        self.replay_with_effects(recorded, job, certificates);
+    }
+
+    /// Like [`Lab::replay`], but also returns the effects, such as the output that the learner saw.
+    pub fn replay_with_effects(
+        &mut self,
+        recorded: &RecordingEntry,
+        job: Option<(Job, JobOutput)>,
+        certificates: &Rc<Certificates>,
+    ) -> Vec<Effect> {
         let at = self.world().clock.plus_micros(recorded.delay_micros);
         let terminal = recorded.terminal;
         self.certificates = (!recorded.before_certificates).then(|| Rc::clone(certificates));
@@ -464,11 +498,14 @@ impl Lab {
             RecordedInput::Open(machine) => {
                 let session = Session::shell(Client(terminal), machine, self.world());
                 self.state.sessions.entry(terminal).or_insert(session);
-                return;
+                return Vec::new();
             }
-            RecordedInput::Close => return self.close_shell(terminal),
-            RecordedInput::Leave | RecordedInput::Gap => return self.set_clock(at),
+            RecordedInput::Close => Input::CloseTerminal,
+            RecordedInput::Leave | RecordedInput::Gap => {
+                self.set_clock(at);
+                return Vec::new();
+            }
         };
-        self.apply(at, terminal, input);
+        self.apply(at, terminal, input)
     }
 }

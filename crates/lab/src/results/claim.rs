@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::{
-    course::{Counter, Lesson},
-    lab::Outcome,
+    course::{Counter, Lesson, Step},
+    lab::{GoalResult, Outcome},
     view,
 };
 
@@ -43,6 +43,10 @@ pub struct Claim {
     /// from the first release don't have them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ids: Option<ClaimIds>,
+    /// A task's goal conditions, or the required steps of a lesson that has more than one. Results
+    /// from the first release don't have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goals: Vec<GoalResult>,
 }
 
 /// The IDs of the steps and coach notes in a [`Claim`]. Unlike titles and takeaways, they stay the
@@ -72,16 +76,29 @@ impl Claim {
         let Outcome {
             tally,
             completed_steps,
+            goals,
             ..
         } = outcome;
         let required: Vec<_> = lesson.steps.iter().filter(|step| !step.optional).collect();
 
-        // An attempt stays complete even if the learner undoes steps afterward.
+        // An attempt stays complete even if the learner undoes steps afterward, unless it's an exam
+        // that ends with one of its task's goals unmet.
         let was_completed = tally.get(Counter::Completed) > 0;
-        let incomplete: Vec<_> = required
-            .iter()
-            .filter(|step| !was_completed && !completed_steps.contains(&step.id))
-            .collect();
+        let is_done = |step: &Step| {
+            (was_completed || completed_steps.contains(&step.id))
+                && goals.iter().all(|goal| goal.met)
+        };
+        let incomplete: Vec<_> = required.iter().filter(|step| !is_done(step)).collect();
+        let goals = if required.len() > 1 {
+            let step_goal = |step: &&Step| GoalResult {
+                text: step.title.clone(),
+                met: is_done(step),
+                safeguard: false,
+            };
+            required.iter().map(step_goal).collect()
+        } else {
+            goals.clone()
+        };
         let demonstrated: Vec<_> = lesson
             .steps
             .iter()
@@ -117,6 +134,7 @@ impl Claim {
                 shown: demonstrated.iter().map(|step| step.id.clone()).collect(),
                 mistakes: mistake_ids,
             }),
+            goals,
         }
     }
 
@@ -126,15 +144,16 @@ impl Claim {
     /// Wording is never compared, because a lesson may have been reworded since the result was
     /// saved. A claim without IDs is compared on completion and counts alone.
     pub(super) fn contradiction(&self, replayed: &Self) -> Option<String> {
-        let mut fields = self.comparable().into_iter().zip(replayed.comparable());
-        let ((name, claimed), (_, found)) = fields.find(|(claimed, found)| claimed != found)?;
-        Some(format!(
-            "{name}: the file says {claimed}, but the replay produces {found}"
-        ))
+        let replayed: BTreeMap<_, _> = replayed.comparable().into_iter().collect();
+        self.comparable().into_iter().find_map(|(name, claimed)| {
+            let found = replayed.get(name).unwrap_or(&Value::Null);
+            (claimed != *found).then(|| {
+                format!("{name}: the file says {claimed}, but the replay produces {found}")
+            })
+        })
     }
 
-    /// Returns the name and value of each field that doesn't depend on the lesson's wording. The
-    /// optional `ids` field comes last, so the others line up when two claims' lists are zipped.
+    /// Returns the name and value of each field that doesn't depend on the lesson's wording.
     fn comparable(&self) -> Vec<(&'static str, Value)> {
         let mut fields = vec![
             ("complete", json!(self.complete)),
@@ -149,7 +168,27 @@ impl Claim {
             ("mistakes", json!(self.mistake_count())),
         ];
         fields.extend(self.ids.as_ref().map(|ids| ("ids", json!(ids))));
+        if !self.goals.is_empty() {
+            let goals = self
+                .goals
+                .iter()
+                .map(|goal| json!({ "met": goal.met, "safeguard": goal.safeguard }));
+            fields.push(("goals", goals.collect()));
+        }
         fields
+    }
+
+    /// Returns how many goals were met and how many there are, not counting safeguards. An exercise
+    /// that doesn't list its goals is scored by its steps.
+    pub fn score(&self) -> (usize, usize) {
+        if self.goals.is_empty() {
+            return (self.reached, self.steps);
+        }
+        let scored = self.goals.iter().filter(|goal| !goal.safeguard);
+        (
+            scored.clone().filter(|goal| goal.met).count(),
+            scored.count(),
+        )
     }
 
     /// Returns a short status, such as `Complete` or `3 of 5 steps`.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use dojo_base::text::escape_control;
 
-use super::{AttemptEntry, ResultFile, Verdict, remarks};
+use super::{AttemptEntry, ResultFile, Verdict};
 
 /// A result file and the outcome of verifying it.
 #[derive(Clone, Debug, PartialEq)]
@@ -16,6 +16,9 @@ pub struct CheckedResult {
     pub result: ResultFile,
     /// Whether the claims in the file can be trusted.
     pub verdict: Verdict,
+    /// The users, keys, and clusters that the learner had to keep but deleted in the graded
+    /// attempt, such as `key payroll`.
+    pub deleted: Vec<String>,
 }
 
 /// An overview of a class's results, with a row per learner and a column per exercise.
@@ -29,8 +32,8 @@ pub struct ClassReport {
     pub rows: Vec<LearnerRow>,
     /// The class's mistakes, sorted by how many learners made each one, most common first.
     pub mistakes: Vec<CommonMistake>,
-    /// Messages for the instructor about the files, such as which duplicates were skipped.
-    pub remarks: Vec<String>,
+    /// A message for each file that was left out because it duplicates another.
+    pub skipped: Vec<String>,
 }
 
 /// One learner's results in a class report.
@@ -54,31 +57,24 @@ pub struct CommonMistake {
 }
 
 impl CheckedResult {
-    /// Returns the graded attempt's status and a line of details, such as its time and counts. If
-    /// the file was edited or failed verification, the claimed outcome is left out.
-    pub fn status_and_details(&self) -> [String; 2] {
-        if self.verdict.is_invalid() {
-            return ["Not accepted".to_owned(), String::new()];
+    /// Names the first entry in [`CheckedResult::deleted`] and counts the rest, as in
+    /// `key payroll and 2 more`.
+    pub fn deleted_summary(&self) -> String {
+        match self.deleted.as_slice() {
+            [] => "nothing".to_owned(),
+            [only] => only.clone(),
+            [first, rest @ ..] => format!("{first} and {} more", rest.len()),
         }
-        let Some(index) = self.result.graded_index() else {
-            return ["No attempt".to_owned(), String::new()];
-        };
+    }
 
-        let AttemptEntry { claim, start, .. } = &self.result.attempts[index];
-        let total = self.result.attempts.len();
-        let mut details = claim.stats();
-        if let Some(minutes) = start.exam {
-            details += &format!("; {minutes}-minute exam");
-        }
-        if total > 1 {
-            details += &format!("; attempt {} of {total}", index + 1);
-        }
-        [claim.status(), details]
+    /// Returns `true` if replay confirmed what the file reports.
+    pub const fn is_verified(&self) -> bool {
+        matches!(self.verdict, Verdict::Verified(_))
     }
 
     /// Returns `true` if the two results have attempts with the same starting parameters, including
     /// the random seed. That indicates they were recorded in the same browser.
-    fn shares_lab(&self, other: &Self) -> bool {
+    pub(super) fn shares_lab(&self, other: &Self) -> bool {
         let theirs = &other.result.attempts;
         self.result
             .attempts
@@ -96,13 +92,13 @@ impl CheckedResult {
                 ours.is_same_attempt(theirs) && ours.inputs.len() >= theirs.inputs.len()
             })
         };
-        matches!(self.verdict, Verdict::Verified(_))
+        self.is_verified()
             && !other.verdict.is_invalid()
             && self.is_from(&other.result.name)
             && other.result.attempts.iter().all(includes)
     }
 
-    fn is_from(&self, name: &str) -> bool {
+    pub(super) fn is_from(&self, name: &str) -> bool {
         self.result.name.to_lowercase() == name.to_lowercase()
     }
 }
@@ -135,9 +131,7 @@ impl ClassReport {
             report.add(results, index);
         }
 
-        report
-            .mistakes
-            .sort_by_key(|mistake| Reverse((mistake.learners.len(), mistake.times)));
+        report.mistakes = common_mistakes(report.included_results().map(|index| &results[index]));
         report
     }
 
@@ -153,26 +147,17 @@ impl ClassReport {
         let CheckedResult { result, file, .. } = checked;
         let name = &result.name;
 
-        let same_browser: Vec<_> = self
+        let newer = self
             .included_results()
             .map(|other| &results[other])
-            .filter(|other| other.shares_lab(checked))
-            .collect();
-        if let Some(newer) = same_browser.iter().find(|other| other.supersedes(checked)) {
-            self.remark(&format!(
+            .find(|other| other.shares_lab(checked) && other.supersedes(checked));
+        if let Some(newer) = newer {
+            let message = format!(
                 "Skipped {file}: all of its attempts are already in {}.",
                 newer.file
-            ));
+            );
+            self.skipped.push(escape_control(&message).into_owned());
             return;
-        }
-        if let Some(other) = same_browser.iter().find(|other| !other.is_from(name)) {
-            self.remark(&format!(
-                "{} and {name} submitted attempts from the same browser.",
-                other.result.name
-            ));
-        }
-        for remark in remarks(result) {
-            self.remark(&format!("{name} ({file}): {remark}"));
         }
 
         let column = self
@@ -193,50 +178,53 @@ impl ClassReport {
             self.rows.len() - 1
         });
         self.rows[row].results[column] = Some(index);
-
-        if !checked.verdict.is_invalid() {
-            self.add_mistakes(checked);
-        }
     }
+}
 
-    fn remark(&mut self, message: &str) {
-        self.remarks.push(escape_control(message).into_owned());
-    }
-
-    fn add_mistakes(&mut self, checked: &CheckedResult) {
+/// Lists the mistakes in the verified `results`, sorted by how many learners made each one. The
+/// list includes the reasons that learners didn't finish.
+pub(super) fn common_mistakes<'a>(
+    results: impl Iterator<Item = &'a CheckedResult>,
+) -> Vec<CommonMistake> {
+    let mut mistakes = Vec::new();
+    for checked in results {
+        let Verdict::Verified(unmet_goals) = &checked.verdict else {
+            continue;
+        };
         let result = &checked.result;
         for attempt in &result.attempts {
             for mistake in &attempt.claim.mistakes {
-                self.add_mistake(&mistake.teaches, mistake.times, checked);
+                add_mistake(&mut mistakes, &mistake.teaches, mistake.times, checked);
             }
         }
-
-        if let Verdict::Verified(unmet_goals) = &checked.verdict {
-            for sentence in unmet_goals {
-                let text = format!("Didn't finish \"{}\". {sentence}", result.title);
-                self.add_mistake(&text, 1, checked);
-            }
+        for sentence in unmet_goals {
+            let text = format!("Didn't finish \"{}\". {sentence}", result.title);
+            add_mistake(&mut mistakes, &text, 1, checked);
         }
     }
+    mistakes.sort_by_key(|mistake| Reverse((mistake.learners.len(), mistake.times)));
+    mistakes
+}
 
-    fn add_mistake(&mut self, text: &str, times: usize, source: &CheckedResult) {
-        let existing = self
-            .mistakes
-            .iter()
-            .position(|mistake| mistake.text == text);
-        let index = existing.unwrap_or_else(|| {
-            self.mistakes.push(CommonMistake {
-                text: text.to_owned(),
-                learners: Vec::new(),
-                times: 0,
-            });
-            self.mistakes.len() - 1
+fn add_mistake(
+    mistakes: &mut Vec<CommonMistake>,
+    text: &str,
+    times: usize,
+    source: &CheckedResult,
+) {
+    let existing = mistakes.iter().position(|mistake| mistake.text == text);
+    let index = existing.unwrap_or_else(|| {
+        mistakes.push(CommonMistake {
+            text: text.to_owned(),
+            learners: Vec::new(),
+            times: 0,
         });
+        mistakes.len() - 1
+    });
 
-        let mistake = &mut self.mistakes[index];
-        mistake.times = mistake.times.saturating_add(times);
-        if !mistake.learners.iter().any(|name| source.is_from(name)) {
-            mistake.learners.push(source.result.name.clone());
-        }
+    let mistake = &mut mistakes[index];
+    mistake.times = mistake.times.saturating_add(times);
+    if !mistake.learners.iter().any(|name| source.is_from(name)) {
+        mistake.learners.push(source.result.name.clone());
     }
 }

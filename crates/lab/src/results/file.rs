@@ -79,6 +79,29 @@ pub struct AttemptEntry {
     pub start: Start,
     /// The recorded inputs in order, each with the simulated time since the previous one.
     pub inputs: Vec<Rc<RecordingEntry>>,
+    /// How the exam ended, or `None` for practice or an exam taken with the first release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam_end: Option<ExamEnd>,
+}
+
+/// When and how an exam ended. It comes from the learner's computer, so replay can't confirm it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExamEnd {
+    /// The real time from the start of the exam to its end, in seconds.
+    pub seconds: u32,
+    /// Whether time ran out before the learner submitted the exam.
+    pub timed_out: bool,
+}
+
+impl ExamEnd {
+    /// Returns how the exam ended, as it's written in JSON and CSV output.
+    pub const fn name(self) -> &'static str {
+        if self.timed_out {
+            "timed-out"
+        } else {
+            "submitted"
+        }
+    }
 }
 
 /// A result file that has been parsed and compared with its checksum, but not yet replayed.
@@ -124,7 +147,10 @@ impl ResultFile {
             kind: KIND.to_owned(),
             format: FORMAT,
             version: VERSION.to_owned(),
-            name: escape_control(name.trim()).chars().take(NAME_MAX).collect(),
+            name: escape_control(&clean_name(name))
+                .chars()
+                .take(NAME_MAX)
+                .collect(),
             date: date.to_owned(),
             exercise: lesson.id.clone(),
             title: lesson.title.clone(),
@@ -158,14 +184,21 @@ impl ResultFile {
     pub fn read(text: &str) -> Result<ParsedResult, String> {
         let tree = exchange_file::parse_json(text, KIND, FORMAT)?;
         let first_edit = checksum::first_change(&tree);
-        let result = saved::from_value(&tree).map_err(|error| match tree["version"].as_str() {
-            Some(version) if version != VERSION => format!(
-                "this version can't read a result saved by HSM Dojo {} ({error})",
-                escape_control(version)
-            ),
-            _ => format!("the result was edited or corrupted ({error})"),
-        })?;
+        let mut result: Self =
+            saved::from_value(&tree).map_err(|error| match tree["version"].as_str() {
+                Some(version) if version != VERSION => format!(
+                    "this version can't read a result saved by HSM Dojo {} ({error})",
+                    escape_control(version)
+                ),
+                _ => format!("the result was edited or corrupted ({error})"),
+            })?;
+        result.name = clean_name(&result.name);
         Ok(ParsedResult { result, first_edit })
+    }
+
+    /// Returns the attempt that's graded. See [`ResultFile::graded_index`].
+    pub fn graded(&self) -> Option<&AttemptEntry> {
+        self.attempts.get(self.graded_index()?)
     }
 
     /// Returns the index of the attempt that's graded, or `None` if there are no attempts.
@@ -187,6 +220,13 @@ impl ResultFile {
     }
 }
 
+/// Trims a name and removes the invisible direction marks that often come with pasted Arabic or
+/// Hebrew text. Direction overrides stay, so that they're displayed as escape codes.
+fn clean_name(name: &str) -> String {
+    let without_marks = name.replace(['\u{61c}', '\u{200e}', '\u{200f}'], "");
+    without_marks.trim().to_owned()
+}
+
 /// Returns `true` if `later` is the same attempt as `earlier`, with more inputs added.
 fn extends(later: &Attempt, earlier: &Attempt) -> bool {
     later.number == earlier.number && later.continues(earlier) && !earlier.continues(later)
@@ -203,7 +243,20 @@ impl AttemptEntry {
             claim: Claim::new(lesson, &attempt.outcome),
             start: attempt.start,
             inputs: attempt.inputs,
+            exam_end: None,
         }
+    }
+
+    /// Returns how long the attempt took, in seconds. For an exam, this is the real time until it
+    /// ended, if that was recorded.
+    pub fn elapsed_seconds(&self) -> usize {
+        self.exam_end
+            .map_or(self.claim.seconds, |end| end.seconds as usize)
+    }
+
+    /// Returns `true` if this is an exam that ended because time ran out.
+    pub fn timed_out(&self) -> bool {
+        self.exam_end.is_some_and(|end| end.timed_out)
     }
 
     /// Returns `true` if both entries began as the same attempt, even if their inputs later

@@ -2,31 +2,43 @@
 //!
 //! A [`ResultFile`] contains one learner's attempts at an exercise. Each attempt has its recorded
 //! inputs and a [`Claim`] that reports the outcome. [`check`] validates the file's checksum,
-//! replays the inputs, and returns a [`Verdict`]. [`ClassReport`] combines many checked results
-//! into a report, which [`csv()`] exports.
+//! replays the inputs, and returns a [`Verdict`]. [`grades`] turns a class's checked results into
+//! the grades and warnings that the class page, [`csv()`], and `hsm-dojo verify` all report.
 //!
 //! Verification doesn't involve a server or a secret. It shows that the inputs produce the claimed
 //! outcome and that the file wasn't edited by hand, but not who typed the inputs.
 
+#[cfg(not(target_arch = "wasm32"))]
+mod blocking;
 mod checksum;
 mod claim;
 mod class;
 mod file;
+mod grade;
 mod remarks;
+mod sample;
 mod spreadsheet;
+mod summary;
 mod transcript;
 mod verify;
+mod warning;
 
+#[cfg(not(target_arch = "wasm32"))]
+pub use blocking::{BlockingRunner, run_blocking};
 pub use checksum::with_checksum;
 pub use claim::{Claim, ClaimIds, Mistake};
 pub use class::{CheckedResult, ClassReport, CommonMistake, LearnerRow};
-pub use file::{AttemptEntry, DatedAttempt, NAME_MAX, ParsedResult, ResultFile, VERSION};
+pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
+pub use grade::{Grade, GradeOutcome, grades};
 pub use remarks::remarks;
+pub use sample::sample_class;
 pub use spreadsheet::csv;
-pub use transcript::input_transcript;
+pub use summary::ExerciseSummary;
+pub use transcript::{TranscriptEntry, full_transcript, input_transcript};
 pub use verify::{ReplayRunner, VERIFICATION_DISCLAIMER, Verdict, check, verify};
 #[cfg(not(target_arch = "wasm32"))]
 pub use verify::{check_blocking, verify_blocking};
+pub use warning::{Warning, WarningKind};
 
 #[doc(hidden)]
 pub use crate::deprecated::results::*;

@@ -1,9 +1,8 @@
 //! Notes for the instructor about anything unusual in a result, such as a retaken exam.
 
-use dojo_base::text::escape_control;
 use time::Date;
 
-use super::{AttemptEntry, ResultFile, VERSION};
+use super::{AttemptEntry, ResultFile, VERSION, Warning, WarningKind};
 
 /// The grace period for input that arrives after an exam's time limit. The web app checks the limit
 /// only periodically, so it can accept input slightly late.
@@ -12,81 +11,100 @@ const GRACE_SECONDS: i64 = 30;
 /// Returns notes for the instructor about anything unusual in a result. They don't affect the
 /// verdict.
 pub fn remarks(result: &ResultFile) -> Vec<String> {
-    let mut remarks = Vec::new();
+    warnings_in(result)
+        .into_iter()
+        .map(|warning| warning.message)
+        .collect()
+}
+
+/// Like [`remarks`], but also says what kind of note each one is.
+pub(super) fn warnings_in(result: &ResultFile) -> Vec<Warning> {
+    let mut warnings = Vec::new();
     if result.version != VERSION {
-        remarks.push(format!(
+        let message = format!(
             "This result was saved with HSM Dojo {}. You're using {VERSION}.",
             result.version
-        ));
+        );
+        warnings.push(Warning::new(WarningKind::OtherVersion, &message));
     }
     let Some(graded_index) = result.graded_index() else {
-        return remarks;
+        return warnings;
     };
 
     let graded = &result.attempts[graded_index];
     if let Some(minutes) = graded.start.exam
         && duration_seconds(graded) > i64::from(minutes) * 60 + GRACE_SECONDS
     {
-        remarks.push(format!(
+        let message = format!(
             "Attempt {} exceeded the {minutes}-minute time limit.",
             graded_index + 1
-        ));
+        );
+        warnings.push(Warning::new(WarningKind::OverTime, &message));
     }
 
     for (index, attempt) in result.attempts.iter().enumerate() {
-        if index != graded_index
-            && let Some(remark) = ungraded_remark(result, attempt, graded)
-        {
-            remarks.push(format!("Attempt {} {remark}.", index + 1));
+        if index == graded_index {
+            continue;
+        }
+        let findings = [
+            relation_to_exam(attempt, graded),
+            reason_unverified(result, attempt),
+        ];
+        for (kind, text) in findings.into_iter().flatten() {
+            warnings.push(Warning::new(
+                kind,
+                &format!("Attempt {} {text}.", index + 1),
+            ));
         }
     }
-
-    remarks
-        .iter()
-        .map(|remark| escape_control(remark).into_owned())
-        .collect()
+    warnings
 }
 
-/// Describes anything notable about an ungraded attempt. The text is written to follow a subject
-/// such as "Attempt 2".
-fn ungraded_remark(
-    result: &ResultFile,
-    attempt: &AttemptEntry,
-    graded: &AttemptEntry,
-) -> Option<String> {
-    if graded.start.exam.is_some()
-        && let Some(remark) = relation_to_exam(attempt, graded)
-    {
-        return Some(remark.to_owned());
-    }
-    if let Some(reason) = attempt.gap_reason() {
-        return Some(format!("wasn't replayed because it {reason}"));
-    }
-    if attempt.version != result.version {
-        return Some(format!(
+/// Explains why an ungraded attempt wasn't verified, if it wasn't. The text is written to follow a
+/// subject such as "Attempt 2".
+fn reason_unverified(result: &ResultFile, attempt: &AttemptEntry) -> Option<(WarningKind, String)> {
+    let text = match attempt.gap_reason() {
+        Some(reason) => format!("wasn't replayed because it {reason}"),
+        None if attempt.version != result.version => format!(
             "was recorded with HSM Dojo {} and wasn't verified",
             attempt.version
-        ));
-    }
-    None
+        ),
+        None => return None,
+    };
+    Some((WarningKind::UnverifiedAttempt, text))
 }
 
-fn relation_to_exam(attempt: &AttemptEntry, exam: &AttemptEntry) -> Option<&'static str> {
+/// Describes how an ungraded attempt could have affected the graded one, if that's an exam.
+fn relation_to_exam(attempt: &AttemptEntry, exam: &AttemptEntry) -> Option<(WarningKind, String)> {
+    exam.start.exam?;
     // ISO 8601 timestamps in UTC sort chronologically as strings.
     let exam_period = &exam.began..=&exam.ended;
 
-    if attempt.is_same_attempt(exam) {
-        Some(
+    let (kind, text) = if attempt.is_same_attempt(exam) {
+        (
+            WarningKind::SecondTab,
             "is the same exam attempt, continued separately in a second browser tab or from a \
              saved lab",
         )
     } else if attempt.start.exam.is_some() {
-        Some("is a retake of the exam and doesn't count")
+        (
+            WarningKind::Retake,
+            "is a retake of the exam and doesn't count",
+        )
     } else if exam_period.contains(&&attempt.began) || exam_period.contains(&&attempt.ended) {
-        Some("is a practice attempt made during the exam")
+        (
+            WarningKind::PracticedDuring,
+            "is a practice attempt made during the exam",
+        )
+    } else if attempt.began < exam.began {
+        (
+            WarningKind::PracticedBefore,
+            "is a practice attempt made before the exam",
+        )
     } else {
-        None
-    }
+        return None;
+    };
+    Some((kind, text.to_owned()))
 }
 
 /// Returns the wall-clock time from an attempt's start to its last input, or 0 if either timestamp

@@ -3,7 +3,7 @@
 use csv::{QuoteStyle, Terminator, WriterBuilder};
 use dojo_base::text::{escape_bidi, escape_control};
 
-use super::{AttemptEntry, CheckedResult, ClassReport, remarks};
+use super::{AttemptEntry, CheckedResult, ExamEnd, Grade, grades, remarks};
 
 /// The column names. Instructors' scripts and spreadsheets depend on these.
 const HEADERS: [&str; 23] = [
@@ -32,6 +32,20 @@ const HEADERS: [&str; 23] = [
     "remarks",
 ];
 
+/// The columns that describe the grade. They follow [`HEADERS`], and they're empty for an attempt
+/// that isn't graded, so that each one can be totaled without filtering.
+const GRADE_HEADERS: [&str; 9] = [
+    "result",
+    "goals_met",
+    "goals_total",
+    "met_goals",
+    "missed_goals",
+    "elapsed_seconds",
+    "exam_end",
+    "warnings",
+    "warning_details",
+];
+
 /// Characters that make a spreadsheet treat a cell as a formula, including their full-width forms.
 const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 
@@ -45,14 +59,17 @@ pub fn csv(results: &[CheckedResult]) -> String {
         .from_writer(Vec::new());
 
     // Writing to a `Vec` can't fail, so it's safe to ignore errors.
-    _ = writer.write_record(HEADERS);
-    for checked in ClassReport::new(results)
-        .included_results()
-        .map(|index| &results[index])
-    {
+    _ = writer.write_record(HEADERS.iter().chain(&GRADE_HEADERS));
+    for grade in grades(results) {
+        let checked = &results[grade.index];
         for (index, entry) in checked.result.attempts.iter().enumerate() {
-            let cells = row(checked, index, entry).map(|cell| escape_cell(&cell));
-            _ = writer.write_record(cells);
+            let grade_cells = if checked.result.graded_index() == Some(index) {
+                grade_cells(&grade)
+            } else {
+                Default::default()
+            };
+            let cells = row(checked, index, entry).into_iter().chain(grade_cells);
+            _ = writer.write_record(cells.map(|cell| escape_cell(&cell)));
         }
     }
 
@@ -65,6 +82,7 @@ fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; 
         file,
         result,
         verdict,
+        ..
     } = checked;
     let claim = &entry.claim;
     let takeaways: Vec<_> = claim
@@ -104,6 +122,37 @@ fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; 
         file.clone(),
         remarks(result).join(" "),
     ]
+}
+
+fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
+    let number = |value: Option<usize>| value.map(|value| value.to_string()).unwrap_or_default();
+    let goals = |met: bool| {
+        let matching = grade
+            .goals
+            .iter()
+            .filter(|goal| goal.met == met && !(met && goal.safeguard));
+        join(matching.map(|goal| goal.text.as_str()))
+    };
+
+    [
+        grade.outcome.name().to_owned(),
+        number(grade.score.map(|(met, _)| met)),
+        number(grade.score.map(|(_, total)| total)),
+        goals(true),
+        goals(false),
+        number(grade.seconds),
+        grade
+            .exam_end
+            .map(ExamEnd::name)
+            .unwrap_or_default()
+            .to_owned(),
+        join(grade.warning_kinds().iter().map(|kind| kind.name())),
+        join(grade.warnings.iter().map(|warning| &*warning.message)),
+    ]
+}
+
+fn join<'a>(items: impl Iterator<Item = &'a str>) -> String {
+    items.collect::<Vec<_>>().join(" | ")
 }
 
 fn yes_or_no(value: bool) -> String {

@@ -12,7 +12,7 @@ use dojo_cluster::assets::Certificates;
 use super::{AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION};
 use crate::{
     course::{Exercise, Lesson},
-    lab::{Attempt, FIRST_TERMINAL, Lab, RecordedInput, Start},
+    lab::{Attempt, Effect, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, Start},
     view,
 };
 
@@ -148,21 +148,24 @@ pub async fn check(
     runner: &mut impl ReplayRunner,
 ) -> CheckedResult {
     let mut result = parsed.result;
+    let mut deleted = Vec::new();
     let verdict = match parsed.first_edit {
         Some(location) => Verdict::Edited(location),
-        None => replay_attempts(&mut result, lesson, runner).await,
+        None => replay_attempts(&mut result, &mut deleted, lesson, runner).await,
     };
     CheckedResult {
         file,
         result,
         verdict,
+        deleted,
     }
 }
 
 /// Replays every attempt. If an attempt's claimed outcome is confirmed, it's replaced with the
-/// outcome computed by the replay.
+/// outcome computed by the replay. `deleted` receives [`CheckedResult::deleted`].
 async fn replay_attempts(
     result: &mut ResultFile,
+    deleted: &mut Vec<String>,
     built_in: Option<Rc<Lesson>>,
     runner: &mut impl ReplayRunner,
 ) -> Verdict {
@@ -203,6 +206,7 @@ async fn replay_attempts(
             Ok((lab, claim)) => {
                 if is_graded && !claim.complete {
                     verdict = Verdict::Verified(unmet_goals(&lab));
+                    *deleted = lab.deleted_resources();
                 }
                 result.attempts[index].claim = claim;
             }
@@ -268,21 +272,9 @@ async fn replay(
         }
 
         for _ in 0..=recorded.repeats {
-            // Recordings don't include the output of jobs, so each job has to run again.
-            let mut finished_job = None;
-            if let Some(job) = lab.awaited_job(recorded.terminal)
-                && recorded.input == RecordedInput::Job
-            {
-                let output = runner.run(&job).await.ok_or(ReplayError::NotReplayed(
-                    "needs the cryptography module, which isn't available",
-                ))?;
-                finished_job = Some((job, output));
-            }
-
-            lab.replay(recorded, finished_job, runner.certificates());
-            if !runner.pause().await {
-                return Err(ReplayError::NotReplayed("was interrupted during replay"));
-            }
+            replay_input(&mut lab, recorded, runner)
+                .await
+                .map_err(ReplayError::NotReplayed)?;
         }
     }
 
@@ -293,9 +285,39 @@ async fn replay(
     }
 }
 
+/// Replays one input once and returns its effects.
+///
+/// # Errors
+/// Returns the reason that the replay can't continue, written to follow a subject such as
+/// "attempt 2".
+pub(super) async fn replay_input(
+    lab: &mut Lab,
+    recorded: &RecordingEntry,
+    runner: &mut impl ReplayRunner,
+) -> Result<Vec<Effect>, &'static str> {
+    // Recordings don't include the output of jobs, so each job has to run again.
+    let mut finished_job = None;
+    if let Some(job) = lab.awaited_job(recorded.terminal)
+        && recorded.input == RecordedInput::Job
+    {
+        let output = runner
+            .run(&job)
+            .await
+            .ok_or("needs the cryptography module, which isn't available")?;
+        finished_job = Some((job, output));
+    }
+
+    let effects = lab.replay_with_effects(recorded, finished_job, runner.certificates());
+    if runner.pause().await {
+        Ok(effects)
+    } else {
+        Err("was interrupted during replay")
+    }
+}
+
 /// Creates the lab that a replay begins with. Returns `None` if `start` isn't valid for the
 /// exercise, such as when it names a different preset.
-fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
+pub(super) fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
     if let Some(custom) = &result.custom_lesson {
         return custom
             .matches_start(start)
@@ -329,34 +351,8 @@ pub fn check_blocking(
     parsed: ParsedResult,
     run: fn(&Job) -> JobOutput,
 ) -> CheckedResult {
-    use std::{
-        pin::pin,
-        task::{Context, Poll, Waker},
-    };
-
-    struct BlockingRunner {
-        certificates: Rc<Certificates>,
-        run_job: fn(&Job) -> JobOutput,
-    }
-
-    impl ReplayRunner for BlockingRunner {
-        fn certificates(&self) -> &Rc<Certificates> {
-            &self.certificates
-        }
-
-        async fn run(&mut self, job: &Job) -> Option<JobOutput> {
-            Some((self.run_job)(job))
-        }
-    }
-
     let lesson = crate::course::built_in(&parsed.result.exercise).map(Rc::new);
-    let mut runner = BlockingRunner {
-        certificates: Rc::new(Certificates::built_in()),
-        run_job: run,
-    };
-    let future = pin!(check(file, parsed, lesson, &mut runner));
-    match future.poll(&mut Context::from_waker(Waker::noop())) {
-        Poll::Ready(checked) => checked,
-        Poll::Pending => unreachable!("this runner never waits"),
-    }
+    super::run_blocking(run, async |runner| {
+        check(file, parsed, lesson, runner).await
+    })
 }

@@ -34,7 +34,19 @@ pub fn step_position(lab: &Lab) -> Option<String> {
     let index = steps
         .iter()
         .position(|(_, state)| *state == StepState::Current)?;
+    if lab.is_task() {
+        return Some("Task".to_owned());
+    }
     Some(format!("Step {} of {}", index + 1, steps.len()))
+}
+
+/// Returns the heading that announces that the lab's lesson or task is complete.
+pub fn completion_heading(lab: &Lab) -> &'static str {
+    if lab.is_task() {
+        "Task complete"
+    } else {
+        "Lesson complete"
+    }
 }
 
 /// Returns the step whose explanation belongs above the current step: the last one that the learner

@@ -60,6 +60,9 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::MilestoneOf(..) | Fact::KeyWith { .. } => return None,
         Fact::NoOtherUsers(_) => "At least one HSM has a user that shouldn't be there.".to_owned(),
         Fact::LockedOut { name, on } => format!("`{name}` isn't locked out{}.", negative_scope(on)),
+        Fact::UserId { name, id, on } => {
+            format!("`{name}` doesn't have user ID {id}{}.", negative_scope(on))
+        }
         Fact::Failures { name, min: 1, on } => format!(
             "`{name}` doesn't have a failed login attempt{}.",
             negative_scope(on)
@@ -216,6 +219,8 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         | Fact::ServerNumber { .. }
         | Fact::CanRestoreUser
         | Fact::EnoughApprovers
+        | Fact::StillExists(_)
+        | Fact::OriginalKeyWith { .. }
         | Fact::PrivateKeyAsPublic => return None,
         Fact::Connected(on) => match on {
             Quantifier::Everywhere => {

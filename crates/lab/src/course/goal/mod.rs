@@ -17,7 +17,7 @@ use dojo_lesson::{Comparison, Fact, KeyPurpose, Place, PromptName, Quantifier, U
 use strum::VariantArray;
 
 use crate::{
-    host::{ClientFiles, KEY_FILE, Session, World, account, keys, registry},
+    host::{ClientFiles, KEY_FILE, Session, World, account, keys, registry, resources},
     review::{ReviewCheck, ReviewStatus},
 };
 
@@ -56,6 +56,7 @@ impl dojo_lesson::FactSource for Scene<'_> {
                         || names.iter().any(|name| has_name(user, name))
                 })
             }),
+            Fact::UserId { name, id, on } => self.check_user(on, name, &|_, user| user.id() == *id),
             Fact::LockedOut { name, on } => self.check_user(on, name, &Hsm::is_locked),
             Fact::Failures { name, min, on } => {
                 self.check_user(on, name, &|_, user| user.login_failures() >= *min)
@@ -109,6 +110,10 @@ impl dojo_lesson::FactSource for Scene<'_> {
             }),
             Fact::KeyWith { attributes, on } => {
                 self.check_hsms(on, &|hsm| keys::has_key(hsm, attributes))
+            }
+            Fact::StillExists(resource) => resources::exists(world, resource),
+            Fact::OriginalKeyWith { key, attributes } => {
+                resources::has_key_everywhere(world, key, attributes)
             }
             Fact::MValue { service, value, on } => {
                 let service = Service::from_number(u32::from(*service));

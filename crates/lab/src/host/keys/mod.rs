@@ -31,6 +31,12 @@ pub fn has_key_with(hsm: &Hsm, conditions: &[&str]) -> bool {
     matching_keys(hsm, conditions).len() >= count.unwrap_or(1)
 }
 
+/// Returns `true` if `key`, which is on `hsm`, meets all `conditions`. See [`has_key`].
+pub(crate) fn meets_conditions(hsm: &Hsm, key: &Key, conditions: &str) -> bool {
+    parse_conditions(&split_conditions(conditions), hsm.policy().hsm_type)
+        .is_ok_and(|predicates| predicates.iter().all(|predicate| predicate(key)))
+}
+
 /// Returns `true` if `hsm` has a private key labeled `label` whose public half is in `pem_file`.
 pub(crate) fn has_private_key_for(hsm: &Hsm, label: &str, pem_file: &[u8]) -> bool {
     pem::parse(pem_file).is_ok_and(|public| {

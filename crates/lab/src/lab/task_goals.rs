@@ -1,0 +1,93 @@
+//! Scores each of a task's goal conditions separately, for partial credit.
+
+use serde::{Deserialize, Serialize};
+
+use super::{FIRST_TERMINAL, Lab};
+use crate::{
+    course::{Fact, Goal, Inline, Scene},
+    view,
+};
+
+/// The text before each condition's description in a task's messages for unmet goals.
+pub(crate) const UNMET_PREFIX: &str = "Goal not met: ";
+
+/// The same text in tasks from the 2026-12-26 release.
+const FIRST_RELEASE_PREFIX: &str = "The goal asks: ";
+
+/// Whether a learner met one of an exercise's goals.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GoalResult {
+    /// The condition in a task, or the title of a step in a lesson.
+    pub text: String,
+    /// Whether the goal was met.
+    pub met: bool,
+    /// Whether the condition was already true at the start. A safeguard earns no credit, but the
+    /// task isn't complete unless it's still true.
+    pub safeguard: bool,
+}
+
+impl Lab {
+    /// Evaluates each of the task's goal conditions against the current state. The list is empty if
+    /// the lab isn't running a task.
+    pub fn task_goals(&self) -> Vec<GoalResult> {
+        let Some((start, Goal::AllOf(conditions))) = self.task_start().zip(self.task_goal()) else {
+            return Vec::new();
+        };
+        let now = self.state.scene(FIRST_TERMINAL);
+        conditions
+            .iter()
+            .filter_map(|condition| {
+                let Goal::WithMessage(goal, message) = condition else {
+                    return None;
+                };
+                Some(GoalResult {
+                    text: description(message),
+                    met: goal.is_met(&now, &|_| false),
+                    safeguard: goal.is_met(&start, &|_| false),
+                })
+            })
+            .collect()
+    }
+
+    /// Names the users, keys, and clusters that the task requires the learner to keep, but that
+    /// have been deleted. See [`dojo_lesson::Resource::name`] for the format.
+    pub fn deleted_resources(&self) -> Vec<String> {
+        let scene = self.state.scene(FIRST_TERMINAL);
+        let mut names = Vec::new();
+        for fact in self.task_goal().map(Goal::facts).unwrap_or_default() {
+            if let Fact::StillExists(resource) = fact
+                && !fact.is_true(&scene)
+                && !names.contains(&resource.name())
+            {
+                names.push(resource.name());
+            }
+        }
+        names
+    }
+
+    /// Returns `true` if the lab is running a task that an instructor built in the sandbox.
+    pub fn is_task(&self) -> bool {
+        self.task_start().is_some()
+    }
+
+    fn task_start(&self) -> Option<Scene<'_>> {
+        let state = self.custom_lesson.as_ref()?.state.as_ref()?;
+        Some(state.scene(FIRST_TERMINAL))
+    }
+
+    fn task_goal(&self) -> Option<&Goal> {
+        match self.lesson()?.steps.as_slice() {
+            [step] if self.is_task() => Some(&step.goal),
+            _ => None,
+        }
+    }
+}
+
+fn description(message: &[Inline]) -> String {
+    let message = view::plain_sentence(message);
+    [UNMET_PREFIX, FIRST_RELEASE_PREFIX]
+        .iter()
+        .find_map(|prefix| message.strip_prefix(prefix))
+        .unwrap_or(&message)
+        .to_owned()
+}

@@ -1,0 +1,180 @@
+//! Grades each learner's result. The class page, the CSV export, and `hsm-dojo verify` all report
+//! these grades, so that they can't disagree.
+
+use super::{
+    AttemptEntry, CheckedResult, ClassReport, ExamEnd, Warning, WarningKind, remarks::warnings_in,
+};
+use crate::lab::GoalResult;
+
+/// One learner's grade for one exercise. Only a verified result has a score, a time, and goals.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Grade {
+    /// The result's index in the slice that was passed to [`grades`].
+    pub index: usize,
+    /// The overall result.
+    pub outcome: GradeOutcome,
+    /// The number of goals met and the total. See [`Claim::score`](super::Claim::score).
+    pub score: Option<(usize, usize)>,
+    /// The status of each goal in the graded attempt.
+    pub goals: Vec<GoalResult>,
+    /// How long the graded attempt took. See [`AttemptEntry::elapsed_seconds`].
+    pub seconds: Option<usize>,
+    /// How the exam ended, if the graded attempt is an exam and this was recorded.
+    pub exam_end: Option<ExamEnd>,
+    /// The reasons to take a closer look, most serious first.
+    pub warnings: Vec<Warning>,
+}
+
+/// The overall result of an exercise, ordered from best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum GradeOutcome {
+    /// The learner met every goal, even if time ran out before they submitted the exam.
+    Complete,
+    /// The exam's time ran out before the learner met every goal.
+    TimedOut,
+    /// The learner stopped without meeting every goal.
+    Incomplete,
+    /// This version of HSM Dojo couldn't replay the result.
+    NotVerified,
+    /// The file was edited or failed verification.
+    NotAccepted,
+}
+
+impl GradeOutcome {
+    /// Returns the outcome that an attempt reports, without verifying it.
+    pub fn of(attempt: &AttemptEntry) -> Self {
+        if attempt.claim.complete {
+            Self::Complete
+        } else if attempt.timed_out() {
+            Self::TimedOut
+        } else {
+            Self::Incomplete
+        }
+    }
+
+    /// Returns the name in JSON and CSV output. Scripts depend on these, so don't change them.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Complete => "complete",
+            Self::TimedOut => "timed-out",
+            Self::Incomplete => "incomplete",
+            Self::NotVerified => "not-verified",
+            Self::NotAccepted => "not-accepted",
+        }
+    }
+
+    /// Returns a word or two for display.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Complete => "Complete",
+            Self::TimedOut => "Timed out",
+            Self::Incomplete => "Incomplete",
+            Self::NotVerified => "Not verified",
+            Self::NotAccepted => "Not accepted",
+        }
+    }
+}
+
+impl Grade {
+    /// Returns the kinds of warnings that the grade has, without duplicates.
+    pub fn warning_kinds(&self) -> Vec<WarningKind> {
+        let mut kinds: Vec<_> = self.warnings.iter().map(|warning| warning.kind).collect();
+        kinds.dedup();
+        kinds
+    }
+}
+
+/// Grades a class's results, sorted by learner. A file that [`ClassReport`] skips as a duplicate
+/// gets no grade.
+pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
+    let included: Vec<_> = ClassReport::new(results).included_results().collect();
+    included
+        .iter()
+        .map(|&index| {
+            let classmates: Vec<_> = included
+                .iter()
+                .filter(|&&other| other != index)
+                .map(|&other| &results[other])
+                .filter(|other| other.result.exercise == results[index].result.exercise)
+                .collect();
+            grade(index, &results[index], &classmates)
+        })
+        .collect()
+}
+
+fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -> Grade {
+    let attempt = checked.result.graded().filter(|_| checked.is_verified());
+    let outcome = if checked.verdict.is_invalid() {
+        GradeOutcome::NotAccepted
+    } else if checked.is_verified() {
+        attempt.map_or(GradeOutcome::Incomplete, GradeOutcome::of)
+    } else {
+        GradeOutcome::NotVerified
+    };
+
+    let mut warnings = warnings_in(&checked.result);
+    if !checked.is_verified() {
+        let message = checked.verdict.to_string();
+        warnings.push(Warning::new(WarningKind::NotVerified, &message));
+    }
+    if !checked.deleted.is_empty() {
+        let message = format!("Deleted the original {}.", checked.deleted.join(", "));
+        warnings.push(Warning::new(WarningKind::Deleted, &message));
+    }
+    warnings.extend(compare(checked, classmates));
+    warnings.sort_by_key(|warning| warning.kind);
+
+    Grade {
+        index,
+        outcome,
+        score: attempt.map(|attempt| attempt.claim.score()),
+        goals: attempt.map_or_else(Vec::new, |attempt| attempt.claim.goals.clone()),
+        seconds: attempt.map(AttemptEntry::elapsed_seconds),
+        exam_end: attempt.and_then(|attempt| attempt.exam_end),
+        warnings,
+    }
+}
+
+/// Returns the warnings that come from comparing a result with others for the same exercise.
+fn compare(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Vec<Warning> {
+    let (namesakes, others): (Vec<&CheckedResult>, Vec<_>) = classmates
+        .iter()
+        .partition(|other| other.is_from(&checked.result.name));
+    let mut warnings = Vec::new();
+
+    let same_browser: Vec<_> = others
+        .iter()
+        .filter(|other| other.shares_lab(checked))
+        .map(|other| other.result.name.as_str())
+        .collect();
+    if !same_browser.is_empty() {
+        let message = format!(
+            "Attempts from the same browser were also submitted by {}.",
+            same_browser.join(", ")
+        );
+        warnings.push(Warning::new(WarningKind::Copy, &message));
+    }
+
+    if let Some(namesake) = namesakes.first() {
+        let message = format!(
+            "Another result for this exercise has the same name ({}).",
+            namesake.file
+        );
+        warnings.push(Warning::new(WarningKind::SameName, &message));
+    }
+
+    let took_exam = |other: &CheckedResult| {
+        let attempts = &other.result.attempts;
+        attempts.iter().any(|attempt| attempt.start.exam.is_some())
+    };
+    let is_exam = classmates
+        .iter()
+        .any(|other| other.is_verified() && took_exam(other));
+    if is_exam && !took_exam(checked) {
+        warnings.push(Warning::new(
+            WarningKind::NotAnExam,
+            "This is a practice result, but other learners took the exercise as an exam.",
+        ));
+    }
+    warnings
+}

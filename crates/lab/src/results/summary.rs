@@ -1,0 +1,87 @@
+//! Summarizes how a class did on each exercise.
+
+use std::cmp::Reverse;
+
+use super::{CheckedResult, CommonMistake, Grade, GradeOutcome, class::common_mistakes, grades};
+
+/// A class's grades for one exercise. Except for [`ExerciseSummary::flagged`], the counts include
+/// only verified results.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExerciseSummary {
+    /// The ID of the lesson, drill, or task.
+    pub id: String,
+    /// The exercise's title.
+    pub title: String,
+    /// One grade for each result, sorted by learner.
+    pub grades: Vec<Grade>,
+    /// The mistakes that learners made, most common first.
+    pub mistakes: Vec<CommonMistake>,
+}
+
+impl ExerciseSummary {
+    /// Summarizes each exercise that appears in `results`, sorted by title.
+    pub fn all(results: &[CheckedResult]) -> Vec<Self> {
+        let mut summaries: Vec<Self> = Vec::new();
+        for grade in grades(results) {
+            let checked = &results[grade.index];
+            let result = &checked.result;
+            match summaries
+                .iter_mut()
+                .find(|other| other.id == result.exercise)
+            {
+                Some(summary) => {
+                    // Verification replaces the title, so only then can it be trusted.
+                    if checked.is_verified() {
+                        summary.title.clone_from(&result.title);
+                    }
+                    summary.grades.push(grade);
+                }
+                None => summaries.push(Self {
+                    id: result.exercise.clone(),
+                    title: result.title.clone(),
+                    grades: vec![grade],
+                    mistakes: Vec::new(),
+                }),
+            }
+        }
+
+        for summary in &mut summaries {
+            let submitted = summary.grades.iter().map(|grade| &results[grade.index]);
+            summary.mistakes = common_mistakes(submitted);
+        }
+        summaries.sort_by(|a, b| a.title.cmp(&b.title));
+        summaries
+    }
+
+    /// Returns the number of verified results.
+    pub fn verified(&self) -> usize {
+        self.count(|grade| grade.outcome < GradeOutcome::NotVerified)
+    }
+
+    /// Returns the number of learners who completed the exercise.
+    pub fn completed(&self) -> usize {
+        self.count(|grade| grade.outcome == GradeOutcome::Complete)
+    }
+
+    /// Returns the number of results that have a warning, including those that weren't verified.
+    pub fn flagged(&self) -> usize {
+        self.count(|grade| !grade.warnings.is_empty())
+    }
+
+    /// Returns the goal that the most learners missed and how many missed it. A tie goes to the
+    /// earlier goal. Returns `None` if no one missed a goal.
+    pub fn most_missed_goal(&self) -> Option<(&str, usize)> {
+        let goals = self.grades.iter().find(|grade| !grade.goals.is_empty())?;
+        let misses = goals.goals.iter().enumerate().map(|(index, goal)| {
+            let count = self.count(|grade| grade.goals.get(index).is_some_and(|goal| !goal.met));
+            (goal.text.as_str(), count)
+        });
+        misses
+            .filter(|(_, count)| *count > 0)
+            .min_by_key(|(_, count)| Reverse(*count))
+    }
+
+    fn count(&self, predicate: impl Fn(&Grade) -> bool) -> usize {
+        self.grades.iter().filter(|grade| predicate(grade)).count()
+    }
+}

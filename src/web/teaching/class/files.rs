@@ -1,0 +1,243 @@
+//! Holds the result files that an instructor has opened, and verifies new ones.
+//!
+//! The results stay in memory when the instructor goes to another page of the app. They're never
+//! written to storage, so the browser asks for confirmation before it closes the tab.
+
+use std::{cell::RefCell, rc::Rc, time::Duration};
+
+use dojo_cluster::assets::Certificates;
+use gloo::events::{EventListener, EventListenerOptions};
+use yew::{
+    platform::{spawn_local, time::sleep},
+    prelude::*,
+};
+
+use crate::{
+    course::{Exercise, Lesson},
+    results::{self, CheckedResult, ClassReport, ExerciseSummary, ResultFile},
+    web::{browser, network, teaching::runner::BrowserRunner},
+};
+
+const CERTIFICATES_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The verified results and the grades that were computed from them.
+#[derive(Default)]
+pub struct Class {
+    pub results: Vec<CheckedResult>,
+    pub exercises: Vec<ExerciseSummary>,
+    /// One message for each file that couldn't be opened.
+    pub errors: Vec<String>,
+    /// One message for each file that duplicates another.
+    pub skipped: Vec<String>,
+    pub is_sample: bool,
+}
+
+/// Compares by address. A class never changes, and comparing its contents would be slow.
+impl PartialEq for Class {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+impl Class {
+    fn new(results: Vec<CheckedResult>, errors: Vec<String>, is_sample: bool) -> Self {
+        Self {
+            exercises: ExerciseSummary::all(&results),
+            skipped: ClassReport::new(&results).skipped,
+            results,
+            errors,
+            is_sample,
+        }
+    }
+}
+
+/// How many of the files that are being opened have been verified.
+#[derive(Clone, Copy, Default)]
+pub struct Progress {
+    pub done: usize,
+    pub total: usize,
+}
+
+#[derive(Default)]
+struct Store {
+    class: Rc<Class>,
+    /// The number of batches of files that are being verified.
+    batches: usize,
+    progress: Progress,
+    certificates: Option<Rc<Certificates>>,
+    page: Option<UseForceUpdateHandle>,
+    unload_guard: Option<EventListener>,
+}
+
+thread_local! {
+    static STORE: RefCell<Store> = RefCell::default();
+}
+
+/// Returns the class, along with the progress of any verification that's under way. The component
+/// re-renders when either one changes.
+#[hook]
+pub fn use_class(certificates: Option<Rc<Certificates>>) -> (Rc<Class>, Option<Progress>) {
+    let page = use_force_update();
+    STORE.with_borrow_mut(|store| {
+        store.certificates = certificates;
+        store.page = Some(page);
+        let progress = (store.batches > 0).then_some(store.progress);
+        (Rc::clone(&store.class), progress)
+    })
+}
+
+/// Verifies `files` and adds them to the class.
+pub fn open(files: Vec<web_sys::File>) {
+    begin_batch(files.len());
+    spawn_local(async move {
+        let mut runner = runner().await;
+        let mut outcomes = Vec::new();
+        for file in files {
+            let text = browser::read_exchange_file(&file).await;
+            outcomes.push(verify(file.name(), text, &mut runner).await);
+        }
+        finish_batch(outcomes, false);
+    });
+}
+
+/// Generates and verifies the sample class.
+pub fn open_sample() {
+    begin_batch(0);
+    spawn_local(async {
+        let mut runner = runner().await;
+        let now = browser::now();
+        let today = now.split('T').next().unwrap_or_default();
+        let Some(files) = results::sample_class(today, &mut runner).await else {
+            let error = "Couldn't create the sample class because the cryptography module isn't \
+                available. Check your connection and try again.";
+            return finish_batch(vec![Err(error.to_owned())], false);
+        };
+
+        update(|store| store.progress.total += files.len());
+        let mut outcomes = Vec::new();
+        for (name, text) in files {
+            outcomes.push(verify(name, Ok(text), &mut runner).await);
+        }
+        finish_batch(outcomes, true);
+    });
+}
+
+/// Removes the result at `index` in [`Class::results`].
+pub fn remove(index: usize) {
+    update(|store| {
+        let class = &store.class;
+        let mut results = class.results.clone();
+        results.remove(index);
+        let is_sample = class.is_sample && !results.is_empty();
+        store.class = Rc::new(Class::new(results, class.errors.clone(), is_sample));
+    });
+}
+
+pub fn clear() {
+    update(|store| store.class = Rc::default());
+}
+
+/// Waits for the HSM certificates, then creates a runner. The app keeps retrying their download
+/// until it succeeds, so there's no error to handle here.
+pub async fn runner() -> BrowserRunner {
+    loop {
+        match STORE.with_borrow(|store| store.certificates.clone()) {
+            Some(certificates) => {
+                let mut runner = BrowserRunner::new(certificates);
+                runner.keep_running_on_other_pages();
+                return runner;
+            }
+            None => sleep(CERTIFICATES_POLL_INTERVAL).await,
+        }
+    }
+}
+
+/// Downloads the built-in lesson that `result` refers to. Returns `Ok(None)` if there isn't one.
+pub async fn built_in_lesson(result: &ResultFile) -> Result<Option<Rc<Lesson>>, &'static str> {
+    let Some(exercise) = Exercise::find(&result.exercise) else {
+        return Ok(None);
+    };
+    let lesson = network::fetch_lesson_text(exercise)
+        .await
+        .and_then(|text| exercise.read(&text).ok())
+        .ok_or("its lesson couldn't be downloaded")?;
+    Ok(Some(Rc::new(lesson)))
+}
+
+async fn verify(
+    name: String,
+    text: Result<String, String>,
+    runner: &mut BrowserRunner,
+) -> Result<CheckedResult, String> {
+    let outcome = async {
+        let parsed = ResultFile::read(&text?)?;
+        let lesson = built_in_lesson(&parsed.result).await?;
+        Ok(results::check(name.clone(), parsed, lesson, runner).await)
+    };
+    let outcome = outcome
+        .await
+        .map_err(|reason: String| format!("Couldn't open {name}: {reason}."));
+    update(|store| store.progress.done += 1);
+    outcome
+}
+
+fn begin_batch(file_count: usize) {
+    update(|store| {
+        if store.batches == 0 {
+            store.progress = Progress::default();
+        }
+        store.batches += 1;
+        store.progress.total += file_count;
+    });
+}
+
+/// Adds a whole batch at once, so that the table is built once instead of after every file.
+fn finish_batch(outcomes: Vec<Result<CheckedResult, String>>, is_sample: bool) {
+    update(|store| {
+        store.batches -= 1;
+        let (mut results, mut errors) = if store.class.is_sample {
+            (Vec::new(), Vec::new())
+        } else {
+            (store.class.results.clone(), store.class.errors.clone())
+        };
+        // Made-up learners must never be mixed in with real ones.
+        if is_sample && !results.is_empty() {
+            return;
+        }
+
+        for outcome in outcomes {
+            match outcome {
+                Ok(checked) if !results.contains(&checked) => results.push(checked),
+                Err(error) if !errors.contains(&error) => errors.push(error),
+                _ => {}
+            }
+        }
+        store.class = Rc::new(Class::new(results, errors, is_sample));
+    });
+}
+
+fn update(change: impl FnOnce(&mut Store)) {
+    let page = STORE.with_borrow_mut(|store| {
+        change(store);
+        if store.class.results.is_empty() || store.class.is_sample {
+            store.unload_guard = None;
+        } else if store.unload_guard.is_none() {
+            store.unload_guard = confirm_before_unload();
+        }
+        store.page.clone()
+    });
+    // Rendering borrows the store, so this has to come afterward.
+    if let Some(page) = page {
+        page.force_update();
+    }
+}
+
+fn confirm_before_unload() -> Option<EventListener> {
+    let window = web_sys::window()?;
+    Some(EventListener::new_with_options(
+        &window,
+        "beforeunload",
+        EventListenerOptions::enable_prevent_default(),
+        Event::prevent_default,
+    ))
+}

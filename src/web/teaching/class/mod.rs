@@ -1,0 +1,255 @@
+//! The "Class results" page, which verifies result files by replaying them and shows the grades for
+//! one exercise at a time.
+
+mod details;
+mod files;
+mod summary;
+mod table;
+
+use std::rc::Rc;
+
+use dojo_base::text::{escape_bidi, escape_control};
+use dojo_cluster::assets::Certificates;
+use yew::prelude::*;
+
+use self::{
+    details::LearnerDetails,
+    files::{Class, Progress},
+    table::{GradeTable, Sort},
+};
+use super::subpage;
+use crate::{
+    results::{self, ExerciseSummary, VERIFICATION_DISCLAIMER},
+    view,
+    web::{
+        browser,
+        effects::after_render,
+        elements::{bullet_list, button, primary_button, select, status, text_element},
+        ui::{Callout, ConfirmButton, DropZone, Feedback, ProgressBar, Tone, Variant},
+    },
+};
+
+const LEAD: &str = "Open the result files your learners submitted. You can select them all at \
+    once. HSM Dojo verifies each result by replaying the learner's commands in your browser. \
+    Nothing is stored or uploaded.";
+
+#[derive(Clone, PartialEq, Properties)]
+pub struct ClassResultsProps {
+    /// The HSM certificates needed to replay results, or `None` until they've been fetched.
+    pub certificates: Option<Rc<Certificates>>,
+}
+
+/// The page where an instructor opens and grades the result files that learners submitted.
+#[function_component]
+pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> Html {
+    let (class, progress) = files::use_class(certificates.clone());
+    let has_results = !class.results.is_empty();
+
+    let content = vec![
+        toolbar(&class, progress.is_some()),
+        progress_report(&class, progress),
+        file_problems(&class),
+        html! {
+            if has_results {
+                <Exercises class={Rc::clone(&class)} />
+            }
+        },
+        text_element("p", "small-print", VERIFICATION_DISCLAIMER),
+    ];
+    let page_class = if has_results {
+        "page-wide has-results"
+    } else {
+        "page-wide"
+    };
+    subpage(page_class, "Class results", LEAD, content)
+}
+
+fn toolbar(class: &Rc<Class>, is_busy: bool) -> Html {
+    let has_results = !class.results.is_empty();
+    let on_export = {
+        let class = Rc::clone(class);
+        Callback::from(move |_| {
+            browser::download("hsm-dojo-class.csv", &results::csv(&class.results));
+        })
+    };
+    let on_clear = |()| {
+        files::clear();
+        after_render(|| browser::focus("main"));
+    };
+
+    // Once there are results to look at, the large target shrinks to a button.
+    html! {
+        <div class="row no-print">
+            <DropZone
+                label="Open result files"
+                accept=".json"
+                multiple=true
+                compact={has_results}
+                on_files={files::open}
+            />
+            if has_results {
+                { button("Print", Callback::from(|_| browser::print())) }
+                { primary_button("Export CSV", on_export) }
+                <ConfirmButton
+                    label="Clear all"
+                    variant={Variant::Quiet}
+                    question="Clear all results from this page?"
+                    consequence="The files on your computer won't be affected."
+                    confirm_label="Clear results"
+                    on_confirm={on_clear}
+                />
+            } else if !is_busy {
+                { button("Explore a sample class", Callback::from(|_| files::open_sample())) }
+            }
+        </div>
+    }
+}
+
+fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
+    let verified = class.results.iter().filter(|result| result.is_verified());
+    let verified = verified.count();
+    let total = class.results.len() + class.errors.len();
+    // The message doesn't count the files as they finish, because screen readers announce it.
+    let feedback = match progress {
+        Some(Progress { total, .. }) if total > 0 => Some(Feedback::new(
+            Tone::Info,
+            format!("Verifying {}…", view::pluralize(total, "file")),
+        )),
+        Some(_) => Some(Feedback::new(Tone::Info, "Creating the sample class…")),
+        None if total == 0 => None,
+        None => Some(Feedback::new(
+            if verified == total {
+                Tone::Info
+            } else {
+                Tone::Warning
+            },
+            format!("{verified} of {} verified.", view::pluralize(total, "file")),
+        )),
+    };
+    html! {
+        <>
+            { status(feedback) }
+            if let Some(Progress { done, total: total @ 1.. }) = progress {
+                <ProgressBar name="Files verified" value={done} max={total} />
+            }
+            if class.is_sample {
+                <Callout tone={Tone::Info}>
+                    <p>{ "This is a sample class. Opening your own files replaces it." }</p>
+                </Callout>
+            }
+        </>
+    }
+}
+
+/// Lists the files that have no row in the table, because they're unreadable or duplicates.
+fn file_problems(class: &Class) -> Html {
+    let messages: Vec<_> = class
+        .errors
+        .iter()
+        .chain(&class.skipped)
+        .map(|text| escape_control(text).into_owned())
+        .collect();
+    html! {
+        if !messages.is_empty() {
+            <Callout tone={Tone::Warning} class="warning" title="Some files aren't in the table">
+                { bullet_list(messages) }
+            </Callout>
+        }
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct ExercisesProps {
+    class: Rc<Class>,
+}
+
+/// Shows either the grades for the selected exercise or the details of one learner's result.
+#[function_component]
+fn Exercises(ExercisesProps { class }: &ExercisesProps) -> Html {
+    let exercise_id = use_state_eq(String::new);
+    let selected = use_state_eq(|| None::<usize>);
+    let sort = use_state_eq(Sort::default);
+    // Indexes change when a file is removed.
+    let set_selected = selected.setter();
+    use_effect_with(Rc::clone(class), move |_| set_selected.set(None));
+
+    let exercises = &class.exercises;
+    let Some(exercise) = exercises
+        .iter()
+        .position(|exercise| exercise.id == *exercise_id)
+        .or((!exercises.is_empty()).then_some(0))
+    else {
+        return Html::default();
+    };
+
+    let grades = &exercises[exercise].grades;
+    if let Some(grade) = grades.iter().find(|grade| Some(grade.index) == *selected) {
+        let index = grade.index;
+        let set_selected = selected.setter();
+        let on_close = move |()| {
+            set_selected.set(None);
+            after_render(move || browser::focus(&table::details_button_id(index)));
+        };
+        return html! {
+            <LearnerDetails key={index} class={Rc::clone(class)} grade={grade.clone()} {on_close} />
+        };
+    }
+
+    let set_selected = selected.setter();
+    let on_select = move |index| {
+        set_selected.set(Some(index));
+        after_render(|| browser::focus(details::HEADING_ID));
+    };
+    let set_sort = sort.setter();
+    html! {
+        <>
+            { exercise_picker(exercises, exercise, exercise_id.setter()) }
+            { summary::statistics(&exercises[exercise]) }
+            <GradeTable
+                class={Rc::clone(class)}
+                {exercise}
+                sort={*sort}
+                on_sort={move |sort| set_sort.set(sort)}
+                {on_select}
+            />
+            { summary::common_mistakes(&exercises[exercise]) }
+        </>
+    }
+}
+
+fn exercise_picker(
+    exercises: &[ExerciseSummary],
+    selected: usize,
+    set_id: UseStateSetter<String>,
+) -> Html {
+    // Add the ID if two exercises have the same title, such as two versions of a task.
+    let title = |exercise: &ExerciseSummary| {
+        let same_title = exercises
+            .iter()
+            .filter(|other| other.title == exercise.title);
+        let title = if same_title.count() > 1 {
+            format!("{} ({})", exercise.title, exercise.id)
+        } else {
+            exercise.title.clone()
+        };
+        escape_bidi(&escape_control(&title)).into_owned()
+    };
+    let options = exercises
+        .iter()
+        .enumerate()
+        .map(|(index, exercise)| {
+            let count = view::pluralize(exercise.grades.len(), "result");
+            let label = format!("{} ({count})", title(exercise));
+            (exercise.id.clone(), label, index == selected)
+        })
+        .collect();
+    let onchange = Callback::from(move |event: Event| set_id.set(browser::event_value(&event)));
+    html! {
+        <div class="exercise-header">
+            { text_element("h2", "", &title(&exercises[selected])) }
+            if exercises.len() > 1 {
+                <div class="no-print">{ select("Exercise", options, onchange) }</div>
+            }
+        </div>
+    }
+}

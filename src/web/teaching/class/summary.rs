@@ -1,0 +1,82 @@
+//! The class's overall numbers and most common mistakes for one exercise.
+
+use dojo_base::text::escape_control;
+use yew::prelude::*;
+
+use crate::{
+    results::{CommonMistake, ExerciseSummary},
+    view,
+    web::{
+        elements::{group, text_element},
+        ui::{Card, ProgressBar},
+    },
+};
+
+/// How many common mistakes are shown initially. The rest are collapsed.
+const VISIBLE_MISTAKES: usize = 5;
+
+pub fn statistics(exercise: &ExerciseSummary) -> Html {
+    let verified = exercise.verified();
+    let unverified = exercise.grades.len() - verified;
+    html! {
+        <div class="class-statistics">
+            <Card title="Completed">
+                <p class="statistic">{ format!("{} of {verified}", exercise.completed()) }</p>
+                if unverified > 0 {
+                    <p class="muted">
+                        { format!("Excludes {}", view::pluralize(unverified, "unverified file")) }
+                    </p>
+                }
+            </Card>
+            <Card title="Need a closer look">
+                <p class="statistic">{ exercise.flagged() }</p>
+            </Card>
+            if let Some((goal, misses)) = exercise.most_missed_goal() {
+                <Card class="most-missed" title="Most missed goal">
+                    { text_element("p", "missed-goal", &escape_control(goal)) }
+                    <div class="progress-row">
+                        <ProgressBar name="Learners who missed it" value={misses} max={verified} />
+                        <span class="muted">{ format!("Missed by {misses} of {verified}") }</span>
+                    </div>
+                </Card>
+            }
+        </div>
+    }
+}
+
+pub fn common_mistakes(exercise: &ExerciseSummary) -> Html {
+    let item = |mistake: &CommonMistake| {
+        let learners = format!(
+            "{} of {}: {}",
+            mistake.learners.len(),
+            exercise.verified(),
+            mistake.learners.join(", ")
+        );
+        let children = vec![
+            text_element("p", "", &escape_control(&mistake.text)),
+            text_element("p", "muted", &escape_control(&learners)),
+        ];
+        group("li", "", children)
+    };
+    let list = |mistakes: &[CommonMistake]| {
+        group("ul", "divided-list", mistakes.iter().map(item).collect())
+    };
+    let mistakes = &exercise.mistakes;
+    let (first, rest) = mistakes.split_at(mistakes.len().min(VISIBLE_MISTAKES));
+
+    html! {
+        <Card tag="section" title="Common mistakes">
+            if first.is_empty() {
+                <p>{ "No mistakes recorded." }</p>
+            } else {
+                { list(first) }
+            }
+            if !rest.is_empty() {
+                <details>
+                    <summary>{ format!("{} more", rest.len()) }</summary>
+                    { list(rest) }
+                </details>
+            }
+        </Card>
+    }
+}

@@ -1,0 +1,126 @@
+//! Checks that a goal captured from a lab can't be met by replacing or deleting what was there.
+
+use std::rc::Rc;
+
+use hsm_dojo::{
+    authoring::{Draft, TaskCriterion, suggest_criteria},
+    host::Preset,
+    lab::{Input, Lab, Start},
+    results::Claim,
+};
+
+use crate::support::{Terminal, learner::Learner};
+
+const AS_ADMIN: &str = "login --username admin --role admin --password co12345";
+const AS_ALICE: &str = "login --username alice --role crypto-user --password password1";
+const SHARE: &str = "key share --filter attr.label=card-data --username bob --role crypto-user";
+const DELETE: &str = "key delete --filter attr.label=card-data";
+const GENERATE: &str = "key generate-symmetric aes --label card-data --key-length-bytes 32";
+const DELETE_OTHER: &str = "key delete --filter attr.label=transport";
+const CREATE_DAN: &str = "user create --username dan --role crypto-user --password password1";
+const DELETE_DAN: &str = "user delete --username dan --role crypto-user";
+
+/// Starts an exam on a task that was set up with `setup` and captured after running `solution`.
+fn exam(preset: Preset, setup: &[&str], solution: &[&str]) -> Learner {
+    let mut instructor = Terminal::sandbox(preset);
+    instructor.play(&["^start-cli"]);
+    instructor.play(setup);
+    instructor.play(&["quit", "^start-cli"]);
+    let start = instructor.lab.clone();
+    instructor.play(solution);
+
+    let draft = Draft {
+        title: "Title".to_owned(),
+        text: "Text".to_owned(),
+        criteria: suggest_criteria(start.world(), instructor.lab.world()),
+        ..Draft::default()
+    };
+    let task = Rc::new(draft.build_task(&start, None).unwrap());
+    let start = Start {
+        exam: Some(30),
+        ..task.start(7)
+    };
+    let mut learner = Learner::new(Lab::from_custom_lesson(start, task));
+    learner.play(&["^start-cli"]);
+    learner
+}
+
+fn claim(learner: &Learner) -> Claim {
+    learner.result("Ann").attempts.remove(0).claim
+}
+
+#[test]
+fn only_the_original_key_can_be_shared() {
+    let relabel = "key set-attribute --filter attr.label=card-data --name label --value old";
+    for (lines, score, deleted) in [
+        (&[][..], (0, 1), &[][..]),
+        (&[SHARE], (1, 1), &[]),
+        (&[DELETE, GENERATE, SHARE], (0, 1), &["key card-data"]),
+        (&[relabel, GENERATE, SHARE], (0, 1), &[]),
+        (&[SHARE, DELETE_OTHER], (1, 1), &["key transport"]),
+    ] {
+        let mut learner = exam(Preset::Keys, &[], &[AS_ALICE, SHARE]);
+        learner.play(&[AS_ALICE]).play(lines);
+        assert_eq!(claim(&learner).score(), score, "{lines:?}");
+        assert_eq!(claim(&learner).complete, lines == [SHARE], "{lines:?}");
+        assert_eq!(learner.lab.deleted_resources(), deleted, "{lines:?}");
+    }
+}
+
+#[test]
+fn recreating_a_user_does_not_unlock_them() {
+    let wrong = "login --username dan --role crypto-user --password wrong-one";
+    let setup = [&[AS_ADMIN, CREATE_DAN, "logout"][..], &[wrong; 16]].concat();
+    let unlock = "user change-password --username dan --role crypto-user --password password1";
+    for (lines, score) in [(&[unlock][..], (1, 1)), (&[DELETE_DAN, CREATE_DAN], (0, 1))] {
+        let mut learner = exam(Preset::Keys, &setup, &[AS_ADMIN, unlock]);
+        learner.play(&[AS_ADMIN]).play(lines);
+        assert_eq!(claim(&learner).score(), score, "{lines:?}");
+        assert_eq!(claim(&learner).complete, lines == [unlock], "{lines:?}");
+    }
+}
+
+#[test]
+fn learners_can_replace_what_the_instructor_replaced() {
+    let solution = [AS_ALICE, DELETE, GENERATE, SHARE];
+    let mut learner = exam(Preset::Keys, &[], &solution);
+    assert!(claim(learner.play(&solution)).complete);
+    assert!(!claim(learner.play(&[DELETE_OTHER])).complete);
+}
+
+#[test]
+fn exam_fails_if_the_work_is_undone_after_a_successful_check() {
+    let mut learner = exam(Preset::Keys, &[], &[AS_ALICE, SHARE]);
+    learner.play(&[AS_ALICE, SHARE]).send(Input::Check);
+    assert!(claim(&learner).complete);
+    assert!(!claim(learner.play(&[DELETE])).complete);
+}
+
+#[test]
+fn attempt_recorded_without_goals_can_be_resumed() {
+    let mut learner = exam(Preset::Keys, &[], &[AS_ALICE, SHARE]);
+    let mut stored = learner.lab.attempts().to_vec();
+    Rc::make_mut(&mut stored[0]).outcome.goals.clear();
+    learner.lab.resume_recording(stored);
+    assert_eq!(learner.lab.attempts().len(), 1);
+}
+
+#[test]
+fn conditions_that_name_something_missing_are_rejected() {
+    let lab = Terminal::sandbox(Preset::Keys).lab;
+    for (kind, values, message) in [
+        (
+            "original-key-shared",
+            &["nope", "bob"][..],
+            "no key labeled \"nope\"",
+        ),
+        (
+            "nothing-else-deleted",
+            &["user bob, carol"],
+            "has no \"carol\"",
+        ),
+    ] {
+        let error = TaskCriterion::new(kind, values).goal(lab.world());
+        assert!(error.unwrap_err().contains(message), "{kind}");
+    }
+}
