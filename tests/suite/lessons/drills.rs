@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 
 use hsm_dojo::{
     course::{
-        self, Block, Counter, Document, Exercise, Guide, Hint, HintLadder, Step, WorldChange,
+        self, Block, Counter, Document, Exercise, Guide, Hint, HintLadder, Step, UserState,
+        WorldChange,
         drill::{self, DrillId, Level},
     },
     lab::{FIRST_TERMINAL, Input, Start},
@@ -753,4 +754,36 @@ fn quorum_drill_fails_if_an_officer_is_deleted() {
     drill.play(&["deleteUser CO officer5"]);
     drill.play(&solution);
     assert!(feedback(&mut drill).contains("You deleted a crypto officer"));
+}
+
+#[test]
+fn drill_fails_if_a_listed_user_is_deleted_and_created_again() {
+    for id in ["drill-easy-1", "drill-hard-2", "drill-hard-4711"] {
+        let (mut drill, solution) = before_repair(id);
+        drill.play(&solution);
+        assert!(drill.lab.awaits_confirmation(FIRST_TERMINAL), "{id}");
+
+        let changes = &drill.lab.lesson().unwrap().changes;
+        let (name, password) = changes
+            .iter()
+            .find_map(|change| match &change.action {
+                WorldChange::SetUser {
+                    user_type,
+                    name,
+                    state: UserState::Password(password),
+                } if user_type == "CU" && change.server.is_none() => Some((name, password)),
+                _ => None,
+            })
+            .unwrap();
+        let lines = [
+            format!("deleteUser CU {name}"),
+            format!("createUser CU {name} {password}"),
+            "y".to_owned(),
+        ];
+        drill.play(&lines);
+        let feedback = feedback(&mut drill);
+        assert!(feedback.contains("You deleted one of"), "{id}: {feedback}");
+        let situation = drill.lab.situation(FIRST_TERMINAL).unwrap();
+        assert_eq!(situation.id, "user-deleted", "{id}");
+    }
 }

@@ -534,6 +534,10 @@ impl Drill for CmuDrill {
         ])
     }
 
+    fn protected_users(&self) -> Vec<&User> {
+        self.sheet_users().collect()
+    }
+
     fn findings(&self) -> Vec<String> {
         self.problems_in_repair_order()
             .into_iter()

@@ -201,6 +201,10 @@ impl Drill for CoverageDrill {
         ])
     }
 
+    fn protected_users(&self) -> Vec<&User> {
+        self.users.iter().collect()
+    }
+
     fn findings(&self) -> Vec<String> {
         let new_hsm = SERVERS[self.new_hsm];
         self.problems

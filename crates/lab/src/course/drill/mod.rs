@@ -13,6 +13,7 @@
 mod cmu;
 mod coverage;
 mod id;
+mod originals;
 mod prng;
 mod quorum;
 mod template;

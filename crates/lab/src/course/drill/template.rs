@@ -5,7 +5,7 @@ use dojo_lesson::{
     WorldChange,
 };
 
-use super::{DrillId, SERVERS, parse_inline, users::User};
+use super::{DrillId, SERVERS, originals, parse_inline, users::User};
 
 /// The ID of the template step in which the learner repairs the cluster.
 const REPAIR_STEP: &str = "repair";
@@ -13,6 +13,9 @@ const REPAIR_STEP: &str = "repair";
 /// The ID prefix for situations that are specific to the template's sample problem. Generated
 /// drills have different problems, so they omit these situations.
 const SAMPLE_PREFIX: &str = "sample-";
+
+/// The ID of the template's situation for a user who was deleted from every HSM.
+const USER_DELETED: &str = "user-deleted";
 
 /// Supplies a drill's generated content, which replaces the corresponding parts of its template
 /// lesson.
@@ -33,6 +36,11 @@ pub(super) trait Drill {
     /// Returns the goal for the drill's repair step. The goal's messages say what kind of problem
     /// remains, but not which user or HSM is affected.
     fn goal(&self) -> Goal;
+
+    /// Returns the users that the learner must not delete and create again.
+    fn protected_users(&self) -> Vec<&User> {
+        Vec::new()
+    }
 
     /// Describes each problem in one sentence, for the summary at the end of the drill.
     fn findings(&self) -> Vec<String>;
@@ -57,6 +65,23 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .situations
         .retain(|situation| !situation.id.starts_with(SAMPLE_PREFIX));
 
+    let mut goal = drill.goal();
+    let situations = &mut template.situations;
+    if let Some(situation) = situations
+        .iter_mut()
+        .find(|situation| situation.id == USER_DELETED)
+    {
+        let users = drill.protected_users().into_iter();
+        let kept = originals::not_replaced(users, &template.changes);
+        // At any other prompt, CMU might still be offering to roll back the deletion.
+        situation.when = Goal::AllOf(vec![
+            Goal::NoneOf(vec![kept.clone()]),
+            Goal::Fact(Fact::AtPrompt(PromptName::Command)),
+        ]);
+        let message = "You deleted one of the listed users from every HSM.";
+        goal = Goal::AllOf(vec![goal, with_message(message, kept)]);
+    }
+
     if let Some(step) = template
         .steps
         .iter_mut()
@@ -68,7 +93,7 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         step.hints.truncate(1);
         step.hints.extend(drill.hints());
         step.solution = drill.solution();
-        step.goal = drill.goal();
+        step.goal = goal;
     }
     template
 }
