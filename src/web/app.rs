@@ -88,7 +88,11 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
     let settings_dialog = settings_dialog(&dialog, &placeholder.clone().unwrap_or_default());
     let header = masthead(&route, settings_dialog);
-    let exam_banners = deferred::learner_pages().map(|pages| (pages.exam_banners)(&route));
+    // This must always be one node. Yew matches unkeyed children by position, so adding a node when
+    // the chunk loads would rebuild the header and close its Settings dialog.
+    let exam_banners = deferred::learner_pages()
+        .map(|pages| (pages.exam_banners)(&route))
+        .unwrap_or_default();
     let toast = network::notification_area(&offline_status, &status_message, *in_lesson);
 
     let page = match (route, lesson) {

@@ -117,6 +117,18 @@ fn activation_works_without_rest_chunk() {
 }
 
 #[test]
+fn settings_dialog_stays_open_while_its_chunk_loads() {
+    let page = Page::start_nonblocking();
+    page.site().set_fault(REST_CHUNK, Fault::Hangs);
+    page.goto_nonblocking("#/");
+    page.click("Settings");
+
+    page.site().clear_fault();
+    page.await_chunks();
+    page.await_text("Export everything");
+}
+
+#[test]
 fn ctrl_c_discards_lines_waiting_for_chunk() {
     let page = Page::start_nonblocking();
     page.site().set_fault(REST_CHUNK, Fault::Hangs);
