@@ -94,7 +94,7 @@ const SHARED_FILE: &str = "static/courses/shared.toml";
 /// The files and directories that can affect how an attempt replays. The front ends are omitted
 /// because they have no effect on replay. A test checks that the list covers every file embedded by
 /// these sources.
-const SOURCES: [&str; 12] = [
+const SOURCES: [&str; 13] = [
     "Cargo.lock",
     "Cargo.toml",
     "crates/base",
@@ -105,6 +105,7 @@ const SOURCES: [&str; 12] = [
     "crates/machine",
     "static/assets.pem",
     "static/courses",
+    "static/lesson-template-cloudhsm-cli.toml",
     "static/lesson-template.toml",
     "static/lesson.schema.json",
 ];

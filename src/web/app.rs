@@ -75,7 +75,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let placeholder = loading::use_chunk(next_chunk, urgency);
     let is_waiting = next_chunk.is_some() && needs_rest;
     let offline_status = network::use_offline(placeholder.is_none());
-    let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !is_waiting;
+    let in_task_editor = matches!(route, Route::TaskEditor(_));
+    let in_lab =
+        (matches!(route, Route::Lab(_)) || in_task_editor) && lesson.is_ok() && !is_waiting;
     let in_lesson = use_state_eq(|| false);
 
     let title = route.title();
@@ -108,12 +110,13 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
             html! { <CoursePage key={format!("{} {}", course.id, *generation)} {course} /> }
         }
         (Route::Practice, _) => html! { <Practice key={*generation} /> },
-        (Route::Lab(address), Ok(lesson)) => {
+        (Route::Lab(address) | Route::TaskEditor(address), Ok(lesson)) => {
             let key = format!("{} {}", address.name(), *generation);
             let workspace = html! {
                 <Workspace
                     {key}
                     {address}
+                    {in_task_editor}
                     lesson={lesson.clone()}
                     certificates={certificates.clone()}
                     {next_chunk}

@@ -75,24 +75,24 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
 pub(super) struct SavedLabs {
     pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
     pub assemble_lab_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
-    pub task_form: fn(&LabHandle) -> Html,
 }
 
 static SAVED_LABS: SavedLabs = SavedLabs {
     restore: OpenedLab::restore,
     assemble_lab_file: storage::assemble_lab_file,
-    task_form: lesson::task_form,
 };
 
 /// The entry points into `Chunk::Teaching`: the instructor pages and the lesson loader. The
 /// learner's tasks page also uses the loader.
 pub(super) struct InstructorPages {
     pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
+    pub task_editor: fn(&LabHandle) -> Html,
     pub load_lesson: fn(&str, &str) -> Result<Rc<CustomLesson>, String>,
 }
 
 static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
     page: teaching::page,
+    task_editor: teaching::task_editor,
     load_lesson: teaching::load_lesson,
 };
 

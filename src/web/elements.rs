@@ -95,7 +95,8 @@ pub fn link_button(variant: Variant, url: &str, label: &str) -> Html {
 }
 
 /// Renders the link above a page's title that leads back to its parent page.
-pub fn back_link(href: &'static str, label: &'static str) -> Html {
+pub fn back_link(href: impl Into<AttrValue>, label: &'static str) -> Html {
+    let href = href.into();
     html! { <a class="back-link no-print" {href}>{ Icon::ArrowLeft.render() }{ label }</a> }
 }
 

@@ -92,7 +92,7 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
     } else {
         Flavour::default()
     };
-    let order: &[Chunk] = if matches!(route, Route::Instructors(_)) {
+    let order: &[Chunk] = if matches!(route, Route::TaskEditor(_) | Route::Instructors(_)) {
         &[Chunk::Teaching]
     } else if needs_rest {
         &[Chunk::Rest]

@@ -44,7 +44,7 @@ fn section(route: &Route) -> Option<&'static str> {
         | Route::Runbook(_)
         | Route::CourseRunbook(_) => Some(addresses::HOME),
         Route::Practice | Route::Tasks(_) => Some(addresses::PRACTICE),
-        Route::Instructors(_) => Some(addresses::INSTRUCTORS),
+        Route::TaskEditor(_) | Route::Instructors(_) => Some(addresses::INSTRUCTORS),
         Route::Lab(address) | Route::Result(address) => Some(match address {
             LabAddress::Sandbox { .. } => addresses::SANDBOX,
             LabAddress::Lesson { exercise, .. }

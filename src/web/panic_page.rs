@@ -96,7 +96,7 @@ fn offer_download(document: &Document, page: &Element) -> Option<()> {
 /// Adds a link that resets the open lab. Does nothing if the current page isn't a lab.
 fn offer_reset(document: &Document, page: &Element) -> Option<()> {
     let hash = browser::hash();
-    if !matches!(Route::parse(&hash), Route::Lab(_)) {
+    if !matches!(Route::parse(&hash), Route::Lab(_) | Route::TaskEditor(_)) {
         return Some(());
     }
 
@@ -129,7 +129,7 @@ pub fn reset_lab_if_requested() -> Option<()> {
     }
 
     let hash = browser::hash();
-    if let Route::Lab(address) = Route::parse(&hash)
+    if let Route::Lab(address) | Route::TaskEditor(address) = Route::parse(&hash)
         && offered.as_ref() == Some(&hash)
     {
         // If there's no room for the recovery copy, the lab isn't reset.

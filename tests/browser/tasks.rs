@@ -2,7 +2,9 @@
 //! file, a link, or an exported lab.
 
 use hsm_dojo::web::{browser, settings::import_text};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
+use web_sys::HtmlElement;
 
 use crate::support::{
     CMU, TestPage, all_records, assert_contains, choose_files, download, download_result,
@@ -12,6 +14,7 @@ use crate::support::{
 const SANDBOX: &str = "#/sandbox?preset=single&host=linux";
 const LAB: &str = "hsm-dojo.1.lab.sandbox.single.linux";
 const TITLE: &str = "<b>=Monday</b>";
+const INSTRUCTIONS: &str = "1. **Create** `bob`.\n\n| User |\n| --- |\n| admin |";
 const SOLUTION: [&str; 2] = ["createUser CU bob password1", "y"];
 
 /// Opens a sandbox and creates a ready-to-share task.
@@ -19,18 +22,31 @@ async fn create_task() -> TestPage {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit_all(&["echo riddle", CMU, "loginHSM CO admin co12345"])
         .await;
-    page.click("Create task").await;
+    page.get("a[href^='#/instructors/task']")
+        .unchecked_into::<HtmlElement>()
+        .click();
+    wait_for_text(&page, "Set up the starting state").await;
+    assert_contains(&page.output(), "riddle");
+
+    page.click("Capture starting state").await;
+    page.click("Continue").await;
+    wait_for_text(&page, "Enter a title for the task.").await;
     fill_field(&page, "Title", TITLE).await;
-    fill_field(&page, "Instructions", "Create `bob`.").await;
-    page.click("Download file").await;
+    fill_field(&page, "Instructions", "Create <bob>.").await;
+    wait_for_text(&page, "Line 1: HTML isn't supported").await;
+    fill_field(&page, "Instructions", INSTRUCTIONS).await;
+    assert_eq!(page.text(".task-preview ol strong"), "Create");
+    page.click("4. Share").await;
     wait_for_text(&page, "Add at least one goal condition.").await;
 
     page.submit_all(&SOLUTION).await;
 
     // The draft and its starting state survive a reload.
     let page = page.reload().await;
-    page.click("Capture goal from lab").await;
+    page.click("Capture goals from lab").await;
     wait_for_text(&page, "bob exists on every HSM with the user type CU.").await;
+    page.click("Continue").await;
+    wait_for_text(&page, "is worth 1 point").await;
     page
 }
 
@@ -57,6 +73,7 @@ async fn task_keeps_learners_work_and_hides_authors_history() {
     assert_eq!(page.text("h1"), TITLE);
     assert_eq!(page.output(), "");
     assert_eq!(page.find("main b"), None);
+    assert_eq!(page.text(".prose td"), "admin");
     assert!(page.button("Faults").is_none());
     assert!(page.button("Show me").is_none());
     assert!(!file.contains("riddle"));
@@ -84,12 +101,14 @@ async fn task_keeps_learners_work_and_hides_authors_history() {
 #[wasm_bindgen_test]
 async fn task_link_can_include_history_and_exam_time_limit() {
     let page = create_task().await;
+    page.click("2. Instructions").await;
     run_js(
         "a.querySelectorAll('.task [type=checkbox]:checked').forEach((box, index) => \
          index || box.click())",
         &[&page.get("main")],
     );
     wait_for_render().await;
+    page.click("4. Share").await;
     fill_field(&page, "Exam time limit", "20").await;
     let page = page.reload().await;
     page.click("Create link").await;
@@ -126,6 +145,8 @@ async fn task_link_can_include_history_and_exam_time_limit() {
 #[wasm_bindgen_test]
 async fn condition_can_be_added_and_task_removed() {
     let page = create_task().await;
+    page.click("3. Goals").await;
+    page.get(".task details").set_attribute("open", "").unwrap();
     fill_field(&page, "User", "no body").await;
     page.click("Add condition").await;
     wait_for_text(&page, "\"no body\" isn't a valid username").await;
@@ -133,11 +154,12 @@ async fn condition_can_be_added_and_task_removed() {
     page.click("Add condition").await;
     wait_for_text(
         &page,
-        "carol exists on every HSM with the user type CU.This condition was not met at the \
-         start and is not met now.",
+        "carol exists on every HSM with the user type CU.GoalNot met in your lab",
     )
     .await;
 
+    page.click("Continue").await;
+    wait_for_text(&page, "Your lab doesn't meet 1 condition.").await;
     page.click("Preview").await;
     wait_for_text(&page, "I'm done").await;
     page.submit("pwd").await;
@@ -155,4 +177,17 @@ async fn condition_can_be_added_and_task_removed() {
         remaining[0].starts_with("hsm-dojo.1.attempt."),
         "{remaining:?}"
     );
+}
+
+#[wasm_bindgen_test]
+async fn discarding_a_draft_returns_to_the_first_step() {
+    let page = create_task().await;
+    page.click("Discard draft").await;
+    page.click("Discard").await;
+    wait_for_text(&page, "Capture starting state").await;
+
+    let page = page.reload().await;
+    page.click("3. Goals").await;
+    wait_for_text(&page, "No starting state yet").await;
+    assert_contains(&page.output(), "riddle");
 }

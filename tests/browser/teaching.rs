@@ -1,6 +1,10 @@
 //! The instructor pages: class results, drill answers, and lesson authoring.
 
-use hsm_dojo::{assets::Certificates, authoring::TEMPLATE, web::browser};
+use hsm_dojo::{
+    assets::Certificates,
+    authoring::{CLI_TEMPLATE, TEMPLATE},
+    web::browser,
+};
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -12,6 +16,10 @@ use crate::support::{
 };
 
 const CONNECT: &str = "Connect to the client instance";
+
+fn certificates() -> Certificates {
+    Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap()
+}
 
 /// Opens the `users` lesson, runs `lines` in CMU, and returns a result file for the learner `name`.
 async fn result_file_for(name: &str, lines: &[&str]) -> String {
@@ -43,10 +51,7 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
     );
     wait_for_text(&page, "Verifying 4 files").await;
 
-    page.provide_certificates(
-        Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap(),
-    )
-    .await;
+    page.provide_certificates(certificates()).await;
     wait_for_text(&page, "2 of 4 files verified.").await;
     assert_contains(&page.text(".callout.warning"), "Couldn't open d.json");
     assert!(
@@ -117,12 +122,22 @@ async fn watched_lesson_file_reloads_and_keeps_authors_place() {
         run_js(picker, &[&file])
     });
 
-    save(&TEMPLATE.replace("minutes = 5", "minutes = \"five\""));
-    let page = TestPage::fresh("#/instructors/lesson").await;
-    assert_eq!(download(&page, "Download template").await, TEMPLATE);
+    save(
+        &TEMPLATE
+            .replace("minutes = 5", "minutes = \"five\"")
+            .replace("goal =", "gaol ="),
+    );
+    let mut page = TestPage::fresh("#/instructors/lesson").await;
+    page.provide_certificates(certificates()).await;
+    assert_eq!(download(&page, "Download CMU template").await, TEMPLATE);
+    assert_eq!(
+        download(&page, "Download CloudHSM CLI template").await,
+        CLI_TEMPLATE
+    );
 
     page.click("Open and watch file").await;
-    wait_for_text(&page, "x.toml: line 7: minutes:").await;
+    wait_for_text(&page, "Line 7minutes: the value must be a whole number").await;
+    assert_eq!(page.get("[aria-label=Problems]").children().length(), 4);
 
     save(TEMPLATE);
     wait_for_text(&page, "Loaded x.toml (3 steps) with no errors.").await;
@@ -183,4 +198,19 @@ async fn lesson_file_for_two_hosts_offers_both_versions() {
     open_windows_version.unchecked_into::<HtmlElement>().click();
     wait_for_lab(&page).await;
     assert!(page.prompt().starts_with("C:\\"), "{}", page.prompt());
+}
+
+#[wasm_bindgen_test]
+async fn format_reference_links_to_its_own_sections() {
+    let page = TestPage::fresh("#/instructors/reference?goals").await;
+    wait_for_text(&page, "Lesson format reference").await;
+    assert_eq!(page.text("#reference-goals"), "Goals");
+    assert_eq!(page.text(".reference th"), "Task");
+
+    let broken_links = run_js(
+        "return [...a.querySelectorAll('.reference a')].map(link => link.hash.split('?')[1])
+            .filter(anchor => !a.querySelector('#reference-' + anchor)).join()",
+        &[&page.get("main")],
+    );
+    assert_eq!(broken_links, "");
 }

@@ -71,6 +71,7 @@ mod walk_through;
 /// Tests that need the release build.
 mod shipped {
     mod activation;
+    mod authoring;
     mod chunks;
     mod every_browser;
     mod first_load;

@@ -211,8 +211,21 @@ const SCENES: &[Scene] = &[
     },
     Scene {
         name: "the task editor",
-        route: "#/sandbox?preset=single",
-        setup: |page| page.click("Create task"),
+        route: "#/instructors/task?preset=single",
+        setup: |page| page.await_text("Capture starting state"),
+    },
+    Scene {
+        name: "a task's instructions",
+        route: "#/instructors/task?preset=three-hsms",
+        setup: |page| {
+            page.await_text("Set up the starting state");
+            page.click("2. Instructions");
+        },
+    },
+    Scene {
+        name: "the lesson format reference",
+        route: "#/instructors/reference",
+        setup: |page| page.await_text("Lesson format reference"),
     },
     Scene {
         name: "the tasks",

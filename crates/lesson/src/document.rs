@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Formatted text made up of paragraphs, lists, and code blocks.
+/// Formatted text made up of paragraphs, lists, tables, and code blocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Document(pub Vec<Block>);
 
@@ -12,15 +12,29 @@ pub struct Document(pub Vec<Block>);
 pub enum Block {
     /// A paragraph, which the front end wraps to fit.
     Paragraph(Vec<Inline>),
-    /// A list in which each item is a sequence of inline elements. Lists can't be nested.
+    /// A bulleted list in which each item is a sequence of inline elements. Lists can't be nested.
     #[serde(rename = "points")]
     List(Vec<Vec<Inline>>),
+    /// A numbered list.
+    NumberedList {
+        /// The number of the first item.
+        start: u64,
+        /// The text of each item.
+        items: Vec<Vec<Inline>>,
+    },
+    /// A table with a header row.
+    Table {
+        /// The heading of each column.
+        header: Vec<Vec<Inline>>,
+        /// The remaining rows, each a list of cells.
+        rows: Vec<Vec<Vec<Inline>>>,
+    },
     /// A code block, which is shown verbatim.
     #[serde(rename = "listing")]
     Code(String),
 }
 
-/// A run of text with a single style, within a paragraph or list item.
+/// A run of text with a single style, within a paragraph, list item, or table cell.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Inline {

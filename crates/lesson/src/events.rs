@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use crate::{FACTS, ReviewCheck};
+use crate::{did_you_mean, spelling::closest};
 
 /// Where an event comes from.
 ///
@@ -175,18 +176,18 @@ pub fn check_event<'a>(
 /// Suggests a valid fact or event name similar to `name`, as a suffix for an error message. Returns
 /// an empty string if no valid name is close.
 pub(crate) fn suggestion(name: &str) -> String {
-    const EDIT_DISTANCE_MAX: usize = 2;
-
-    let facts = FACTS.iter().map(|kind| ("fact", kind.name));
-    let events = EVENTS.iter().map(|kind| ("event", kind.name));
-    let closest = facts
-        .chain(events)
-        .map(|(key, candidate)| (strsim::levenshtein(name, candidate), key, candidate))
-        .filter(|(distance, ..)| *distance <= EDIT_DISTANCE_MAX)
-        .min();
-    match closest {
-        Some((_, key, candidate)) => format!(" (did you mean {key} = \"{candidate}\"?)"),
-        None => String::new(),
+    let facts = FACTS.iter().map(|kind| kind.name);
+    let events = EVENTS.iter().map(|kind| kind.name);
+    let Some(intended) = closest(name, facts.clone().chain(events.clone())) else {
+        return String::new();
+    };
+    // Some names, such as "connected", are both a fact and an event.
+    let is_fact = facts.into_iter().any(|fact| fact == intended);
+    let is_event = events.into_iter().any(|event| event == intended);
+    match (is_fact, is_event) {
+        (true, true) => format!(" (did you mean \"{intended}\"?)"),
+        (true, false) => format!(" (did you mean fact = \"{intended}\"?)"),
+        (false, _) => format!(" (did you mean event = \"{intended}\"?)"),
     }
 }
 
@@ -220,6 +221,9 @@ pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
 }
 
 pub(crate) fn unknown_field(name: &str, field: &str, valid: &[&str]) -> String {
+    if let Some(intended) = closest(field, valid.iter().copied()) {
+        return format!("\"{name}\" has no field named \"{field}\" (did you mean \"{intended}\"?)");
+    }
     match valid {
         [] => format!("\"{name}\" doesn't take any fields, so remove \"{field}\""),
         _ => format!(
@@ -231,8 +235,9 @@ pub(crate) fn unknown_field(name: &str, field: &str, valid: &[&str]) -> String {
 
 pub(crate) fn invalid_choice(field: &str, value: &str, valid: &[&str]) -> String {
     format!(
-        "{field}: the value must be {}, not \"{value}\"",
-        choices(valid)
+        "{field}: the value must be {}, not \"{value}\"{}",
+        choices(valid),
+        did_you_mean(value, valid.iter().copied())
     )
 }
 

@@ -21,6 +21,7 @@ pub mod loader;
 mod resource;
 mod review;
 mod setup;
+mod spelling;
 mod values;
 
 pub use document::{Block, Document, Inline};
@@ -31,6 +32,7 @@ pub use lesson::{Change, ConditionalText, Lesson, Note, Situation, Step, UserSta
 pub use resource::{Resource, ResourceKind};
 pub use review::{ReviewCheck, ReviewStatus};
 pub use setup::{CertificateProblem, ClusterOrigin, Milestone, Stage};
+pub use spelling::did_you_mean;
 pub use values::{CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind, parse_value};
 
 #[doc(hidden)]

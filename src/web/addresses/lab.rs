@@ -162,6 +162,18 @@ impl LabAddress {
         }
     }
 
+    /// Returns the URL fragment of the task editor for the sandbox with this lab's scenario.
+    pub fn task_editor_hash(self) -> String {
+        let Start {
+            preset, flavour, ..
+        } = self.start(0);
+        format!(
+            "#/instructors/task?preset={}&host={}",
+            preset.id(),
+            flavour.id()
+        )
+    }
+
     /// Returns the lab's display name, as shown in the window title.
     pub fn title(self) -> String {
         match self {

@@ -64,7 +64,9 @@ pub enum Route {
     /// The learner's task list (`None`), or a link to a shared task. For a link, the string is the
     /// part of the URL after `task/`.
     Tasks(Option<String>),
-    /// An instructor page. Holds the path and query string that follow `instructors/`.
+    /// The task editor, next to the terminal of the sandbox at this address.
+    TaskEditor(LabAddress),
+    /// Any other instructor page. Holds the path and query string that follow `instructors/`.
     Instructors(String),
     /// A URL that doesn't match any page. The string is its fragment, for the error message.
     Unknown(String),
@@ -97,6 +99,10 @@ impl Route {
             None if path == "tasks" => return Self::Tasks(None),
             None if path == "instructors" => return Self::Instructors(String::new()),
             Some(("task", link)) => return Self::Tasks(Some(format!("{link}?{query}"))),
+            Some(("instructors", "task")) => match LabAddress::sandbox(query) {
+                Some(sandbox) => return Self::TaskEditor(sandbox),
+                None => None,
+            },
             Some(("instructors", page)) => return Self::Instructors(format!("{page}?{query}")),
             Some(("lesson" | "result", id)) => LabAddress::lesson(id),
             _ => None,
@@ -125,6 +131,7 @@ impl Route {
             Self::CourseRunbook(course) => &format!("Runbook: {}", course.title),
             Self::Result(_) => "Your result",
             Self::Tasks(_) => "Your tasks",
+            Self::TaskEditor(_) => "Create a task",
             Self::Instructors(_) => "Teach",
             Self::Unknown(_) => "Page not found",
         };

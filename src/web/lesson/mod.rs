@@ -1,8 +1,8 @@
 //! The pane next to the terminal, which shows either a lesson or the sandbox.
 //!
 //! [`lesson_pane()`] shows the current step with its hints, the list of steps, and a summary once
-//! the lesson is complete. [`sandbox_pane()`] describes the scenario and lets an instructor turn
-//! the lab into a task. Both end with the undo controls, except during an exam.
+//! the lesson is complete. [`sandbox_pane()`] describes the scenario and how to start each tool.
+//! Both end with the undo controls, except during an exam.
 //!
 //! This module also renders lesson content that appears elsewhere on the page, such as the coach
 //! notes below the terminal ([`notes()`]), and the form for sharing a task ([`ShareForm`]).
@@ -19,8 +19,6 @@ mod scenarios;
 mod share;
 mod steps;
 mod summary;
-mod task_form;
-mod task_goal;
 mod terms;
 mod undo_controls;
 
@@ -28,12 +26,13 @@ pub use current_step::{step_banner, step_status};
 pub use demonstration::demonstration_status;
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
-pub(super) use prose::{list_item, paragraph};
+pub(super) use prose::{block_html, list_item, paragraph, prose};
 pub use sandbox_pane::sandbox_pane;
+pub(super) use sandbox_pane::{scenario, tools};
 pub(super) use scenarios::system_picker;
 pub use share::{ShareForm, link_field, parse_time_limit};
-pub(super) use task_form::task_form;
 pub(super) use terms::with_terms;
+pub(super) use undo_controls::undo_controls;
 
 #[doc(hidden)]
 pub use crate::web::deprecated::lesson::*;

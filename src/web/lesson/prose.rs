@@ -21,27 +21,54 @@ pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
     prose(handle, &filled)
 }
 
-/// Renders a document's paragraphs, lists, and code blocks without filling in placeholders.
+/// Renders a document's text and code blocks without filling in placeholders.
 ///
 /// The first mention of each glossary term is marked, once the glossary has loaded.
 pub fn prose(handle: &LabHandle, document: &Document) -> Html {
     let mut seen = Vec::new();
-    let mut sentence = |tag, inlines: &[Inline]| {
-        let children = match deferred::learner_pages() {
-            Some(pages) => vec![(pages.with_terms)(inlines, &mut seen)],
-            None => inlines.iter().map(render_inline).collect(),
-        };
-        group(tag, "", children)
+    let mut sentence = |inlines: &[Inline]| match deferred::learner_pages() {
+        Some(pages) => (pages.with_terms)(inlines, &mut seen),
+        None => inline_html(inlines),
     };
     let blocks = document.0.iter().map(|block| match block {
-        Block::Paragraph(inlines) => sentence("p", inlines),
-        Block::List(items) => {
-            let items = items.iter().map(|item| sentence("li", item));
-            group("ul", "", items.collect())
-        }
         Block::Code(code) => code_block(handle, code),
+        _ => render_block(block, &mut sentence),
     });
     group("div", "prose", blocks.collect())
+}
+
+/// Renders a block outside a lab, with no glossary terms or buttons.
+pub fn block_html(block: &Block) -> Html {
+    render_block(block, &mut inline_html)
+}
+
+/// Renders a block, using `sentence` for the text of each paragraph, list item, and table cell.
+fn render_block(block: &Block, sentence: &mut dyn FnMut(&[Inline]) -> Html) -> Html {
+    let mut each = |tag, sentences: &[Vec<Inline>]| -> Vec<Html> {
+        sentences
+            .iter()
+            .map(|inlines| group(tag, "", vec![sentence(inlines)]))
+            .collect()
+    };
+    match block {
+        Block::Paragraph(inlines) => group("p", "", vec![sentence(inlines)]),
+        Block::List(items) => group("ul", "", each("li", items)),
+        Block::NumberedList { start, items } => {
+            html! { <ol start={start.to_string()}>{ for each("li", items) }</ol> }
+        }
+        Block::Table { header, rows } => {
+            let head = group("thead", "", vec![group("tr", "", each("th", header))]);
+            let rows = rows.iter().map(|row| group("tr", "", each("td", row)));
+            let table = group("table", "", vec![head, group("tbody", "", rows.collect())]);
+            // A wide table scrolls, so keyboard users need to be able to focus it.
+            html! { <div class="prose-table" tabindex="0">{ table }</div> }
+        }
+        Block::Code(code) => text_element("pre", "command", code),
+    }
+}
+
+fn inline_html(inlines: &[Inline]) -> Html {
+    inlines.iter().map(render_inline).collect()
 }
 
 pub fn paragraph(inlines: &[Inline]) -> Html {

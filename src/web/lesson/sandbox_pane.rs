@@ -13,10 +13,9 @@ use crate::{
     lab::Start,
     view,
     web::{
-        deferred,
         elements::{table, text_element},
         state::LabHandle,
-        ui::{Badge, Callout, Tone},
+        ui::{Badge, Button, Callout, Tone},
     },
 };
 
@@ -24,10 +23,6 @@ const SDK_NOTE: &str = "A real client instance has the tools from only one Clien
 
 /// Renders the sandbox pane, which takes the lesson pane's place when the lab has no lesson.
 pub fn sandbox_pane(handle: &LabHandle) -> Html {
-    let lab = handle.model().lab();
-    let Start {
-        preset, flavour, ..
-    } = *lab.start();
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Sandbox">
             <div class="lesson-header">
@@ -35,25 +30,41 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
                 <p class="help">{ "Experiment freely, with no steps to follow." }</p>
             </div>
             <div class="lesson-body">
-                <section class="section scenario">
-                    <div class="row">
-                        <h2>{ preset.title() }</h2>
-                        <Badge label={system_name(flavour)} />
-                        <ScenarioPicker {preset} {flavour} />
-                    </div>
-                    <p>{ view::purpose(preset) }</p>
-                    { credentials(preset) }
-                    if !handle.address().is_storable() {
-                        <Callout tone={Tone::Warning}>
-                            <p>{ "This scenario is too large to save, so your work here is lost \
-                                  when you leave." }</p>
-                        </Callout>
-                    }
-                </section>
-                { tools(handle, flavour) }
-                { deferred::saved_labs().map(|saved_labs| (saved_labs.task_form)(handle)) }
+                { scenario(handle, false) }
+                { tools(handle) }
+                if handle.address().is_storable() {
+                    <p class="row create-task">
+                        <Button label="Create task" href={handle.address().task_editor_hash()} />
+                        <span class="help">{ "Turn this setup into a task for learners." }</span>
+                    </p>
+                }
             </div>
             { undo_controls(handle) }
+        </section>
+    }
+}
+
+/// Describes the sandbox's scenario, with a button to choose another. If `in_task_editor` is
+/// `true`, the other scenario opens in the task editor too.
+pub fn scenario(handle: &LabHandle, in_task_editor: bool) -> Html {
+    let Start {
+        preset, flavour, ..
+    } = *handle.model().lab().start();
+    html! {
+        <section class="section scenario">
+            <div class="row">
+                <h2>{ preset.title() }</h2>
+                <Badge label={system_name(flavour)} />
+                <ScenarioPicker {preset} {flavour} {in_task_editor} />
+            </div>
+            <p>{ view::purpose(preset) }</p>
+            { credentials(preset) }
+            if !handle.address().is_storable() {
+                <Callout tone={Tone::Warning}>
+                    <p>{ "This scenario is too large to save, so your work here is lost when you \
+                          leave." }</p>
+                </Callout>
+            }
         </section>
     }
 }
@@ -75,8 +86,9 @@ fn credentials(preset: Preset) -> Html {
 }
 
 /// Renders the command that starts each tool.
-fn tools(handle: &LabHandle, flavour: Flavour) -> Html {
+pub fn tools(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
+    let flavour = lab.start().flavour;
     let mut tools = view::installed_tools(lab.world());
     let has_both_sdks = tools.contains(&cmu::PROGRAM) && tools.contains(&cloudhsm_cli::PROGRAM);
     if lab.start().preset.empty_account_era().is_some() {

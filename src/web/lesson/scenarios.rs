@@ -44,6 +44,8 @@ pub struct ScenarioPickerProps {
     /// The sandbox that's open.
     pub preset: Preset,
     pub flavour: Flavour,
+    /// Whether to open the chosen scenario in the task editor instead of the sandbox.
+    pub in_task_editor: bool,
 }
 
 /// The "Change scenario" button and its dialog, which links to every scenario.
@@ -52,10 +54,9 @@ pub fn ScenarioPicker(props: &ScenarioPickerProps) -> Html {
     let flavour = use_state_eq(|| props.flavour);
 
     let groups = GROUPS.map(|(title, presets)| {
-        let cards = presets.iter().map(|&preset| {
-            let is_current = (preset, *flavour) == (props.preset, props.flavour);
-            scenario_card(preset, *flavour, is_current)
-        });
+        let cards = presets
+            .iter()
+            .map(|&preset| scenario_card(props, preset, *flavour));
         html! {
             <section class="section">
                 <h3 class="eyebrow">{ title }</h3>
@@ -96,8 +97,14 @@ pub const fn system_name(flavour: Flavour) -> &'static str {
     }
 }
 
-fn scenario_card(preset: Preset, flavour: Flavour, is_current: bool) -> Html {
-    let href = (!is_current).then(|| LabAddress::Sandbox { preset, flavour }.hash());
+fn scenario_card(props: &ScenarioPickerProps, preset: Preset, flavour: Flavour) -> Html {
+    let is_current = (preset, flavour) == (props.preset, props.flavour);
+    let address = LabAddress::Sandbox { preset, flavour };
+    let href = match (is_current, props.in_task_editor) {
+        (true, _) => None,
+        (false, true) => Some(address.task_editor_hash()),
+        (false, false) => Some(address.hash()),
+    };
     let class = classes!(is_current.then_some("current"));
     html! {
         <Card tag="li" heading="h4" title={preset.title()} {href} {class}>

@@ -238,7 +238,10 @@ fn Countdown(props: &CountdownProps) -> Html {
         unfinished_steps().unwrap_or_default()
     );
     html! {
-        <section class={classes!("exam-bar", warning.as_ref().map(|_| "time-low"))} aria-label="Exam">
+        <section
+            class={classes!("exam-bar", warning.as_ref().map(|_| "time-low"))}
+            aria-label="Exam"
+        >
             if warning.is_some() {
                 <Badge label="Time is almost up" tone={Tone::Warning} />
             } else {

@@ -9,7 +9,7 @@ use crate::web::{
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Pane {
-    /// The lesson pane, or the sandbox pane if the lab has no lesson.
+    /// The lesson pane. A lab with no lesson has the sandbox pane or the task editor here.
     Lesson,
     Terminal,
     Cluster,
@@ -36,15 +36,6 @@ impl Pane {
             Self::Cluster => "pane-cluster",
         }
     }
-
-    const fn label(self, address: LabAddress) -> &'static str {
-        match (self, address) {
-            (Self::Lesson, LabAddress::Sandbox { .. }) => "Scenario",
-            (Self::Lesson, _) => "Lesson",
-            (Self::Terminal, _) => "Terminal",
-            (Self::Cluster, _) => "Cluster",
-        }
-    }
 }
 
 /// Returns the selected pane and keeps keyboard focus in sync with it.
@@ -53,9 +44,13 @@ impl Pane {
 /// app inserts a command. A demonstration doesn't move focus, because that would open the keyboard
 /// on a touch screen.
 #[hook]
-pub fn use_selected_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane> {
+pub fn use_selected_pane(
+    address: LabAddress,
+    in_task_editor: bool,
+    handle: &LabHandle,
+) -> UseStateHandle<Pane> {
     let pane = use_state_eq(|| {
-        if matches!(address, LabAddress::Sandbox { .. }) {
+        if matches!(address, LabAddress::Sandbox { .. }) && !in_task_editor {
             Pane::Terminal
         } else {
             Pane::Lesson
@@ -112,11 +107,17 @@ fn use_editor_focus(handle: &LabHandle, pane: UseStateSetter<Pane>) {
     });
 }
 
-/// Renders the buttons that switch between panes in a narrow layout.
-pub fn pane_buttons(address: LabAddress, selected: Pane, show_pane: &Callback<Pane>) -> Html {
+/// Renders the buttons that switch between panes in a narrow layout. `left_label` names the first
+/// pane.
+pub fn pane_buttons(left_label: &str, selected: Pane, show_pane: &Callback<Pane>) -> Html {
     let buttons = Pane::ALL.map(|pane| {
+        let label = match pane {
+            Pane::Lesson => left_label,
+            Pane::Terminal => "Terminal",
+            Pane::Cluster => "Cluster",
+        };
         let onclick = show_pane.reform(move |_| pane);
-        toggle(pane.label(address), pane == selected, onclick)
+        toggle(label, pane == selected, onclick)
     });
     html! { <nav class="pane-switcher" aria-label="Panels">{ for buttons }</nav> }
 }

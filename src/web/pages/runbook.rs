@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::not_found;
 use crate::{
-    course::{Block, Lesson},
+    course::Lesson,
     host::Flavour,
     runbook::{NOTICE, Runbook, RunbookPart, RunbookStep, SIGN_OFF},
     web::{
@@ -13,7 +13,7 @@ use crate::{
             button, group, link_button, marked_up, page, page_header, primary_button, text_element,
             text_node,
         },
-        lesson::{list_item, paragraph},
+        lesson::{block_html, list_item},
         ui::{Callout, Tone, Variant},
     },
 };
@@ -122,7 +122,7 @@ fn step_section(step: &RunbookStep, heading: &'static str, flavour: Flavour) -> 
             if let Some(advice) = &step.on_failure {
                 <div class="runbook-note">
                     <strong>{ "If it fails" }</strong>
-                    <div class="prose">{ for advice.0.iter().map(block) }</div>
+                    <div class="prose">{ for advice.0.iter().map(block_html) }</div>
                 </div>
             }
         </section>
@@ -131,12 +131,4 @@ fn step_section(step: &RunbookStep, heading: &'static str, flavour: Flavour) -> 
 
 fn instruction(text: &str) -> Html {
     html! { <p>{ marked_up(text) }</p> }
-}
-
-fn block(block: &Block) -> Html {
-    match block {
-        Block::Paragraph(inlines) => paragraph(inlines),
-        Block::List(items) => group("ul", "", items.iter().map(|item| list_item(item)).collect()),
-        Block::Code(code) => text_element("pre", "command", code),
-    }
 }

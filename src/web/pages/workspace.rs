@@ -17,7 +17,7 @@ use crate::{
     web::{
         addresses::LabAddress,
         browser,
-        deferred::Chunk,
+        deferred::{self, Chunk},
         effects::{jobs, use_demonstration, use_reveal, use_wake_timer},
         elements::text_element,
         lesson::{
@@ -36,6 +36,9 @@ pub struct WorkspaceProps {
     /// The lab to open. Changes after the first render are ignored, so give the component a new
     /// `key` to open a different lab.
     pub address: LabAddress,
+    /// Whether the task editor takes the place of the sandbox pane.
+    #[prop_or_default]
+    pub in_task_editor: bool,
     /// The lab's built-in lesson, or `None` for a sandbox, task, or custom lesson.
     pub lesson: Option<Rc<Lesson>>,
     /// The HSMs' certificates, or `None` until they've been fetched.
@@ -67,7 +70,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     use_wake_timer(&handle);
     use_demonstration(&handle);
 
-    let pane = use_selected_pane(address, &handle);
+    let pane = use_selected_pane(address, props.in_task_editor, &handle);
     use_reveal(&handle, pane.class());
     let show_pane = {
         let pane = pane.setter();
@@ -77,7 +80,16 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
 
     let lab = handle.model().lab();
     let lesson = lab.lesson();
-    let title = lesson.map_or("Sandbox", |lesson| &lesson.title);
+    let editor = deferred::instructor_pages().filter(|_| props.in_task_editor);
+    let (title, left_label, left_pane) = match (lesson, editor) {
+        (Some(lesson), _) => (
+            &*lesson.title,
+            "Lesson",
+            lesson_side(&handle, lesson, &show_pane),
+        ),
+        (None, Some(pages)) => ("Create a task", "Task", (pages.task_editor)(&handle)),
+        (None, None) => ("Sandbox", "Scenario", sandbox_pane(&handle)),
+    };
     let mode_class = if lesson.is_some() {
         "in-lesson"
     } else {
@@ -98,8 +110,8 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
         >
             { text_element("h1", "visually-hidden fallback-heading", title) }
             { step_status(&handle) }
-            { pane_buttons(address, *pane, &show_pane) }
-            { lesson_or_sandbox(&handle, &show_pane) }
+            { pane_buttons(left_label, *pane, &show_pane) }
+            { left_pane }
             { splitter(&handle, Side::Left) }
             <div id="pane-terminal" class="pane pane-terminal">
                 { for terminal_pane_contents(&handle, &show_pane, &props.placeholder) }
@@ -112,10 +124,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     }
 }
 
-fn lesson_or_sandbox(handle: &LabHandle, show_pane: &Callback<Pane>) -> Html {
-    let Some(lesson) = handle.model().lab().lesson() else {
-        return sandbox_pane(handle);
-    };
+fn lesson_side(handle: &LabHandle, lesson: &Lesson, show_pane: &Callback<Pane>) -> Html {
     let on_connect = {
         let handle = handle.clone();
         let show_pane = show_pane.clone();

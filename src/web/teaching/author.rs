@@ -4,29 +4,33 @@ use std::rc::Rc;
 
 use dojo_base::text::escape_control;
 use dojo_cluster::assets::Certificates;
-use yew::prelude::*;
+use yew::{platform::spawn_local, prelude::*};
 
 use super::{
+    page_hash,
+    runner::BrowserRunner,
     subpage,
     watch::{self, Source, WatchedFile, use_watched_file},
 };
 use crate::{
-    authoring::{LessonFile, LessonTests, SCHEMA, TEMPLATE, TestFailure},
+    authoring::{
+        CLI_TEMPLATE, CheckedFile, LessonError, LessonFile, LessonTests, SCHEMA, TEMPLATE,
+        TestFailure,
+    },
     view,
     web::{
         browser,
-        elements::{button, group, list, primary_button, status, text_element},
+        elements::{button, group, list, marked_up, primary_button, status, text_element},
         lesson::ShareForm,
-        ui::{Card, DropZone, Feedback, Tone},
+        ui::{Badge, Button, Card, DropZone, Feedback, ProgressBar, Tone},
     },
 };
 
-const LEAD: &str = "A lesson is a single TOML file. Download the template, edit it, and then open \
-    it here to test and share it. See docs/lesson-format.md in the HSM Dojo documentation for all \
-    the available fields, including the conditions and events that a lesson can check for.";
+const LEAD: &str = "A lesson is a single TOML file. Download a template, edit it in any text \
+    editor, and then open it here to test and share it.";
 
-const TESTS_NEED_CRYPTO: &str = "This lesson generates keys or signatures, so its tests can't run \
-    in the browser. Run them from the command line instead: hsm-dojo lesson check FILE";
+const WORKER_FAILED: &str = "Couldn't finish the tests because the cryptography module isn't \
+    available. Check your connection and try again.";
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct AuthorPageProps {
@@ -41,9 +45,21 @@ pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
     let watched = use_watched_file();
 
     let downloads = vec![
-        download_button("Download template", "lesson.toml", TEMPLATE),
+        download_button("Download CMU template", "lesson.toml", TEMPLATE),
+        download_button(
+            "Download CloudHSM CLI template",
+            "lesson.toml",
+            CLI_TEMPLATE,
+        ),
         download_button("Download JSON Schema", "lesson.schema.json", SCHEMA),
     ];
+    let reference = html! {
+        <p>
+            { "For every field, goal, and limit, see the " }
+            <a href={page_hash("reference")}>{ "lesson format reference" }</a>
+            { "." }
+        </p>
+    };
 
     let open = Callback::from(|files: Vec<_>| {
         if let Some(file) = files.into_iter().next() {
@@ -51,6 +67,7 @@ pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
         }
     });
     let mut content = vec![
+        reference,
         group("p", "row", downloads),
         html! { <DropZone label="Open lesson file" accept=".toml" on_files={open} /> },
     ];
@@ -64,11 +81,12 @@ pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
     }
     content.push(status(watched.as_ref().map(status_message)));
     if let Some(file) = watched
-        && let Ok(versions) = file.versions
+        && let Ok(checked) = file.checked
     {
-        for index in 0..versions.len() {
+        content.push(problem_list(&checked));
+        for index in 0..checked.versions.len() {
             let version = Version {
-                all: Rc::clone(&versions),
+                file: Rc::clone(&checked),
                 index,
                 revision: file.revision,
             };
@@ -87,10 +105,36 @@ fn download_button(label: &str, file_name: &'static str, text: &'static str) -> 
     )
 }
 
+/// Lists the file's errors and warnings together, in the order that they appear in the file.
+fn problem_list(checked: &CheckedFile) -> Html {
+    let errors = checked.errors.iter().map(|it| (it, "Error", Tone::Danger));
+    let warnings = checked
+        .warnings
+        .iter()
+        .map(|it| (it, "Warning", Tone::Warning));
+    let mut problems: Vec<_> = errors.chain(warnings).collect();
+    if problems.is_empty() {
+        return Html::default();
+    }
+
+    problems.sort_by_key(|(problem, ..)| problem.line);
+    let items = problems.into_iter().map(|(problem, label, tone)| {
+        let LessonError { line, message, .. } = problem;
+        html! {
+            <li>
+                <Badge {label} {tone} />
+                <strong>{ format!("Line {line}") }</strong>
+                <span>{ marked_up(message) }</span>
+            </li>
+        }
+    });
+    list("ul", "lesson-problems", "Problems", items.collect())
+}
+
 /// One host's version (Linux or Windows) of the open lesson.
 #[derive(Clone)]
 struct Version {
-    all: Rc<[LessonFile]>,
+    file: Rc<CheckedFile>,
     index: usize,
     /// The [`WatchedFile::revision`] that this version was loaded from.
     revision: u64,
@@ -98,14 +142,15 @@ struct Version {
 
 impl Version {
     fn get(&self) -> &LessonFile {
-        &self.all[self.index]
+        &self.file.versions[self.index]
     }
 
     /// Returns the lesson's title, followed by its host if another version has the same title.
     fn heading(&self) -> String {
         let lesson = self.get().custom_lesson.lesson();
         let same_title = self
-            .all
+            .file
+            .versions
             .iter()
             .filter(|other| other.custom_lesson.lesson().title == lesson.title)
             .count();
@@ -133,6 +178,8 @@ struct TestRun {
     /// The [`WatchedFile::revision`] that was tested. The outcome is hidden once the file changes.
     revision: u64,
     summary: Feedback,
+    /// The number of tests run and the total, until the run ends.
+    progress: Option<(usize, usize)>,
     failures: Vec<TestFailure>,
 }
 
@@ -141,13 +188,24 @@ struct TestRun {
 fn VersionSection(props: &VersionProps) -> Html {
     let version = &props.version;
     let revision = version.revision;
-    let last_run = use_state(|| None);
+    let last_run = use_state(|| None::<TestRun>);
+    let current_run = last_run.as_ref().filter(|run| run.revision == revision);
+    let progress = current_run.and_then(|run| run.progress);
+    let is_running = last_run.as_ref().is_some_and(|run| run.progress.is_some());
 
     let on_test = {
         let version = version.clone();
         let certificates = props.certificates.clone();
         let set_last_run = last_run.setter();
-        Callback::from(move |_| set_last_run.set(Some(run_tests(&version, certificates.clone()))))
+        Callback::from(move |_| {
+            if let Some(certificates) = certificates.clone().filter(|_| !is_running) {
+                spawn_local(run_tests(
+                    version.clone(),
+                    certificates,
+                    set_last_run.clone(),
+                ));
+            }
+        })
     };
     let on_open = {
         let version = version.clone();
@@ -155,7 +213,6 @@ fn VersionSection(props: &VersionProps) -> Html {
     };
     let lesson = Rc::clone(&version.get().custom_lesson);
 
-    let current_run = last_run.as_ref().filter(|run| run.revision == revision);
     let failures = match current_run {
         Some(run) if !run.failures.is_empty() => {
             let cards = run.failures.iter().map(failure_card).collect();
@@ -165,13 +222,18 @@ fn VersionSection(props: &VersionProps) -> Html {
     };
     let buttons = vec![
         primary_button("Open lesson", on_open),
-        button("Run tests", on_test),
+        html! {
+            <Button label="Run tests" disabled={props.certificates.is_none()} onclick={on_test} />
+        },
     ];
 
     html! {
         <Card tag="section" heading="h2" title={version.heading()}>
             { group("p", "row", buttons) }
             { status(current_run.map(|run| run.summary.clone())) }
+            if let Some((value, max)) = progress {
+                <ProgressBar name="Tests run" {value} {max} />
+            }
             { failures }
             <h3>{ "Share the lesson" }</h3>
             <ShareForm build={Callback::from(move |()| Ok(Rc::clone(&lesson)))} {revision} />
@@ -186,34 +248,57 @@ fn status_message(file: &WatchedFile) -> Feedback {
     } else {
         ""
     };
-    let message = match &file.versions {
-        Ok(versions) => format!(
-            "Loaded {name} ({}) with no errors.{reload_note}",
-            view::pluralize(versions[0].custom_lesson.lesson().steps.len(), "step")
-        ),
-        Err(reason) => format!("Couldn't load {name}: {reason}."),
-    };
-    let tone = if file.versions.is_ok() {
-        Tone::Success
-    } else {
-        Tone::Danger
+    let (tone, message) = match &file.checked {
+        Err(reason) => (Tone::Danger, format!("Couldn't load {name}: {reason}.")),
+        Ok(checked) => match checked.versions.first() {
+            Some(version) => {
+                let steps = view::pluralize(version.authored.lesson.steps.len(), "step");
+                let message = format!(
+                    "Loaded {name} ({steps}) with no errors. Run its tests to check that learners \
+                     can finish it.{reload_note}"
+                );
+                (Tone::Success, message)
+            }
+            None if file.auto_reloads => (
+                Tone::Danger,
+                format!("Couldn't load {name}. Fix the errors below, then save it."),
+            ),
+            None => (
+                Tone::Danger,
+                format!("Couldn't load {name}. Fix the errors below, then open it again."),
+            ),
+        },
     };
     Feedback::new(tone, escape_control(&message))
 }
 
-fn run_tests(version: &Version, certificates: Option<Rc<Certificates>>) -> TestRun {
-    let tests = LessonTests::new(version.get(), certificates, None).run_all();
-    let (summary, failures) = if tests.skipped_job() {
-        (Feedback::new(Tone::Warning, TESTS_NEED_CRYPTO), Vec::new())
-    } else if tests.failures.is_empty() {
-        (Feedback::success(tests.summary()), Vec::new())
-    } else {
-        (Feedback::error(tests.summary()), tests.failures)
+/// Runs the lesson's tests, reporting the progress and then the outcome through `set_run`.
+async fn run_tests(
+    version: Version,
+    certificates: Rc<Certificates>,
+    set_run: UseStateSetter<Option<TestRun>>,
+) {
+    let report = |summary, progress, failures| {
+        set_run.set(Some(TestRun {
+            revision: version.revision,
+            summary,
+            progress,
+            failures,
+        }));
     };
-    TestRun {
-        revision: version.revision,
-        summary,
-        failures,
+    let on_progress = |done, total| {
+        let summary = Feedback::new(Tone::Info, "Running tests…");
+        report(summary, Some((done, total)), Vec::new());
+    };
+
+    on_progress(0, 1);
+    let mut runner = BrowserRunner::new(certificates);
+    match LessonTests::run_with(version.get(), &mut runner, on_progress).await {
+        Some(tests) if tests.failures.is_empty() => {
+            report(Feedback::success(tests.summary()), None, Vec::new());
+        }
+        Some(tests) => report(Feedback::error(tests.summary()), None, tests.failures),
+        None => report(Feedback::error(WORKER_FAILED), None, Vec::new()),
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! The overview page creates exam links. From there, an instructor can go on to verify a class's
 //! results, look up the answers to drills, or test a custom lesson. [`page`] does the routing.
+//! The [`task_editor()`] is part of the lab page instead, because it needs a terminal.
 //!
 //! These pages and the lesson loader ([`load_lesson`]) form a chunk, a part of the app that's
 //! downloaded on demand. The rest of the web app must reach them through `deferred`, because a
@@ -11,7 +12,9 @@ mod answers;
 mod author;
 mod class;
 mod overview;
+mod reference;
 mod runner;
+mod task_editor;
 mod watch;
 
 use std::rc::Rc;
@@ -19,6 +22,7 @@ use std::rc::Rc;
 use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
+pub(super) use self::task_editor::task_editor;
 use super::{
     addresses,
     elements::{self, back_link},
@@ -28,11 +32,13 @@ use crate::{authoring, lab::CustomLesson};
 
 /// Renders the instructor page for `path`, which is the part of the URL after `instructors/`.
 pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
-    match path.split('?').next().unwrap_or_default() {
+    let (name, query) = path.split_once('?').unwrap_or((path, ""));
+    match name {
         "" => html! { <overview::Overview /> },
         "results" => html! { <class::ClassResults {certificates} /> },
         "answers" => html! { <answers::AnswerKey /> },
         "lesson" => html! { <author::AuthorPage {certificates} /> },
+        "reference" => html! { <reference::Reference section={query.to_owned()} /> },
         unknown => not_found(&page_hash(unknown)),
     }
 }
@@ -44,13 +50,8 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
 ///
 /// Returns a message that describes the first error in the file, including its line number.
 pub fn load_lesson(file_name: &str, text: &str) -> Result<Rc<CustomLesson>, String> {
-    load_versions(file_name, text).map(|mut versions| versions.remove(0).custom_lesson)
-}
-
-/// Parses a lesson file into one version for each host (Linux or Windows) that it supports. The
-/// default host's version comes first.
-fn load_versions(file_name: &str, text: &str) -> Result<Vec<authoring::LessonFile>, String> {
-    authoring::load_all(file_name, text)
+    authoring::load(file_name, text)
+        .map(|version| version.custom_lesson)
         .map_err(|error| format!("line {}: {}", error.line, error.message))
 }
 

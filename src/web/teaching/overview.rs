@@ -40,9 +40,9 @@ pub fn Overview() -> Html {
                 ) }
                 { tool_card(
                     "Create a task",
-                    "Break a cluster in the sandbox, then choose \"Create task\" to turn it into \
-                     an exercise.",
-                    "#/sandbox?preset=three-hsms".to_owned(),
+                    "Set up a problem in the terminal, solve it once, and share it as an exercise \
+                     or exam that grades itself.",
+                    page_hash("task?preset=three-hsms"),
                 ) }
                 { tool_card(
                     "Write a custom lesson",

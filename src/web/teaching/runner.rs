@@ -1,4 +1,4 @@
-//! Verifies result files in the browser by replaying their input, without freezing the page.
+//! Replays result files and runs lesson tests in the browser, without freezing the page.
 //!
 //! Cryptographic jobs run in a dedicated web worker, and the replay yields regularly so that the
 //! page can render.

@@ -15,7 +15,7 @@ use yew::{
 };
 
 use crate::{
-    authoring::{Handout, LessonFile},
+    authoring::{self, CheckedFile, Handout, LessonFile},
     lab::ChunkWriter,
     web::{
         addresses::LabAddress,
@@ -42,8 +42,8 @@ pub enum Source {
 #[derive(Clone)]
 pub struct WatchedFile {
     pub name: String,
-    /// The lesson's versions, one per host (Linux or Windows), or the first error in the file.
-    pub versions: Result<Rc<[LessonFile]>, String>,
+    /// The lesson and its problems, or the reason that the file couldn't be read.
+    pub checked: Result<Rc<CheckedFile>, String>,
     /// Whether changes to the file are picked up automatically.
     pub auto_reloads: bool,
     /// Incremented each time a file is loaded or reloaded.
@@ -167,11 +167,10 @@ pub fn start(source: Source) {
                     publish(&name, Err(message.to_owned()), auto_reloads);
                     return;
                 }
-                let versions = contents
+                let checked = contents
                     .clone()
-                    .and_then(|text| super::load_versions(&name, &text))
-                    .map(Rc::from);
-                publish(&name, versions, auto_reloads);
+                    .map(|text| Rc::new(authoring::check(&name, &text)));
+                publish(&name, checked, auto_reloads);
             }
 
             previous = Some(contents);
@@ -182,12 +181,12 @@ pub fn start(source: Source) {
 
 /// Updates the authoring page after a lesson file loads or fails to load. If the lesson's lab is
 /// open, also switches the lab to the new version or shows the error there.
-fn publish(name: &str, versions: Result<Rc<[LessonFile]>, String>, auto_reloads: bool) {
+fn publish(name: &str, checked: Result<Rc<CheckedFile>, String>, auto_reloads: bool) {
     STATE.with_borrow_mut(|state| {
         let revision = state.watched.as_ref().map_or(0, |file| file.revision + 1);
         state.watched = Some(WatchedFile {
             name: name.to_owned(),
-            versions: versions.clone(),
+            checked: checked.clone(),
             auto_reloads,
             revision,
         });
@@ -202,8 +201,13 @@ fn publish(name: &str, versions: Result<Rc<[LessonFile]>, String>, auto_reloads:
     let Some(open_lab) = storage::save_now().filter(|lab| Some(lab.address()) == address) else {
         return;
     };
-    match versions {
-        Ok(versions) => {
+    let loaded = checked.and_then(|checked| match checked.errors.first() {
+        Some(error) => Err(format!("line {}: {}", error.line, error.message)),
+        None => Ok(checked),
+    });
+    match loaded {
+        Ok(checked) => {
+            let versions = &checked.versions;
             let host = address
                 .and_then(storage::custom_lesson)
                 .map(|custom| custom.lesson().host.clone());

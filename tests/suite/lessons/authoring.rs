@@ -5,10 +5,10 @@ use std::{fs, process::Command, rc::Rc};
 
 use dojo_lesson::loader;
 use hsm_dojo::{
-    authoring::{self, LessonTests, SCHEMA, TEMPLATE},
+    authoring::{self, CLI_TEMPLATE, LessonTests, SCHEMA, TEMPLATE},
     course,
     lab::Lab,
-    results::Verdict,
+    results::{self, Verdict},
     saved::{self, Value},
 };
 
@@ -55,6 +55,56 @@ fn template_passes_with_unix_or_windows_line_endings() {
             run_lesson_command(&text, &["check", "x.toml"]),
             (0, "x.toml: 3 steps, 14 tests passed.\n".to_owned())
         );
+    }
+}
+
+#[test]
+fn cloudhsm_cli_template_passes() {
+    assert_eq!(
+        run_lesson_command("", &["template", "cloudhsm-cli"]),
+        (0, CLI_TEMPLATE.to_owned())
+    );
+    assert_eq!(
+        run_lesson_command(CLI_TEMPLATE, &["check", "x.toml"]),
+        (0, "x.toml: 3 steps, 12 tests passed.\n".to_owned())
+    );
+}
+
+#[test]
+fn command_lists_every_error_and_passes_despite_warnings() {
+    let text = TEMPLATE.replace("Then delete", "~~Then~~ delete");
+    let (status, printed) = run_lesson_command(&text, &["check", "x.toml"]);
+    let warning = format!(
+        "x.toml:{}: warning: steps.text: strikethrough isn't supported",
+        template_line("Then delete")
+    );
+    assert_eq!(status, 0, "{printed}");
+    assert!(printed.starts_with(&warning), "{printed}");
+
+    let text = TEMPLATE.replace("hints =", "hint =");
+    let (status, printed) = run_lesson_command(&text, &["check", "x.toml"]);
+    assert_eq!(status, 1);
+    assert_eq!(printed.matches("did you mean \"hints\"").count(), 3);
+}
+
+#[test]
+fn tests_give_the_same_outcome_when_a_runner_handles_cryptography() {
+    let lesson = support::course_file("first-key").unwrap();
+    let unfinishable = lesson.replace("cli crypto sign ", "cli crypto sing ");
+    for (text, should_pass) in [(lesson, true), (unfinishable, false)] {
+        let loaded = authoring::load("x", &text).unwrap();
+        assert!(LessonTests::new(&loaded, None, None).skipped_job());
+        let direct = LessonTests::new(&loaded, None, Some(support::run_job)).run_all();
+
+        let mut progress = (0, 0);
+        let with_runner = results::run_blocking(support::run_job, async |runner| {
+            LessonTests::run_with(&loaded, runner, |done, total| progress = (done, total)).await
+        })
+        .unwrap();
+        assert_eq!(with_runner.failures.is_empty(), should_pass);
+        assert_eq!(with_runner.failures, direct.failures);
+        assert_eq!(with_runner.summary(), direct.summary());
+        assert_eq!(progress.0 == progress.1, should_pass);
     }
 }
 
@@ -188,7 +238,7 @@ fn errors_and_failed_tests_name_the_line_and_field() {
         (
             "on = \"somewhere\"",
             "on = \"10.0.1.13\"",
-            users,
+            "on = \"somewhere\"",
             "goal: there's no HSM at 10.0.1.13",
         ),
         (
@@ -212,8 +262,8 @@ fn errors_and_failed_tests_name_the_line_and_field() {
         (
             "{ event = \"connected\" }",
             "{ audit = \"CN_LOGN\" }",
-            "id = \"connect\"",
-            "no audit log opcode named \"CN_LOGN\"",
+            "goal = { event",
+            "no audit log opcode named \"CN_LOGN\" (did you mean \"CN_LOGIN\"?)",
         ),
         (
             "{ event = \"connected\" }",
@@ -384,6 +434,7 @@ fn the_schema_is_up_to_date_and_accepts_the_built_in_lessons() {
         assert!(is_valid(&text), "{}", entry.id);
     }
     assert!(is_valid(TEMPLATE));
+    assert!(is_valid(CLI_TEMPLATE));
     for (from, to) in [
         ("minutes", "minuts"),
         ("\"connected\"", "\"conected\""),
@@ -422,6 +473,7 @@ fn lesson_command_rejects_invalid_arguments() {
         &["answers", "users"][..],
         &["answers"],
         &["check"],
+        &["template", "kmu"],
         &["frobnicate"],
         &[],
     ] {

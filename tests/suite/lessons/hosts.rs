@@ -107,7 +107,12 @@ fn the_host_field_picks_the_default_version() {
 #[test]
 fn format_1_has_no_overrides_and_keeps_double_braces_as_text() {
     let text = LESSON.replace("format = 2", "format = 1");
-    assert!(load(&text).unwrap_err().message.contains("unknown field"));
+    assert!(
+        load(&text)
+            .unwrap_err()
+            .message
+            .contains("requires format = 2")
+    );
 
     let (head, rest) = text.split_once("[windows]").unwrap();
     let step = &rest[rest.find("[[steps]]").unwrap()..rest.find("[steps.windows]").unwrap()];
@@ -136,7 +141,7 @@ fn errors_name_the_line_and_the_host() {
         (
             "program.windows = \"mstsc\"",
             "",
-            "Run `{{",
+            "You'll use",
             "vars.program: the variable has no value for the \"windows\" host (in the windows",
         ),
         (
@@ -167,7 +172,7 @@ fn errors_name_the_line_and_the_host() {
             "solution = [\"mstsc",
             "soluton = [\"mstsc",
             "soluton",
-            "unknown field `soluton`",
+            "steps.soluton: there's no field with this name (did you mean \"solution\"?)",
         ),
         (
             "[\"mstsc /v:10.0.0.11\"]",

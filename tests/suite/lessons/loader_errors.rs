@@ -35,6 +35,7 @@ fn error_for_an_unknown_prompt_lists_the_valid_ones() {
 #[expect(clippy::too_many_lines, reason = "one flat table of cases")]
 fn errors_name_the_file_line_and_field() {
     let source = course_file("activate-linux").unwrap();
+    let shared = course_file("shared").unwrap();
     let line_of = |prefix: &str| {
         source
             .lines()
@@ -93,7 +94,7 @@ fn errors_name_the_file_line_and_field() {
         (
             "\ntext = \"\"\"\n",
             "\ntext = \"\"\"\n# ",
-            line_of("text = \"\"\""),
+            line_of("text = \"\"\"") + 1,
             "text",
         ),
         (
@@ -182,9 +183,16 @@ fn errors_name_the_file_line_and_field() {
         ),
     ] {
         assert!(source.contains(from), "{from}");
-        let error = load(&source.replacen(from, to, 1)).unwrap_err();
-        assert_eq!(error.file, "x.toml", "{error}");
-        assert_eq!(error.line, line, "{error}");
-        assert!(error.message.contains(field), "{error}");
+        let text = source.replacen(from, to, 1);
+        let report = loader::check("x.toml", &text, ("shared.toml", &shared));
+        let errors = report.errors.into_vec();
+        // Changing an ID also breaks the fields that refer to it, and a required field that's
+        // misspelled beyond recognition is also reported as missing.
+        let has_side_effects = from.starts_with("id = ") || to.contains("weg");
+        assert!(errors.len() == 1 || has_side_effects, "{errors:?}");
+        let is_expected = |error: &LessonError| {
+            error.file == "x.toml" && error.line == line && error.message.contains(field)
+        };
+        assert!(errors.iter().any(is_expected), "{line} {field}: {errors:?}");
     }
 }

@@ -15,6 +15,7 @@ mod drills;
 mod hosts;
 mod loader_errors;
 mod lockout;
+mod many_errors;
 mod playing;
 mod presentation;
 mod random_input;

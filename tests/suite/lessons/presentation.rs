@@ -88,7 +88,7 @@ fn every_troubleshooting_scenario_shows_its_symptom() {
         let is_shown = blocks.any(|block| match block {
             Block::Code(code) => code.contains(symptom),
             Block::Paragraph(sentence) => view::plain_sentence(sentence).contains(symptom),
-            Block::List(_) => false,
+            _ => false,
         });
         assert!(is_shown, "{}: {symptom}", entry.id);
     }

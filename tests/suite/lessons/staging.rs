@@ -515,7 +515,7 @@ fn loader_explains_invalid_changes() {
             "fault = \"slow\"\ncertificate = \"missing\"",
             "one of the fields \"fault\"",
         ),
-        ("fault = [1]", "expected a string"),
+        ("fault = [1]", "must be text in quotes"),
         (
             "certificate = \"old\"",
             r#""missing", "foreign", or "to-install""#,

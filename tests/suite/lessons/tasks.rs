@@ -6,7 +6,7 @@ use std::rc::Rc;
 use hsm_dojo::{
     authoring::{CRITERION_KINDS, Draft, Handout, TaskCriterion, suggest_criteria},
     cloud::Fault,
-    course::Block,
+    course::{Block, Inline},
     host::{NodeChange, Preset},
     lab::{ChunkReader, ChunkWriter, CustomLesson, FIRST_TERMINAL, Input, Lab, SavedLab, Start},
     results::{CheckedResult, ClassReport, DatedAttempt, ParsedResult, ResultFile, Verdict},
@@ -409,4 +409,65 @@ fn every_kind_of_criterion_can_be_built_described_and_saved() {
             Ok(criterion)
         );
     }
+}
+
+#[test]
+fn instructions_are_markdown() {
+    let start = prepared_sandbox().lab;
+    let build = |text: &str| {
+        let draft = Draft {
+            text: text.to_owned(),
+            ..draft()
+        };
+        draft.build_task(&start, None)
+    };
+
+    let task = build("1. **Unlock**\n\n| User |\n| --- |\n| bob |").unwrap();
+    let [
+        Block::NumberedList { start: 1, items },
+        Block::Table { rows, .. },
+    ] = &task.lesson().steps[0].text.0[..]
+    else {
+        panic!("expected a numbered list and a table")
+    };
+    assert_eq!(items[0], [Inline::Strong("Unlock".to_owned())]);
+    assert_eq!(view::plain_sentence(&rows[0][0]), "bob");
+
+    let error = build("Unlock bob.\n\nUse <password>.").unwrap_err();
+    assert!(
+        error.starts_with("Fix line 3 of the instructions: HTML"),
+        "{error}"
+    );
+}
+
+#[test]
+fn plain_text_draft_keeps_its_meaning() {
+    let saved = json!({
+        "title": "Monday",
+        "text": "# of *users* in <cluster>: `a_*b`\n  listUsers\n- old_app [x](y)\n  quit\nDone.",
+        "hidden": ["history"],
+        "aims": [],
+        "minutes": "20",
+    });
+    let draft: Draft = serde_json::from_value(saved).unwrap();
+    let text = |text: &str| Inline::Text(text.to_owned());
+    let parsed = draft.instructions();
+    assert_eq!(parsed.errors, []);
+    assert_eq!(
+        parsed.document.0,
+        [
+            Block::Paragraph(vec![
+                text("# of *users* in <cluster>: "),
+                Inline::Code("a_*b".to_owned())
+            ]),
+            Block::Code("listUsers".to_owned()),
+            Block::List(vec![vec![text("old_app [x](y)")]]),
+            Block::Code("quit".to_owned()),
+            Block::Paragraph(vec![text("Done.")]),
+        ]
+    );
+
+    // The text is converted only once.
+    let reopened: Draft = serde_json::from_value(serde_json::to_value(&draft).unwrap()).unwrap();
+    assert_eq!(reopened, draft);
 }

@@ -450,7 +450,9 @@ impl Subcommand {
             Self::Review => "hsm-dojo review FILE [--json]",
             Self::Certificate => "hsm-dojo certificate FILE",
             Self::Verify => "hsm-dojo verify FILE... [--json | --csv]",
-            Self::Lesson => "hsm-dojo lesson check FILE... | template | schema | answers DRILL...",
+            Self::Lesson => {
+                "hsm-dojo lesson check FILE... | template [TOOL] | schema | answers DRILL..."
+            }
             Self::Install => "hsm-dojo install DIR --state FILE [OPTIONS]",
         }
     }

@@ -5,7 +5,11 @@ use std::{path::Path, rc::Rc};
 
 use dojo_base::text::{escape_bidi, escape_control};
 use dojo_cluster::assets::Certificates;
-use dojo_lab::{authoring, authoring::LessonTests, course, view};
+use dojo_lab::{
+    authoring,
+    authoring::{CheckedFile, LessonTests},
+    course, view,
+};
 
 use super::input_file;
 use crate::{
@@ -18,7 +22,10 @@ use crate::{
 /// The subcommands of `hsm-dojo lesson` and their descriptions, for the help.
 pub(crate) const FORMS: &[(&str, &str)] = &[
     ("check FILE...", "Validate lesson files and run their tests"),
-    ("template", "Print a starter lesson"),
+    (
+        "template [TOOL]",
+        "Print a starter lesson for cmu (the default) or cloudhsm-cli",
+    ),
     (
         "schema",
         "Print the JSON Schema for lesson files, which a text editor can use to validate them",
@@ -46,6 +53,14 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             return Ok(if all_passed { 0 } else { EXIT_FAILED });
         }
         (Some("template"), []) => authoring::TEMPLATE.to_owned(),
+        (Some("template"), [tool]) => match tool.to_str() {
+            Some("cmu") => authoring::TEMPLATE.to_owned(),
+            Some("cloudhsm-cli") => authoring::CLI_TEMPLATE.to_owned(),
+            _ => {
+                let message = format!("unknown tool {tool:?}. Use cmu or cloudhsm-cli");
+                return Err(Subcommand::Lesson.usage_error(&message));
+            }
+        },
         (Some("schema"), []) => authoring::SCHEMA.to_owned(),
         (Some("answers"), [_, ..]) => operands
             .iter()
@@ -61,7 +76,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 }
 
 /// Validates a lesson file and runs its tests, printing each problem with its file and line.
-/// Returns `true` if there were no problems.
+/// Returns `true` if there were no errors or failed tests.
 fn check(path: &Path) -> Result<bool, Failure> {
     let file = escape_control(&path.display().to_string()).into_owned();
     let print = |text: &str| Screen::new().print(&format!("{}\n", escape_bidi(text)));
@@ -73,15 +88,22 @@ fn check(path: &Path) -> Result<bool, Failure> {
             return Ok(false);
         }
     };
-    let versions = match authoring::load_all(&file, &text) {
-        Ok(versions) => versions,
-        Err(error) => {
-            print(&error.to_string())?;
-            return Ok(false);
-        }
-    };
+    let CheckedFile {
+        versions,
+        errors,
+        warnings,
+    } = authoring::check(&file, &text);
+    for error in &errors {
+        print(&error.to_string())?;
+    }
+    for warning in &warnings {
+        print(&format!(
+            "{file}:{}: warning: {}",
+            warning.line, warning.message
+        ))?;
+    }
 
-    let mut passed = true;
+    let mut passed = errors.is_empty();
     for version in &versions {
         let host = if versions.len() > 1 {
             format!(" ({})", version.custom_lesson.lesson().host)

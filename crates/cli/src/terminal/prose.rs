@@ -18,6 +18,21 @@ pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
                     .iter()
                     .flat_map(|item| wrap(&plain(item), "- ", width)),
             ),
+            Block::NumberedList { start, items } => {
+                for (index, item) in (0..).zip(items) {
+                    let bullet = format!("{}. ", start.saturating_add(index));
+                    lines.extend(wrap(&plain(item), &bullet, width));
+                }
+            }
+            // Columns rarely fit in a terminal, so each row becomes a list of labeled values.
+            Block::Table { header, rows } => {
+                for row in rows {
+                    for (index, (label, cell)) in header.iter().zip(row).enumerate() {
+                        let text = format!("{}: {}", plain(label), plain(cell));
+                        lines.extend(wrap(&text, if index == 0 { "- " } else { "  " }, width));
+                    }
+                }
+            }
             Block::Code(code) => {
                 lines.extend(code.lines().map(|line| format!("{CODE_INDENT}{line}")));
             }
@@ -92,5 +107,22 @@ mod tests {
             "      x",
         ];
         assert_eq!(lines(&document, 10), expected);
+    }
+
+    #[test]
+    fn numbers_list_items_and_labels_table_cells() {
+        let cells = |texts: [&str; 2]| texts.map(|text| vec![Inline::Text(text.into())]).to_vec();
+        let document = Document(vec![
+            Block::NumberedList {
+                start: 2,
+                items: cells(["one", "two"]),
+            },
+            Block::Table {
+                header: cells(["User", "Type"]),
+                rows: vec![cells(["bob", "CU"])],
+            },
+        ]);
+        let expected = ["2. one", "3. two", "", "- User: bob", "  Type: CU"];
+        assert_eq!(lines(&document, 80), expected);
     }
 }

@@ -3,20 +3,26 @@
 use std::rc::Rc;
 
 use dojo_base::text::escape_control;
-use dojo_lesson::loader::{self, LessonError, LoadedLesson};
+use dojo_lesson::{
+    did_you_mean,
+    loader::{self, LessonError, LoadedLesson, Problems},
+};
 
 use super::validate;
 use crate::{
-    course::{Exercise, Goal},
-    host::{Software, World},
+    course::{self, Exercise},
+    host::{Preset, Software},
     lab::CustomLesson,
 };
 
-/// A short example lesson that authors can use as a starting point.
+/// A short example lesson for CMU that authors can use as a starting point.
 pub const TEMPLATE: &str = include_str!("../../../../static/lesson-template.toml");
 
-/// The JSON Schema for lesson files. A test generates it from the loader's types.
-pub const SCHEMA: &str = include_str!("../../../../static/lesson.schema.json");
+/// The counterpart of [`TEMPLATE`] for CloudHSM CLI.
+pub const CLI_TEMPLATE: &str = include_str!("../../../../static/lesson-template-cloudhsm-cli.toml");
+
+/// The JSON Schema for lesson files.
+pub const SCHEMA: &str = loader::SCHEMA;
 
 /// The name and contents of `shared.toml`, which defines coach notes and situations that any lesson
 /// can refer to by ID.
@@ -28,6 +34,9 @@ const SHARED: (&str, &str) = (
 /// The size limit for a lesson file, set to several times the size of the largest built-in lesson.
 const MAX_FILE_BYTES: usize = 500_000;
 
+/// The most errors or warnings to list for one file. Any others are counted.
+const MAX_PROBLEMS: usize = 100;
+
 /// A custom lesson that has been parsed and validated.
 #[derive(Clone, Debug)]
 pub struct LessonFile {
@@ -35,6 +44,18 @@ pub struct LessonFile {
     pub custom_lesson: Rc<CustomLesson>,
     /// The lesson with its test cases and source line numbers.
     pub authored: LoadedLesson,
+}
+
+/// The outcome of [`check`]. Problems are in the order that they appear in the file.
+#[derive(Clone, Debug, Default)]
+pub struct CheckedFile {
+    /// A version of the lesson for each supported host, starting with the one in the `host` field.
+    /// It's empty if there are errors.
+    pub versions: Vec<LessonFile>,
+    /// The problems that stop the lesson from loading.
+    pub errors: Vec<LessonError>,
+    /// Likely mistakes that don't stop the lesson from loading.
+    pub warnings: Vec<LessonError>,
 }
 
 /// Loads a lesson file and returns the version for its default host (`linux` or `windows`, as set
@@ -46,66 +67,111 @@ pub fn load(file: &str, text: &str) -> Result<LessonFile, LessonError> {
     load_all(file, text).map(|mut versions| versions.remove(0))
 }
 
-/// Loads a lesson file and returns a version of the lesson for each supported host (`linux` or
-/// `windows`). Checks that every version can start. `file` is used only in error messages.
+/// Loads a lesson file and returns a version of the lesson for each supported host.
 ///
 /// # Errors
-/// Returns the first error found, with its line number and field.
+/// Returns the first error that [`check`] finds.
 pub fn load_all(file: &str, text: &str) -> Result<Vec<LessonFile>, LessonError> {
-    if text.len() > MAX_FILE_BYTES {
-        let message = format!(
-            "the file is larger than the {} KB limit",
-            MAX_FILE_BYTES / 1_000
-        );
-        return Err(error_at(file, 1, &message));
+    let checked = check(file, text);
+    match checked.errors.into_iter().next() {
+        Some(error) => Err(error),
+        None => Ok(checked.versions),
     }
-    let loaded = loader::load_all(file, text, SHARED)
-        .map_err(|error| error_at(file, error.line, &error.message))?;
-
-    let mut versions = Vec::new();
-    for authored in loaded {
-        let host = authored.lesson.host.clone();
-        let is_default_host = versions.is_empty();
-        match validate_version(file, authored) {
-            Ok(version) => versions.push(version),
-            Err(error) if is_default_host => return Err(error),
-            Err(error) => return Err(error.on_host(&host)),
-        }
-    }
-    Ok(versions)
 }
 
-fn error_at(file: &str, line: usize, message: &str) -> LessonError {
-    LessonError {
-        file: escape_control(file).into(),
+/// Loads a lesson file, checks that every version of it can start, and lists all of its problems.
+/// `file` is used only in messages.
+pub fn check(file: &str, text: &str) -> CheckedFile {
+    let error_at = |line, message| LessonError {
+        file: file.to_owned(),
         line,
-        message: escape_control(message).into(),
+        message,
+    };
+    let mut report = if text.len() > MAX_FILE_BYTES {
+        let limit = MAX_FILE_BYTES / 1_000;
+        let message = format!("the file is larger than the {limit} KB limit");
+        let mut report = loader::Report::default();
+        report.errors.add(error_at(1, message), None);
+        report
+    } else {
+        loader::check(file, text, SHARED)
+    };
+
+    let is_complete = report.errors.is_empty();
+    let mut versions = Vec::new();
+    for (index, authored) in report.versions.into_iter().enumerate() {
+        let other_host = (index > 0).then(|| authored.lesson.host.clone());
+        let mut on_error = |line, message| {
+            report
+                .errors
+                .add(error_at(line, message), other_host.as_deref());
+        };
+        versions.extend(validate_version(authored, is_complete, &mut on_error));
     }
+
+    if !report.errors.is_empty() {
+        versions.clear();
+    }
+    CheckedFile {
+        versions,
+        errors: list(report.errors),
+        warnings: list(report.warnings),
+    }
+}
+
+/// Prepares problems for display by escaping them and limiting their number.
+fn list(problems: Problems) -> Vec<LessonError> {
+    let mut problems = problems.into_vec();
+    let unlisted = problems.len().saturating_sub(MAX_PROBLEMS);
+    if unlisted > 1 {
+        problems.truncate(MAX_PROBLEMS + 1);
+        problems[MAX_PROBLEMS].message = format!(
+            "there are {unlisted} more problems from this line on; fix the others to see them"
+        );
+    }
+    for problem in &mut problems {
+        problem.file = escape_control(&problem.file).into_owned();
+        problem.message = escape_control(&problem.message).into_owned();
+    }
+    problems
 }
 
 /// Validates one version of a lesson. Builds its starting world, applies its initial changes, and
-/// checks that its goals refer to valid addresses, faults, and names.
-fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, LessonError> {
+/// checks that its goals refer to valid addresses, faults, and names. `is_complete` is `false` if
+/// the loader found errors. `on_error` receives the line number and message of each new error.
+fn validate_version(
+    authored: LoadedLesson,
+    is_complete: bool,
+    on_error: &mut dyn FnMut(usize, String),
+) -> Option<LessonFile> {
     let LoadedLesson { lesson, lines, .. } = &authored;
-    let custom = CustomLesson::from_lesson(lesson.clone()).map_err(|message| {
-        // The error message starts with the invalid field's name. Use that name to pick the line
-        // number to report.
-        let line = if message.starts_with("world") {
-            None
-        } else if message.starts_with("changes") {
-            lines.changes.first()
-        } else {
-            lines.steps.first()
-        };
-        error_at(file, line.copied().unwrap_or(lines.world), &message)
-    })?;
-
     if let Some(next) = &lesson.next
         && Exercise::find(next).is_none()
     {
-        let message = format!("next: there's no built-in lesson with the ID \"{next}\"");
-        return Err(error_at(file, lines.next.unwrap_or(1), &message));
+        let suggestion = did_you_mean(next, course::catalog().iter().map(|entry| entry.id));
+        let message =
+            format!("next: there's no built-in lesson with the ID \"{next}\"{suggestion}");
+        on_error(lines.next.unwrap_or(1), message);
     }
+
+    let custom = match CustomLesson::from_lesson(lesson.clone()) {
+        Ok(custom) => custom,
+        // The message starts with the invalid field's name.
+        Err(message) => {
+            if message.starts_with("world") {
+                let suggestion = did_you_mean(&lesson.world, Preset::ALL.map(Preset::id));
+                on_error(lines.world, message + &suggestion);
+            } else if is_complete {
+                let line = if message.starts_with("changes") {
+                    lines.changes.first()
+                } else {
+                    lines.steps.first()
+                };
+                on_error(line.copied().unwrap_or(lines.world), message);
+            }
+            return None;
+        }
+    };
 
     let start = custom.start(0);
     let software = Software::find(&lesson.client).unwrap_or_default();
@@ -113,43 +179,20 @@ fn validate_version(file: &str, authored: LoadedLesson) -> Result<LessonFile, Le
     for (change, line) in lesson.changes.iter().zip(&lines.changes) {
         // A change that's scheduled `after` a step may depend on the learner's earlier work, so it
         // can't be applied to the starting world. The lesson tests check it instead.
-        if change.after.is_none() {
-            validate::apply_change(change, &mut world)
-                .map_err(|reason| error_at(file, *line, &format!("changes: {reason}")))?;
+        if change.after.is_none()
+            && let Err(reason) = validate::apply_change(change, &mut world)
+        {
+            on_error(*line, format!("changes: {reason}"));
         }
     }
-    validate_goals(file, &authored, &world)?;
+    for condition in &authored.conditions {
+        if let Err(reason) = validate::check_goal(&condition.goal, &world) {
+            on_error(condition.line, format!("{}: {reason}", condition.field));
+        }
+    }
 
-    Ok(LessonFile {
+    Some(LessonFile {
         custom_lesson: Rc::new(custom),
         authored,
     })
-}
-
-/// Validates the conditions in the lesson's steps, coach notes, and situations. Skips notes and
-/// situations from `shared.toml`, which have no line number in the lesson file.
-fn validate_goals(file: &str, authored: &LoadedLesson, world: &World) -> Result<(), LessonError> {
-    let LoadedLesson { lesson, lines, .. } = authored;
-    let check = |field: &str, goal: &Goal, line: usize| {
-        validate::check_goal(goal, world)
-            .map_err(|reason| error_at(file, line, &format!("{field}: {reason}")))
-    };
-
-    for (step, line) in lesson.steps.iter().zip(&lines.steps) {
-        for aside in &step.asides {
-            check("asides.when", &aside.when, *line)?;
-        }
-        check("goal", &step.goal, *line)?;
-    }
-    for (note, line) in lesson.coach.iter().zip(&lines.notes) {
-        if let Some(line) = line {
-            check("coach.when", &note.when, *line)?;
-        }
-    }
-    for (situation, line) in lesson.situations.iter().zip(&lines.situations) {
-        if let Some(line) = line {
-            check("situations.when", &situation.when, *line)?;
-        }
-    }
-    Ok(())
 }

@@ -4,7 +4,7 @@
 //!
 //! - A **task** starts from a snapshot of a sandbox. The instructor fills in a [`Draft`] with
 //!   instructions and a list of goal conditions, each represented by [`TaskCriterion`].
-//! - A **custom lesson** is a TOML file in the same format as the built-in lessons. [`load`] parses
+//! - A **custom lesson** is a TOML file in the same format as the built-in lessons. [`check`] parses
 //!   and validates it, and [`LessonTests`] runs its test cases, which are written as [`script`]s.
 //!
 //! A [`Handout`] packages either kind as a file or link for learners.
@@ -14,14 +14,18 @@ mod handout;
 mod lesson_file;
 mod lesson_tests;
 mod originals;
+mod plain_text;
 pub mod script;
 mod suggest;
 mod task;
 mod validate;
 
 pub use criteria::{CRITERION_KINDS, CriterionKind, TaskCriterion};
+pub use dojo_lesson::loader::LessonError;
 pub use handout::{EXAM_MINUTES, Handout, LINK_MAX};
-pub use lesson_file::{LessonFile, SCHEMA, TEMPLATE, load, load_all};
+pub use lesson_file::{
+    CLI_TEMPLATE, CheckedFile, LessonFile, SCHEMA, TEMPLATE, check, load, load_all,
+};
 pub use lesson_tests::{LessonTests, RunJob, TestFailure};
 pub use suggest::suggest_criteria;
 pub use task::{Draft, HIDEABLE};

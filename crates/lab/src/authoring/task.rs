@@ -2,9 +2,10 @@
 //! instructor.
 
 use dojo_base::{saved::Value, text::escape_control};
+use dojo_lesson::loader::markdown::{self, Parsed};
 use serde::{Deserialize, Serialize};
 
-use super::TaskCriterion;
+use super::{TaskCriterion, plain_text};
 use crate::{
     course::{Block, Document, Goal, Lesson, Step, drill::parse_inline},
     lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
@@ -23,25 +24,68 @@ pub const HIDEABLE: [(&str, &str); 5] = [
 /// through [`TaskOptions`], and the remaining entries through its step's `hidden_views`.
 const HIDDEN_BY_DEFAULT: usize = 2;
 
+const OVERVIEW: &str = "This lab was set up for you and doesn't affect your other work.";
+
 const MAX_TITLE_CHARS: usize = 100;
 const MAX_TEXT_CHARS: usize = 10_000;
 
 /// The contents of the task editor, which may be incomplete or invalid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "SavedDraft", into = "SavedDraft")]
 pub struct Draft {
     /// The title that learners will see, limited to 100 characters.
     pub title: String,
-    /// The instructions. Blank lines separate paragraphs, lines that start with `- ` are list
-    /// items, and indented lines are code.
+    /// The instructions, in the same Markdown that lessons use.
     pub text: String,
     /// The UI elements that the instructor chose to hide, as IDs from [`HIDEABLE`].
     pub hidden: Vec<String>,
     /// The conditions that must all be met to complete the task.
-    #[serde(rename = "aims")]
     pub criteria: Vec<TaskCriterion>,
     /// The exam time limit in minutes, as typed by the instructor. It might not be a valid number.
-    #[serde(default)]
     pub minutes: String,
+}
+
+#[derive(Serialize, Deserialize)]
+struct SavedDraft {
+    title: String,
+    text: String,
+    /// This is missing from drafts that were saved as plain text.
+    #[serde(default)]
+    markdown: bool,
+    hidden: Vec<String>,
+    #[serde(rename = "aims")]
+    criteria: Vec<TaskCriterion>,
+    #[serde(default)]
+    minutes: String,
+}
+
+impl From<SavedDraft> for Draft {
+    fn from(saved: SavedDraft) -> Self {
+        Self {
+            title: saved.title,
+            text: if saved.markdown {
+                saved.text
+            } else {
+                plain_text::to_markdown(&saved.text)
+            },
+            hidden: saved.hidden,
+            criteria: saved.criteria,
+            minutes: saved.minutes,
+        }
+    }
+}
+
+impl From<Draft> for SavedDraft {
+    fn from(draft: Draft) -> Self {
+        Self {
+            title: draft.title,
+            text: draft.text,
+            markdown: true,
+            hidden: draft.hidden,
+            criteria: draft.criteria,
+            minutes: draft.minutes,
+        }
+    }
 }
 
 impl Default for Draft {
@@ -72,7 +116,8 @@ impl Draft {
     /// # Errors
     /// Returns a message for the instructor if the draft is incomplete or invalid.
     pub fn build_task(&self, start: &Lab, screens: Option<Value>) -> Result<CustomLesson, String> {
-        self.validate(start)?;
+        self.check_instructions()?;
+        self.check_goals(start)?;
 
         let preparation = TaskOptions {
             screens: if self.hides("history") { None } else { screens },
@@ -83,7 +128,21 @@ impl Draft {
             .map_err(|reason| format!("Couldn't create the task: {reason}."))
     }
 
-    fn validate(&self, start: &Lab) -> Result<(), String> {
+    /// Parses the instructions, with any tabs and control characters replaced by visible text.
+    pub fn instructions(&self) -> Parsed {
+        let lines: Vec<_> = self
+            .text
+            .lines()
+            .map(|line| escape_control(&line.replace('\t', "    ")).into_owned())
+            .collect();
+        markdown::parse(&lines.join("\n"))
+    }
+
+    /// Validates the title and instructions.
+    ///
+    /// # Errors
+    /// Returns a message for the instructor about the first problem.
+    pub fn check_instructions(&self) -> Result<(), String> {
         if self.title.trim().is_empty() {
             return Err("Enter a title for the task.".to_owned());
         }
@@ -100,6 +159,20 @@ impl Draft {
                 "The instructions can't be longer than {MAX_TEXT_CHARS} characters."
             ));
         }
+        match self.instructions().errors.first() {
+            Some(error) => Err(format!(
+                "Fix line {} of the instructions: {}.",
+                error.line, error.message
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Checks that the goal conditions give learners something to do in the lab `start`.
+    ///
+    /// # Errors
+    /// Returns a message for the instructor if they don't.
+    pub fn check_goals(&self, start: &Lab) -> Result<(), String> {
         if self.criteria.is_empty() {
             return Err("Add at least one goal condition.".to_owned());
         }
@@ -131,7 +204,7 @@ impl Draft {
             title: "Complete the task".to_owned(),
             optional: false,
             irreversible: None,
-            text: parse_text(&self.text),
+            text: self.instructions().document,
             explanation: None,
             expected_output: None,
             on_failure: None,
@@ -159,7 +232,7 @@ impl Draft {
             client: "both".to_owned(),
             chosen_credentials: None,
             changes: Vec::new(),
-            text: parse_text("This lab was set up for you and doesn't affect your other work."),
+            text: Document(vec![Block::Paragraph(parse_inline(OVERVIEW))]),
             featured_view: None,
             findings: Vec::new(),
             recap: Vec::new(),
@@ -173,39 +246,4 @@ impl Draft {
             coach: Vec::new(),
         })
     }
-}
-
-/// Splits plain text into paragraphs, lists, and code listings. See [`Draft::text`] for the syntax.
-fn parse_text(text: &str) -> Document {
-    let mut blocks = Vec::new();
-    let mut in_block = false;
-    for line in text.lines() {
-        let line = escape_control(&line.replace('\t', "    ")).into_owned();
-        if line.trim().is_empty() {
-            in_block = false;
-            continue;
-        }
-
-        let current = if in_block { blocks.last_mut() } else { None };
-        if line.starts_with("  ") {
-            match current {
-                Some(Block::Code(code)) => *code += &format!("\n{}", line.trim()),
-                _ => blocks.push(Block::Code(line.trim().to_owned())),
-            }
-        } else if let Some(item) = line.strip_prefix("- ") {
-            match current {
-                Some(Block::List(items)) => items.push(parse_inline(item)),
-                _ => blocks.push(Block::List(vec![parse_inline(item)])),
-            }
-        } else {
-            match current {
-                Some(Block::Paragraph(paragraph)) => {
-                    paragraph.extend(parse_inline(&format!(" {line}")));
-                }
-                _ => blocks.push(Block::Paragraph(parse_inline(&line))),
-            }
-        }
-        in_block = true;
-    }
-    Document(blocks)
 }

@@ -7,6 +7,7 @@ use dojo_cluster::{
     cloud::Fault,
     hsm::{Opcode, Service, is_valid_user_name},
 };
+use dojo_lesson::did_you_mean;
 
 use crate::{
     course::{Change, EventPattern, Fact, Goal, Quantifier, Stream, WorldChange},
@@ -65,8 +66,9 @@ fn check_fact(fact: &Fact, world: &World) -> Result<(), String> {
 fn check_event(pattern: &EventPattern, world: &World) -> Result<(), String> {
     if pattern.stream == Stream::AuditLog && Opcode::from_name(&pattern.name).is_none() {
         return Err(format!(
-            "there's no audit log opcode named \"{}\"",
-            pattern.name
+            "there's no audit log opcode named \"{}\"{}",
+            pattern.name,
+            did_you_mean(&pattern.name, Opcode::ALL.map(Opcode::name))
         ));
     }
 

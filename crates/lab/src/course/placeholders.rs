@@ -138,14 +138,23 @@ fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'
 
 /// Expands the placeholders in every block of a document, including code listings.
 pub fn expand_document(document: &Document, scene: &Scene) -> Document {
+    let expand_each = |sentences: &[Vec<Inline>]| {
+        sentences
+            .iter()
+            .map(|sentence| expand_sentence(sentence, scene))
+            .collect()
+    };
     let blocks = document.0.iter().map(|block| match block {
         Block::Paragraph(sentence) => Block::Paragraph(expand_sentence(sentence, scene)),
-        Block::List(items) => Block::List(
-            items
-                .iter()
-                .map(|item| expand_sentence(item, scene))
-                .collect(),
-        ),
+        Block::List(items) => Block::List(expand_each(items)),
+        Block::NumberedList { start, items } => Block::NumberedList {
+            start: *start,
+            items: expand_each(items),
+        },
+        Block::Table { header, rows } => Block::Table {
+            header: expand_each(header),
+            rows: rows.iter().map(|row| expand_each(row)).collect(),
+        },
         Block::Code(code) => Block::Code(expand_placeholders(code, scene).into_owned()),
     });
     Document(blocks.collect())

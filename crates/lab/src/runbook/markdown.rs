@@ -66,8 +66,26 @@ fn block(block: &Block) -> String {
     match block {
         Block::Paragraph(inlines) => sentence(inlines),
         Block::List(items) => lines(items.iter().map(|item| format!("- {}", sentence(item)))),
+        Block::NumberedList { start, items } => lines(
+            (*start..)
+                .zip(items)
+                .map(|(number, item)| format!("{number}. {}", sentence(item))),
+        ),
+        Block::Table { header, rows } => {
+            let divider = "| --- ".repeat(header.len()) + "|";
+            let body = rows.iter().map(|row| table_row(row));
+            lines([table_row(header), divider].into_iter().chain(body))
+        }
         Block::Code(text) => code(text),
     }
+}
+
+fn table_row(cells: &[Vec<Inline>]) -> String {
+    let cells: Vec<_> = cells
+        .iter()
+        .map(|cell| sentence(cell).replace('|', "\\|"))
+        .collect();
+    format!("| {} |", cells.join(" | "))
 }
 
 fn sentence(inlines: &[Inline]) -> String {

@@ -1,23 +1,24 @@
 //! Validates a deserialized lesson file and builds the [`Lesson`] and its tests.
+//!
+//! Problems are reported to the [`Source`], and compilation continues. The result is a usable
+//! lesson only if there were no errors.
 
 use std::collections::BTreeSet;
 
 use super::{
-    LessonError, LineNumbers, LoadedLesson, StepTests, digest, hosts, markdown,
+    Condition, LineNumbers, LoadedLesson, StepTests, digest,
+    fields::{StepIds, check_step_id, conditions},
+    hosts,
     raw::{
         RawAside, RawChange, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation, RawStep,
         Spanned,
     },
-    source::Source,
+    source::{STAND_IN, Source},
 };
-use crate::{
-    Change, ConditionalText, Document, Goal, Inline, Lesson, Note, Situation, Step, events::choices,
-};
+use crate::{Change, ConditionalText, Goal, Lesson, Note, Situation, Step, did_you_mean};
 
 /// The valid values of a step's `conceals` field.
 const CONCEALABLE_VIEWS: [&str; 3] = ["users", "audit", "picture"];
-
-type StepIds<'a> = BTreeSet<&'a str>;
 
 /// A coach note or a situation (a state the learner must recover from), along with its source file.
 struct Entry<'a, T> {
@@ -31,40 +32,23 @@ struct Entries<'a> {
     notes: Vec<Entry<'a, RawNote>>,
 }
 
-/// The facts that a lesson's text assumes are true, from the `states` fields in the lesson file.
-/// Each entry is `(ID of the step, situation, or note, assumed facts)`.
-#[derive(Default)]
-struct Assumptions {
-    steps: Vec<(String, Goal)>,
-    situations: Vec<(String, Goal)>,
-    notes: Vec<(String, Goal)>,
-}
-
 impl Source<'_> {
     /// Compiles the lesson in this file. `shared_file` holds the notes and situations that any
     /// lesson can include. Errors in `shared_file` point to this lesson's `shared` list.
-    pub(super) fn compile(
-        &self,
-        raw: &RawLesson,
-        shared_file: &Source,
-    ) -> Result<LoadedLesson, LessonError> {
-        self.build(raw, shared_file)
-            .map_err(|error| match raw.shared.first() {
-                Some(first_id) if error.file != self.file => {
-                    let problem =
-                        "one of the listed notes or situations can't be used in this lesson";
-                    self.error(
-                        first_id.span(),
-                        &format!("shared: {problem} ({})", error.message),
-                    )
-                }
-                _ => error,
-            })
+    pub(super) fn compile(&self, raw: &RawLesson, shared_file: &Source) -> LoadedLesson {
+        let loaded = self.build(raw, shared_file);
+        let span = raw.shared.first().map_or(0..0, |first_id| first_id.span());
+        for error in shared_file.errors.take() {
+            let problem = "one of the listed notes or situations can't be used in this lesson";
+            let message = format!("shared: {problem} ({})", error.message);
+            self.error(span.clone(), &message);
+        }
+        loaded
     }
 
-    fn build(&self, raw: &RawLesson, shared_file: &Source) -> Result<LoadedLesson, LessonError> {
-        self.check_top_level_fields(raw)?;
-        let shared = self.load_shared(raw, shared_file)?;
+    fn build(&self, raw: &RawLesson, shared_file: &Source) -> LoadedLesson {
+        self.check_top_level_fields(raw);
+        let shared = self.load_shared(raw, shared_file);
         let step_ids: StepIds = raw
             .steps
             .iter()
@@ -84,20 +68,21 @@ impl Source<'_> {
                 .collect(),
         };
 
-        let changes = try_map(&raw.changes, |change| {
-            self.change(change, &step_ids, &shared.keys)
-        })?;
-        let steps = try_map(&raw.steps, |step| self.step(step, &step_ids))?;
-        let assumptions = self.assumptions(raw, &entries, &step_ids)?;
-        let lesson = self.lesson(raw, changes, steps, &entries, &step_ids)?;
+        let changes: Vec<_> = raw
+            .changes
+            .iter()
+            .map(|change| self.change(change, &step_ids, &shared.keys))
+            .collect();
+        // A change can depend on earlier ones, so drop everything after an invalid one.
+        let changes = changes.into_iter().map_while(|change| change).collect();
 
         let step_tests = raw.steps.iter().map(|step| StepTests {
-            alternatives: step.alternatives.clone(),
-            near_misses: step.near_misses.clone(),
+            alternatives: without_spans(&step.alternatives),
+            near_misses: without_spans(&step.near_misses),
         });
         let Entries { situations, notes } = &entries;
-        Ok(LoadedLesson {
-            lesson,
+        LoadedLesson {
+            lesson: self.lesson(raw, changes, &entries, &step_ids),
             step_tests: step_tests.collect(),
             note_examples: notes
                 .iter()
@@ -109,62 +94,66 @@ impl Source<'_> {
                 .map(|situation| situation.raw.example.get_ref().clone())
                 .collect(),
             routes: without_spans(&raw.routes),
-            step_assumptions: assumptions.steps,
-            situation_assumptions: assumptions.situations,
-            note_assumptions: assumptions.notes,
+            step_assumptions: raw
+                .steps
+                .iter()
+                .filter_map(|step| self.assumption(&step.id, step.states.as_ref(), &step_ids))
+                .collect(),
+            situation_assumptions: situations
+                .iter()
+                .filter_map(|Entry { source, raw }| {
+                    source.assumption(&raw.id, raw.states.as_ref(), &step_ids)
+                })
+                .collect(),
+            note_assumptions: notes
+                .iter()
+                .filter_map(|Entry { source, raw }| {
+                    source.assumption(&raw.id, raw.states.as_ref(), &step_ids)
+                })
+                .collect(),
             lines: self.line_numbers(raw, &entries),
-        })
+            conditions: self.conditions(raw),
+        }
     }
 
-    fn check_top_level_fields(&self, raw: &RawLesson) -> Result<(), LessonError> {
+    fn check_top_level_fields(&self, raw: &RawLesson) {
         for route in &raw.routes {
             if route.get_ref().lines.is_empty() {
                 let message = "routes.lines: the list must contain at least one line of input";
-                return Err(self.error(route.span(), message));
+                self.error(route.span(), message);
             }
         }
-        if !hosts::HOSTS.contains(&raw.host.get_ref().as_str()) {
-            let message = "host: the value must be \"linux\" or \"windows\"";
-            return Err(self.error(raw.host.span(), message));
+        self.check_choice(&raw.host, "host", &hosts::HOSTS);
+        self.check_choice(&raw.client, "client", &["sdk-3", "sdk-5", "both", "none"]);
+        if let Some(view) = &raw.shows {
+            self.check_choice(view, "shows", &["audit", "picture"]);
         }
-        if !matches!(
-            raw.client.get_ref().as_str(),
-            "sdk-3" | "sdk-5" | "both" | "none"
-        ) {
-            let message = r#"client: the value must be "sdk-3", "sdk-5", "both", or "none""#;
-            return Err(self.error(raw.client.span(), message));
-        }
-        if let Some(view) = &raw.shows
-            && !matches!(view.get_ref().as_str(), "audit" | "picture")
-        {
-            let message = "shows: the value must be \"audit\" or \"picture\"";
-            return Err(self.error(view.span(), message));
-        }
-        self.check_unique(raw.steps.iter().map(|step| &step.id), "steps.id")
+        self.check_unique(raw.steps.iter().map(|step| &step.id), "steps.id");
     }
 
     /// Parses the shared file and keeps only the notes and situations that the lesson includes.
     /// They stay in the shared file's order.
-    fn load_shared(&self, raw: &RawLesson, shared_file: &Source) -> Result<RawShared, LessonError> {
-        let mut shared: RawShared = shared_file.deserialize(shared_file.parse()?)?;
+    fn load_shared(&self, raw: &RawLesson, shared_file: &Source) -> RawShared {
+        let mut shared: RawShared = shared_file
+            .parse()
+            .and_then(|tree| shared_file.deserialize(tree))
+            .unwrap_or_default();
 
-        let situation_ids = shared
-            .situations
-            .iter()
-            .map(|situation| situation.id.get_ref());
-        let note_ids = shared.coach.iter().map(|note| note.id.get_ref());
-        let available: BTreeSet<_> = situation_ids.chain(note_ids).collect();
-        if let Some(id) = raw
-            .shared
-            .iter()
-            .find(|id| !available.contains(id.get_ref()))
-        {
-            let message = format!(
-                "shared: {} has no note or situation with the ID \"{}\"",
-                shared_file.file,
-                id.get_ref()
-            );
-            return Err(self.error(id.span(), &message));
+        let situation_ids = shared.situations.iter().map(|situation| &situation.id);
+        let note_ids = shared.coach.iter().map(|note| &note.id);
+        let available: BTreeSet<_> = situation_ids
+            .chain(note_ids)
+            .map(|id| id.get_ref().as_str())
+            .collect();
+        for id in &raw.shared {
+            let name = id.get_ref().as_str();
+            if !available.contains(name) {
+                let message = format!(
+                    "shared: there's no built-in note or situation with the ID \"{name}\"{}",
+                    did_you_mean(name, available.iter().copied())
+                );
+                self.error(id.span(), &message);
+            }
         }
 
         let included = without_spans(&raw.shared);
@@ -176,10 +165,10 @@ impl Source<'_> {
             .retain(|note| included.contains(note.id.get_ref()));
 
         let situations = shared.situations.iter().chain(&raw.situations);
-        self.check_unique(situations.map(|situation| &situation.id), "situations.id")?;
+        self.check_unique(situations.map(|situation| &situation.id), "situations.id");
         let notes = shared.coach.iter().chain(&raw.coach);
-        self.check_unique(notes.map(|note| &note.id), "coach.id")?;
-        Ok(shared)
+        self.check_unique(notes.map(|note| &note.id), "coach.id");
+        shared
     }
 
     /// Pairs each item with this source file, so that errors can point to the item's definition.
@@ -187,56 +176,41 @@ impl Source<'_> {
         items.iter().map(|raw| Entry { source: self, raw })
     }
 
-    fn assumptions(
+    /// Pairs the ID of a step, situation, or note with the facts that its text assumes are true.
+    fn assumption(
         &self,
-        raw: &RawLesson,
-        entries: &Entries,
+        id: &Spanned<String>,
+        states: Option<&Spanned<RawGoal>>,
         step_ids: &StepIds,
-    ) -> Result<Assumptions, LessonError> {
-        let mut assumptions = Assumptions::default();
-        for step in &raw.steps {
-            if let Some(states) = &step.states {
-                let goal = self.fact_only_goal(states, step_ids, "states")?;
-                assumptions.steps.push((step.id.get_ref().clone(), goal));
-            }
-        }
-        for Entry { source, raw } in &entries.situations {
-            if let Some(states) = &raw.states {
-                let goal = source.fact_only_goal(states, step_ids, "states")?;
-                assumptions
-                    .situations
-                    .push((raw.id.get_ref().clone(), goal));
-            }
-        }
-        for Entry { source, raw } in &entries.notes {
-            if let Some(states) = &raw.states {
-                let goal = source.fact_only_goal(states, step_ids, "states")?;
-                assumptions.notes.push((raw.id.get_ref().clone(), goal));
-            }
-        }
-        Ok(assumptions)
+    ) -> Option<(String, Goal)> {
+        let goal = self.fact_only_goal(states?, step_ids, "states");
+        Some((id.get_ref().clone(), goal))
     }
 
     fn lesson(
         &self,
         raw: &RawLesson,
         changes: Vec<Change>,
-        steps: Vec<Step>,
         entries: &Entries,
         step_ids: &StepIds,
-    ) -> Result<Lesson, LessonError> {
+    ) -> Lesson {
+        let steps: Vec<_> = raw
+            .steps
+            .iter()
+            .map(|step| self.step(step, step_ids))
+            .collect();
         let events: Vec<_> = steps
             .iter()
             .map(|step| (&step.id, step.goal.event_patterns()))
             .collect();
-        Ok(Lesson {
+        Lesson {
             goals_digest: digest(&format!("{events:?}")),
-            id: self.required_text(&raw.id, "id")?,
-            title: self.required_text(&raw.title, "title")?,
-            summary: self.required_text(&raw.summary, "summary")?,
+            id: self.required_text(&raw.id, "id"),
+            title: self.required_text(&raw.title, "title"),
+            summary: self.required_text(&raw.summary, "summary"),
             minutes: raw.minutes,
-            audience: self.required_text(&raw.audience, "audience")?,
-            host: self.required_text(&raw.host, "host")?,
+            audience: self.required_text(&raw.audience, "audience"),
+            host: raw.host.get_ref().clone(),
             world: raw.world.get_ref().clone(),
             client: raw.client.get_ref().clone(),
             chosen_credentials: raw
@@ -244,24 +218,53 @@ impl Source<'_> {
                 .as_ref()
                 .map(|choice| (choice.name.clone(), choice.password.clone())),
             changes,
-            text: self.document(&raw.text, "text")?,
+            text: self.document(&raw.text, "text"),
             featured_view: raw.shows.as_ref().map(|view| view.get_ref().clone()),
-            findings: try_map(&raw.findings, |text| self.paragraph(text, "findings"))?,
-            recap: try_map(&raw.recap, |text| self.paragraph(text, "recap"))?,
-            symptom: self.optional_text(raw.symptom.as_ref(), "symptom")?,
+            findings: self.paragraphs(&raw.findings, "findings"),
+            recap: self.paragraphs(&raw.recap, "recap"),
+            symptom: self.optional_text(raw.symptom.as_ref(), "symptom"),
             offers_review: raw.review,
-            prerequisites: try_map(&raw.prerequisites, |text| {
-                self.paragraph(text, "prerequisites")
-            })?,
+            prerequisites: self.paragraphs(&raw.prerequisites, "prerequisites"),
             next: raw.next.as_ref().map(|id| id.get_ref().clone()),
             steps,
-            situations: try_map(&entries.situations, |entry| {
-                entry.source.situation(entry.raw, &raw.steps, step_ids)
-            })?,
-            coach: try_map(&entries.notes, |entry| {
-                entry.source.note(entry.raw, step_ids)
-            })?,
-        })
+            situations: entries
+                .situations
+                .iter()
+                .map(|entry| entry.source.situation(entry.raw, &raw.steps, step_ids))
+                .collect(),
+            coach: entries
+                .notes
+                .iter()
+                .map(|entry| entry.source.note(entry.raw, step_ids))
+                .collect(),
+        }
+    }
+
+    /// Lists the valid facts and events in the lesson's own steps, coach notes, and situations.
+    fn conditions(&self, raw: &RawLesson) -> Vec<Condition> {
+        let mut goals = Vec::new();
+        for step in &raw.steps {
+            goals.push(("goal", &step.goal));
+            goals.extend(step.asides.iter().map(|aside| ("asides.when", &aside.when)));
+        }
+        goals.extend(raw.coach.iter().map(|note| ("coach.when", &note.when)));
+        goals.extend(
+            raw.situations
+                .iter()
+                .map(|it| ("situations.when", &it.when)),
+        );
+
+        let mut found = Vec::new();
+        for (field, goal) in goals {
+            found.extend(conditions(goal).into_iter().filter_map(|part| {
+                Some(Condition {
+                    field,
+                    line: self.line_number(part.span()),
+                    goal: part.get_ref().to_goal().ok()?,
+                })
+            }));
+        }
+        found
     }
 
     fn line_numbers(&self, raw: &RawLesson, entries: &Entries) -> LineNumbers {
@@ -304,103 +307,92 @@ impl Source<'_> {
         raw: &Spanned<RawChange>,
         step_ids: &StepIds,
         keys: &[RawKey],
-    ) -> Result<Change, LessonError> {
+    ) -> Option<Change> {
         let change = raw.get_ref();
-        let error = |message: String| self.error(raw.span(), &format!("changes: {message}"));
+        let report = |message: &String| self.error(raw.span(), &format!("changes: {message}"));
         for (field, step) in [("after", &change.after), ("until", &change.until)] {
-            if let Some(step) = step
-                && !step_ids.contains(step.as_str())
-            {
-                return Err(error(format!(
-                    "{field}: there's no step with the ID \"{step}\""
-                )));
+            if let Some(Err(message)) = step.as_ref().map(|id| check_step_id(id, step_ids)) {
+                report(&format!("{field}: {message}"));
             }
         }
 
-        Ok(Change {
+        let action = change.to_world_change(keys).inspect_err(report).ok()?;
+        (raw.span() != STAND_IN).then(|| Change {
             after: change.after.clone(),
             until: change.until.clone(),
             server: change.server.clone(),
-            action: change.to_world_change(keys).map_err(error)?,
+            action,
         })
     }
 
-    fn step(&self, raw: &RawStep, step_ids: &StepIds) -> Result<Step, LessonError> {
-        self.check_step_lists(raw)?;
-        Ok(Step {
-            id: self.required_text(&raw.id, "steps.id")?,
-            title: self.required_text(&raw.title, "steps.title")?,
+    fn step(&self, raw: &RawStep, step_ids: &StepIds) -> Step {
+        self.check_step_lists(raw);
+        let optional_document =
+            |text: Option<&Spanned<String>>, field| text.map(|text| self.document(text, field));
+        let hints = raw.hints.get_ref().iter().map(|text| ConditionalText {
+            // Hints in a lesson file are unconditional, and an empty `AllOf` is always met.
+            when: Goal::AllOf(Vec::new()),
+            text: self.document(text, "hints"),
+        });
+        Step {
+            id: self.required_text(&raw.id, "steps.id"),
+            title: self.required_text(&raw.title, "steps.title"),
             optional: raw.optional,
-            irreversible: self.optional_text(raw.irreversible.as_ref(), "steps.irreversible")?,
-            text: self.document(&raw.text, "steps.text")?,
-            explanation: raw
-                .explanation
-                .as_ref()
-                .map(|text| self.document(text, "steps.explanation"))
-                .transpose()?,
-            expected_output: self.optional_text(raw.expect.as_ref(), "steps.expect")?,
-            on_failure: raw
-                .on_failure
-                .as_ref()
-                .map(|text| self.document(text, "steps.on_failure"))
-                .transpose()?,
+            irreversible: self.optional_text(raw.irreversible.as_ref(), "steps.irreversible"),
+            text: self.document(&raw.text, "steps.text"),
+            explanation: optional_document(raw.explanation.as_ref(), "steps.explanation"),
+            expected_output: self.optional_text(raw.expect.as_ref(), "steps.expect"),
+            on_failure: optional_document(raw.on_failure.as_ref(), "steps.on_failure"),
             lab_only: raw.lab_only,
-            asides: try_map(&raw.asides, |aside| self.aside(aside, step_ids))?,
+            asides: raw
+                .asides
+                .iter()
+                .map(|aside| self.aside(aside, step_ids))
+                .collect(),
             hidden_views: without_spans(&raw.conceals),
             needs_confirmation: raw.by_word,
-            hints: try_map(raw.hints.get_ref(), |text| self.hint(text))?,
+            hints: hints.collect(),
             solution: raw.solution.get_ref().clone(),
-            goal: self.goal(&raw.goal, step_ids, "goal", RawGoal::to_goal_with_messages)?,
-        })
+            goal: self.goal(&raw.goal, step_ids, "goal", RawGoal::to_goal_with_messages),
+        }
     }
 
-    fn check_step_lists(&self, raw: &RawStep) -> Result<(), LessonError> {
+    fn check_step_lists(&self, raw: &RawStep) {
         let solution = raw.solution.get_ref();
         if solution.is_empty() {
             let message = "solution: the list must contain at least one line of input";
-            return Err(self.error(raw.solution.span(), message));
+            self.error(raw.solution.span(), message);
         }
         if solution.iter().any(|line| line.contains('\n')) {
             let message = "solution: a string can't contain a line break; put each line of input \
                            in a separate string";
-            return Err(self.error(raw.solution.span(), message));
+            self.error(raw.solution.span(), message);
         }
 
-        let mut tests = raw.alternatives.iter().chain(&raw.near_misses);
-        if tests.any(Vec::is_empty) {
-            let message =
-                "alternatives, near_misses: each test must contain at least one line of input";
-            return Err(self.error(raw.id.span(), message));
+        for (field, tests) in [
+            ("alternatives", &raw.alternatives),
+            ("near_misses", &raw.near_misses),
+        ] {
+            for test in tests.iter().filter(|test| test.get_ref().is_empty()) {
+                let message = format!("{field}: each test must contain at least one line of input");
+                self.error(test.span(), &message);
+            }
         }
 
         if raw.hints.get_ref().is_empty() {
             let message = "hints: the list must contain at least one hint";
-            return Err(self.error(raw.hints.span(), message));
+            self.error(raw.hints.span(), message);
         }
-
         for view in &raw.conceals {
-            if !CONCEALABLE_VIEWS.contains(&view.get_ref().as_str()) {
-                let valid = choices(&CONCEALABLE_VIEWS);
-                let message = format!("conceals: each value must be {valid}");
-                return Err(self.error(view.span(), &message));
-            }
+            self.check_choice(view, "conceals", &CONCEALABLE_VIEWS);
         }
-        Ok(())
     }
 
-    fn aside(&self, raw: &RawAside, step_ids: &StepIds) -> Result<ConditionalText, LessonError> {
-        Ok(ConditionalText {
-            when: self.fact_only_goal(&raw.when, step_ids, "asides.when")?,
-            text: self.document(&raw.text, "asides.text")?,
-        })
-    }
-
-    fn hint(&self, text: &Spanned<String>) -> Result<ConditionalText, LessonError> {
-        Ok(ConditionalText {
-            // Hints in a lesson file are unconditional, and an empty `AllOf` is always met.
-            when: Goal::AllOf(Vec::new()),
-            text: self.document(text, "hints")?,
-        })
+    fn aside(&self, raw: &RawAside, step_ids: &StepIds) -> ConditionalText {
+        ConditionalText {
+            when: self.fact_only_goal(&raw.when, step_ids, "asides.when"),
+            text: self.document(&raw.text, "asides.text"),
+        }
     }
 
     fn situation(
@@ -408,12 +400,16 @@ impl Source<'_> {
         raw: &RawSituation,
         all_steps: &[RawStep],
         step_ids: &StepIds,
-    ) -> Result<Situation, LessonError> {
-        for step in &raw.steps {
-            let id = step.get_ref();
-            if !step_ids.contains(id.as_str()) {
-                let message = format!("situations.steps: there's no step with the ID \"{id}\"");
-                return Err(self.error(step.span(), &message));
+    ) -> Situation {
+        for id in &raw.steps {
+            if let Err(message) = check_step_id(id.get_ref(), step_ids) {
+                self.error(id.span(), &format!("situations.steps: {message}"));
+            }
+        }
+        // Excluding a step that doesn't exist is harmless, and shared situations rely on that.
+        for id in &raw.except {
+            if let Err(message) = check_step_id(id.get_ref(), step_ids) {
+                self.warn(id.span(), &format!("situations.except: {message}"));
             }
         }
 
@@ -427,120 +423,29 @@ impl Source<'_> {
                 .filter(|id| !excluded.contains(id))
                 .collect()
         };
-        Ok(Situation {
-            id: self.required_text(&raw.id, "situations.id")?,
+        Situation {
+            id: self.required_text(&raw.id, "situations.id"),
             steps,
-            when: self.fact_only_goal(&raw.when, step_ids, "situations.when")?,
-            text: self.document(&raw.text, "situations.text")?,
+            when: self.fact_only_goal(&raw.when, step_ids, "situations.when"),
+            text: self.document(&raw.text, "situations.text"),
             recovery: raw.way.clone(),
-        })
+        }
     }
 
-    fn note(&self, raw: &RawNote, step_ids: &StepIds) -> Result<Note, LessonError> {
+    fn note(&self, raw: &RawNote, step_ids: &StepIds) -> Note {
         if raw.example.get_ref().is_empty() {
             let message = "coach.example: the list must contain at least one line of input";
-            return Err(self.error(raw.example.span(), message));
+            self.error(raw.example.span(), message);
         }
-        Ok(Note {
-            id: self.required_text(&raw.id, "coach.id")?,
-            when: self.goal(&raw.when, step_ids, "coach.when", RawGoal::to_goal)?,
-            text: self.document(&raw.text, "coach.text")?,
-            takeaway: self.optional_text(raw.teaches.as_ref(), "coach.teaches")?,
+        Note {
+            id: self.required_text(&raw.id, "coach.id"),
+            when: self.goal(&raw.when, step_ids, "coach.when", RawGoal::to_goal),
+            text: self.document(&raw.text, "coach.text"),
+            takeaway: self.optional_text(raw.teaches.as_ref(), "coach.teaches"),
             dead_end: raw.dead_end,
             overrides: raw.overrides,
-        })
-    }
-
-    /// Converts a goal with `convert` and checks that each `after` field names an existing step.
-    fn goal(
-        &self,
-        raw: &Spanned<RawGoal>,
-        step_ids: &StepIds,
-        field: &str,
-        convert: fn(&RawGoal) -> Result<Goal, String>,
-    ) -> Result<Goal, LessonError> {
-        let goal = convert(raw.get_ref())
-            .map_err(|message| self.error(raw.span(), &format!("{field}: {message}")))?;
-        for pattern in goal.event_patterns() {
-            if let Some(after) = &pattern.after
-                && !step_ids.contains(after.as_str())
-            {
-                let message = format!("{field}.after: there's no step with the ID \"{after}\"");
-                return Err(self.error(raw.span(), &message));
-            }
         }
-        Ok(goal)
     }
-
-    fn fact_only_goal(
-        &self,
-        raw: &Spanned<RawGoal>,
-        step_ids: &StepIds,
-        field: &str,
-    ) -> Result<Goal, LessonError> {
-        let goal = self.goal(raw, step_ids, field, RawGoal::to_goal)?;
-        if !goal.event_patterns().is_empty() {
-            let message = format!("{field}: this condition can use only facts, not events");
-            return Err(self.error(raw.span(), &message));
-        }
-        Ok(goal)
-    }
-
-    /// Trims `text`. Fails if the result is empty or has control characters other than newlines.
-    fn required_text(&self, text: &Spanned<String>, field: &str) -> Result<String, LessonError> {
-        let trimmed = text.get_ref().trim();
-        if trimmed.is_empty() {
-            let message = format!("{field}: the value can't be empty");
-            return Err(self.error(text.span(), &message));
-        }
-        if trimmed.contains(|c: char| c.is_control() && c != '\n') {
-            let message = format!("{field}: the text can't contain tabs or control characters");
-            return Err(self.error(text.span(), &message));
-        }
-        Ok(trimmed.to_owned())
-    }
-
-    fn optional_text(
-        &self,
-        text: Option<&Spanned<String>>,
-        field: &str,
-    ) -> Result<Option<String>, LessonError> {
-        text.map(|text| self.required_text(text, field)).transpose()
-    }
-
-    fn check_unique<'a>(
-        &self,
-        ids: impl Iterator<Item = &'a Spanned<String>>,
-        field: &str,
-    ) -> Result<(), LessonError> {
-        let mut seen = BTreeSet::new();
-        for id in ids {
-            let name = id.get_ref();
-            if !seen.insert(name) {
-                let message = format!("{field}: the ID \"{name}\" is used more than once");
-                return Err(self.error(id.span(), &message));
-            }
-        }
-        Ok(())
-    }
-
-    fn document(&self, text: &Spanned<String>, field: &str) -> Result<Document, LessonError> {
-        let trimmed = self.required_text(text, field)?;
-        markdown::parse_document(&trimmed)
-            .map_err(|message| self.error(text.span(), &format!("{field}: {message}")))
-    }
-
-    fn paragraph(&self, text: &Spanned<String>, field: &str) -> Result<Vec<Inline>, LessonError> {
-        markdown::parse_paragraph(text.get_ref())
-            .map_err(|message| self.error(text.span(), &format!("{field}: {message}")))
-    }
-}
-
-fn try_map<T, U>(
-    items: &[T],
-    convert: impl FnMut(&T) -> Result<U, LessonError>,
-) -> Result<Vec<U>, LessonError> {
-    items.iter().map(convert).collect()
 }
 
 fn without_spans<T: Clone>(items: &[Spanned<T>]) -> Vec<T> {

@@ -6,13 +6,16 @@ use strum::VariantNames;
 
 use super::{
     markdown, missing,
-    raw::{RawChange, RawFile, RawGoal, RawKey, RawUser},
+    raw::{RawChange, RawFile, RawGoal, RawKey, RawUser, Spanned},
 };
 use crate::{
-    EventPattern, Fact, Goal, Stage, Stream, UserState, WorldChange, check_event,
+    EventPattern, Fact, Goal, Stage, Stream, UserState, WorldChange, check_event, did_you_mean,
     events::{check_value, choices},
     parse_value,
 };
+
+/// The fields that determine what kind of goal a table describes.
+const KINDS: [&str; 6] = ["all", "any", "not", "event", "audit", "fact"];
 
 impl RawChange {
     /// Converts this entry to a `WorldChange`. Fails unless the entry sets exactly one kind of
@@ -69,8 +72,9 @@ fn parse_stages(names: &[String]) -> Result<Vec<Stage>, String> {
         .map(|name| {
             name.parse().map_err(|_| {
                 format!(
-                    "road: each stage must be {}, not \"{name}\"",
-                    choices(Stage::VARIANTS)
+                    "road: each stage must be {}, not \"{name}\"{}",
+                    choices(Stage::VARIANTS),
+                    did_you_mean(name, Stage::VARIANTS.iter().copied())
                 )
             })
         })
@@ -152,7 +156,7 @@ impl RawGoal {
             return convert_each(parts, Self::to_goal_with_messages).map(Goal::AnyOf);
         }
         if let Some(negated) = &self.not
-            && let Some(parts) = &negated.any
+            && let Some(parts) = &negated.get_ref().any
         {
             // Rewrite "not (a or b)" as "(not a) and (not b)" so that each part gets a message.
             let negate = |part: &Self| with_default_message(Goal::NoneOf(vec![part.to_goal()?]));
@@ -184,11 +188,19 @@ impl RawGoal {
                 convert_each(parts, Self::to_goal).map(Goal::AnyOf)
             }
             (None, None, Some(negated), None, None, None) if no_fields => {
-                Ok(Goal::NoneOf(vec![negated.to_goal()?]))
+                Ok(Goal::NoneOf(vec![negated.get_ref().to_goal()?]))
             }
             (None, None, None, Some(name), None, None) => self.event_goal(Stream::Keyboard, name),
             (None, None, None, None, Some(name), None) => self.event_goal(Stream::AuditLog, name),
             (None, None, None, None, None, Some(name)) => self.fact_goal(name),
+            (None, None, None, None, None, None) if !fields.is_empty() => {
+                let suggestion: String =
+                    fields.keys().map(|key| did_you_mean(key, KINDS)).collect();
+                Err(format!(
+                    "a goal must set one of the fields {}{suggestion}",
+                    choices(&KINDS)
+                ))
+            }
             _ => {
                 let message = "a goal must set exactly one of the fields \"all\", \"any\", \
                                \"not\", \"event\", \"audit\", or \"fact\". Any other fields must \
@@ -231,10 +243,10 @@ impl RawGoal {
 }
 
 fn convert_each(
-    goals: &[RawGoal],
+    goals: &[Spanned<RawGoal>],
     convert: impl Fn(&RawGoal) -> Result<Goal, String>,
 ) -> Result<Vec<Goal>, String> {
-    goals.iter().map(convert).collect()
+    goals.iter().map(|goal| convert(goal.get_ref())).collect()
 }
 
 fn with_default_message(goal: Goal) -> Result<Goal, String> {

@@ -16,8 +16,13 @@ use toml::{
     de::{DeArray, DeTable, DeValue},
 };
 
+use crate::did_you_mean;
+
 /// The operating systems that a lesson can run on.
 pub(super) const HOSTS: [&str; 2] = ["linux", "windows"];
+
+/// The fields that [`resolve`] removes from a lesson.
+pub(super) const HOST_FIELDS: [&str; 4] = ["linux", "windows", "only", "vars"];
 
 /// The top-level lists whose entries can have per-host overrides or an `only` field.
 const LISTS: [&str; 5] = ["changes", "steps", "situations", "coach", "routes"];
@@ -32,6 +37,14 @@ const EXPANSION_MAX: usize = 500_000;
 
 /// A problem in the lesson file, as `(byte range, message)`.
 pub(super) type Error = (Range<usize>, String);
+
+/// A use of a variable that has no value.
+pub(super) struct Undefined {
+    /// The position of the string that uses the variable.
+    pub span: Range<usize>,
+    pub name: String,
+    pub message: String,
+}
 
 /// Lists the hosts (operating systems) that `lesson` supports, starting with the one in its `host`
 /// field. The other host is included only if the lesson has an override table for it.
@@ -49,7 +62,9 @@ pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
 
 /// Applies the overrides and variables for `host` to `lesson`, leaving a single-host lesson. `host`
 /// must be one of the hosts that [`described`] returns.
-pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Error> {
+///
+/// Returns an error for each use of an undefined variable. Any other problem is fatal.
+pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<Vec<Undefined>, Error> {
     let hosts = described(lesson)?;
     let mut variables = Variables::take(lesson, host)?;
     apply_overrides(lesson, host, &hosts)?;
@@ -64,7 +79,7 @@ pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Er
     for (_, value) in lesson.iter_mut() {
         variables.expand(value)?;
     }
-    Ok(())
+    Ok(variables.undefined)
 }
 
 /// Removes entries whose `only` field names a different host, then applies overrides to the rest.
@@ -158,6 +173,7 @@ struct Variables {
     /// an error only if this host's version of the lesson uses it.
     values: BTreeMap<String, Option<String>>,
     expanded_bytes: usize,
+    undefined: Vec<Undefined>,
 }
 
 impl Variables {
@@ -167,6 +183,7 @@ impl Variables {
             host,
             values: BTreeMap::new(),
             expanded_bytes: 0,
+            undefined: Vec::new(),
         };
         let Some(vars) = lesson.remove("vars") else {
             return Ok(variables);
@@ -213,7 +230,7 @@ impl Variables {
         let span = value.span();
         match value.get_mut() {
             DeValue::String(text) => {
-                *text = Cow::Owned(self.expand_text(text).map_err(|message| (span, message))?);
+                *text = Cow::Owned(self.expand_text(text, &span)?);
                 Ok(())
             }
             DeValue::Array(items) => items.iter_mut().try_for_each(|item| self.expand(item)),
@@ -224,43 +241,55 @@ impl Variables {
         }
     }
 
-    fn expand_text(&mut self, text: &str) -> Result<String, String> {
+    fn expand_text(&mut self, text: &str, span: &Range<usize>) -> Result<String, Error> {
         let mut expanded = String::new();
         for piece in text.split_inclusive("}}") {
             let reference = piece
                 .strip_suffix("}}")
-                .and_then(|piece| piece.rsplit_once("{{"));
-            match reference.filter(|(_, name)| is_variable_name(name)) {
-                Some((before, name)) => {
+                .and_then(|piece| piece.rsplit_once("{{"))
+                .filter(|(_, name)| is_variable_name(name));
+            let Some((before, name)) = reference else {
+                expanded.push_str(piece);
+                continue;
+            };
+            match self.value(name) {
+                Ok(value) => {
                     expanded.push_str(before);
-                    expanded.push_str(self.value(name)?);
+                    expanded.push_str(value);
+                    self.expanded_bytes += value.len();
                 }
-                None => expanded.push_str(piece),
+                Err(message) => {
+                    expanded.push_str(piece);
+                    self.undefined.push(Undefined {
+                        span: span.clone(),
+                        name: name.to_owned(),
+                        message,
+                    });
+                }
+            }
+            if self.expanded_bytes > EXPANSION_MAX {
+                let message = format!(
+                    "vars: expanding the variables adds too much text (the limit is {} KB)",
+                    EXPANSION_MAX / 1_000
+                );
+                return Err((span.clone(), message));
             }
         }
         Ok(expanded)
     }
 
-    /// Looks up a variable and counts its value toward [`EXPANSION_MAX`].
-    fn value(&mut self, name: &str) -> Result<&str, String> {
-        let value = match self.values.get(name) {
-            Some(Some(value)) => value,
-            Some(None) => {
-                return Err(format!(
-                    "vars.{name}: the variable has no value for the \"{}\" host",
-                    self.host
-                ));
-            }
-            None => return Err(format!("vars: there's no variable named \"{name}\"")),
-        };
-        self.expanded_bytes += value.len();
-        if self.expanded_bytes > EXPANSION_MAX {
-            return Err(format!(
-                "vars: expanding the variables adds too much text (the limit is {} KB)",
-                EXPANSION_MAX / 1_000
-            ));
+    fn value(&self, name: &str) -> Result<&str, String> {
+        match self.values.get(name) {
+            Some(Some(value)) => Ok(value),
+            Some(None) => Err(format!(
+                "vars.{name}: the variable has no value for the \"{}\" host",
+                self.host
+            )),
+            None => Err(format!(
+                "vars: there's no variable named \"{name}\"{}",
+                did_you_mean(name, self.values.keys().map(String::as_str))
+            )),
         }
-        Ok(value)
     }
 }
 

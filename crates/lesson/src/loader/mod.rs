@@ -1,30 +1,39 @@
 //! Compiles a lesson file, which is TOML with Markdown text, into a [`Lesson`].
 //!
-//! [`load`] and [`load_all`] parse the file, apply its per-host overrides, merge in the shared
-//! notes and situations that it includes, and validate the result. They return the lesson together
-//! with its tests (see [`LoadedLesson`]). Loading stops at the first problem, and the
-//! [`LessonError`] identifies the file, line, and field. `docs/lesson-format.md` describes the
-//! format for authors.
+//! [`check`] parses the file, applies its per-host overrides, merges in the shared notes and
+//! situations that it includes, and validates the result. It returns the lesson together with its
+//! tests (see [`LoadedLesson`]) and every problem that it found. [`load`] and [`load_all`] return
+//! only the first error. `docs/lesson-format.md` describes the format for authors.
 
 mod compile;
 mod convert;
+mod fields;
 mod hosts;
-mod markdown;
+pub mod markdown;
 mod missing;
+mod problems;
 mod raw;
 #[cfg(feature = "schema")]
 mod schema;
+mod shape;
 mod source;
 
-use std::{
-    fmt,
-    hash::{DefaultHasher, Hash, Hasher},
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use serde::Deserialize;
+use toml::{
+    Spanned,
+    de::{DeTable, Deserializer},
 };
 
-pub use self::raw::RawRoute as Route;
 #[cfg(feature = "schema")]
 pub use self::schema::schema;
-use self::{raw::RawFormat, source::Source};
+pub use self::{
+    problems::{LessonError, Problems},
+    raw::RawRoute as Route,
+    shape::SCHEMA,
+};
+use self::{raw::RawLesson, source::Source};
 use crate::{Goal, Lesson};
 
 #[doc(hidden)]
@@ -58,6 +67,43 @@ pub struct LoadedLesson {
     pub note_assumptions: Vec<(String, Goal)>,
     /// Where each part of the lesson is in the file, for reporting problems.
     pub lines: LineNumbers,
+    /// The facts and events that the file's own goals and `when` fields use.
+    pub conditions: Vec<Condition>,
+}
+
+/// A single fact or event in a lesson file, for checks that need the simulator.
+#[derive(Clone, Debug)]
+pub struct Condition {
+    /// The field that contains the condition, such as `coach.when`.
+    pub field: &'static str,
+    /// The condition's 1-based line number.
+    pub line: usize,
+    /// The fact or event.
+    pub goal: Goal,
+}
+
+/// Everything that [`check`] found in a lesson file.
+#[derive(Clone, Debug, Default)]
+pub struct Report {
+    /// A version of the lesson for each host, starting with the one in the `host` field. If there
+    /// are errors, versions can be missing or incomplete, and they're good only for more checks.
+    pub versions: Vec<LoadedLesson>,
+    /// The problems that stop the lesson from loading.
+    pub errors: Problems,
+    /// Likely mistakes that don't stop the lesson from loading.
+    pub warnings: Problems,
+}
+
+impl Report {
+    /// Moves the problems that `source` has collected into the report.
+    fn take_problems(&mut self, source: &Source, other_host: Option<&str>) {
+        for error in source.errors.take() {
+            self.errors.add(error, other_host);
+        }
+        for warning in source.warnings.take() {
+            self.warnings.add(warning, other_host);
+        }
+    }
 }
 
 /// The 1-based line numbers of a lesson's steps, notes, and other parts. Each list is in the same
@@ -89,35 +135,7 @@ pub struct StepTests {
     pub near_misses: Vec<Vec<String>>,
 }
 
-/// A problem in a lesson file. It displays as `file:line: message`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LessonError {
-    /// The file name that was passed to the loader.
-    pub file: String,
-    /// The problem's 1-based line number.
-    pub line: usize,
-    /// A description of the problem, usually prefixed with the name of the field.
-    pub message: String,
-}
-
-impl LessonError {
-    /// Appends a note to the message saying that the error is in the `host` version of the lesson.
-    #[must_use]
-    pub fn on_host(mut self, host: &str) -> Self {
-        self.message = format!("{} (in the {host} version of the lesson)", self.message);
-        self
-    }
-}
-
-impl fmt::Display for LessonError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}: {}", self.file, self.line, self.message)
-    }
-}
-
-impl std::error::Error for LessonError {}
-
-/// Loads a lesson for the operating system in its `host` field. See [`load_all`] for the
+/// Loads a lesson for the operating system in its `host` field. See [`check`] for the
 /// parameters.
 ///
 /// # Errors
@@ -129,68 +147,100 @@ pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<LoadedLesson
 /// Loads a version of the lesson for each supported host (operating system), starting with the host
 /// named in the lesson's `host` field.
 ///
-/// `text` is the lesson's TOML source, and `file` is the name to use for it in errors. `shared` is
-/// a `(name, contents)` pair for the file that defines the shared notes and situations.
-///
 /// # Errors
-/// Returns the first error found, such as invalid TOML, a missing, unknown, or mistyped field,
-/// empty text, unsupported Markdown, a duplicate ID, an unknown step in `after`, or an unsupported
-/// format version.
+/// Returns the first error that [`check`] finds.
 pub fn load_all(
     file: &str,
     text: &str,
     shared: (&str, &str),
 ) -> Result<Vec<LoadedLesson>, LessonError> {
-    let source = Source { file, text };
-    let shared = Source {
-        file: shared.0,
-        text: shared.1,
-    };
-    let tree = source.parse()?;
-
-    // A newer format may have different fields, so check the version before reading anything else.
-    let format = check_format(&source, source.deserialize(tree.clone())?)?;
-    if format == 1 {
-        return Ok(vec![source.compile(&source.deserialize(tree)?, &shared)?]);
+    let report = check(file, text, shared);
+    match report.errors.into_vec().into_iter().next() {
+        Some(error) => Err(error),
+        None => Ok(report.versions),
     }
+}
 
-    let locate = |(span, message): hosts::Error| source.error(span, &message);
-    let load_for = |host| {
-        let mut tree = tree.clone();
-        hosts::resolve(tree.get_mut(), host).map_err(locate)?;
-        source.compile(&source.deserialize(tree)?, &shared)
-    };
+/// Compiles a lesson file and collects all of its problems, such as a missing, unknown, or mistyped
+/// field, unsupported Markdown, a duplicate ID, or an unknown step in `after`. Invalid TOML, an
+/// unsupported format version, and malformed host overrides stop the checks early.
+///
+/// `text` is the lesson's TOML source, and `file` is the name to use for it in errors. `shared` is
+/// a `(name, contents)` pair for the file that defines the shared notes and situations.
+pub fn check(file: &str, text: &str, shared: (&str, &str)) -> Report {
+    // The TOML parser keeps Windows line endings inside multi-line strings.
+    let text = text.replace("\r\n", "\n");
+    let source = Source::new(file, &text);
+    let shared = Source::new(shared.0, shared.1);
+    let mut report = Report::default();
 
-    let mut versions = Vec::new();
-    for host in hosts::described(tree.get_ref()).map_err(locate)? {
-        let is_default = versions.is_empty();
-        match load_for(host) {
-            Ok(version) => versions.push(version),
-            Err(error) if is_default => return Err(error),
-            Err(error) => return Err(error.on_host(host)),
+    if let Some(tree) = source.parse() {
+        // A newer format may have different fields, so check the version before anything else.
+        let hosts = read_format(tree.get_ref()).and_then(|format| match format {
+            1 => Ok(None),
+            _ => hosts::described(tree.get_ref()).map(Some),
+        });
+        match hosts {
+            Ok(None) => report.versions.extend(compile(&source, tree, &shared)),
+            Ok(Some(hosts)) => {
+                for (index, host) in hosts.into_iter().enumerate() {
+                    let version = resolve(&source, tree.clone(), host)
+                        .and_then(|tree| compile(&source, tree, &shared));
+                    report.versions.extend(version);
+                    report.take_problems(&source, (index > 0).then_some(host));
+                }
+            }
+            Err((span, message)) => source.error(span, &message),
         }
     }
-    Ok(versions)
+    report.take_problems(&source, None);
+    report
+}
+
+/// Applies the overrides and variables for `host`. Returns `None` if that isn't possible.
+fn resolve<'a>(
+    source: &Source,
+    mut tree: Spanned<DeTable<'a>>,
+    host: &'static str,
+) -> Option<Spanned<DeTable<'a>>> {
+    let undefined_variables = hosts::resolve(tree.get_mut(), host)
+        .inspect_err(|(span, message)| source.error(span.clone(), message))
+        .ok()?;
+    for variable in undefined_variables {
+        let reference = format!("{{{{{}}}}}", variable.name);
+        source.error(source.narrow(variable.span, &reference), &variable.message);
+    }
+    Some(tree)
+}
+
+/// Compiles a lesson that has no host overrides.
+fn compile(source: &Source, mut tree: Spanned<DeTable>, shared: &Source) -> Option<LoadedLesson> {
+    let raw = RawLesson::deserialize(Deserializer::from(tree.clone()))
+        .ok()
+        .or_else(|| {
+            shape::repair(source, &mut tree);
+            source.deserialize(tree)
+        })?;
+    Some(source.compile(&raw, shared))
 }
 
 /// Returns the file's format version, or an error if it's missing or unsupported.
-fn check_format(source: &Source, raw: RawFormat) -> Result<u32, LessonError> {
-    let Some(format) = raw.format else {
-        let message = format!(
-            "format: this field is required; start the file with the line \"format = {FORMAT}\""
-        );
-        return Err(source.error(0..0, &message));
+fn read_format(lesson: &DeTable) -> Result<u32, hosts::Error> {
+    let advice = format!("start the file with the line \"format = {FORMAT}\"");
+    let Some(format) = lesson.get("format") else {
+        return Err((0..0, format!("format: this field is required; {advice}")));
     };
 
-    let version = *format.get_ref();
-    if !(1..=FORMAT).contains(&version) {
-        let message = format!(
+    let number = format.get_ref().as_integer();
+    let message = match number.map(|number| u32::from_str_radix(number.as_str(), number.radix())) {
+        Some(Ok(version @ 1..=FORMAT)) => return Ok(version),
+        Some(Ok(version)) => format!(
             "format: this version of HSM Dojo supports lesson formats 1 to {FORMAT}, but the file \
              uses format {version}"
-        );
-        return Err(source.error(format.span(), &message));
-    }
-    Ok(version)
+        ),
+        _ => format!("format: the value must be a whole number without quotes; {advice}"),
+    };
+    Err((format.span(), message))
 }
 
 /// Returns a short, noncryptographic hash of `text` as 8 hex digits.

@@ -31,7 +31,7 @@ impl<T> Deref for Spanned<T> {
 #[serde(deny_unknown_fields)]
 pub(super) struct RawLesson {
     /// The format version: 2, or 1 for a file without per-host overrides.
-    #[allow(dead_code, reason = "the loader reads this field through `RawFormat`")]
+    #[allow(dead_code, reason = "the loader reads this field before deserializing")]
     pub format: u32,
     /// A short identifier for the lesson, such as `new-application`.
     pub id: Spanned<String>,
@@ -96,18 +96,12 @@ pub(super) struct RawLesson {
     pub routes: Vec<Spanned<RawRoute>>,
 }
 
-/// A lesson file with only its `format` field parsed, which works for any format version.
-#[derive(Deserialize)]
-pub(super) struct RawFormat {
-    pub format: Option<Spanned<u32>>,
-}
-
 fn default_client() -> Spanned<String> {
     Spanned(toml::Spanned::new(0..0, "sdk-3".to_owned()))
 }
 
 /// Situations, coach notes, and key pairs shared by several lessons.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawShared {
@@ -291,10 +285,10 @@ pub(super) struct RawStep {
     pub goal: Spanned<RawGoal>,
     /// Test inputs that solve the step in other ways. Each one must complete the step.
     #[serde(default)]
-    pub alternatives: Vec<Vec<String>>,
+    pub alternatives: Vec<Spanned<Vec<String>>>,
     /// Test inputs that must not complete the step.
     #[serde(default)]
-    pub near_misses: Vec<Vec<String>>,
+    pub near_misses: Vec<Spanned<Vec<String>>>,
 }
 
 /// Extra instructions that appear only while a condition is true.
@@ -368,11 +362,10 @@ pub(super) struct RawNote {
 /// An unvalidated goal. Exactly one of `all`, `any`, `not`, `event`, `audit`, and `fact` should be
 /// set.
 #[derive(Clone, Deserialize)]
-#[serde(expecting = "a single goal in braces (use `all` to combine goals)")]
 pub(super) struct RawGoal {
-    pub all: Option<Vec<RawGoal>>,
-    pub any: Option<Vec<RawGoal>>,
-    pub not: Option<Box<RawGoal>>,
+    pub all: Option<Vec<Spanned<RawGoal>>>,
+    pub any: Option<Vec<Spanned<RawGoal>>>,
+    pub not: Option<Box<Spanned<RawGoal>>>,
     pub event: Option<String>,
     pub audit: Option<String>,
     pub fact: Option<String>,

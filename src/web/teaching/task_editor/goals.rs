@@ -1,9 +1,8 @@
-//! The goal section of the task form. An instructor can capture conditions from the solved lab or
+//! The task editor's third step. An instructor can capture conditions from the solved lab or
 //! pick them from a list.
 
 use yew::prelude::*;
 
-use super::prose::paragraph;
 use crate::{
     authoring::{CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, suggest_criteria},
     course::drill::parse_inline,
@@ -14,25 +13,30 @@ use crate::{
         elements::{
             button, group, keyed, list, quiet_button, select, status, text_element, text_field,
         },
+        lesson::{paragraph, tools},
         state::LabHandle,
-        ui::{Card, Feedback},
+        ui::{Badge, Card, Feedback, Tone},
     },
 };
 
-const GOAL_HELP: &str = "The goal is the set of conditions that learners must meet. To define it, \
-    solve the task in the terminal and choose \"Capture goal from lab,\" or add conditions from \
-    the list. Passwords aren't captured, so to require a specific password, add a password \
-    condition from the list.";
+const GOAL_HELP: &str = "Solve the task in the terminal, then capture what you changed as goals. \
+    Learners can reach those goals with any commands.";
+
+const SCORING_HELP: &str = "Each goal is worth one point. A safeguard is already true at the \
+    start. It earns no points, but a learner who breaks it doesn't complete the task.";
+
+const PICKER_HELP: &str = "Passwords aren't captured. To require a specific password, add a \
+    password condition here.";
 
 const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still matches the task's \
-    starting point, or your changes aren't ones that a goal condition can check. Solve the task in \
+    starting state, or your changes aren't ones that a goal condition can check. Solve the task in \
     the terminal first.";
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct GoalEditorProps {
     /// The sandbox in which the instructor is solving the task.
     pub handle: LabHandle,
-    /// The simulated environment at the task's starting point.
+    /// The simulated environment at the task's starting state.
     pub start: World,
     pub draft: Draft,
     /// Receives the updated draft when a condition is added or removed.
@@ -43,10 +47,10 @@ pub struct GoalEditorProps {
 #[function_component]
 pub fn GoalEditor(props: &GoalEditorProps) -> Html {
     let message = use_state_eq(|| None);
-    let on_add = {
+    let picker_message = use_state_eq(|| None);
+    let add_and_report = |message: UseStateSetter<Option<Feedback>>| {
         let draft = props.draft.clone();
         let on_change = props.on_change.clone();
-        let message = message.setter();
         Callback::from(
             move |result: Result<Vec<TaskCriterion>, String>| match result {
                 Ok(mut criteria) => {
@@ -61,10 +65,11 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
             },
         )
     };
+    let on_add = add_and_report(picker_message.setter());
     let on_capture = {
         let handle = props.handle.clone();
         let start = props.start.clone();
-        on_add.reform(move |_| {
+        add_and_report(message.setter()).reform(move |_| {
             let criteria = suggest_criteria(&start, handle.model().lab().world());
             if criteria.is_empty() {
                 Err(NOTHING_TO_CAPTURE.to_owned())
@@ -82,14 +87,25 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
         list("ul", "cards", "Goal conditions", items.collect())
     });
     html! {
-        <fieldset>
-            <legend>{ "Goal" }</legend>
-            { text_element("p", "help", GOAL_HELP) }
-            { criteria_list }
-            { group("p", "row", vec![button("Capture goal from lab", on_capture)]) }
-            <CriterionPicker start={props.start.clone()} {on_add} />
+        <>
+            { text_element("p", "", GOAL_HELP) }
+            { group("p", "row", vec![button("Capture goals from lab", on_capture)]) }
             { status((*message).clone()) }
-        </fieldset>
+            if let Some(criteria_list) = criteria_list {
+                { criteria_list }
+                { text_element("p", "help", SCORING_HELP) }
+            }
+            <details>
+                <summary>{ "Add a condition from the list" }</summary>
+                { text_element("p", "help", PICKER_HELP) }
+                <CriterionPicker start={props.start.clone()} {on_add} />
+                { status((*picker_message).clone()) }
+            </details>
+            <details>
+                <summary>{ "Commands that start each tool" }</summary>
+                { tools(&props.handle) }
+            </details>
+        </>
     }
 }
 
@@ -106,25 +122,31 @@ fn criterion_item(props: &GoalEditorProps, criterion: &TaskCriterion) -> Html {
         props.on_change.reform(move |_| draft_without.clone()),
     );
 
-    let state_in = |world| {
-        if criterion.is_met(&props.start, world) {
-            "met"
-        } else {
-            "not met"
-        }
+    let kind = if criterion.is_met(&props.start, &props.start) {
+        "Safeguard"
+    } else {
+        "Goal"
     };
-    let progress = format!(
-        "This condition was {} at the start and is {} now.",
-        state_in(&props.start),
-        state_in(props.handle.model().lab().world())
-    );
-    let footer = vec![text_element("span", "help", &progress), remove_button];
-    html! { <Card tag="li">{ paragraph(&sentence) }{ group("p", "row", footer) }</Card> }
+    let (progress, tone) = if criterion.is_met(&props.start, props.handle.model().lab().world()) {
+        ("Met in your lab", Tone::Success)
+    } else {
+        ("Not met in your lab", Tone::Warning)
+    };
+    html! {
+        <Card tag="li">
+            { paragraph(&sentence) }
+            <p class="row">
+                <Badge label={kind} />
+                <Badge label={progress} {tone} />
+                { remove_button }
+            </p>
+        </Card>
+    }
 }
 
 #[derive(Clone, PartialEq, Properties)]
 struct CriterionPickerProps {
-    /// The simulated environment at the task's starting point.
+    /// The simulated environment at the task's starting state.
     start: World,
     /// Receives the new condition, or an error message if its values are invalid.
     on_add: Callback<Result<Vec<TaskCriterion>, String>>,
@@ -202,7 +224,7 @@ fn value_field(label: &str, choices: &[&str], selected: &str, on_change: Callbac
 }
 
 /// Builds and validates the condition entered in the picker. Returns a one-item list because
-/// `on_add` also handles "Capture goal from lab," which can add several conditions at once.
+/// `on_add` also handles "Capture goals from lab," which can add several conditions at once.
 fn new_criterion(
     kind_id: &str,
     values: &[String],
