@@ -81,8 +81,7 @@ fn criteria_are_suggested_from_a_solved_copy() {
         [
             "`bob` exists on every HSM and isn't locked out on any of them.",
             "No HSM has a user named `intern`.",
-            "Every HSM has these users: `admin, bob`.",
-            "No HSM has any users other than `admin, bob`.",
+            "No HSM has any users other than `admin, bob, intern`.",
             "Other than `user intern`, none of the original users, keys, or clusters was deleted."
         ]
     );
@@ -93,6 +92,23 @@ fn criteria_are_suggested_from_a_solved_copy() {
         ),
         []
     );
+}
+
+#[test]
+fn each_captured_change_is_worth_one_point() {
+    let start = prepared_sandbox();
+    let start = start.lab.world();
+    for change in [
+        &["deleteUser CU intern"][..],
+        &["createUser CU carol password1", "y"],
+        &["changePswd CU bob password1", "y"],
+    ] {
+        let mut solved = prepared_sandbox();
+        solved.play(change);
+        let mut goals = suggest_criteria(start, solved.lab.world());
+        goals.retain(|criterion| !criterion.is_met(start, start));
+        assert_eq!(goals.len(), 1, "{goals:?}");
+    }
 }
 
 #[test]
@@ -316,6 +332,22 @@ fn opens_tasks_results_and_attempts_from_earlier_releases() {
 
     let dated: DatedAttempt = saved::read(named_sample("attempt", "monday")).unwrap();
     assert_eq!(dated.attempt.inputs, result.attempts[0].inputs);
+}
+
+#[test]
+fn draft_from_the_first_release_can_be_shared_and_solved() {
+    let draft: Draft = saved::read(named_sample("draft", "tuesday")).unwrap();
+    let start = SavedLab::read(named_sample("draft-start", "tuesday")).unwrap();
+    assert_eq!(draft.minutes, "20");
+    assert_eq!(
+        draft.instructions().document.0[1],
+        Block::List(vec![vec![Inline::Text("Log in as <admin>.".to_owned())]])
+    );
+
+    let task = draft.build_task(&start.open(None), None).unwrap();
+    let mut learner = start_task(&Rc::new(task));
+    learner.play(&REPAIR[..2]).play(&["deleteUser CU intern"]);
+    assert!(learner.send(Input::Check).lab.is_complete());
 }
 
 #[test]

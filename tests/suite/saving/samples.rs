@@ -2,9 +2,9 @@
 //!
 //! Each line of `tests/samples/saved.txt` has a keyword followed by a record. The keywords are
 //! `lab` (saved at every kind of prompt and wait), `trail` (a lab's undo history), `screens`,
-//! `world` (a state file), `settings`, `progress`, `task`, `link` (to a task), `result`, and
-//! `attempt`. A `name` line labels the record below it. When a format changes, add records in the
-//! earlier format. Never edit an existing record.
+//! `world` (a state file), `settings`, `progress`, `task`, `link` (to a task), `draft` (of a
+//! task), `draft-start` (its lab), `result`, and `attempt`. A `name` line labels the record below
+//! it. When a format changes, add records in the earlier format. Never edit an existing record.
 
 use hsm_dojo::{
     host::{Flavour, Preset, World},

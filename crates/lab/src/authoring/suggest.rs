@@ -17,8 +17,9 @@ const MAX_LISTED: usize = 40;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
-/// If it finds any, it also suggests requiring exactly the users in `solved`, and that learners
-/// delete nothing that the instructor kept.
+/// Each one is worth a point, so conditions that would reward the same change twice are left out.
+/// If there are any, two safeguards follow: learners must not create extra users, or delete
+/// anything that the instructor kept.
 pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
     for criterion in [start, solved].into_iter().flat_map(candidates) {
@@ -36,6 +37,11 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         criterion.kind != "unlocked" || is_locked_out(start, &criterion.values[0])
     });
 
+    // HSMs that have the same passwords also have the same users.
+    if criteria.contains(&TaskCriterion::new("agree", &["passwords"])) {
+        criteria.retain(|criterion| *criterion != TaskCriterion::new("agree", &["users"]));
+    }
+
     // If the instructor changed an original key, learners must change that same key.
     for criterion in &mut criteria {
         if let Some(pinned) = for_original_key(criterion)
@@ -45,16 +51,14 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         }
     }
 
-    let mut names: Vec<_> = users(solved).map(User::name).collect();
+    // Allow the users that the instructor deleted. Each of those already has its own goal.
+    let mut names: Vec<_> = users(start).chain(users(solved)).map(User::name).collect();
     names.sort_unstable();
     names.dedup();
     if !criteria.is_empty() && (1..=MAX_LISTED).contains(&names.len()) {
-        let names = names.join(", ");
-        for kind in ["users", "no-other-users"] {
-            let criterion = TaskCriterion::new(kind, &[&names]);
-            if criterion.is_met(start, solved) {
-                criteria.push(criterion);
-            }
+        let criterion = TaskCriterion::new("no-other-users", &[&names.join(", ")]);
+        if criterion.is_met(start, solved) {
+            criteria.push(criterion);
         }
     }
 

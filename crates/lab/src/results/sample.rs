@@ -139,13 +139,10 @@ async fn sample_task(runner: &mut impl ReplayRunner) -> Option<CustomLesson> {
     let mut solved = start.clone();
     play(&mut solved, SOLVES, runner).await?;
 
-    // "No HSM has a user named `intern`" already covers the list of allowed users.
-    let mut criteria = suggest_criteria(start.world(), solved.world());
-    criteria.retain(|criterion| criterion.kind != "no-other-users");
     let draft = Draft {
         title: "Restore access to the payroll key".to_owned(),
         text: INSTRUCTIONS.to_owned(),
-        criteria,
+        criteria: suggest_criteria(start.world(), solved.world()),
         ..Draft::default()
     };
     draft.build_task(&start, None).ok()
