@@ -44,6 +44,10 @@ pub struct Lesson {
     /// What was wrong with the cluster at the start of a drill, one sentence per problem. These are
     /// shown when the lesson is complete.
     pub findings: Vec<Vec<Inline>>,
+    /// For each of the `findings`, the condition under which the problem counts as fixed. Only
+    /// generated drills have these, and they're never saved.
+    #[serde(skip)]
+    pub repairs: Vec<Goal>,
     /// The main points to remember, one sentence each. These are shown when the lesson is complete.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub recap: Vec<Vec<Inline>>,

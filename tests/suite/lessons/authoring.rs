@@ -5,7 +5,7 @@ use std::{fs, process::Command, rc::Rc};
 
 use dojo_lesson::loader;
 use hsm_dojo::{
-    authoring::{self, CLI_TEMPLATE, LessonTests, SCHEMA, TEMPLATE},
+    authoring::{self, CLI_TEMPLATE, Handout, LessonTests, SCHEMA, TEMPLATE},
     course,
     lab::Lab,
     results::{self, Verdict},
@@ -15,6 +15,7 @@ use hsm_dojo::{
 use crate::support::{
     self, effort,
     learner::{Learner, verdict},
+    samples::named_sample,
 };
 
 /// Runs `hsm-dojo lesson` in a directory where `x.toml` contains `text`. Returns the exit status
@@ -85,6 +86,20 @@ fn command_lists_every_error_and_passes_despite_warnings() {
     let (status, printed) = run_lesson_command(&text, &["check", "x.toml"]);
     assert_eq!(status, 1);
     assert_eq!(printed.matches("did you mean \"hints\"").count(), 3);
+}
+
+#[test]
+fn one_sentence_fields_get_markdown_warnings_too() {
+    let text = TEMPLATE
+        .replacen("goal = {", "goal = { because = \"~~Not~~ yet.\",", 1)
+        .replacen("minutes =", "recap = [\"~~Old~~ news.\"]\nminutes =", 1);
+    let warnings = authoring::check("x", &text).warnings;
+    let fields: Vec<_> = warnings
+        .iter()
+        .filter_map(|warning| warning.message.split_once(": strikethrough"))
+        .map(|(field, _)| field)
+        .collect();
+    assert_eq!(fields, ["recap", "steps.goal.because"]);
 }
 
 #[test]
@@ -480,4 +495,32 @@ fn lesson_command_rejects_invalid_arguments() {
         let (status, _) = run_lesson_command("", arguments);
         assert_eq!(status, 2, "{arguments:?}");
     }
+}
+
+#[test]
+fn lesson_from_the_first_release_opens_as_source_file_and_link() {
+    let source = include_str!("../../samples/lesson_1.toml");
+    let (status, printed) = run_lesson_command(source, &["check", "x.toml"]);
+    assert_eq!(status, 0, "{printed}");
+
+    let file = Handout::read(named_sample("task", "custom-lesson")).unwrap();
+    let link = Handout::read_link(named_sample("link", "custom-lesson")).unwrap();
+    assert_eq!(file, link);
+    assert_eq!(file.custom_lesson.id(), "own-bc427b666e6a");
+
+    let lesson = file.custom_lesson;
+    let mut learner = Learner::new(Lab::from_custom_lesson(lesson.start(1), Rc::clone(&lesson)));
+    for line in lesson.lesson().steps.iter().flat_map(|step| &step.solution) {
+        learner.play(&[line]);
+    }
+    assert!(learner.lab.is_complete());
+}
+
+#[test]
+fn windows_line_endings_give_the_same_lesson() {
+    let id = |text: &str| {
+        let loaded = authoring::load("x", text).unwrap();
+        loaded.custom_lesson.id().to_owned()
+    };
+    assert_eq!(id(&TEMPLATE.replace('\n', "\r\n")), id(TEMPLATE));
 }

@@ -10,6 +10,7 @@ use hsm_dojo::{
         drill::{self, DrillId, Level},
     },
     lab::{FIRST_TERMINAL, Input, Start},
+    results::Claim,
 };
 
 use super::common::is_completed;
@@ -757,6 +758,51 @@ fn quorum_drill_fails_if_an_officer_is_deleted() {
 }
 
 #[test]
+fn quorum_drill_fails_if_an_officer_is_replaced() {
+    let (mut drill, solution) = before_repair("drill-quorum-7");
+    let approve = &solution[..solution.len() - 2];
+    drill.play(approve);
+    drill.play(&["deleteUser CO officer5"]);
+    drill.play(approve);
+    drill.play(&["createUser CO officer5 password5", "y"]);
+    assert!(drill.screen.contains("Creating User officer5(CO)"));
+    drill.play(&solution);
+    assert!(feedback(&mut drill).contains("You deleted a crypto officer"));
+}
+
+fn score(drill: &Terminal) -> (usize, usize) {
+    Claim::new(drill.lab.lesson().unwrap(), &drill.lab.outcome()).score()
+}
+
+#[test]
+fn each_fixed_problem_earns_a_point() {
+    for number in 0..8 {
+        for level in ["medium", "hard", "coverage"] {
+            let id = format!("drill-{level}-{number}");
+            let (mut drill, solution) = before_repair(&id);
+            let problems = drill.lab.lesson().unwrap().findings.len();
+            assert_eq!(score(&drill), (0, problems + 1), "{id}");
+
+            let mut scores = BTreeSet::new();
+            for line in solution.chunks(1) {
+                drill.play(line);
+                scores.insert(score(&drill).0);
+            }
+            assert!((1..=problems).all(|n| scores.contains(&n)), "{id}");
+
+            drill.apply(Input::Check);
+            assert_eq!(score(&drill), (problems + 1, problems + 1), "{id}");
+        }
+    }
+}
+
+#[test]
+fn practice_result_does_not_reveal_unfixed_problems() {
+    let (drill, _) = before_repair("drill-easy-1");
+    assert_eq!(drill.lab.outcome().repairs[0].text, "Fix problem 1");
+}
+
+#[test]
 fn drill_fails_if_a_listed_user_is_deleted_and_created_again() {
     for id in ["drill-easy-1", "drill-hard-2", "drill-hard-4711"] {
         let (mut drill, solution) = before_repair(id);
@@ -785,5 +831,6 @@ fn drill_fails_if_a_listed_user_is_deleted_and_created_again() {
         assert!(feedback.contains("You deleted one of"), "{id}: {feedback}");
         let situation = drill.lab.situation(FIRST_TERMINAL).unwrap();
         assert_eq!(situation.id, "user-deleted", "{id}");
+        assert_eq!(score(&drill).0, 0, "{id}");
     }
 }

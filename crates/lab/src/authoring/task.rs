@@ -235,6 +235,7 @@ impl Draft {
             text: Document(vec![Block::Paragraph(parse_inline(OVERVIEW))]),
             featured_view: None,
             findings: Vec::new(),
+            repairs: Vec::new(),
             recap: Vec::new(),
             symptom: None,
             offers_review: false,

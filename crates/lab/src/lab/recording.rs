@@ -53,11 +53,15 @@ pub struct Outcome {
     /// 2026-12-26 release don't have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<GoalResult>,
+    /// The status of each problem if the lab is running a repair drill. Attempts recorded by the
+    /// 2026-12-26 release don't have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repairs: Vec<GoalResult>,
 }
 
 impl Outcome {
     /// Returns `true` if both summaries were taken at the same point in an attempt. This ignores
-    /// `goals`, which older attempts lack.
+    /// `goals` and `repairs`, which older attempts lack.
     fn is_same_point(&self, other: &Self) -> bool {
         self.clock == other.clock
             && self.tally == other.tally
@@ -281,6 +285,7 @@ impl Lab {
             tally: self.tally.clone(),
             completed_steps,
             goals,
+            repairs: self.drill_repairs(),
         }
     }
 

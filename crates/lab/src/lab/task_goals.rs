@@ -1,4 +1,4 @@
-//! Scores each of a task's goal conditions separately, for partial credit.
+//! Scores each of a task's goal conditions or a drill's problems separately, for partial credit.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,7 @@ const FIRST_RELEASE_PREFIX: &str = "The goal asks: ";
 /// Whether a learner met one of an exercise's goals.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GoalResult {
-    /// The condition in a task, or the title of a step in a lesson.
+    /// The condition in a task, the problem in a drill, or the title of a step in a lesson.
     pub text: String,
     /// Whether the goal was met.
     pub met: bool,
@@ -45,6 +45,33 @@ impl Lab {
                     met: goal.is_met(&now, &|_| false),
                     safeguard: goal.is_met(&start, &|_| false),
                 })
+            })
+            .collect()
+    }
+
+    /// Checks whether each of the drill's problems is fixed. The list is empty if the lab isn't
+    /// running a drill that's scored by problem.
+    pub(super) fn drill_repairs(&self) -> Vec<GoalResult> {
+        let Some(lesson) = self.lesson() else {
+            return Vec::new();
+        };
+        let now = self.state.scene(FIRST_TERMINAL);
+        let problems = lesson.repairs.iter().zip(&lesson.findings);
+        problems
+            .zip(1..)
+            .map(|((repair, finding), number)| {
+                let met = repair.is_met(&now, &|_| false);
+                // A learner can open their result while they're still practicing.
+                let text = if met || self.is_exam() {
+                    format!("Fix problem {number}: {}", view::plain_sentence(finding))
+                } else {
+                    format!("Fix problem {number}")
+                };
+                GoalResult {
+                    text,
+                    met,
+                    safeguard: false,
+                }
             })
             .collect()
     }

@@ -43,8 +43,8 @@ pub struct Claim {
     /// from the first release don't have them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ids: Option<ClaimIds>,
-    /// A task's goal conditions, or the required steps of a lesson that has more than one. Results
-    /// from the first release don't have them.
+    /// A task's goal conditions, a repair drill's problems, or the required steps of a lesson that
+    /// has more than one. Results from the first release don't have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<GoalResult>,
 }
@@ -77,6 +77,7 @@ impl Claim {
             tally,
             completed_steps,
             goals,
+            repairs,
             ..
         } = outcome;
         let required: Vec<_> = lesson.steps.iter().filter(|step| !step.optional).collect();
@@ -89,7 +90,9 @@ impl Claim {
                 && goals.iter().all(|goal| goal.met)
         };
         let incomplete: Vec<_> = required.iter().filter(|step| !is_done(step)).collect();
-        let goals = if required.len() > 1 {
+        let goals = if !lesson.repairs.is_empty() {
+            drill_goals(repairs, incomplete.is_empty())
+        } else if required.len() > 1 {
             let step_goal = |step: &&Step| GoalResult {
                 text: step.title.clone(),
                 met: is_done(step),
@@ -223,4 +226,22 @@ impl Claim {
         };
         format!("{}, {counts}{undone}", view::format_duration(self.seconds))
     }
+}
+
+/// Returns a goal for each of a drill's problems, and one for finishing the drill. Returns no goals
+/// for an attempt that was recorded without `repairs`.
+fn drill_goals(repairs: &[GoalResult], is_complete: bool) -> Vec<GoalResult> {
+    if repairs.is_empty() {
+        return Vec::new();
+    }
+    let finished = GoalResult {
+        text: "Finish with nothing else broken".to_owned(),
+        met: is_complete,
+        safeguard: false,
+    };
+    let mut goals = [repairs, &[finished]].concat();
+    for goal in &mut goals {
+        goal.met |= is_complete;
+    }
+    goals
 }

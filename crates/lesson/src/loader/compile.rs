@@ -204,6 +204,7 @@ impl Source<'_> {
             .map(|step| (&step.id, step.goal.event_patterns()))
             .collect();
         Lesson {
+            repairs: Vec::new(),
             goals_digest: digest(&format!("{events:?}")),
             id: self.required_text(&raw.id, "id"),
             title: self.required_text(&raw.title, "title"),
@@ -244,8 +245,12 @@ impl Source<'_> {
     fn conditions(&self, raw: &RawLesson) -> Vec<Condition> {
         let mut goals = Vec::new();
         for step in &raw.steps {
-            goals.push(("goal", &step.goal));
-            goals.extend(step.asides.iter().map(|aside| ("asides.when", &aside.when)));
+            goals.push(("steps.goal", &step.goal));
+            goals.extend(
+                step.asides
+                    .iter()
+                    .map(|aside| ("steps.asides.when", &aside.when)),
+            );
         }
         goals.extend(raw.coach.iter().map(|note| ("coach.when", &note.when)));
         goals.extend(
@@ -332,7 +337,7 @@ impl Source<'_> {
         let hints = raw.hints.get_ref().iter().map(|text| ConditionalText {
             // Hints in a lesson file are unconditional, and an empty `AllOf` is always met.
             when: Goal::AllOf(Vec::new()),
-            text: self.document(text, "hints"),
+            text: self.document(text, "steps.hints"),
         });
         Step {
             id: self.required_text(&raw.id, "steps.id"),
@@ -353,25 +358,30 @@ impl Source<'_> {
             needs_confirmation: raw.by_word,
             hints: hints.collect(),
             solution: raw.solution.get_ref().clone(),
-            goal: self.goal(&raw.goal, step_ids, "goal", RawGoal::to_goal_with_messages),
+            goal: self.goal(
+                &raw.goal,
+                step_ids,
+                "steps.goal",
+                RawGoal::to_goal_with_messages,
+            ),
         }
     }
 
     fn check_step_lists(&self, raw: &RawStep) {
         let solution = raw.solution.get_ref();
         if solution.is_empty() {
-            let message = "solution: the list must contain at least one line of input";
+            let message = "steps.solution: the list must contain at least one line of input";
             self.error(raw.solution.span(), message);
         }
         if solution.iter().any(|line| line.contains('\n')) {
-            let message = "solution: a string can't contain a line break; put each line of input \
-                           in a separate string";
+            let message = "steps.solution: a string can't contain a line break; put each line of \
+                           input in a separate string";
             self.error(raw.solution.span(), message);
         }
 
         for (field, tests) in [
-            ("alternatives", &raw.alternatives),
-            ("near_misses", &raw.near_misses),
+            ("steps.alternatives", &raw.alternatives),
+            ("steps.near_misses", &raw.near_misses),
         ] {
             for test in tests.iter().filter(|test| test.get_ref().is_empty()) {
                 let message = format!("{field}: each test must contain at least one line of input");
@@ -380,18 +390,18 @@ impl Source<'_> {
         }
 
         if raw.hints.get_ref().is_empty() {
-            let message = "hints: the list must contain at least one hint";
+            let message = "steps.hints: the list must contain at least one hint";
             self.error(raw.hints.span(), message);
         }
         for view in &raw.conceals {
-            self.check_choice(view, "conceals", &CONCEALABLE_VIEWS);
+            self.check_choice(view, "steps.conceals", &CONCEALABLE_VIEWS);
         }
     }
 
     fn aside(&self, raw: &RawAside, step_ids: &StepIds) -> ConditionalText {
         ConditionalText {
-            when: self.fact_only_goal(&raw.when, step_ids, "asides.when"),
-            text: self.document(&raw.text, "asides.text"),
+            when: self.fact_only_goal(&raw.when, step_ids, "steps.asides.when"),
+            text: self.document(&raw.text, "steps.asides.text"),
         }
     }
 

@@ -544,4 +544,19 @@ impl Drill for CmuDrill {
             .map(|problem| self.finding(problem))
             .collect()
     }
+
+    fn repairs(&self) -> Vec<Goal> {
+        self.problems_in_repair_order()
+            .into_iter()
+            .map(|problem| match problem {
+                Problem::Missing { user, .. }
+                | Problem::WrongPassword { user, .. }
+                | Problem::LockedOut { user, .. } => self.users[user].can_log_in(),
+                Problem::WrongAdminPassword { .. } => self.admin.can_log_in(),
+                Problem::Leftover { .. }
+                | Problem::NotConfigured { .. }
+                | Problem::Certificate(_) => Goal::NoneOf(vec![self.unresolved(problem)]),
+            })
+            .collect()
+    }
 }

@@ -205,6 +205,18 @@ impl Drill for CoverageDrill {
         self.users.iter().collect()
     }
 
+    fn repairs(&self) -> Vec<Goal> {
+        self.problems
+            .iter()
+            .map(|problem| match *problem {
+                Problem::Missing { user } | Problem::LockedOut { user, .. } => {
+                    self.users[user].can_log_in()
+                }
+                Problem::Leftover { .. } => Goal::NoneOf(vec![self.unresolved(*problem)]),
+            })
+            .collect()
+    }
+
     fn findings(&self) -> Vec<String> {
         let new_hsm = SERVERS[self.new_hsm];
         self.problems

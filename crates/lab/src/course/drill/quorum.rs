@@ -17,8 +17,9 @@ const APPROVAL_FILE: &str = "approval.txt";
 const SIGNING_SCRIPT: &str = "sign.sh";
 const GET_TOKEN: &str = "getToken 3 officer1 officer1.token";
 
-/// The crypto officers that the learner could delete by mistake.
-const OTHER_OFFICERS: [&str; 3] = ["officer2", "officer3", "officer5"];
+/// The crypto officers that the learner could delete by mistake, with their user IDs. HSMs never
+/// reuse an ID, so an officer who was deleted and created again has a different one.
+const OTHER_OFFICERS: [(&str, u32); 3] = [("officer2", 4), ("officer3", 5), ("officer5", 7)];
 
 /// The ID of the template step where the learner gets a quorum token.
 const TOKEN_STEP: &str = "look";
@@ -202,10 +203,10 @@ impl Drill for QuorumDrill {
     }
 
     fn goal(&self) -> Goal {
-        let officer_exists = |name: &str| {
-            Goal::Fact(Fact::UserExists {
+        let officer_exists = |(name, id): (&str, u32)| {
+            Goal::Fact(Fact::UserId {
                 name: name.to_owned(),
-                user_type: UserKind::Co,
+                id,
                 on: Quantifier::Everywhere,
             })
         };

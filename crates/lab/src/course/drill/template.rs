@@ -44,6 +44,12 @@ pub(super) trait Drill {
 
     /// Describes each problem in one sentence, for the summary at the end of the drill.
     fn findings(&self) -> Vec<String>;
+
+    /// Returns the condition that earns a point for each of the findings, in the same order. A
+    /// drill that has none is scored by its steps.
+    fn repairs(&self) -> Vec<Goal> {
+        Vec::new()
+    }
 }
 
 pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Lesson {
@@ -59,6 +65,7 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .iter()
         .map(|finding| parse_inline(finding))
         .collect();
+    template.repairs = drill.repairs();
     template.next = Some(next.to_string());
     set_sheet(&mut template.text, drill.sheet());
     template
@@ -78,6 +85,9 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
             Goal::NoneOf(vec![kept.clone()]),
             Goal::Fact(Fact::AtPrompt(PromptName::Command)),
         ]);
+        for repair in &mut template.repairs {
+            *repair = Goal::AllOf(vec![repair.clone(), kept.clone()]);
+        }
         let message = "You deleted one of the listed users from every HSM.";
         goal = Goal::AllOf(vec![goal, with_message(message, kept)]);
     }
