@@ -205,7 +205,7 @@ const SCENES: &[Scene] = &[
         route: "#/instructors/results",
         setup: |page| {
             open_sample_class(page);
-            page.click("Details");
+            page.click("Details: Learner A");
             page.await_text("aws-cloudhsm > user list");
         },
     },
