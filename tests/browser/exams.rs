@@ -48,7 +48,7 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
         result.attempts.iter().map(summarize).collect::<Vec<_>>(),
         [(1, 0, false), (0, 1, false), (0, 2, false)]
     );
-    assert_eq!(page.text(".attempt:nth-of-type(2) .badge"), "1 of 5 steps");
+    assert_eq!(page.text(".attempt:nth-of-type(2) .badge"), "Incomplete");
 }
 
 #[wasm_bindgen_test]

@@ -54,7 +54,9 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
             { header(handle, lesson) }
             <div class="lesson-body">
                 <span id="lesson-start" />
-                { overview(handle, lesson) }
+                if !lab.is_task() {
+                    { overview(handle, lesson) }
+                }
                 <div class="lesson-now">
                     // The pane scrolls to this anchor whenever the current step changes.
                     <span id="current-step" />
@@ -63,7 +65,11 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
                     { lesson_summary(handle) }
                     { current_step(handle, connect) }
                     <div class="lesson-outline">
-                        { step_list(handle) }
+                        if lab.is_task() {
+                            <div class="visually-hidden">{ step_list(handle) }</div>
+                        } else {
+                            { step_list(handle) }
+                        }
                         if offers_result {
                             <p class="help">
                                 <a href={addresses::result_hash(&lesson.id)}>{ "Save result" }</a>

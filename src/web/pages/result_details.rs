@@ -76,10 +76,10 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
 /// Renders a badge that says whether an attempt completed the exercise.
 pub fn verdict_badge(attempt: &AttemptEntry) -> Html {
     let outcome = GradeOutcome::of(attempt);
-    if outcome == GradeOutcome::TimedOut {
+    if outcome != GradeOutcome::Complete {
         return outcome_badge(outcome);
     }
-    html! { <Badge label={attempt.claim.status()} tone={outcome_tone(outcome)} /> }
+    html! { <Badge label={attempt.claim.status()} tone={Tone::Success} /> }
 }
 
 /// Renders a badge with a grade's overall result.
@@ -123,10 +123,10 @@ fn statistics(attempt: &AttemptEntry) -> Html {
     } else {
         String::new()
     };
-    let demonstrated_steps = if claim.shown.is_empty() {
-        "none".to_owned()
-    } else {
-        escape(&claim.shown.join("; "))
+    // Exams don't have hints or undo.
+    let practice_count = |count: usize| match attempt.start.exam {
+        Some(_) if count == 0 => String::new(),
+        _ => count.to_string(),
     };
 
     let ending = match attempt.exam_end {
@@ -145,11 +145,11 @@ fn statistics(attempt: &AttemptEntry) -> Html {
         ("Time", view::format_duration(attempt.elapsed_seconds())),
         ("Exam ended", ending.to_owned()),
         ("Commands", claim.commands.to_string()),
-        ("Hints", claim.hints.to_string()),
-        ("Undos", claim.undone.to_string()),
+        ("Hints", practice_count(claim.hints)),
+        ("Undos", practice_count(claim.undone)),
         ("Mistakes", claim.mistake_count().to_string()),
         ("Failed \"I'm done\" checks", failed_checks),
-        ("Used \"Show me\" on", demonstrated_steps),
+        ("Used \"Show me\" on", escape(&claim.shown.join("; "))),
     ])
 }
 

@@ -131,7 +131,10 @@ impl ClassReport {
             report.add(results, index);
         }
 
-        report.mistakes = common_mistakes(report.included_results().map(|index| &results[index]));
+        let included = report.included_results().map(|index| &results[index]);
+        report.mistakes = common_mistakes(included, |result, reason| {
+            format!("Didn't finish \"{}\". {reason}", result.title)
+        });
         report
     }
 
@@ -182,9 +185,10 @@ impl ClassReport {
 }
 
 /// Lists the mistakes in the verified `results`, sorted by how many learners made each one. The
-/// list includes the reasons that learners didn't finish.
+/// list includes the reasons that learners didn't finish, as worded by `describe_unfinished`.
 pub(super) fn common_mistakes<'a>(
     results: impl Iterator<Item = &'a CheckedResult>,
+    describe_unfinished: impl Fn(&ResultFile, &str) -> String,
 ) -> Vec<CommonMistake> {
     let mut mistakes = Vec::new();
     for checked in results {
@@ -198,7 +202,7 @@ pub(super) fn common_mistakes<'a>(
             }
         }
         for sentence in unmet_goals {
-            let text = format!("Didn't finish \"{}\". {sentence}", result.title);
+            let text = describe_unfinished(result, sentence);
             add_mistake(&mut mistakes, &text, 1, checked);
         }
     }

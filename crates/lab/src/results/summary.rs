@@ -47,7 +47,7 @@ impl ExerciseSummary {
 
         for summary in &mut summaries {
             let submitted = summary.grades.iter().map(|grade| &results[grade.index]);
-            summary.mistakes = common_mistakes(submitted);
+            summary.mistakes = common_mistakes(submitted, |_, reason| reason.to_owned());
         }
         summaries.sort_by(|a, b| a.title.cmp(&b.title));
         summaries
