@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use dojo_base::text::escape_control;
-use dojo_cluster::assets::Certificates;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
@@ -22,7 +21,7 @@ use crate::{
         browser,
         elements::{button, group, list, marked_up, primary_button, status, text_element},
         lesson::ShareForm,
-        ui::{Badge, Button, Card, DropZone, Feedback, ProgressBar, Tone},
+        ui::{Badge, Card, DropZone, Feedback, ProgressBar, Tone},
     },
 };
 
@@ -32,16 +31,10 @@ const LEAD: &str = "A lesson is a single TOML file. Download a template, edit it
 const WORKER_FAILED: &str = "Couldn't finish the tests because the cryptography module isn't \
     available. Check your connection and try again.";
 
-#[derive(Clone, PartialEq, Properties)]
-pub struct AuthorPageProps {
-    /// The HSM certificates for running tests, or `None` until they've been fetched.
-    pub certificates: Option<Rc<Certificates>>,
-}
-
 /// The "Write a custom lesson" page. Once a file is open, the page has a section for each host
 /// (Linux or Windows) that the lesson supports.
 #[function_component]
-pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
+pub fn AuthorPage() -> Html {
     let watched = use_watched_file();
 
     let downloads = vec![
@@ -90,9 +83,7 @@ pub fn AuthorPage(AuthorPageProps { certificates }: &AuthorPageProps) -> Html {
                 index,
                 revision: file.revision,
             };
-            content.push(html! {
-                <VersionSection {version} certificates={certificates.clone()} />
-            });
+            content.push(html! { <VersionSection {version} /> });
         }
     }
     subpage("", "Write a custom lesson", LEAD, content)
@@ -171,7 +162,6 @@ impl PartialEq for Version {
 #[derive(PartialEq, Properties)]
 struct VersionProps {
     version: Version,
-    certificates: Option<Rc<Certificates>>,
 }
 
 struct TestRun {
@@ -195,15 +185,10 @@ fn VersionSection(props: &VersionProps) -> Html {
 
     let on_test = {
         let version = version.clone();
-        let certificates = props.certificates.clone();
         let set_last_run = last_run.setter();
         Callback::from(move |_| {
-            if let Some(certificates) = certificates.clone().filter(|_| !is_running) {
-                spawn_local(run_tests(
-                    version.clone(),
-                    certificates,
-                    set_last_run.clone(),
-                ));
+            if !is_running {
+                spawn_local(run_tests(version.clone(), set_last_run.clone()));
             }
         })
     };
@@ -222,9 +207,7 @@ fn VersionSection(props: &VersionProps) -> Html {
     };
     let buttons = vec![
         primary_button("Open lesson", on_open),
-        html! {
-            <Button label="Run tests" disabled={props.certificates.is_none()} onclick={on_test} />
-        },
+        button("Run tests", on_test),
     ];
 
     html! {
@@ -273,11 +256,7 @@ fn status_message(file: &WatchedFile) -> Feedback {
 }
 
 /// Runs the lesson's tests, reporting the progress and then the outcome through `set_run`.
-async fn run_tests(
-    version: Version,
-    certificates: Rc<Certificates>,
-    set_run: UseStateSetter<Option<TestRun>>,
-) {
+async fn run_tests(version: Version, set_run: UseStateSetter<Option<TestRun>>) {
     let report = |summary, progress, failures| {
         set_run.set(Some(TestRun {
             revision: version.revision,
@@ -292,7 +271,7 @@ async fn run_tests(
     };
 
     on_progress(0, 1);
-    let mut runner = BrowserRunner::new(certificates);
+    let mut runner = BrowserRunner::new().await;
     match LessonTests::run_with(version.get(), &mut runner, on_progress).await {
         Some(tests) if tests.failures.is_empty() => {
             report(Feedback::success(tests.summary()), None, Vec::new());

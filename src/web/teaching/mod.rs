@@ -32,12 +32,13 @@ use crate::{authoring, lab::CustomLesson};
 
 /// Renders the instructor page for `path`, which is the part of the URL after `instructors/`.
 pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
+    runner::set_certificates(certificates);
     let (name, query) = path.split_once('?').unwrap_or((path, ""));
     match name {
         "" => html! { <overview::Overview /> },
-        "results" => html! { <class::ClassResults {certificates} /> },
+        "results" => html! { <class::ClassResults /> },
         "answers" => html! { <answers::AnswerKey /> },
-        "lesson" => html! { <author::AuthorPage {certificates} /> },
+        "lesson" => html! { <author::AuthorPage /> },
         "reference" => html! { <reference::Reference section={query.to_owned()} /> },
         unknown => not_found(&page_hash(unknown)),
     }

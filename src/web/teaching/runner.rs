@@ -24,6 +24,17 @@ const WORKER_TIMEOUT_MS: u32 = 60_000;
 /// How long a replay may block the main thread before it yields to the browser.
 const TIME_SLICE_MICROS: u64 = 50_000;
 
+const CERTIFICATES_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+thread_local! {
+    static CERTIFICATES: RefCell<Option<Rc<Certificates>>> = RefCell::default();
+}
+
+/// Provides the HSM certificates that runners need. Pass `None` until they've been fetched.
+pub fn set_certificates(certificates: Option<Rc<Certificates>>) {
+    CERTIFICATES.set(certificates);
+}
+
 /// The callback that's waiting for the worker's next message, if any. It receives `None` if the
 /// worker fails or times out.
 type Listener = Rc<RefCell<Option<Box<dyn FnOnce(Option<String>)>>>>;
@@ -46,12 +57,22 @@ fn notify(listener: &Listener, message: Option<String>) {
 
 impl BrowserRunner {
     /// Creates a runner for the current page. The worker doesn't start until the first job.
-    pub fn new(certificates: Rc<Certificates>) -> Self {
+    ///
+    /// Waits for the HSM certificates. The app keeps retrying their download until it succeeds, so
+    /// there's no error to handle here.
+    pub async fn new() -> Self {
+        let page_hash = Some(browser::hash());
+        let certificates = loop {
+            match CERTIFICATES.with_borrow(Clone::clone) {
+                Some(certificates) => break certificates,
+                None => sleep(CERTIFICATES_POLL_INTERVAL).await,
+            }
+        };
         Self {
             certificates,
             worker: None,
             listener: Listener::default(),
-            page_hash: Some(browser::hash()),
+            page_hash,
             last_yield_micros: browser::micros(),
         }
     }

@@ -4,8 +4,8 @@
 //!
 //! - A **task** starts from a snapshot of a sandbox. The instructor fills in a [`Draft`] with
 //!   instructions and a list of goal conditions, each represented by [`TaskCriterion`].
-//! - A **custom lesson** is a TOML file in the same format as the built-in lessons. [`check`] parses
-//!   and validates it, and [`LessonTests`] runs its test cases, which are written as [`script`]s.
+//! - A **custom lesson** is a TOML file in the same format as the built-in lessons. [`check`]
+//!   validates it, and [`LessonTests`] runs its test cases, which are written as [`script`]s.
 //!
 //! A [`Handout`] packages either kind as a file or link for learners.
 

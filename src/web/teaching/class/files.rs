@@ -3,22 +3,16 @@
 //! The results stay in memory when the instructor goes to another page of the app. They're never
 //! written to storage, so the browser asks for confirmation before it closes the tab.
 
-use std::{cell::RefCell, rc::Rc, time::Duration};
+use std::{cell::RefCell, rc::Rc};
 
-use dojo_cluster::assets::Certificates;
 use gloo::events::{EventListener, EventListenerOptions};
-use yew::{
-    platform::{spawn_local, time::sleep},
-    prelude::*,
-};
+use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
     course::{Exercise, Lesson},
     results::{self, CheckedResult, ClassReport, ExerciseSummary, ResultFile},
     web::{browser, network, teaching::runner::BrowserRunner},
 };
-
-const CERTIFICATES_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The verified results and the grades that were computed from them.
 #[derive(Default)]
@@ -64,7 +58,6 @@ struct Store {
     /// The number of batches of files that are being verified.
     batches: usize,
     progress: Progress,
-    certificates: Option<Rc<Certificates>>,
     page: Option<UseForceUpdateHandle>,
     unload_guard: Option<EventListener>,
 }
@@ -76,10 +69,9 @@ thread_local! {
 /// Returns the class, along with the progress of any verification that's under way. The component
 /// re-renders when either one changes.
 #[hook]
-pub fn use_class(certificates: Option<Rc<Certificates>>) -> (Rc<Class>, Option<Progress>) {
+pub fn use_class() -> (Rc<Class>, Option<Progress>) {
     let page = use_force_update();
     STORE.with_borrow_mut(|store| {
-        store.certificates = certificates;
         store.page = Some(page);
         let progress = (store.batches > 0).then_some(store.progress);
         (Rc::clone(&store.class), progress)
@@ -137,19 +129,11 @@ pub fn clear() {
     update(|store| store.class = Rc::default());
 }
 
-/// Waits for the HSM certificates, then creates a runner. The app keeps retrying their download
-/// until it succeeds, so there's no error to handle here.
+/// Creates a runner that keeps going while the instructor visits other pages.
 pub async fn runner() -> BrowserRunner {
-    loop {
-        match STORE.with_borrow(|store| store.certificates.clone()) {
-            Some(certificates) => {
-                let mut runner = BrowserRunner::new(certificates);
-                runner.keep_running_on_other_pages();
-                return runner;
-            }
-            None => sleep(CERTIFICATES_POLL_INTERVAL).await,
-        }
-    }
+    let mut runner = BrowserRunner::new().await;
+    runner.keep_running_on_other_pages();
+    runner
 }
 
 /// Downloads the built-in lesson that `result` refers to. Returns `Ok(None)` if there isn't one.

@@ -9,7 +9,6 @@ mod table;
 use std::rc::Rc;
 
 use dojo_base::text::{escape_bidi, escape_control};
-use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use self::{
@@ -33,16 +32,10 @@ const LEAD: &str = "Open the result files your learners submitted. You can selec
     once. HSM Dojo verifies each result by replaying the learner's commands in your browser. \
     Nothing is stored or uploaded.";
 
-#[derive(Clone, PartialEq, Properties)]
-pub struct ClassResultsProps {
-    /// The HSM certificates needed to replay results, or `None` until they've been fetched.
-    pub certificates: Option<Rc<Certificates>>,
-}
-
 /// The page where an instructor opens and grades the result files that learners submitted.
 #[function_component]
-pub fn ClassResults(ClassResultsProps { certificates }: &ClassResultsProps) -> Html {
-    let (class, progress) = files::use_class(certificates.clone());
+pub fn ClassResults() -> Html {
+    let (class, progress) = files::use_class();
     let has_results = !class.results.is_empty();
 
     let content = vec![

@@ -292,8 +292,7 @@ fn share_step(
             .map(Rc::new)
     });
     let summary = format!(
-        "\"{}\" is worth {}, one for each goal. Preview it as a learner, then share it as a file \
-         or a link.",
+        "\"{}\" is worth {}. Preview it as a learner, then share it as a file or a link.",
         work.draft.title.trim(),
         view::pluralize(goals, "point")
     );

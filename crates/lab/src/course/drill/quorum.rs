@@ -220,7 +220,8 @@ impl Drill for QuorumDrill {
                 Goal::Fact(self.user.has_password(Quantifier::Everywhere)),
             ),
             with_message(
-                "You deleted a crypto officer. The cluster should have the same officers as before.",
+                "You deleted a crypto officer. The cluster should have the same officers as \
+                 before.",
                 Goal::AllOf(OTHER_OFFICERS.map(officer_exists).into()),
             ),
             with_message(
