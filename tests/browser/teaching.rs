@@ -63,9 +63,15 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
     assert_contains(&page.text(".class-table"), "<img src=x>");
     assert!(page.find("main img").is_none());
 
+    let grades = download(&page, "Export grades").await;
+    assert_contains(
+        &grades,
+        "\"'=Bob\",\"Create and manage users\",\"Incomplete\"",
+    );
+
     page.click("Details").await;
     wait_for_text(&page, "aws-cloudhsm>frobnicate").await;
-    let csv = download(&page, "Export CSV").await;
+    let csv = download(&page, "Export full CSV").await;
     assert_contains(&csv, "\"'=Bob\",\"users\"");
     assert!(all_records().is_empty());
 
@@ -140,8 +146,7 @@ async fn watched_lesson_file_reloads_and_keeps_authors_place() {
     assert_eq!(page.get("[aria-label=Problems]").children().length(), 4);
 
     save(TEMPLATE);
-    wait_for_text(&page, "Loaded x.toml (3 steps) with no errors.").await;
-    page.click("Run tests").await;
+    wait_for_text(&page, "Loaded x.toml (3 steps).").await;
     wait_for_text(&page, "14 tests passed.").await;
     page.click("Open lesson").await;
     wait_for_lab(&page).await;

@@ -44,10 +44,9 @@ pub struct Lesson {
     /// What was wrong with the cluster at the start of a drill, one sentence per problem. These are
     /// shown when the lesson is complete.
     pub findings: Vec<Vec<Inline>>,
-    /// For each of the `findings`, the condition under which the problem counts as fixed. Only
-    /// generated drills have these, and they're never saved.
+    /// How a generated drill awards partial credit. It's never saved.
     #[serde(skip)]
-    pub repairs: Vec<Goal>,
+    pub scoring: DrillScoring,
     /// The main points to remember, one sentence each. These are shown when the lesson is complete.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub recap: Vec<Vec<Inline>>,
@@ -272,7 +271,21 @@ impl PartialEq for Note {
     }
 }
 
+/// The conditions that score a repair drill. Both lists are empty for any other lesson.
+#[derive(Clone, Debug, Default)]
+pub struct DrillScoring {
+    /// For each of [`Lesson::findings`], the condition under which the problem counts as fixed.
+    pub repairs: Vec<Goal>,
+    /// The name of each user that the learner must keep, and the condition that they still exist.
+    pub original_users: Vec<(String, Goal)>,
+}
+
 impl Lesson {
+    /// Returns `true` for a generated drill that's scored by the problems that the learner fixes.
+    pub fn is_repair_drill(&self) -> bool {
+        !self.scoring.repairs.is_empty()
+    }
+
     /// Looks up a step by its ID.
     pub fn step(&self, id: &str) -> Option<&Step> {
         self.steps.iter().find(|step| step.id == id)

@@ -28,7 +28,9 @@ pub use document::{Block, Document, Inline};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
 pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};
 pub use goal::Goal;
-pub use lesson::{Change, ConditionalText, Lesson, Note, Situation, Step, UserState, WorldChange};
+pub use lesson::{
+    Change, ConditionalText, DrillScoring, Lesson, Note, Situation, Step, UserState, WorldChange,
+};
 pub use resource::{Resource, ResourceKind};
 pub use review::{ReviewCheck, ReviewStatus};
 pub use setup::{CertificateProblem, ClusterOrigin, Milestone, Stage};

@@ -53,11 +53,14 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         "Your result"
     };
     let (met, total) = graded.claim.score();
-    let summary = format!(
+    let mut summary = format!(
         "{met} of {} met in {}",
         view::pluralize(total, "goal"),
         view::format_duration(graded.elapsed_seconds())
     );
+    if let broken @ 1.. = graded.claim.broken_safeguards() {
+        summary += &format!(", but {} broken", view::pluralize(broken, "safeguard"));
+    }
     let header = html! {
         <header class="page-header">
             <p class="eyebrow">{ eyebrow }</p>

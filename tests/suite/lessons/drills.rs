@@ -781,7 +781,7 @@ fn each_fixed_problem_earns_a_point() {
             let id = format!("drill-{level}-{number}");
             let (mut drill, solution) = before_repair(&id);
             let problems = drill.lab.lesson().unwrap().findings.len();
-            assert_eq!(score(&drill), (0, problems + 1), "{id}");
+            assert_eq!(score(&drill), (0, problems), "{id}");
 
             let mut scores = BTreeSet::new();
             for line in solution.chunks(1) {
@@ -791,7 +791,7 @@ fn each_fixed_problem_earns_a_point() {
             assert!((1..=problems).all(|n| scores.contains(&n)), "{id}");
 
             drill.apply(Input::Check);
-            assert_eq!(score(&drill), (problems + 1, problems + 1), "{id}");
+            assert_eq!(score(&drill), (problems, problems), "{id}");
         }
     }
 }
@@ -799,7 +799,7 @@ fn each_fixed_problem_earns_a_point() {
 #[test]
 fn practice_result_does_not_reveal_unfixed_problems() {
     let (drill, _) = before_repair("drill-easy-1");
-    assert_eq!(drill.lab.outcome().repairs[0].text, "Fix problem 1");
+    assert_eq!(drill.lab.outcome().repairs[0].text, "Fix problem 1.");
 }
 
 #[test]
@@ -809,7 +809,7 @@ fn drill_fails_if_a_listed_user_is_deleted_and_created_again() {
         drill.play(&solution);
         assert!(drill.lab.awaits_confirmation(FIRST_TERMINAL), "{id}");
 
-        let changes = &drill.lab.lesson().unwrap().changes;
+        let changes = drill.lab.lesson().unwrap().changes.clone();
         let (name, password) = changes
             .iter()
             .find_map(|change| match &change.action {
@@ -831,6 +831,6 @@ fn drill_fails_if_a_listed_user_is_deleted_and_created_again() {
         assert!(feedback.contains("You deleted one of"), "{id}: {feedback}");
         let situation = drill.lab.situation(FIRST_TERMINAL).unwrap();
         assert_eq!(situation.id, "user-deleted", "{id}");
-        assert_eq!(score(&drill).0, 0, "{id}");
+        assert_eq!(drill.lab.deleted_resources(), [format!("user {name}")]);
     }
 }

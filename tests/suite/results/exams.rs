@@ -3,7 +3,7 @@
 use hsm_dojo::{
     course::Counter,
     lab::{Effect, FIRST_TERMINAL, Input},
-    results::{self, DatedAttempt, ResultFile, Verdict},
+    results::{self, CheckedResult, DatedAttempt, GradeOutcome, ResultFile, Verdict, WarningKind},
 };
 
 use crate::support::learner::{DATE, Learner, verdict};
@@ -112,4 +112,60 @@ fn remarks_flag_irregular_exam_attempts() {
             "{remarks:?}"
         );
     }
+}
+
+#[test]
+fn drill_exam_is_graded_on_the_final_state_alone() {
+    const REPAIR: [&str; 5] = [
+        "^connect",
+        "^start",
+        "loginHSM CO admin co12345",
+        "server 0",
+        "deleteUser CU old_app",
+    ];
+    let extra_user = ["exit", "createUser CU eve password1", "y"];
+    let deletion = ["exit", "deleteUser CU payroll"];
+    for (lines, after, score, warnings) in [
+        (&REPAIR[..2], &[][..], (0, 1), &[][..]),
+        (&REPAIR, &[], (1, 1), &[]),
+        (&REPAIR, &extra_user, (1, 1), &[WarningKind::Safeguard]),
+        (&REPAIR, &deletion, (1, 1), &[WarningKind::Deleted]),
+    ] {
+        let mut learner = Learner::start("drill-easy-10", 1, Some(30));
+        learner.play(lines).play(after);
+        let grade = &results::grades(&[checked(&learner, "Ann")])[0];
+        assert_eq!(grade.score, Some(score), "{after:?}");
+        assert_eq!(grade.warning_kinds(), warnings, "{after:?}");
+        assert_eq!(
+            grade.outcome == GradeOutcome::Complete,
+            lines == REPAIR && after.is_empty()
+        );
+    }
+}
+
+#[test]
+fn longer_time_limit_than_the_rest_of_the_class_is_flagged() {
+    for (limits, flagged) in [
+        (&[30, 30, 60][..], &[false, false, true][..]),
+        (&[30, 60], &[false, true]),
+        (&[30, 30, 10], &[false, false, false]),
+    ] {
+        let class: Vec<_> = (0..)
+            .zip(limits)
+            .map(|(seed, minutes)| {
+                let mut learner = Learner::start("users", seed, Some(*minutes));
+                checked(learner.play(&["pwd"]), &format!("Learner {seed}"))
+            })
+            .collect();
+        let actual: Vec<_> = results::grades(&class)
+            .iter()
+            .map(|grade| grade.warning_kinds() == [WarningKind::ExtraTime])
+            .collect();
+        assert_eq!(actual, flagged, "{limits:?}");
+    }
+}
+
+fn checked(learner: &Learner, name: &str) -> CheckedResult {
+    let parsed = ResultFile::read(&learner.result(name).write()).unwrap();
+    results::check_blocking(name.to_owned(), parsed, crate::support::run_job)
 }

@@ -142,6 +142,23 @@ fn csv_has_each_learners_grade_on_the_graded_attempt() {
 }
 
 #[test]
+fn gradebook_has_one_row_per_learner() {
+    let results = sample_class();
+    let text = results::gradebook_csv(&results, &ExerciseSummary::all(&results)[0]);
+    let rows: Vec<_> = text
+        .lines()
+        .map(|line| line.split("\",\"").collect::<Vec<_>>()[2..8].join("|"))
+        .collect();
+    assert_eq!(rows.len(), 1 + EXPECTED.len());
+    assert_eq!(rows[1], "Complete|3|3|0|492|");
+    assert_eq!(
+        rows[4],
+        "Incomplete|2|3|1|400|Deleted the original key payroll."
+    );
+    assert!(rows[8].starts_with("Not accepted|||||"), "{}", rows[8]);
+}
+
+#[test]
 fn json_has_the_same_grades() {
     let grades: Vec<_> = verify(&["--json"])
         .lines()

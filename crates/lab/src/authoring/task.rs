@@ -2,7 +2,10 @@
 //! instructor.
 
 use dojo_base::{saved::Value, text::escape_control};
-use dojo_lesson::loader::markdown::{self, Parsed};
+use dojo_lesson::{
+    DrillScoring,
+    loader::markdown::{self, Parsed},
+};
 use serde::{Deserialize, Serialize};
 
 use super::{TaskCriterion, plain_text};
@@ -235,7 +238,7 @@ impl Draft {
             text: Document(vec![Block::Paragraph(parse_inline(OVERVIEW))]),
             featured_view: None,
             findings: Vec::new(),
-            repairs: Vec::new(),
+            scoring: DrillScoring::default(),
             recap: Vec::new(),
             symptom: None,
             offers_review: false,

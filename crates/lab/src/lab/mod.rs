@@ -12,6 +12,7 @@
 mod chunked;
 pub mod chunks;
 mod custom_lesson;
+mod drill_goals;
 mod edits;
 mod input;
 mod lesson;

@@ -53,7 +53,7 @@ pub struct Outcome {
     /// 2026-12-26 release don't have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<GoalResult>,
-    /// The status of each problem if the lab is running a repair drill. Attempts recorded by the
+    /// The status of each problem and safeguard in a repair drill. Attempts recorded by the
     /// 2026-12-26 release don't have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repairs: Vec<GoalResult>,
@@ -271,6 +271,15 @@ impl Lab {
             completed_steps.insert(step.id.clone());
         }
 
+        // A drill's earlier steps only suggest where to look, so an exam doesn't require them.
+        let repairs = self.drill_goals();
+        if let Some(lesson) = self.lesson().filter(|lesson| lesson.is_repair_drill())
+            && self.is_exam()
+            && repairs.iter().all(|goal| goal.met)
+        {
+            completed_steps.extend(lesson.steps.iter().map(|step| step.id.clone()));
+        }
+
         // A practice attempt ends when it's complete, so later changes don't count against it. An
         // exam is graded on its final state.
         let mut goals = self.task_goals();
@@ -285,7 +294,7 @@ impl Lab {
             tally: self.tally.clone(),
             completed_steps,
             goals,
-            repairs: self.drill_repairs(),
+            repairs,
         }
     }
 

@@ -1,4 +1,4 @@
-//! Scores each of a task's goal conditions or a drill's problems separately, for partial credit.
+//! Scores each of a task's goal conditions separately, for partial credit.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +26,13 @@ pub struct GoalResult {
     pub safeguard: bool,
 }
 
+impl GoalResult {
+    /// Returns `true` if this is a safeguard that's no longer true.
+    pub const fn is_broken_safeguard(&self) -> bool {
+        self.safeguard && !self.met
+    }
+}
+
 impl Lab {
     /// Evaluates each of the task's goal conditions against the current state. The list is empty if
     /// the lab isn't running a task.
@@ -49,38 +56,11 @@ impl Lab {
             .collect()
     }
 
-    /// Checks whether each of the drill's problems is fixed. The list is empty if the lab isn't
-    /// running a drill that's scored by problem.
-    pub(super) fn drill_repairs(&self) -> Vec<GoalResult> {
-        let Some(lesson) = self.lesson() else {
-            return Vec::new();
-        };
-        let now = self.state.scene(FIRST_TERMINAL);
-        let problems = lesson.repairs.iter().zip(&lesson.findings);
-        problems
-            .zip(1..)
-            .map(|((repair, finding), number)| {
-                let met = repair.is_met(&now, &|_| false);
-                // A learner can open their result while they're still practicing.
-                let text = if met || self.is_exam() {
-                    format!("Fix problem {number}: {}", view::plain_sentence(finding))
-                } else {
-                    format!("Fix problem {number}")
-                };
-                GoalResult {
-                    text,
-                    met,
-                    safeguard: false,
-                }
-            })
-            .collect()
-    }
-
-    /// Names the users, keys, and clusters that the task requires the learner to keep, but that
-    /// have been deleted. See [`dojo_lesson::Resource::name`] for the format.
+    /// Names the users, keys, and clusters that the task or drill requires the learner to keep, but
+    /// that have been deleted. See [`dojo_lesson::Resource::name`] for the format.
     pub fn deleted_resources(&self) -> Vec<String> {
         let scene = self.state.scene(FIRST_TERMINAL);
-        let mut names = Vec::new();
+        let mut names = self.deleted_users();
         for fact in self.task_goal().map(Goal::facts).unwrap_or_default() {
             if let Fact::StillExists(resource) = fact
                 && !fact.is_true(&scene)

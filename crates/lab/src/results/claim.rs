@@ -90,8 +90,12 @@ impl Claim {
                 && goals.iter().all(|goal| goal.met)
         };
         let incomplete: Vec<_> = required.iter().filter(|step| !is_done(step)).collect();
-        let goals = if !lesson.repairs.is_empty() {
-            drill_goals(repairs, incomplete.is_empty())
+        let goals = if lesson.is_repair_drill() {
+            let repair_goal = |goal: &GoalResult| GoalResult {
+                met: goal.met || was_completed,
+                ..goal.clone()
+            };
+            repairs.iter().map(repair_goal).collect()
         } else if required.len() > 1 {
             let step_goal = |step: &&Step| GoalResult {
                 text: step.title.clone(),
@@ -194,6 +198,12 @@ impl Claim {
         )
     }
 
+    /// Returns the number of safeguards that the learner broke.
+    pub fn broken_safeguards(&self) -> usize {
+        let goals = self.goals.iter();
+        goals.filter(|goal| goal.is_broken_safeguard()).count()
+    }
+
     /// Returns a short status, such as `Complete` or `3 of 5 steps`.
     pub fn status(&self) -> String {
         match (self.complete, self.steps) {
@@ -226,22 +236,4 @@ impl Claim {
         };
         format!("{}, {counts}{undone}", view::format_duration(self.seconds))
     }
-}
-
-/// Returns a goal for each of a drill's problems, and one for finishing the drill. Returns no goals
-/// for an attempt that was recorded without `repairs`.
-fn drill_goals(repairs: &[GoalResult], is_complete: bool) -> Vec<GoalResult> {
-    if repairs.is_empty() {
-        return Vec::new();
-    }
-    let finished = GoalResult {
-        text: "Finish with nothing else broken".to_owned(),
-        met: is_complete,
-        safeguard: false,
-    };
-    let mut goals = [repairs, &[finished]].concat();
-    for goal in &mut goals {
-        goal.met |= is_complete;
-    }
-    goals
 }

@@ -57,13 +57,14 @@ pub struct CommonMistake {
 }
 
 impl CheckedResult {
-    /// Names the first entry in [`CheckedResult::deleted`] and counts the rest, as in
-    /// `key payroll and 2 more`.
+    /// Names the first two entries in [`CheckedResult::deleted`] and counts the rest, as in
+    /// `user alice, key payroll, and 2 more`.
     pub fn deleted_summary(&self) -> String {
         match self.deleted.as_slice() {
             [] => "nothing".to_owned(),
             [only] => only.clone(),
-            [first, rest @ ..] => format!("{first} and {} more", rest.len()),
+            [first, second] => format!("{first} and {second}"),
+            [first, second, rest @ ..] => format!("{first}, {second}, and {} more", rest.len()),
         }
     }
 

@@ -1,6 +1,8 @@
 //! Grades each learner's result. The class page, the CSV export, and `hsm-dojo verify` all report
 //! these grades, so that they can't disagree.
 
+use std::{cmp::Reverse, collections::BTreeMap};
+
 use super::{
     AttemptEntry, CheckedResult, ClassReport, ExamEnd, Warning, WarningKind, remarks::warnings_in,
 };
@@ -76,6 +78,12 @@ impl GradeOutcome {
 }
 
 impl Grade {
+    /// Returns the number of safeguards that were broken in the graded attempt.
+    pub fn broken_safeguards(&self) -> usize {
+        let goals = self.goals.iter();
+        goals.filter(|goal| goal.is_broken_safeguard()).count()
+    }
+
     /// Returns the kinds of warnings that the grade has, without duplicates.
     pub fn warning_kinds(&self) -> Vec<WarningKind> {
         let mut kinds: Vec<_> = self.warnings.iter().map(|warning| warning.kind).collect();
@@ -120,7 +128,16 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
     if !checked.deleted.is_empty() {
         let message = format!("Deleted the original {}.", checked.deleted.join(", "));
         warnings.push(Warning::new(WarningKind::Deleted, &message));
+    } else if let Some(attempt) = attempt {
+        let goals = attempt.claim.goals.iter();
+        warnings.extend(goals.filter(|goal| goal.is_broken_safeguard()).map(|goal| {
+            Warning::new(
+                WarningKind::Safeguard,
+                &format!("Safeguard broken: {}", goal.text),
+            )
+        }));
     }
+    warnings.extend(extra_time(checked, classmates));
     warnings.extend(compare(checked, classmates));
     warnings.sort_by_key(|warning| warning.kind);
 
@@ -133,6 +150,31 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
         exam_end: attempt.and_then(|attempt| attempt.exam_end),
         warnings,
     }
+}
+
+/// Warns if the exam's time limit is longer than the class's most common one. The limit is part of
+/// the exam's link, so a learner can change it.
+fn extra_time(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Option<Warning> {
+    let time_limit = |checked: &CheckedResult| checked.result.graded()?.start.exam;
+    let minutes = time_limit(checked)?;
+
+    let mut counts = BTreeMap::from([(minutes, 1_usize)]);
+    let verified = classmates.iter().filter(|other| other.is_verified());
+    for limit in verified.filter_map(|other| time_limit(other)) {
+        *counts.entry(limit).or_default() += 1;
+    }
+    // A tie goes to the shorter limit.
+    let (usual, _) = counts
+        .into_iter()
+        .min_by_key(|(_, count)| Reverse(*count))?;
+
+    (minutes > usual).then(|| {
+        let message = format!(
+            "This exam had a {minutes}-minute time limit, but other learners had a {usual}-minute \
+             limit."
+        );
+        Warning::new(WarningKind::ExtraTime, &message)
+    })
 }
 
 /// Returns the warnings that come from comparing a result with others for the same exercise.

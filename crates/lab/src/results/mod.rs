@@ -32,7 +32,7 @@ pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, Resu
 pub use grade::{Grade, GradeOutcome, grades};
 pub use remarks::remarks;
 pub use sample::sample_class;
-pub use spreadsheet::csv;
+pub use spreadsheet::{csv, gradebook_csv};
 pub use summary::ExerciseSummary;
 pub use transcript::{TranscriptEntry, full_transcript, input_transcript};
 pub use verify::{ReplayRunner, VERIFICATION_DISCLAIMER, Verdict, check, verify};

@@ -1,9 +1,9 @@
-//! Exports a class's results as CSV, with one row per attempt.
+//! Exports a class's results as CSV, with one row per attempt or one row per grade.
 
 use csv::{QuoteStyle, Terminator, WriterBuilder};
 use dojo_base::text::{escape_bidi, escape_control};
 
-use super::{AttemptEntry, CheckedResult, ExamEnd, Grade, grades, remarks};
+use super::{AttemptEntry, CheckedResult, ExamEnd, ExerciseSummary, Grade, grades, remarks};
 
 /// The column names. Instructors' scripts and spreadsheets depend on these.
 const HEADERS: [&str; 23] = [
@@ -34,7 +34,7 @@ const HEADERS: [&str; 23] = [
 
 /// The columns that describe the grade. They follow [`HEADERS`], and they're empty for an attempt
 /// that isn't graded, so that each one can be totaled without filtering.
-const GRADE_HEADERS: [&str; 9] = [
+const GRADE_HEADERS: [&str; 10] = [
     "result",
     "goals_met",
     "goals_total",
@@ -44,6 +44,20 @@ const GRADE_HEADERS: [&str; 9] = [
     "exam_end",
     "warnings",
     "warning_details",
+    "safeguards_broken",
+];
+
+/// The columns of the gradebook, which is meant for people rather than scripts.
+const GRADEBOOK_HEADERS: [&str; 9] = [
+    "Learner",
+    "Exercise",
+    "Result",
+    "Goals met",
+    "Total goals",
+    "Safeguards broken",
+    "Seconds",
+    "Warnings",
+    "File",
 ];
 
 /// Characters that make a spreadsheet treat a cell as a formula, including their full-width forms.
@@ -52,14 +66,7 @@ const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '�
 /// Formats results as CSV, starting with a byte order mark so that spreadsheets detect UTF-8.
 /// Duplicate result files are skipped, as they are in the class report.
 pub fn csv(results: &[CheckedResult]) -> String {
-    // In some locales, spreadsheets treat an unquoted semicolon as a separator. Quote every field.
-    let mut writer = WriterBuilder::new()
-        .quote_style(QuoteStyle::Always)
-        .terminator(Terminator::CRLF)
-        .from_writer(Vec::new());
-
-    // Writing to a `Vec` can't fail, so it's safe to ignore errors.
-    _ = writer.write_record(HEADERS.iter().chain(&GRADE_HEADERS));
+    let mut rows = Vec::new();
     for grade in grades(results) {
         let checked = &results[grade.index];
         for (index, entry) in checked.result.attempts.iter().enumerate() {
@@ -68,9 +75,43 @@ pub fn csv(results: &[CheckedResult]) -> String {
             } else {
                 Default::default()
             };
-            let cells = row(checked, index, entry).into_iter().chain(grade_cells);
-            _ = writer.write_record(cells.map(|cell| escape_cell(&cell)));
+            rows.push([&row(checked, index, entry)[..], &grade_cells].concat());
         }
+    }
+    write(&[&HEADERS[..], &GRADE_HEADERS].concat(), rows)
+}
+
+/// Formats one exercise's grades as CSV, with a row for each learner. `exercise` must be a summary
+/// of `results`.
+pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> String {
+    let rows = exercise.grades.iter().map(|grade| {
+        let checked = &results[grade.index];
+        vec![
+            checked.result.name.clone(),
+            exercise.title.clone(),
+            grade.outcome.label().to_owned(),
+            number(grade.score.map(|(met, _)| met)),
+            number(grade.score.map(|(_, total)| total)),
+            number(grade.score.map(|_| grade.broken_safeguards())),
+            number(grade.seconds),
+            join(grade.warnings.iter().map(|warning| &*warning.message)),
+            checked.file.clone(),
+        ]
+    });
+    write(&GRADEBOOK_HEADERS, rows)
+}
+
+fn write(headers: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
+    // In some locales, spreadsheets treat an unquoted semicolon as a separator. Quote every field.
+    let mut writer = WriterBuilder::new()
+        .quote_style(QuoteStyle::Always)
+        .terminator(Terminator::CRLF)
+        .from_writer(Vec::new());
+
+    // Writing to a `Vec` can't fail, so it's safe to ignore errors.
+    _ = writer.write_record(headers);
+    for row in rows {
+        _ = writer.write_record(row.iter().map(|cell| escape_cell(cell)));
     }
 
     let bytes = writer.into_inner().unwrap_or_default();
@@ -125,7 +166,6 @@ fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; 
 }
 
 fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
-    let number = |value: Option<usize>| value.map(|value| value.to_string()).unwrap_or_default();
     let goals = |met: bool| {
         let matching = grade
             .goals
@@ -148,7 +188,12 @@ fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
             .to_owned(),
         join(grade.warning_kinds().iter().map(|kind| kind.name())),
         join(grade.warnings.iter().map(|warning| &*warning.message)),
+        number(grade.score.map(|_| grade.broken_safeguards())),
     ]
+}
+
+fn number(value: Option<usize>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
 }
 
 fn join<'a>(items: impl Iterator<Item = &'a str>) -> String {

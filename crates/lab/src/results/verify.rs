@@ -20,8 +20,9 @@ use crate::{
 pub const VERIFICATION_DISCLAIMER: &str = "\
     Verification confirms that the recorded commands produce this result and \
     that the file wasn't edited by hand. It doesn't show who typed the commands, whether they had \
-    help, or what they tried in another browser. Dates come from the learner's computer. Someone \
-    with programming skills could forge a result that passes verification.";
+    help, or what they tried in another browser or before erasing their saved work. Dates come \
+    from the learner's computer. Someone with programming skills could forge a result that passes \
+    verification.";
 
 /// The maximum number of inputs to replay for one result. Recorded inputs have repeat counts, so a
 /// small file could otherwise demand an almost unlimited amount of work.
@@ -205,7 +206,7 @@ async fn replay_attempts(
         match replayed {
             Ok((lab, claim)) => {
                 if is_graded && !claim.complete {
-                    verdict = Verdict::Verified(unmet_goals(&lab));
+                    verdict = Verdict::Verified(unmet_goals(&lab, &claim));
                     *deleted = lab.deleted_resources();
                 }
                 result.attempts[index].claim = claim;
@@ -331,7 +332,19 @@ pub(super) fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>)
     is_valid.then(|| Lab::new(start.clone(), Some(Rc::clone(lesson))))
 }
 
-fn unmet_goals(lab: &Lab) -> Vec<String> {
+fn unmet_goals(lab: &Lab, claim: &Claim) -> Vec<String> {
+    if lab.is_task() || lab.lesson().is_some_and(Lesson::is_repair_drill) {
+        let missed = claim.goals.iter().filter(|goal| !goal.met);
+        return missed
+            .map(|goal| {
+                if goal.safeguard {
+                    format!("Safeguard broken: {}", goal.text)
+                } else {
+                    format!("Goal not met: {}", goal.text)
+                }
+            })
+            .collect();
+    }
     lab.unmet_conditions(FIRST_TERMINAL, true)
         .iter()
         .map(|sentence| view::plain_sentence(sentence))

@@ -21,8 +21,12 @@ pub enum WarningKind {
     Copy,
     /// Another result for the exercise has the same name.
     SameName,
-    /// The learner deleted something that the task required them to keep.
+    /// The learner deleted something that the exercise required them to keep.
     Deleted,
+    /// The learner broke a safeguard, but not by deleting something.
+    Safeguard,
+    /// The learner's exam had a longer time limit than most of the class's.
+    ExtraTime,
     /// The learner only practiced an exercise that others took as an exam.
     NotAnExam,
     /// The learner practiced the exercise before taking it as an exam.
@@ -58,6 +62,8 @@ impl WarningKind {
             Self::Copy => "copy",
             Self::SameName => "same-name",
             Self::Deleted => "deleted",
+            Self::Safeguard => "safeguard",
+            Self::ExtraTime => "extra-time",
             Self::NotAnExam => "not-an-exam",
             Self::PracticedBefore => "practiced-before",
             Self::PracticedDuring => "practiced-during",
@@ -76,6 +82,8 @@ impl WarningKind {
             Self::Copy => "Possible copy",
             Self::SameName => "Name used twice",
             Self::Deleted => "Deleted a resource",
+            Self::Safeguard => "Broke a safeguard",
+            Self::ExtraTime => "Longer time limit",
             Self::NotAnExam => "Not taken as an exam",
             Self::PracticedBefore => "Practiced before the exam",
             Self::PracticedDuring => "Practiced during the exam",

@@ -15,7 +15,9 @@ use super::{
     },
     source::{STAND_IN, Source},
 };
-use crate::{Change, ConditionalText, Goal, Lesson, Note, Situation, Step, did_you_mean};
+use crate::{
+    Change, ConditionalText, DrillScoring, Goal, Lesson, Note, Situation, Step, did_you_mean,
+};
 
 /// The valid values of a step's `conceals` field.
 const CONCEALABLE_VIEWS: [&str; 3] = ["users", "audit", "picture"];
@@ -204,7 +206,7 @@ impl Source<'_> {
             .map(|step| (&step.id, step.goal.event_patterns()))
             .collect();
         Lesson {
-            repairs: Vec::new(),
+            scoring: DrillScoring::default(),
             goals_digest: digest(&format!("{events:?}")),
             id: self.required_text(&raw.id, "id"),
             title: self.required_text(&raw.title, "title"),

@@ -82,7 +82,7 @@ fn toolbar(class: &Rc<Class>, is_busy: bool) -> Html {
             />
             if has_results {
                 { button("Print", Callback::from(|_| browser::print())) }
-                { primary_button("Export CSV", on_export) }
+                { button("Export full CSV", on_export) }
                 <ConfirmButton
                     label="Clear all"
                     variant={Variant::Quiet}
@@ -196,7 +196,7 @@ fn Exercises(ExercisesProps { class }: &ExercisesProps) -> Html {
     let set_sort = sort.setter();
     html! {
         <>
-            { exercise_picker(exercises, exercise, exercise_id.setter()) }
+            { exercise_header(class, exercise, exercise_id.setter()) }
             { summary::statistics(&exercises[exercise]) }
             <GradeTable
                 class={Rc::clone(class)}
@@ -210,11 +210,8 @@ fn Exercises(ExercisesProps { class }: &ExercisesProps) -> Html {
     }
 }
 
-fn exercise_picker(
-    exercises: &[ExerciseSummary],
-    selected: usize,
-    set_id: UseStateSetter<String>,
-) -> Html {
+fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<String>) -> Html {
+    let exercises = &class.exercises;
     // Add the ID if two exercises have the same title, such as two versions of a task.
     let title = |exercise: &ExerciseSummary| {
         let same_title = exercises
@@ -237,12 +234,22 @@ fn exercise_picker(
         })
         .collect();
     let onchange = Callback::from(move |event: Event| set_id.set(browser::event_value(&event)));
+    let on_export = {
+        let class = Rc::clone(class);
+        Callback::from(move |_| {
+            let csv = results::gradebook_csv(&class.results, &class.exercises[selected]);
+            browser::download("hsm-dojo-grades.csv", &csv);
+        })
+    };
     html! {
         <div class="exercise-header">
             { text_element("h2", "", &title(&exercises[selected])) }
-            if exercises.len() > 1 {
-                <div class="no-print">{ select("Exercise", options, onchange) }</div>
-            }
+            <div class="row no-print">
+                if exercises.len() > 1 {
+                    { select("Exercise", options, onchange) }
+                }
+                { primary_button("Export grades", on_export) }
+            </div>
         </div>
     }
 }

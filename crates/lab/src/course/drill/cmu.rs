@@ -9,7 +9,7 @@ use dojo_lesson::{
 };
 
 use super::{
-    DrillId, Level, SERVERS,
+    DrillId, Level, SERVERS, originals,
     prng::Prng,
     template::{
         Drill, at_command_prompt, create_user, hint, initial_change, not, paragraph, user_change,
@@ -546,13 +546,16 @@ impl Drill for CmuDrill {
     }
 
     fn repairs(&self) -> Vec<Goal> {
+        let changes = self.changes();
         self.problems_in_repair_order()
             .into_iter()
             .map(|problem| match problem {
                 Problem::Missing { user, .. }
                 | Problem::WrongPassword { user, .. }
-                | Problem::LockedOut { user, .. } => self.users[user].can_log_in(),
-                Problem::WrongAdminPassword { .. } => self.admin.can_log_in(),
+                | Problem::LockedOut { user, .. } => {
+                    originals::can_log_in(&self.users[user], &changes)
+                }
+                Problem::WrongAdminPassword { .. } => originals::can_log_in(&self.admin, &changes),
                 Problem::Leftover { .. }
                 | Problem::NotConfigured { .. }
                 | Problem::Certificate(_) => Goal::NoneOf(vec![self.unresolved(problem)]),

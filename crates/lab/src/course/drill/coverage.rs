@@ -5,7 +5,7 @@
 use dojo_lesson::{Block, Change, ConditionalText, Goal, Lesson, Quantifier, UserState};
 
 use super::{
-    DrillId, SERVERS,
+    DrillId, SERVERS, originals,
     template::{
         self, Drill, at_command_prompt, create_user, hint, not, paragraph, user_change,
         with_message,
@@ -206,11 +206,12 @@ impl Drill for CoverageDrill {
     }
 
     fn repairs(&self) -> Vec<Goal> {
+        let changes = self.changes();
         self.problems
             .iter()
             .map(|problem| match *problem {
                 Problem::Missing { user } | Problem::LockedOut { user, .. } => {
-                    self.users[user].can_log_in()
+                    originals::can_log_in(&self.users[user], &changes)
                 }
                 Problem::Leftover { .. } => Goal::NoneOf(vec![self.unresolved(*problem)]),
             })

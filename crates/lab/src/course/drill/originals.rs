@@ -5,26 +5,32 @@ use std::collections::BTreeMap;
 
 use dojo_lesson::{Change, Fact, Goal, Quantifier, UserState, WorldChange};
 
-use super::{SERVERS, users::User};
+use super::{SERVERS, template::not, users::User};
 
 /// The ID of the first user that a drill creates. IDs 1 and 2 belong to `admin` and `app_user`.
 const FIRST_ID: u32 = 3;
 
-/// Builds a goal that at least one HSM still has the original of each of `users`. HSMs never reuse
-/// a user ID, so a replacement has a different one. `changes` are the drill's starting changes.
-pub(super) fn not_replaced<'a>(users: impl Iterator<Item = &'a User>, changes: &[Change]) -> Goal {
-    let ids = SERVERS.map(|address| (address, starting_ids(address, changes)));
-    let original_exists = |user: &User| {
-        let on_each_hsm = ids.iter().filter_map(|(address, ids)| {
-            Some(Goal::Fact(Fact::UserId {
-                name: user.name.to_owned(),
-                id: *ids.get(user.name)?,
-                on: Quantifier::At((*address).to_owned()),
-            }))
-        });
-        Goal::AnyOf(on_each_hsm.collect())
-    };
-    Goal::AllOf(users.map(original_exists).collect())
+/// Builds a goal that at least one HSM still has the original `user`. HSMs never reuse a user ID,
+/// so a replacement has a different one. `changes` are the drill's starting changes.
+pub(super) fn still_exists(user: &User, changes: &[Change]) -> Goal {
+    let on_each_hsm = SERVERS.into_iter().filter_map(|address| {
+        Some(Goal::Fact(Fact::UserId {
+            name: user.name.to_owned(),
+            id: *starting_ids(address, changes).get(user.name)?,
+            on: Quantifier::At(address.to_owned()),
+        }))
+    });
+    Goal::AnyOf(on_each_hsm.collect())
+}
+
+/// Builds a goal that the original `user` can log in to every HSM with the listed password.
+pub(super) fn can_log_in(user: &User, changes: &[Change]) -> Goal {
+    Goal::AllOf(vec![
+        still_exists(user, changes),
+        Goal::Fact(user.exists(Quantifier::Everywhere)),
+        Goal::Fact(user.has_password(Quantifier::Everywhere)),
+        not(user.locked_out(Quantifier::Somewhere)),
+    ])
 }
 
 /// Returns the ID of each user on the HSM at `address` after `changes` are applied, keyed by name.

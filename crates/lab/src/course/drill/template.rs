@@ -1,8 +1,8 @@
 //! Fills in a template lesson to create a drill, and provides helpers for the drill generators.
 
 use dojo_lesson::{
-    Block, Change, ConditionalText, Document, Fact, Goal, Lesson, PromptName, UserState,
-    WorldChange,
+    Block, Change, ConditionalText, Document, DrillScoring, Fact, Goal, Lesson, PromptName,
+    UserState, WorldChange,
 };
 
 use super::{DrillId, SERVERS, originals, parse_inline, users::User};
@@ -65,7 +65,19 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .iter()
         .map(|finding| parse_inline(finding))
         .collect();
-    template.repairs = drill.repairs();
+    template.scoring = DrillScoring {
+        repairs: drill.repairs(),
+        original_users: drill
+            .protected_users()
+            .into_iter()
+            .map(|user| {
+                (
+                    user.name.to_owned(),
+                    originals::still_exists(user, &template.changes),
+                )
+            })
+            .collect(),
+    };
     template.next = Some(next.to_string());
     set_sheet(&mut template.text, drill.sheet());
     template
@@ -78,16 +90,13 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .iter_mut()
         .find(|situation| situation.id == USER_DELETED)
     {
-        let users = drill.protected_users().into_iter();
-        let kept = originals::not_replaced(users, &template.changes);
+        let users = template.scoring.original_users.iter();
+        let kept = Goal::AllOf(users.map(|(_, goal)| goal.clone()).collect());
         // At any other prompt, CMU might still be offering to roll back the deletion.
         situation.when = Goal::AllOf(vec![
             Goal::NoneOf(vec![kept.clone()]),
             Goal::Fact(Fact::AtPrompt(PromptName::Command)),
         ]);
-        for repair in &mut template.repairs {
-            *repair = Goal::AllOf(vec![repair.clone(), kept.clone()]);
-        }
         let message = "You deleted one of the listed users from every HSM.";
         goal = Goal::AllOf(vec![goal, with_message(message, kept)]);
     }

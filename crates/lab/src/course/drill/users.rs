@@ -101,15 +101,6 @@ impl User {
         not(namesake.exists(Quantifier::Somewhere))
     }
 
-    /// Builds a goal that the user can log in to every HSM with the listed password.
-    pub fn can_log_in(&self) -> Goal {
-        Goal::AllOf(vec![
-            Goal::Fact(self.exists(Quantifier::Everywhere)),
-            Goal::Fact(self.has_password(Quantifier::Everywhere)),
-            not(self.locked_out(Quantifier::Somewhere)),
-        ])
-    }
-
     pub fn locked_out(&self, on: Quantifier) -> Fact {
         Fact::LockedOut {
             name: self.name.to_owned(),

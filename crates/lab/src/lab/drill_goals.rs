@@ -1,0 +1,66 @@
+//! Scores each of a repair drill's problems separately, for partial credit.
+
+use super::{FIRST_TERMINAL, GoalResult, Lab};
+use crate::{course::Goal, view};
+
+const NO_USER_DELETED: &str = "None of the listed users was deleted from every HSM.";
+const NO_NEW_PROBLEMS: &str = "The repair didn't cause any new problems.";
+
+impl Lab {
+    /// Returns a goal for each of the drill's problems, followed by its safeguards. The list is
+    /// empty if the lab isn't running a repair drill.
+    pub(super) fn drill_goals(&self) -> Vec<GoalResult> {
+        let Some(lesson) = self.lesson().filter(|lesson| lesson.is_repair_drill()) else {
+            return Vec::new();
+        };
+        let problems = lesson.scoring.repairs.iter().zip(&lesson.findings);
+        let mut goals: Vec<_> = problems
+            .zip(1..)
+            .map(|((repair, finding), number)| {
+                let met = self.meets(repair);
+                // A learner can open their result while they're still practicing.
+                let text = if met || self.is_exam() {
+                    format!("Fix problem {number}: {}", view::plain_sentence(finding))
+                } else {
+                    format!("Fix problem {number}.")
+                };
+                GoalResult {
+                    text,
+                    met,
+                    safeguard: false,
+                }
+            })
+            .collect();
+
+        let safeguard = |text: &str, met| GoalResult {
+            text: text.to_owned(),
+            met,
+            safeguard: true,
+        };
+        goals.push(safeguard(NO_USER_DELETED, self.deleted_users().is_empty()));
+
+        // Until the known problems are fixed, new ones can't be told apart from them.
+        let has_new_problems = goals.iter().all(|goal| goal.met)
+            && lesson.steps.last().is_some_and(|step| {
+                !self
+                    .terminals()
+                    .any(|terminal| step.goal.is_met(&self.state.scene(terminal), &|_| false))
+            });
+        goals.push(safeguard(NO_NEW_PROBLEMS, !has_new_problems));
+        goals
+    }
+
+    /// Names the drill's users that were deleted from every HSM, as in `user alice`.
+    pub(super) fn deleted_users(&self) -> Vec<String> {
+        self.lesson()
+            .iter()
+            .flat_map(|lesson| &lesson.scoring.original_users)
+            .filter(|(_, still_exists)| !self.meets(still_exists))
+            .map(|(name, _)| format!("user {name}"))
+            .collect()
+    }
+
+    fn meets(&self, goal: &Goal) -> bool {
+        goal.is_met(&self.state.scene(FIRST_TERMINAL), &|_| false)
+    }
+}
