@@ -68,6 +68,47 @@ fn only_the_original_key_can_be_shared() {
 }
 
 #[test]
+fn new_key_must_have_the_captured_type_size_and_owner() {
+    let generate = |options| format!("key generate-symmetric aes --label new {options}");
+    let solution = generate("--key-length-bytes 32 --attributes extractable=false");
+    let as_bob = AS_ALICE.replace("alice", "bob");
+    for (login, line, is_complete) in [
+        (AS_ALICE, solution.clone(), true),
+        (&as_bob, solution.clone(), false),
+        (AS_ALICE, solution.replace("32", "16"), false),
+        (AS_ALICE, generate("--key-length-bytes 32"), false),
+    ] {
+        let mut learner = exam(Preset::Keys, &[], &[AS_ALICE, &solution]);
+        learner.play(&[login, &line]);
+        assert_eq!(claim(&learner).score(), (is_complete.into(), 1), "{line}");
+    }
+}
+
+#[test]
+fn each_key_command_is_captured_as_one_goal() {
+    for line in [
+        "key generate-asymmetric-pair ec --curve secp256r1 --public-label a --private-label b",
+        "key set-attribute --filter attr.label=card-data --name encrypt --value false",
+        DELETE,
+    ] {
+        let mut learner = exam(Preset::Keys, &[], &[AS_ALICE, line]);
+        assert_eq!(claim(learner.play(&[AS_ALICE])).score(), (0, 1), "{line}");
+        assert!(claim(learner.play(&[line])).complete, "{line}");
+    }
+}
+
+#[test]
+fn copying_a_key_to_another_hsm_is_captured() {
+    let solved = Terminal::sandbox(Preset::Keys).lab.world().clone();
+    let mut start = solved.clone();
+    let hsm = start.cluster.hsms_mut().last().unwrap();
+    hsm.remove_keys(|key| key.label == "card-data");
+
+    let expected = TaskCriterion::new("original-key", &["card-data", "label=card-data"]);
+    assert_eq!(suggest_criteria(&start, &solved)[0], expected);
+}
+
+#[test]
 fn recreating_a_user_does_not_unlock_them() {
     let wrong = "login --username dan --role crypto-user --password wrong-one";
     let setup = [&[AS_ADMIN, CREATE_DAN, "logout"][..], &[wrong; 16]].concat();

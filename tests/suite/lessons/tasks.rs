@@ -4,7 +4,9 @@
 use std::rc::Rc;
 
 use hsm_dojo::{
-    authoring::{CRITERION_KINDS, Draft, Handout, TaskCriterion, suggest_criteria},
+    authoring::{
+        CRITERION_KINDS, Draft, Handout, TaskCriterion, changed_passwords, suggest_criteria,
+    },
     cloud::Fault,
     course::{Block, Inline},
     host::{NodeChange, Preset},
@@ -79,9 +81,9 @@ fn criteria_are_suggested_from_a_solved_copy() {
     assert_eq!(
         sentences,
         [
-            "`bob` exists on every HSM and isn't locked out on any of them.",
+            "The original `bob` user is unlocked on every HSM.",
             "No HSM has a user named `intern`.",
-            "No HSM has any users other than `admin, bob, intern`.",
+            "No users were added.",
             "Other than `user intern`, none of the original users, keys, or clusters was deleted."
         ]
     );
@@ -112,6 +114,14 @@ fn each_captured_change_is_worth_one_point() {
 }
 
 #[test]
+fn changed_passwords_are_reported() {
+    let (start, mut solved) = (prepared_sandbox(), prepared_sandbox());
+    solved.play(&REPAIR[2..]);
+    let names = changed_passwords(start.lab.world(), solved.lab.world());
+    assert_eq!(names, ["bob"]);
+}
+
+#[test]
 fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
     let task = task();
     let mut learner = start_task(&task);
@@ -128,7 +138,7 @@ fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
     };
     assert_eq!(
         unmet[0],
-        "Goal not met: bob exists on every HSM and isn't locked out on any of them."
+        "Goal not met: The original bob user is unlocked on every HSM."
     );
     let class = ClassReport::new(&[CheckedResult {
         file: String::new(),

@@ -108,6 +108,21 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
             fact_goal(Fact::NoOtherUsers(allowed))
         },
     ),
+    kind("no-new-users", "No users were added.", &[], |_, start| {
+        Ok(originals::no_new_users(start, Vec::new()))
+    }),
+    kind(
+        "no-other-new-users",
+        "No users were added other than `{0}`.",
+        &[("Users", &[])],
+        |values, start| {
+            let allowed = split_names(&values[0]).map(username);
+            Ok(originals::no_new_users(
+                start,
+                allowed.collect::<Result<_, _>>()?,
+            ))
+        },
+    ),
     kind(
         "password",
         "`{0}` has the password `{1}` on every HSM.",
@@ -123,7 +138,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
     // Deleting a user doesn't count as unlocking them, even if they're created again.
     kind(
         "unlocked",
-        "`{0}` exists on every HSM and isn't locked out on any of them.",
+        "The original `{0}` user is unlocked on every HSM.",
         &[USER_FIELD],
         |values, start| {
             let locked = Goal::Fact(Fact::LockedOut {

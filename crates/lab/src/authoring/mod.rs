@@ -17,6 +17,7 @@ mod originals;
 mod plain_text;
 pub mod script;
 mod suggest;
+mod suggest_keys;
 mod task;
 mod validate;
 
@@ -27,7 +28,7 @@ pub use lesson_file::{
     CLI_TEMPLATE, CheckedFile, LessonFile, SCHEMA, TEMPLATE, check, load, load_all,
 };
 pub use lesson_tests::{LessonTests, RunJob, TestFailure};
-pub use suggest::suggest_criteria;
+pub use suggest::{changed_passwords, suggest_criteria};
 pub use task::{Draft, HIDEABLE};
 
 #[doc(hidden)]

@@ -20,6 +20,18 @@ pub(super) fn same_user(start: &World, name: &str) -> Goal {
     Goal::AllOf(originals.map(still_exists).collect())
 }
 
+/// Requires every user to be in the starting state or in `allowed`.
+pub(super) fn no_new_users(start: &World, mut allowed: Vec<String>) -> Goal {
+    let hsms = start.cluster.nodes().iter().map(|node| node.hsm());
+    allowed.extend(
+        hsms.flat_map(|hsm| hsm.users())
+            .map(|user| user.name().to_owned()),
+    );
+    allowed.sort_unstable();
+    allowed.dedup();
+    Goal::Fact(Fact::NoOtherUsers(allowed))
+}
+
 /// Requires one of the original keys labeled `label` to have `attributes` on every HSM.
 ///
 /// # Errors

@@ -6,14 +6,14 @@ use dojo_cluster::{
     hsm_text::user_type_name,
 };
 
-use super::{TaskCriterion, originals};
+use super::{TaskCriterion, originals, suggest_keys};
 use crate::{
     course::{Fact, Quantifier, Scene},
     host::World,
 };
 
 /// The maximum number of users or keys to suggest conditions for, so that the list stays readable.
-const MAX_LISTED: usize = 40;
+pub(super) const MAX_LISTED: usize = 40;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
@@ -22,7 +22,8 @@ const MAX_LISTED: usize = 40;
 /// anything that the instructor kept.
 pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
-    for criterion in [start, solved].into_iter().flat_map(candidates) {
+    let general = [start, solved].into_iter().flat_map(candidates);
+    for criterion in general.chain(suggest_keys::candidates(start, solved)) {
         if !criteria.contains(&criterion)
             && criterion.is_met(start, solved)
             && !criterion.is_met(start, start)
@@ -42,49 +43,50 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         criteria.retain(|criterion| *criterion != TaskCriterion::new("agree", &["users"]));
     }
 
-    // If the instructor changed an original key, learners must change that same key.
-    for criterion in &mut criteria {
-        if let Some(pinned) = for_original_key(criterion)
-            && pinned.is_met(start, solved)
-        {
-            *criterion = pinned;
-        }
-    }
-
-    // Allow the users that the instructor deleted. Each of those already has its own goal.
-    let mut names: Vec<_> = users(start).chain(users(solved)).map(User::name).collect();
-    names.sort_unstable();
-    names.dedup();
-    if !criteria.is_empty() && (1..=MAX_LISTED).contains(&names.len()) {
-        let criterion = TaskCriterion::new("no-other-users", &[&names.join(", ")]);
-        if criterion.is_met(start, solved) {
-            criteria.push(criterion);
-        }
-    }
-
     if !criteria.is_empty() {
-        let deletions = originals::deletions(start, solved);
-        criteria.push(if deletions.is_empty() {
-            TaskCriterion::new("nothing-deleted", &[])
-        } else {
-            TaskCriterion::new("nothing-else-deleted", &[&deletions.join(", ")])
-        });
+        criteria.extend(safeguards(start, solved));
     }
     criteria
 }
 
-/// Rewrites a `key` condition from [`candidates`] so that only an original key can meet it. Returns
-/// `None` for any other kind of condition.
-fn for_original_key(criterion: &TaskCriterion) -> Option<TaskCriterion> {
-    let attributes = criterion
-        .values
-        .first()
-        .filter(|_| criterion.kind == "key")?;
-    let label = attributes.strip_prefix("label=")?;
-    Some(match label.split_once(" shared=") {
-        Some((label, user)) => TaskCriterion::new("original-key-shared", &[label, user]),
-        None => TaskCriterion::new("original-key", &[label, attributes]),
-    })
+fn safeguards(start: &World, solved: &World) -> Vec<TaskCriterion> {
+    let mut created: Vec<_> = users(solved).map(User::name).collect();
+    created.retain(|name| users(start).all(|user| user.name() != *name));
+    created.sort_unstable();
+    created.dedup();
+    let users = if created.is_empty() {
+        TaskCriterion::new("no-new-users", &[])
+    } else {
+        TaskCriterion::new("no-other-new-users", &[&created.join(", ")])
+    };
+
+    let deleted = originals::deletions(start, solved);
+    let deletions = if deleted.is_empty() {
+        TaskCriterion::new("nothing-deleted", &[])
+    } else {
+        TaskCriterion::new("nothing-else-deleted", &[&deleted.join(", ")])
+    };
+
+    // The list of created users is incomplete if there are too many users to read.
+    [users, deletions]
+        .into_iter()
+        .filter(|criterion| criterion.is_met(start, solved))
+        .collect()
+}
+
+/// Names the users whose passwords differ between `start` and `solved`. These changes can't be
+/// captured as goals, because the lab stores only password hashes.
+pub fn changed_passwords(start: &World, solved: &World) -> Vec<String> {
+    let mut names = Vec::new();
+    for before in users(start) {
+        let name = before.name().to_owned();
+        let is_changed = users(solved)
+            .any(|after| after.name() == before.name() && !after.shares_password(before));
+        if is_changed && !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    names
 }
 
 fn is_locked_out(world: &World, name: &str) -> bool {
@@ -112,7 +114,7 @@ fn users(world: &World) -> impl Iterator<Item = &User> {
         .filter(|user| user.user_type() != UserType::Au)
 }
 
-/// Lists possible goal conditions about the cluster, users, and keys in `world`. They aren't
+/// Lists possible goal conditions about the cluster and its users in `world`. They aren't
 /// necessarily true, so the caller must filter them.
 fn candidates(world: &World) -> Vec<TaskCriterion> {
     let mut criteria = vec![TaskCriterion::new("state", &[world.cluster.state().word()])];
@@ -144,19 +146,6 @@ fn candidates(world: &World) -> Vec<TaskCriterion> {
             let number = service.number().to_string();
             let minimum = hsm.m_value(service).to_string();
             criteria.push(TaskCriterion::new("m-value", &[&number, &minimum]));
-        }
-
-        let token_keys = hsm.keys().iter().filter(|key| key.is_token());
-        for key in token_keys.take(MAX_LISTED) {
-            let label = format!("label={}", key.label);
-            criteria.push(TaskCriterion::new("key", &[&label]));
-            criteria.push(TaskCriterion::new("no-key", &[&label]));
-            for name in &key.shared_with {
-                criteria.push(TaskCriterion::new(
-                    "key",
-                    &[&format!("{label} shared={name}")],
-                ));
-            }
         }
     }
     criteria

@@ -4,7 +4,9 @@
 use yew::prelude::*;
 
 use crate::{
-    authoring::{CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, suggest_criteria},
+    authoring::{
+        CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, changed_passwords, suggest_criteria,
+    },
     course::drill::parse_inline,
     host::World,
     view,
@@ -15,18 +17,16 @@ use crate::{
         },
         lesson::{paragraph, tools},
         state::LabHandle,
-        ui::{Badge, Card, Feedback, Tone},
+        ui::{Badge, Callout, Card, Feedback, Tone},
     },
 };
 
 const GOAL_HELP: &str = "Solve the task in the terminal, then capture what you changed as goals. \
-    Learners can reach those goals with any commands.";
+    Learners can reach them with any commands. Your instructions should mention every detail that \
+    a goal checks.";
 
 const SCORING_HELP: &str = "Each goal is worth one point. A safeguard is already true at the \
     start. It earns no points, but a learner who breaks it doesn't complete the task.";
-
-const PICKER_HELP: &str = "Passwords aren't captured. To require a specific password, add a \
-    password condition here.";
 
 const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still matches the task's \
     starting state, or your changes aren't ones that a goal condition can check. Solve the task in \
@@ -50,16 +50,17 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
     let picker_message = use_state_eq(|| None);
     let add_and_report = |message: UseStateSetter<Option<Feedback>>| {
         let draft = props.draft.clone();
+        let start = props.start.clone();
         let on_change = props.on_change.clone();
         Callback::from(
             move |result: Result<Vec<TaskCriterion>, String>| match result {
                 Ok(mut criteria) => {
                     let mut draft = draft.clone();
                     criteria.retain(|criterion| !draft.criteria.contains(criterion));
-                    let count = view::pluralize(criteria.len(), "condition");
+                    let feedback = added_message(&criteria, &start);
                     draft.criteria.extend(criteria);
                     on_change.emit(draft);
-                    message.set(Some(Feedback::success(format!("Added {count}."))));
+                    message.set(Some(feedback));
                 }
                 Err(error) => message.set(Some(Feedback::error(error))),
             },
@@ -91,13 +92,13 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
             { text_element("p", "", GOAL_HELP) }
             { group("p", "row", vec![button("Capture goals from lab", on_capture)]) }
             { status((*message).clone()) }
+            { password_reminder(props) }
             if let Some(criteria_list) = criteria_list {
                 { criteria_list }
                 { text_element("p", "help", SCORING_HELP) }
             }
             <details>
                 <summary>{ "Add a condition from the list" }</summary>
-                { text_element("p", "help", PICKER_HELP) }
                 <CriterionPicker start={props.start.clone()} {on_add} />
                 { status((*picker_message).clone()) }
             </details>
@@ -106,6 +107,43 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
                 { tools(&props.handle) }
             </details>
         </>
+    }
+}
+
+fn added_message(added: &[TaskCriterion], start: &World) -> Feedback {
+    let safeguards = added.iter().filter(|it| it.is_met(start, start)).count();
+    let goals = view::pluralize(added.len() - safeguards, "goal");
+    match (added.len(), safeguards) {
+        (0, _) => Feedback::new(Tone::Info, "There's nothing new to add."),
+        (_, 0) => Feedback::success(format!("Added {goals}.")),
+        (1, 1) => Feedback::new(
+            Tone::Warning,
+            "Added a safeguard. The condition is already true at the start, so it earns no points.",
+        ),
+        _ => {
+            let safeguards = view::pluralize(safeguards, "safeguard");
+            Feedback::success(format!("Added {goals} and {safeguards}."))
+        }
+    }
+}
+
+/// Points out the passwords that the instructor changed but that no condition checks.
+fn password_reminder(props: &GoalEditorProps) -> Html {
+    let mut names = changed_passwords(&props.start, props.handle.model().lab().world());
+    names.retain(|name| {
+        let mut criteria = props.draft.criteria.iter();
+        !criteria.any(|it| it.kind == "password" && it.values.first() == Some(name))
+    });
+    html! {
+        if !names.is_empty() {
+            <Callout tone={Tone::Warning}>
+                <p>{ format!(
+                    "You changed the password for {}, but passwords can't be captured. To require \
+                     a specific password, add a password condition from the list below.",
+                    names.join(", ")
+                ) }</p>
+            </Callout>
+        }
     }
 }
 

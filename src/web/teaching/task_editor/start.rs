@@ -15,8 +15,8 @@ use crate::web::{
 };
 
 const HELP: &str = "Use the terminal to create the problem that learners will solve. For example, \
-    lock out a user, or break an HSM in the Faults tab. This lab is the same one as your sandbox \
-    for this scenario.";
+    create a user that shouldn't exist, or break an HSM in the Faults tab. This lab is the same \
+    one as your sandbox for this scenario.";
 
 pub(super) fn start_step(
     handle: &LabHandle,

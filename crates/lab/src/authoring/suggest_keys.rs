@@ -1,0 +1,100 @@
+//! Suggests a task's goal conditions about keys.
+
+use dojo_base::crypto::keys::Algorithm;
+use dojo_cluster::{
+    cloudhsm_cli::attributes::{ATTRIBUTES, attribute_json},
+    hsm::{Attribute, Class, Flag, HsmType, Key},
+};
+
+use super::{TaskCriterion, suggest::MAX_LISTED};
+use crate::host::World;
+
+/// Lists conditions for the keys that were deleted, created, changed, or shared between `start` and
+/// `solved`. They aren't necessarily valid or true, so the caller must filter them.
+pub(super) fn candidates(start: &World, solved: &World) -> Vec<TaskCriterion> {
+    let mut criteria: Vec<_> = token_keys(start)
+        .map(|key| TaskCriterion::new("no-key", &[&format!("label={}", key.label)]))
+        .collect();
+
+    for key in token_keys(solved) {
+        let original = token_keys(start).find(|other| other.handle == key.handle);
+        match original {
+            // If the instructor changed an original key, learners must change that same key.
+            Some(original) => {
+                let label = &original.label;
+                // Requiring the label captures a key that was copied to the rest of the HSMs.
+                criteria.extend(
+                    changes(original, key)
+                        .chain([format!("label={label}")])
+                        .map(|change| TaskCriterion::new("original-key", &[label, &change])),
+                );
+                criteria.extend(
+                    key.shared_with
+                        .iter()
+                        .map(|user| TaskCriterion::new("original-key-shared", &[label, user])),
+                );
+            }
+            None if is_half_of_pair(key, solved) => {}
+            None => {
+                criteria.push(TaskCriterion::new("key", &[&describe(key)]));
+                criteria.extend(key.shared_with.iter().map(|user| {
+                    TaskCriterion::new("key", &[&format!("label={} shared={user}", key.label)])
+                }));
+            }
+        }
+    }
+    criteria
+}
+
+/// Returns up to [`MAX_LISTED`] token keys from each HSM.
+fn token_keys(world: &World) -> impl Iterator<Item = &Key> {
+    world.cluster.nodes().iter().flat_map(|node| {
+        let keys = node.hsm().keys().iter().map(|key| &**key);
+        keys.filter(|key| key.is_token()).take(MAX_LISTED)
+    })
+}
+
+/// Returns `true` for a public key whose private key is in `world`. One command generates both, so
+/// only the private key gets a goal.
+fn is_half_of_pair(key: &Key, world: &World) -> bool {
+    key.class == Class::Public
+        && token_keys(world).any(|other| {
+            other.class == Class::Private && other.material.public == key.material.public
+        })
+}
+
+/// Describes a new key, as in `label=a key-type=aes key-length-bytes=32 owner=bob`.
+fn describe(key: &Key) -> String {
+    let size = match key.material.algorithm {
+        Algorithm::Aes | Algorithm::Des3 | Algorithm::GenericSecret => Attribute::Length,
+        Algorithm::Rsa => Attribute::ModulusBits,
+        Algorithm::Ec(_) => Attribute::Curve,
+        Algorithm::MlDsa(_) => Attribute::Parameters,
+    };
+    let mut parts: Vec<_> = [Attribute::Label, Attribute::KeyType, size]
+        .into_iter()
+        .filter_map(|attribute| setting(key, attribute))
+        .collect();
+    parts.push(format!("owner={}", key.owner));
+    // Keys are extractable by default, so any other value was the instructor's choice.
+    if key.class != Class::Public && !key.has(Flag::Extractable) {
+        parts.push("extractable=false".to_owned());
+    }
+    parts.join(" ")
+}
+
+/// Returns a `NAME=VALUE` setting for each attribute that differs between `before` and `after`.
+fn changes<'a>(before: &'a Key, after: &'a Key) -> impl Iterator<Item = String> + 'a {
+    ATTRIBUTES.into_iter().filter_map(|(_, attribute)| {
+        setting(after, attribute).filter(|new| setting(before, attribute).as_ref() != Some(new))
+    })
+}
+
+fn setting(key: &Key, attribute: Attribute) -> Option<String> {
+    let (name, _) = ATTRIBUTES.iter().find(|(_, other)| *other == attribute)?;
+    let value = attribute_json(key, attribute, HsmType::default())?;
+    Some(match value.as_str() {
+        Some(text) => format!("{name}={text}"),
+        None => format!("{name}={value}"),
+    })
+}
