@@ -240,3 +240,12 @@ async fn invalid_exam_address_is_not_found() {
         assert_contains(&page.text("main"), "from 1 to 600");
     }
 }
+
+#[wasm_bindgen_test]
+async fn answer_key_is_closed_during_an_exam() {
+    let page = TestPage::fresh(EXAM).await;
+    page.click("Start exam").await;
+    browser::navigate("#/instructors/answers");
+    wait_for_text(&page, "isn't available while you're taking an exam").await;
+    assert!(page.find("[aria-label=Answers]").is_none());
+}

@@ -125,14 +125,16 @@ async fn task_link_can_include_history_and_exam_time_limit() {
     browser::navigate(&format!("{address}."));
     wait_for_text(&page, "You have 20 minutes to complete").await;
 
-    // The task can't be practiced before the exam.
+    // The task can't be practiced before the exam, or taken with a longer time limit.
     let exam = browser::hash();
-    browser::navigate(&exam.replace("?exam=20", ""));
-    wait_for_render().await;
-    wait_until("the redirect to the exam", || {
-        browser::hash() == exam && page.button("Start exam").is_some()
-    })
-    .await;
+    for query in ["", "?exam=60"] {
+        browser::navigate(&exam.replace("?exam=20", query));
+        wait_for_render().await;
+        wait_until("the redirect to the exam", || {
+            browser::hash() == exam && page.button("Start exam").is_some()
+        })
+        .await;
+    }
 
     page.click("Start exam").await;
     wait_for_lab(&page).await;

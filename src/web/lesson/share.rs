@@ -16,6 +16,9 @@ use crate::{
     },
 };
 
+const PREVIEW_HELP: &str = "A preview runs as practice, without a timer. Use your browser's Back \
+    button to return here.";
+
 /// Properties for [`ShareForm`], which shares a task or custom lesson as a file or a link.
 #[derive(Clone, PartialEq, Properties)]
 pub struct ShareFormProps {
@@ -87,6 +90,7 @@ pub fn ShareForm(props: &ShareFormProps) -> Html {
         <div class="form">
             { minutes_field }
             { group("p", "row", buttons) }
+            <p class="help">{ PREVIEW_HELP }</p>
             { status(outcome.feedback.clone()) }
             { outcome.link.as_deref().map(link_field) }
         </div>

@@ -116,11 +116,12 @@ pub fn pending_exam(address: LabAddress) -> Option<LabAddress> {
         .then(|| address.with_exam(Some(minutes)))
 }
 
-/// Returns `workspace`, or redirects to the task's exam if the learner hasn't taken it yet.
-pub fn practice_or_exam(address: LabAddress, workspace: Html) -> Html {
+/// Returns `page`, or redirects to the task's exam if the learner hasn't taken it yet. Until then,
+/// they can't practice the task or choose another time limit.
+pub fn redirect_to_pending_exam(address: LabAddress, page: Html) -> Html {
     match pending_exam(address) {
-        Some(exam) => html! { <RedirectToExam {exam} /> },
-        None => workspace,
+        Some(exam) if exam != address => html! { <RedirectToExam {exam} /> },
+        _ => page,
     }
 }
 

@@ -83,11 +83,14 @@ pub fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html
     if matches!(address, LabAddress::Sandbox { .. }) {
         return workspace;
     }
-    page_with_lesson(address, lesson, |lesson| match address.exam() {
-        Some(minutes) => html! {
-            <exam::ExamPage key={address.name()} {address} {minutes} {lesson} {workspace} />
-        },
-        None => exam::practice_or_exam(address, workspace),
+    page_with_lesson(address, lesson, |lesson| {
+        let page = match address.exam() {
+            Some(minutes) => html! {
+                <exam::ExamPage key={address.name()} {address} {minutes} {lesson} {workspace} />
+            },
+            None => workspace,
+        };
+        exam::redirect_to_pending_exam(address, page)
     })
 }
 

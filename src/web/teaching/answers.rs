@@ -18,7 +18,8 @@ use crate::{
 const DRILLS_MAX: usize = 100;
 
 const LEAD: &str = "Choose a drill's level and enter its number to see what's wrong with the \
-    cluster in that drill. Keep in mind that learners can open this page too.";
+    cluster in that drill. Keep in mind that learners can open this page too, except during an \
+    exam.";
 
 /// The answer key page, where an instructor looks up what's wrong with each drill's cluster.
 #[function_component]
@@ -90,6 +91,12 @@ pub fn AnswerKey() -> Html {
         ),
     ];
     subpage("", "Answer key", LEAD, content)
+}
+
+/// Renders the page that replaces the answer key while this browser has an exam in progress.
+pub fn closed_during_exam() -> Html {
+    let lead = "The answer key isn't available while you're taking an exam.";
+    subpage("", "Answer key", lead, Vec::new())
 }
 
 /// Parses numbers and ranges separated by commas or spaces, such as `1-8, 12`. Returns `None` if

@@ -27,6 +27,7 @@ use super::{
     addresses,
     elements::{self, back_link},
     pages::not_found,
+    storage::ExamSession,
 };
 use crate::{authoring, lab::CustomLesson};
 
@@ -37,6 +38,7 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
     match name {
         "" => html! { <overview::Overview /> },
         "results" => html! { <class::ClassResults /> },
+        "answers" if !ExamSession::in_progress().is_empty() => answers::closed_during_exam(),
         "answers" => html! { <answers::AnswerKey /> },
         "lesson" => html! { <author::AuthorPage /> },
         "reference" => html! { <reference::Reference section={query.to_owned()} /> },

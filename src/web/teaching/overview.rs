@@ -6,9 +6,9 @@ use super::page_hash;
 use crate::{
     course::{self, drill},
     web::{
-        addresses::LabAddress,
+        addresses::{self, LabAddress},
         browser,
-        elements::{page, page_header, select, status, text_field},
+        elements::{link, page, page_header, select, status, text_field},
         lesson::{link_field, parse_time_limit},
         ui::{Card, Feedback, Tone},
     },
@@ -28,7 +28,8 @@ pub fn Overview() -> Html {
             <Card tag="section" heading="h2" title="Give an exam">
                 <p class="muted">
                     { "Turn any lesson or drill into a timed exam with hints and other help turned \
-                       off, then share the link with your learners." }
+                       off, then share the link with your learners. Anyone can practice these or \
+                       look up a drill's answers, so share the link when the exam starts." }
                 </p>
                 <ExamLink />
             </Card>
@@ -60,8 +61,44 @@ pub fn Overview() -> Html {
     };
     page(
         "page-wide",
-        vec![page_header("Teach with HSM Dojo", LEAD), tools],
+        vec![
+            page_header("Teach with HSM Dojo", LEAD),
+            tools,
+            class_plan(),
+        ],
     )
+}
+
+fn class_plan() -> Html {
+    let lesson = |id: &str, title: &str| link(&addresses::lesson_hash(id), title);
+    html! {
+        <Card tag="section" heading="h2" title="A plan for a one-hour class">
+            <div class="prose">
+                <ol>
+                    <li>
+                        <strong>{ "Learn (30 minutes). " }</strong>
+                        { "Have everyone " }
+                        { lesson("activate-linux", "activate a cluster") }
+                        { ", and then " }
+                        { lesson("users", "create and manage users") }
+                        { "." }
+                    </li>
+                    <li>
+                        <strong>{ "Give an exam (20 minutes). " }</strong>
+                        { "Share the link to an easy drill, or to a task that you created before \
+                           class. When they finish, learners download a result file and send it \
+                           to you." }
+                    </li>
+                    <li>
+                        <strong>{ "Review (10 minutes). " }</strong>
+                        { "Open the files in " }
+                        { link(&page_hash("results"), "class results") }
+                        { ", go over the most missed goal together, and export the grades." }
+                    </li>
+                </ol>
+            </div>
+        </Card>
+    }
 }
 
 fn tool_card(title: &'static str, description: &'static str, href: String) -> Html {
@@ -96,7 +133,7 @@ fn ExamLink() -> Html {
         .map(|entry| {
             (
                 entry.id.to_owned(),
-                entry.title.to_owned(),
+                format!("{} ({} min)", entry.title, entry.minutes),
                 entry.id == *selected,
             )
         })
