@@ -15,19 +15,27 @@ pub(crate) fn closest<'a>(
     // In a short name, two edits would make almost any word look like a match.
     let distance_max = (name.len() / 3).clamp(1, 2);
     let name = name.to_lowercase();
-    candidates
-        .into_iter()
-        .take(CANDIDATES_MAX)
+    let candidates: Vec<_> = candidates.into_iter().take(CANDIDATES_MAX).collect();
+    let misspelled = candidates
+        .iter()
         .filter(|candidate| candidate.len().abs_diff(name.len()) <= distance_max)
         .map(|candidate| {
             (
                 strsim::osa_distance(&name, &candidate.to_lowercase()),
-                candidate,
+                *candidate,
             )
         })
         .filter(|(distance, _)| *distance <= distance_max)
         .min()
-        .map(|(_, candidate)| candidate)
+        .map(|(_, candidate)| candidate);
+
+    // An author who's guessing often adds a word, as in `key-exists` for `key`.
+    misspelled.or_else(|| {
+        let (shorter, _) = name.rsplit_once(['-', '_'])?;
+        candidates
+            .into_iter()
+            .find(|candidate| *candidate == shorter)
+    })
 }
 
 /// Returns a suffix for an error message, such as ` (did you mean "hints"?)`. Returns an empty

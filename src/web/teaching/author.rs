@@ -83,7 +83,9 @@ pub fn AuthorPage() -> Html {
                 index,
                 revision: file.revision,
             };
-            content.push(html! { <VersionSection {version} /> });
+            content.push(
+                html! { <VersionSection key={format!("{}-{index}", file.revision)} {version} /> },
+            );
         }
     }
     subpage("", "Write a custom lesson", LEAD, content)
@@ -165,23 +167,27 @@ struct VersionProps {
 }
 
 struct TestRun {
-    /// The [`WatchedFile::revision`] that was tested. The outcome is hidden once the file changes.
-    revision: u64,
     summary: Feedback,
     /// The number of tests run and the total, until the run ends.
     progress: Option<(usize, usize)>,
     failures: Vec<TestFailure>,
 }
 
-/// A section with controls for opening, testing, and sharing one version of the lesson.
+/// A section with controls for opening, testing, and sharing one version of the lesson. The tests
+/// start right away, because a lesson that loads might still be impossible to finish.
 #[function_component]
 fn VersionSection(props: &VersionProps) -> Html {
     let version = &props.version;
     let revision = version.revision;
     let last_run = use_state(|| None::<TestRun>);
-    let current_run = last_run.as_ref().filter(|run| run.revision == revision);
+    let current_run = last_run.as_ref();
     let progress = current_run.and_then(|run| run.progress);
-    let is_running = last_run.as_ref().is_some_and(|run| run.progress.is_some());
+    let is_running = progress.is_some();
+
+    let set_last_run = last_run.setter();
+    use_effect_with(version.clone(), |version| {
+        spawn_local(run_tests(version.clone(), set_last_run));
+    });
 
     let on_test = {
         let version = version.clone();
@@ -236,11 +242,7 @@ fn status_message(file: &WatchedFile) -> Feedback {
         Ok(checked) => match checked.versions.first() {
             Some(version) => {
                 let steps = view::pluralize(version.authored.lesson.steps.len(), "step");
-                let message = format!(
-                    "Loaded {name} ({steps}) with no errors. Run its tests to check that learners \
-                     can finish it.{reload_note}"
-                );
-                (Tone::Success, message)
+                (Tone::Info, format!("Loaded {name} ({steps}).{reload_note}"))
             }
             None if file.auto_reloads => (
                 Tone::Danger,
@@ -259,7 +261,6 @@ fn status_message(file: &WatchedFile) -> Feedback {
 async fn run_tests(version: Version, set_run: UseStateSetter<Option<TestRun>>) {
     let report = |summary, progress, failures| {
         set_run.set(Some(TestRun {
-            revision: version.revision,
             summary,
             progress,
             failures,

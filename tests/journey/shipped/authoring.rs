@@ -27,7 +27,6 @@ fn tests_that_generate_keys_run_in_the_page() {
     ] {
         page.choose_file(&file);
         page.await_text(&format!("Loaded {name}"));
-        page.click("Run tests");
         page.await_text(outcome);
     }
     page.assert_no_errors();

@@ -60,6 +60,12 @@ fn all_mistakes_are_reported_together_and_once() {
 }
 
 #[test]
+fn name_with_an_extra_word_gets_a_suggestion() {
+    let mistake = ("\"logged-in-as\"", "\"key-exists\"", "= \"key\"?)");
+    assert_reports_exactly(TEMPLATE, &[mistake]);
+}
+
+#[test]
 fn missing_fields_are_reported_at_their_table() {
     let text = TEMPLATE
         .replace("world = ", "# ")

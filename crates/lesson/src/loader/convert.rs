@@ -251,8 +251,8 @@ fn convert_each(
 
 fn with_default_message(goal: Goal) -> Result<Goal, String> {
     let message = missing::default_message(&goal).ok_or(
-        "this goal has no default message, so add a `because` field that tells the learner what's \
-         missing",
+        "this goal has no default message, so tell the learner what's missing by adding \
+         `because = \"…\"` inside its braces",
     )?;
     let message = markdown::parse_paragraph(&message)?;
     Ok(Goal::WithMessage(Box::new(goal), message))
