@@ -75,6 +75,11 @@ pub struct Secret {
 }
 
 impl Secret {
+    /// Returns the salted digest in hexadecimal.
+    pub fn digest_hex(&self) -> String {
+        to_hex(&self.digest.0)
+    }
+
     /// Hashes a password and records its length and other properties.
     ///
     /// During replay, `text` can also be a [`stand_in`] (an encoded password digest), which yields

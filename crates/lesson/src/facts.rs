@@ -279,6 +279,14 @@ pub enum Fact {
         /// The attributes, in the same syntax as in [`Fact::KeyWith`].
         attributes: String,
     },
+    /// Wherever a user from a task's starting state still exists, they have a password that they
+    /// started with. Only tasks use this fact.
+    PasswordUnchanged {
+        /// The username.
+        name: String,
+        /// The user's distinct `(ID, password digest)` pairs across the HSMs at the start.
+        originals: Vec<(u32, String)>,
+    },
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.

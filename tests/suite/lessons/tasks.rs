@@ -4,9 +4,7 @@
 use std::rc::Rc;
 
 use hsm_dojo::{
-    authoring::{
-        CRITERION_KINDS, Draft, Handout, TaskCriterion, changed_passwords, suggest_criteria,
-    },
+    authoring::{CRITERION_KINDS, Draft, Handout, TaskCriterion, new_passwords, suggest_criteria},
     cloud::Fault,
     course::{Block, Inline},
     host::{NodeChange, Preset},
@@ -83,8 +81,9 @@ fn criteria_are_suggested_from_a_solved_copy() {
         [
             "The original `bob` user is unlocked on every HSM.",
             "No HSM has a user named `intern`.",
-            "No users were added.",
-            "Other than `user intern`, none of the original users, keys, or clusters was deleted."
+            "Don't add any users.",
+            "Don't change any passwords, other than for `bob`.",
+            "Don't delete any of the original users, keys, or clusters, other than `user intern`."
         ]
     );
     assert_eq!(
@@ -114,11 +113,45 @@ fn each_captured_change_is_worth_one_point() {
 }
 
 #[test]
-fn changed_passwords_are_reported() {
+fn new_passwords_are_reported() {
     let (start, mut solved) = (prepared_sandbox(), prepared_sandbox());
     solved.play(&REPAIR[2..]);
-    let names = changed_passwords(start.lab.world(), solved.lab.world());
-    assert_eq!(names, ["bob"]);
+    solved.play(&["createUser CU carol password1", "y"]);
+    let names = new_passwords(start.lab.world(), solved.lab.world());
+    assert_eq!(Vec::from_iter(names), ["bob", "carol"]);
+}
+
+#[test]
+fn changing_another_users_password_breaks_a_safeguard() {
+    for (user, broken) in [("CU bob", 0), ("CO admin", 1)] {
+        let mut learner = start_task(&task());
+        learner.play(&REPAIR);
+        learner.play(&[&format!("changePswd {user} something-else"), "y"]);
+        let claim = learner.result("Ann").attempts.remove(0).claim;
+        assert_eq!(claim.score(), (2, 2));
+        assert_eq!(claim.broken_safeguards(), broken, "{user}");
+    }
+}
+
+#[test]
+fn recreating_a_user_does_not_count_as_changing_their_password() {
+    let start = prepared_sandbox();
+    let goal = TaskCriterion::new("password", &["intern", "password2"]);
+    for (lines, is_met) in [
+        (&["changePswd CU intern password2", "y"][..], true),
+        (
+            &[
+                "deleteUser CU intern",
+                "createUser CU intern password2",
+                "y",
+            ],
+            false,
+        ),
+    ] {
+        let mut solved = prepared_sandbox();
+        solved.play(lines);
+        assert_eq!(goal.is_met(start.lab.world(), solved.lab.world()), is_met);
+    }
 }
 
 #[test]

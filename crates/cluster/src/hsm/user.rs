@@ -227,6 +227,11 @@ impl User {
         self.password.as_ref() == Some(password)
     }
 
+    /// Returns the password's salted digest in hexadecimal, or `None` for the appliance user.
+    pub fn password_digest(&self) -> Option<String> {
+        self.password.as_ref().map(Secret::digest_hex)
+    }
+
     /// Returns `true` if both users have the same password, or if both passwords are unknown.
     pub fn shares_password(&self, other: &Self) -> bool {
         self.password == other.password

@@ -108,12 +108,12 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
             fact_goal(Fact::NoOtherUsers(allowed))
         },
     ),
-    kind("no-new-users", "No users were added.", &[], |_, start| {
+    kind("no-new-users", "Don't add any users.", &[], |_, start| {
         Ok(originals::no_new_users(start, Vec::new()))
     }),
     kind(
         "no-other-new-users",
-        "No users were added other than `{0}`.",
+        "Don't add any users other than `{0}`.",
         &[("Users", &[])],
         |values, start| {
             let allowed = split_names(&values[0]).map(username);
@@ -127,12 +127,33 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "password",
         "`{0}` has the password `{1}` on every HSM.",
         &[USER_FIELD, ("Password", &[])],
-        |values, _| {
-            fact_goal(Fact::PasswordIs {
+        |values, start| {
+            let password = Goal::Fact(Fact::PasswordIs {
                 name: username(&values[0])?,
                 password: values[1].clone(),
                 on: Everywhere,
-            })
+            });
+            Ok(Goal::AllOf(vec![
+                originals::same_user(start, &values[0]),
+                password,
+            ]))
+        },
+    ),
+    kind(
+        "no-password-changes",
+        "Don't change any passwords.",
+        &[],
+        |_, start| Ok(originals::no_password_changes(start, &[])),
+    ),
+    kind(
+        "no-other-password-changes",
+        "Don't change any passwords, other than for `{0}`.",
+        &[("Users", &[])],
+        |values, start| {
+            let exempt: Vec<_> = split_names(&values[0])
+                .map(username)
+                .collect::<Result<_, _>>()?;
+            Ok(originals::no_password_changes(start, &exempt))
         },
     ),
     // Deleting a user doesn't count as unlocking them, even if they're created again.
@@ -225,13 +246,17 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         "registered",
         "`{0}` has registered a key for {1} authentication.",
         &[USER_FIELD, ("Purpose", KeyPurpose::VARIANTS)],
-        |values, _| {
-            fact_goal(Fact::KeyRegistered {
+        |values, start| {
+            let registered = Goal::Fact(Fact::KeyRegistered {
                 name: username(&values[0])?,
                 purpose: parse_value("for", &values[1])?,
                 file: None,
                 on: Everywhere,
-            })
+            });
+            Ok(Goal::AllOf(vec![
+                originals::same_user(start, &values[0]),
+                registered,
+            ]))
         },
     ),
     kind(
@@ -278,13 +303,13 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
     ),
     kind(
         "nothing-deleted",
-        "None of the original users, keys, or clusters was deleted.",
+        "Don't delete any of the original users, keys, or clusters.",
         &[],
         |_, start| originals::nothing_deleted(start, ""),
     ),
     kind(
         "nothing-else-deleted",
-        "Other than `{0}`, none of the original users, keys, or clusters was deleted.",
+        "Don't delete any of the original users, keys, or clusters, other than `{0}`.",
         &[("Exceptions, such as user intern, key old-key", &[])],
         |values, start| originals::nothing_deleted(start, &values[0]),
     ),

@@ -28,7 +28,7 @@ pub use lesson_file::{
     CLI_TEMPLATE, CheckedFile, LessonFile, SCHEMA, TEMPLATE, check, load, load_all,
 };
 pub use lesson_tests::{LessonTests, RunJob, TestFailure};
-pub use suggest::{changed_passwords, suggest_criteria};
+pub use suggest::{new_passwords, suggest_criteria};
 pub use task::{Draft, HIDEABLE};
 
 #[doc(hidden)]

@@ -1,6 +1,8 @@
 //! Builds the goal conditions that refer to the users, keys, and clusters in a task's starting
 //! state, so that deleting one and creating a replacement doesn't meet the goal.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use dojo_lesson::{Resource, ResourceKind};
 
 use crate::{
@@ -30,6 +32,31 @@ pub(super) fn no_new_users(start: &World, mut allowed: Vec<String>) -> Goal {
     allowed.sort_unstable();
     allowed.dedup();
     Goal::Fact(Fact::NoOtherUsers(allowed))
+}
+
+/// Requires every user in the starting state to keep their password, except for those in `exempt`.
+pub(super) fn no_password_changes(start: &World, exempt: &[String]) -> Goal {
+    let mut users: BTreeMap<&str, BTreeSet<_>> = BTreeMap::new();
+    let hsms = start.cluster.nodes().iter().map(|node| node.hsm());
+    for user in hsms.flat_map(|hsm| hsm.users()) {
+        if let Some(digest) = user.password_digest()
+            && !exempt
+                .iter()
+                .any(|name| name.eq_ignore_ascii_case(user.name()))
+        {
+            users
+                .entry(user.name())
+                .or_default()
+                .insert((user.id(), digest));
+        }
+    }
+    let facts = users.into_iter().map(|(name, originals)| {
+        Goal::Fact(Fact::PasswordUnchanged {
+            name: name.to_owned(),
+            originals: originals.into_iter().collect(),
+        })
+    });
+    Goal::AllOf(facts.collect())
 }
 
 /// Requires one of the original keys labeled `label` to have `attributes` on every HSM.

@@ -1,6 +1,8 @@
 //! Suggests goal conditions for a task by comparing the lab before and after the instructor solves
 //! it.
 
+use std::collections::BTreeSet;
+
 use dojo_cluster::{
     hsm::{Service, User, UserType},
     hsm_text::user_type_name,
@@ -18,8 +20,8 @@ pub(super) const MAX_LISTED: usize = 40;
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
 /// Each one is worth a point, so conditions that would reward the same change twice are left out.
-/// If there are any, two safeguards follow: learners must not create extra users, or delete
-/// anything that the instructor kept.
+/// If there are any, safeguards follow: learners must not add other users, change other
+/// passwords, or delete anything that the instructor kept.
 pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     let mut criteria = Vec::new();
     let general = [start, solved].into_iter().flat_map(candidates);
@@ -44,49 +46,73 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
     }
 
     if !criteria.is_empty() {
-        criteria.extend(safeguards(start, solved));
+        let safeguards = safeguards(start, solved, &criteria);
+        criteria.extend(safeguards);
     }
     criteria
 }
 
-fn safeguards(start: &World, solved: &World) -> Vec<TaskCriterion> {
-    let mut created: Vec<_> = users(solved).map(User::name).collect();
-    created.retain(|name| users(start).all(|user| user.name() != *name));
-    created.sort_unstable();
-    created.dedup();
-    let users = if created.is_empty() {
-        TaskCriterion::new("no-new-users", &[])
-    } else {
-        TaskCriterion::new("no-other-new-users", &[&created.join(", ")])
-    };
+fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<TaskCriterion> {
+    let (existing, created): (BTreeSet<_>, BTreeSet<_>) = users(solved)
+        .map(|user| user.name().to_owned())
+        .partition(|name| users(start).any(|user| user.name() == name));
 
-    let deleted = originals::deletions(start, solved);
-    let deletions = if deleted.is_empty() {
-        TaskCriterion::new("nothing-deleted", &[])
-    } else {
-        TaskCriterion::new("nothing-else-deleted", &[&deleted.join(", ")])
-    };
+    // Meeting a goal for a user, such as unlocking them, can involve choosing a new password.
+    let changed = new_passwords(start, solved);
+    let may_change = existing.into_iter().filter(|name| {
+        changed.contains(name)
+            || has_several_passwords(start, name)
+            || goals.iter().any(|goal| goal.values.first() == Some(name))
+    });
 
-    // The list of created users is incomplete if there are too many users to read.
-    [users, deletions]
+    let safeguards = [
+        (
+            "no-new-users",
+            "no-other-new-users",
+            Vec::from_iter(created),
+        ),
+        (
+            "no-password-changes",
+            "no-other-password-changes",
+            may_change.collect(),
+        ),
+        (
+            "nothing-deleted",
+            "nothing-else-deleted",
+            originals::deletions(start, solved),
+        ),
+    ];
+    safeguards
         .into_iter()
+        .map(|(kind, kind_with_exceptions, exceptions)| {
+            if exceptions.is_empty() {
+                TaskCriterion::new(kind, &[])
+            } else {
+                TaskCriterion::new(kind_with_exceptions, &[&exceptions.join(", ")])
+            }
+        })
+        // The exceptions are incomplete if there are too many users to read.
         .filter(|criterion| criterion.is_met(start, solved))
         .collect()
 }
 
-/// Names the users whose passwords differ between `start` and `solved`. These changes can't be
-/// captured as goals, because the lab stores only password hashes.
-pub fn changed_passwords(start: &World, solved: &World) -> Vec<String> {
-    let mut names = Vec::new();
-    for before in users(start) {
-        let name = before.name().to_owned();
-        let is_changed = users(solved)
-            .any(|after| after.name() == before.name() && !after.shares_password(before));
-        if is_changed && !names.contains(&name) {
-            names.push(name);
-        }
-    }
-    names
+/// Names the users who were created or given a new password between `start` and `solved`. Passwords
+/// aren't captured as goals, because a task often lets learners choose their own.
+pub fn new_passwords(start: &World, solved: &World) -> BTreeSet<String> {
+    users(solved)
+        .filter(|after| {
+            !users(start)
+                .any(|before| before.name() == after.name() && before.shares_password(after))
+        })
+        .map(|user| user.name().to_owned())
+        .collect()
+}
+
+fn has_several_passwords(world: &World, name: &str) -> bool {
+    let copies: Vec<_> = users(world).filter(|user| user.name() == name).collect();
+    copies
+        .windows(2)
+        .any(|pair| !pair[0].shares_password(pair[1]))
 }
 
 fn is_locked_out(world: &World, name: &str) -> bool {

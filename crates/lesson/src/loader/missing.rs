@@ -221,6 +221,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         | Fact::EnoughApprovers
         | Fact::StillExists(_)
         | Fact::OriginalKeyWith { .. }
+        | Fact::PasswordUnchanged { .. }
         | Fact::PrivateKeyAsPublic => return None,
         Fact::Connected(on) => match on {
             Quantifier::Everywhere => {

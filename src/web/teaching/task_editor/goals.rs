@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::{
     authoring::{
-        CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, changed_passwords, suggest_criteria,
+        CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, new_passwords, suggest_criteria,
     },
     course::drill::parse_inline,
     host::World,
@@ -127,9 +127,9 @@ fn added_message(added: &[TaskCriterion], start: &World) -> Feedback {
     }
 }
 
-/// Points out the passwords that the instructor changed but that no condition checks.
+/// Points out the passwords that the instructor set but that no condition checks.
 fn password_reminder(props: &GoalEditorProps) -> Html {
-    let mut names = changed_passwords(&props.start, props.handle.model().lab().world());
+    let mut names = new_passwords(&props.start, props.handle.model().lab().world());
     names.retain(|name| {
         let mut criteria = props.draft.criteria.iter();
         !criteria.any(|it| it.kind == "password" && it.values.first() == Some(name))
@@ -138,9 +138,9 @@ fn password_reminder(props: &GoalEditorProps) -> Html {
         if !names.is_empty() {
             <Callout tone={Tone::Warning}>
                 <p>{ format!(
-                    "You changed the password for {}, but passwords can't be captured. To require \
-                     a specific password, add a password condition from the list below.",
-                    names.join(", ")
+                    "Any password will be accepted for {}. If your instructions specify one, add \
+                     a password condition from the list below.",
+                    Vec::from_iter(names).join(", ")
                 ) }</p>
             </Callout>
         }

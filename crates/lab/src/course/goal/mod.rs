@@ -115,6 +115,13 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::OriginalKeyWith { key, attributes } => {
                 resources::has_key_everywhere(world, key, attributes)
             }
+            Fact::PasswordUnchanged { name, originals } => {
+                !self.check_user(&Quantifier::Somewhere, name, &|_, user| {
+                    let current = (user.id(), user.password_digest().unwrap_or_default());
+                    originals.iter().any(|(id, _)| *id == user.id())
+                        && !originals.contains(&current)
+                })
+            }
             Fact::MValue { service, value, on } => {
                 let service = Service::from_number(u32::from(*service));
                 self.check_hsms(on, &|hsm| {
