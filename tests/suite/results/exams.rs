@@ -136,6 +136,10 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
         let grade = &results::grades(&[checked(&learner, "Ann")])[0];
         assert_eq!(grade.score, Some(score), "{after:?}");
         assert_eq!(grade.warning_kinds(), warnings, "{after:?}");
+        if after == extra_user {
+            let message = &grade.warnings[0].message;
+            assert!(message.contains("a user that isn't listed"), "{message}");
+        }
         assert_eq!(
             grade.outcome == GradeOutcome::Complete,
             lines == REPAIR && after.is_empty()

@@ -147,15 +147,29 @@ fn gradebook_has_one_row_per_learner() {
     let text = results::gradebook_csv(&results, &ExerciseSummary::all(&results)[0]);
     let rows: Vec<_> = text
         .lines()
-        .map(|line| line.split("\",\"").collect::<Vec<_>>()[2..8].join("|"))
+        .map(|line| line.split("\",\"").collect::<Vec<_>>()[2..9].join("|"))
         .collect();
     assert_eq!(rows.len(), 1 + EXPECTED.len());
-    assert_eq!(rows[1], "Complete|3|3|0|492|");
+    assert_eq!(rows[1], "Complete|3|3|3|0|492|");
     assert_eq!(
         rows[4],
-        "Incomplete|2|3|1|400|Deleted the original key payroll."
+        "Incomplete|1|2|3|1|400|Deleted the original key payroll."
     );
-    assert!(rows[8].starts_with("Not accepted|||||"), "{}", rows[8]);
+    assert!(rows[8].starts_with("Not accepted||||||"), "{}", rows[8]);
+}
+
+#[test]
+fn earliest_of_two_copies_is_identified() {
+    let mut learner = Learner::start("users", 1, Some(30));
+    let original = learner.play(&["pwd"]).result("Ann");
+    let mut copy = learner.result("Bob");
+    copy.date = "2026-12-26T10:05:00.000Z".to_owned();
+    let results = [check("a", &original.write()), check("b", &copy.write())];
+    let is_earliest: Vec<_> = results::grades(&results)
+        .iter()
+        .map(|grade| grade.warnings[0].message.contains("earliest"))
+        .collect();
+    assert_eq!(is_earliest, [true, false]);
 }
 
 #[test]

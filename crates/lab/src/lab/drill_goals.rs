@@ -3,8 +3,8 @@
 use super::{FIRST_TERMINAL, GoalResult, Lab};
 use crate::{course::Goal, view};
 
-const NO_USER_DELETED: &str = "None of the listed users was deleted from every HSM.";
-const NO_NEW_PROBLEMS: &str = "The repair didn't cause any new problems.";
+const NO_USER_DELETED: &str = "Don't delete a listed user from every HSM.";
+const NO_NEW_PROBLEMS: &str = "Don't cause new problems.";
 
 impl Lab {
     /// Returns a goal for each of the drill's problems, followed by its safeguards. The list is
@@ -40,14 +40,27 @@ impl Lab {
         goals.push(safeguard(NO_USER_DELETED, self.deleted_users().is_empty()));
 
         // Until the known problems are fixed, new ones can't be told apart from them.
-        let has_new_problems = goals.iter().all(|goal| goal.met)
-            && lesson.steps.last().is_some_and(|step| {
-                !self
-                    .terminals()
-                    .any(|terminal| step.goal.is_met(&self.state.scene(terminal), &|_| false))
-            });
-        goals.push(safeguard(NO_NEW_PROBLEMS, !has_new_problems));
+        let new_problem = self
+            .unmet_requirement()
+            .filter(|_| goals.iter().all(|goal| goal.met));
+        goals.push(match new_problem {
+            Some(problem) => safeguard(&format!("{NO_NEW_PROBLEMS} {problem}"), false),
+            None => safeguard(NO_NEW_PROBLEMS, true),
+        });
         goals
+    }
+
+    /// Describes what the drill's last step still needs. Returns `None` if its goal is met in any
+    /// terminal.
+    fn unmet_requirement(&self) -> Option<String> {
+        let goal = &self.lesson()?.steps.last()?.goal;
+        let mut problem = None;
+        for terminal in self.terminals() {
+            let messages = goal.unmet_messages(&self.state.scene(terminal), &|_| false);
+            let first = messages.first()?;
+            problem.get_or_insert_with(|| view::plain_sentence(first));
+        }
+        problem
     }
 
     /// Names the drill's users that were deleted from every HSM, as in `user alice`.

@@ -186,14 +186,25 @@ fn compare(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Vec<Warnin
 
     let same_browser: Vec<_> = others
         .iter()
+        .copied()
         .filter(|other| other.shares_lab(checked))
-        .map(|other| other.result.name.as_str())
         .collect();
     if !same_browser.is_empty() {
-        let message = format!(
+        let names: Vec<_> = same_browser
+            .iter()
+            .map(|other| other.result.name.as_str())
+            .collect();
+        let mut message = format!(
             "Attempts from the same browser were also submitted by {}.",
-            same_browser.join(", ")
+            names.join(", ")
         );
+        // ISO 8601 timestamps in UTC sort chronologically as strings.
+        let is_later_copy = |other: &&CheckedResult| {
+            other.verdict.is_invalid() || other.result.date > checked.result.date
+        };
+        if checked.is_verified() && same_browser.iter().all(is_later_copy) {
+            message += " This is the earliest verified file.";
+        }
         warnings.push(Warning::new(WarningKind::Copy, &message));
     }
 

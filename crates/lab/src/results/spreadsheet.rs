@@ -48,10 +48,11 @@ const GRADE_HEADERS: [&str; 10] = [
 ];
 
 /// The columns of the gradebook, which is meant for people rather than scripts.
-const GRADEBOOK_HEADERS: [&str; 9] = [
+const GRADEBOOK_HEADERS: [&str; 10] = [
     "Learner",
     "Exercise",
     "Result",
+    "Points (goals met minus safeguards broken)",
     "Goals met",
     "Total goals",
     "Safeguards broken",
@@ -90,6 +91,11 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
             checked.result.name.clone(),
             exercise.title.clone(),
             grade.outcome.label().to_owned(),
+            number(
+                grade
+                    .score
+                    .map(|(met, _)| met.saturating_sub(grade.broken_safeguards())),
+            ),
             number(grade.score.map(|(met, _)| met)),
             number(grade.score.map(|(_, total)| total)),
             number(grade.score.map(|_| grade.broken_safeguards())),

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::{CheckedResult, CommonMistake, Grade, GradeOutcome, class::common_mistakes, grades};
+use crate::exchange_file;
 
 /// A class's grades for one exercise. Except for [`ExerciseSummary::flagged`], the counts include
 /// only verified results.
@@ -53,6 +54,14 @@ impl ExerciseSummary {
         summaries
     }
 
+    /// Suggests a file name for the exercise's gradebook.
+    pub fn file_name(&self) -> String {
+        format!(
+            "hsm-dojo-grades-{}.csv",
+            exchange_file::file_stem(&self.title)
+        )
+    }
+
     /// Returns the number of verified results.
     pub fn verified(&self) -> usize {
         self.count(|grade| grade.outcome < GradeOutcome::NotVerified)
@@ -72,7 +81,12 @@ impl ExerciseSummary {
     /// earlier goal. Returns `None` if no one missed a goal.
     pub fn most_missed_goal(&self) -> Option<(&str, usize)> {
         let goals = self.grades.iter().find(|grade| !grade.goals.is_empty())?;
-        let misses = goals.goals.iter().enumerate().map(|(index, goal)| {
+        let scored = goals
+            .goals
+            .iter()
+            .enumerate()
+            .filter(|(_, goal)| !goal.safeguard);
+        let misses = scored.map(|(index, goal)| {
             let count = self.count(|grade| grade.goals.get(index).is_some_and(|goal| !goal.met));
             (goal.text.as_str(), count)
         });

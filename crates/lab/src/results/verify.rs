@@ -345,6 +345,13 @@ fn unmet_goals(lab: &Lab, claim: &Claim) -> Vec<String> {
             })
             .collect();
     }
+    // What an optional step still needs isn't the reason that the learner didn't finish.
+    if lab.current_step().is_some_and(|step| step.optional) {
+        let stopped_at = claim.stopped_at.iter();
+        return stopped_at
+            .map(|step| format!("Stopped at \"{step}\"."))
+            .collect();
+    }
     lab.unmet_conditions(FIRST_TERMINAL, true)
         .iter()
         .map(|sentence| view::plain_sentence(sentence))

@@ -62,6 +62,12 @@ pub fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
                 <h2 id={HEADING_ID} tabindex="-1">{ safe_text(&name) }</h2>
                 { outcome_badge(props.grade.outcome) }
             </div>
+            if let Some((met, total)) = props.grade.score {
+                <p>
+                    { safe_text(&escape_control(&checked.result.title)) }
+                    { format!(": {met} of {} met", view::pluralize(total, "goal")) }
+                </p>
+            }
             { text_element("p", "muted", &file) }
             if !warnings.is_empty() {
                 <Callout tone={Tone::Warning} title="Needs a closer look">

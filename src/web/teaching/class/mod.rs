@@ -18,7 +18,7 @@ use self::{
 };
 use super::subpage;
 use crate::{
-    results::{self, ExerciseSummary, VERIFICATION_DISCLAIMER},
+    results::{self, ExerciseSummary, ResultFile, VERIFICATION_DISCLAIMER},
     view,
     web::{
         browser,
@@ -116,12 +116,16 @@ fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
             } else {
                 Tone::Warning
             },
-            format!("{verified} of {} verified.", view::pluralize(total, "file")),
+            format!(
+                "{verified} of {} verified.{}",
+                view::pluralize(total, "file"),
+                first_unverified(class).unwrap_or_default()
+            ),
         )),
     };
     html! {
         <>
-            { status(feedback) }
+            <div class="no-print">{ status(feedback) }</div>
             if let Some(Progress { done, total: total @ 1.. }) = progress {
                 <ProgressBar name="Files verified" value={done} max={total} />
             }
@@ -132,6 +136,14 @@ fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
             }
         </>
     }
+}
+
+/// Says where to find a result that wasn't verified, in case it's under another exercise.
+fn first_unverified(class: &Class) -> Option<String> {
+    let checked = class.results.iter().find(|result| !result.is_verified())?;
+    let ResultFile { name, title, .. } = &checked.result;
+    let sentence = format!(" See {name} in \"{title}\".");
+    (class.exercises.len() > 1).then(|| escape_control(&sentence).into_owned())
 }
 
 /// Lists the files that have no row in the table, because they're unreadable or duplicates.
@@ -228,7 +240,10 @@ fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<St
         .iter()
         .enumerate()
         .map(|(index, exercise)| {
-            let count = view::pluralize(exercise.grades.len(), "result");
+            let mut count = view::pluralize(exercise.grades.len(), "result");
+            if let flagged @ 1.. = exercise.flagged() {
+                count += &format!(", {flagged} flagged");
+            }
             let label = format!("{} ({count})", title(exercise));
             (exercise.id.clone(), label, index == selected)
         })
@@ -237,8 +252,9 @@ fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<St
     let on_export = {
         let class = Rc::clone(class);
         Callback::from(move |_| {
-            let csv = results::gradebook_csv(&class.results, &class.exercises[selected]);
-            browser::download("hsm-dojo-grades.csv", &csv);
+            let exercise = &class.exercises[selected];
+            let csv = results::gradebook_csv(&class.results, exercise);
+            browser::download(&exercise.file_name(), &csv);
         })
     };
     html! {

@@ -69,6 +69,7 @@ pub fn common_mistakes(exercise: &ExerciseSummary) -> Html {
             if first.is_empty() {
                 <p>{ "No mistakes recorded." }</p>
             } else {
+                <p class="muted">{ "Mistakes are described in the words that learners see." }</p>
                 { list(first) }
             }
             if !rest.is_empty() {
