@@ -109,6 +109,9 @@ async fn answer_key_and_exam_link_update_with_their_fields() {
 
     fill_field(&page, "Drill numbers", "1-4000000000").await;
     wait_for_text(&page, "You can look up 100 drills at most").await;
+    browser::navigate("#/instructors/answers?drill-hard-12");
+    wait_for_text(&page, "Drill 12 (hard)").await;
+
     browser::navigate("#/instructors");
     wait_for_text(&page, "Give an exam").await;
     fill_field(&page, "Time limit", "45").await;

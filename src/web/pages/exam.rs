@@ -31,7 +31,7 @@ const RULES: [(&str, &str); 3] = [
     (
         "One attempt",
         "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, \
-         the exam is submitted automatically. You're graded on the state of the lab at that point.",
+         the exam is submitted automatically.",
     ),
     (
         "No hints or undo",
@@ -161,7 +161,13 @@ fn introduction(
          it keeps running if you leave or reload the page.",
         view::pluralize(minutes as usize, "minute")
     );
-    let mut rules = vec![("Time limit", time_limit)];
+    let grading = if lesson.steps.len() == 1 || lesson.is_repair_drill() {
+        "You're graded on the state of the lab when the exam ends, so use any commands you like. \
+         Don't change or delete anything that you don't need to."
+    } else {
+        "You earn a point for each required step, so follow them in order through the last one."
+    };
+    let mut rules = vec![("Time limit", time_limit), ("Grading", grading.to_owned())];
     rules.extend(RULES.map(|(summary, details)| (summary, details.to_owned())));
     let is_retake = !ExamSession::started_exams(address).is_empty();
 

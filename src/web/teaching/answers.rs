@@ -21,11 +21,23 @@ const LEAD: &str = "Choose a drill's level and enter its number to see what's wr
     cluster in that drill. Keep in mind that learners can open this page too, except during an \
     exam.";
 
+#[derive(PartialEq, Properties)]
+pub struct AnswerKeyProps {
+    /// The ID of the drill to show first, such as `drill-medium-4711`. Anything else is ignored.
+    pub drill: String,
+}
+
 /// The answer key page, where an instructor looks up what's wrong with each drill's cluster.
 #[function_component]
-pub fn AnswerKey() -> Html {
-    let id_prefix = use_state_eq(|| "drill-easy-".to_owned());
-    let numbers = use_state_eq(|| "1-8".to_owned());
+pub fn AnswerKey(AnswerKeyProps { drill }: &AnswerKeyProps) -> Html {
+    let (initial_prefix, initial_numbers) = level_options("")
+        .find_map(|(prefix, ..)| {
+            let number = drill.strip_prefix(&prefix)?;
+            Some((prefix, number))
+        })
+        .unwrap_or_else(|| ("drill-easy-".to_owned(), "1-8"));
+    let id_prefix = use_state_eq(|| initial_prefix);
+    let numbers = use_state_eq(|| initial_numbers.to_owned());
     // The name of the last file fetched, and its contents if the download succeeded.
     let fetched = use_state(|| None);
 
@@ -76,7 +88,7 @@ pub fn AnswerKey() -> Html {
         ),
         text_field(
             "Drill numbers",
-            "1-8",
+            initial_numbers,
             Callback::from(move |text| set_numbers.set(text)),
         ),
     ];

@@ -39,7 +39,7 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
         "" => html! { <overview::Overview /> },
         "results" => html! { <class::ClassResults /> },
         "answers" if !ExamSession::in_progress().is_empty() => answers::closed_during_exam(),
-        "answers" => html! { <answers::AnswerKey /> },
+        "answers" => html! { <answers::AnswerKey key={query} drill={query.to_owned()} /> },
         "lesson" => html! { <author::AuthorPage /> },
         "reference" => html! { <reference::Reference section={query.to_owned()} /> },
         unknown => not_found(&page_hash(unknown)),

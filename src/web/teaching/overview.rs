@@ -14,7 +14,11 @@ use crate::{
     },
 };
 
-const LEAD: &str = "These tools run entirely in your browser and don't affect your own saved work.";
+const LEAD: &str = "Give exams, grade results, and write your own exercises. Nothing leaves your \
+    browser.";
+
+const LESSON_GRADING: &str = "A lesson is graded on following its steps, which learners can read. \
+    To grade only the outcome, choose a drill or create a task.";
 
 const LOCAL_LINK_HINT: &str = "This link points to a file on your computer. Ask learners to open \
     their own copy of HSM Dojo, then add the last part of this link (starting with the #) to the \
@@ -114,7 +118,12 @@ fn tool_card(title: &'static str, description: &'static str, href: String) -> Ht
 pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, String, bool)> {
     drill::Level::ALL.into_iter().map(move |level| {
         let value = format!("{}-{}-", drill::TEMPLATE, level.name());
-        let label = format!("Drill ({})", level.name());
+        let tool = if level == drill::Level::Coverage {
+            "CloudHSM CLI"
+        } else {
+            "CMU"
+        };
+        let label = format!("Drill ({}, {tool})", level.name());
         let is_selected = value == selected;
         (value, label, is_selected)
     })
@@ -155,6 +164,7 @@ fn ExamLink() -> Html {
         ((*selected).clone(), Html::default())
     };
 
+    let answers = page_hash(&format!("answers?{id}"));
     let url = exam_url(&id, &minutes);
     let message = match &url {
         Ok(url) if url.starts_with("http") => None,
@@ -169,6 +179,11 @@ fn ExamLink() -> Html {
                 { select("Exercise", options, on_select) }
             </div>
             { drill_number_field }
+            if is_drill {
+                <p class="help">{ link(&answers, "See this drill's answers") }</p>
+            } else {
+                <p class="help">{ LESSON_GRADING }</p>
+            }
             { text_field("Time limit in minutes", &minutes, setter_callback(&minutes)) }
             { status(message) }
             { url.as_deref().map(link_field).unwrap_or_default() }
