@@ -29,12 +29,10 @@ pub(crate) fn closest<'a>(
         .min()
         .map(|(_, candidate)| candidate);
 
-    // An author who's guessing often adds a word, as in `key-exists` for `key`.
+    // An author who's guessing may write `key-exists` for `key`.
     misspelled.or_else(|| {
-        let (shorter, _) = name.rsplit_once(['-', '_'])?;
-        candidates
-            .into_iter()
-            .find(|candidate| *candidate == shorter)
+        let noun = name.strip_suffix("-exists")?;
+        candidates.into_iter().find(|candidate| *candidate == noun)
     })
 }
 

@@ -21,7 +21,7 @@ use crate::{
         browser,
         elements::{button, group, list, marked_up, primary_button, status, text_element},
         lesson::ShareForm,
-        ui::{Badge, Card, DropZone, Feedback, ProgressBar, Tone},
+        ui::{Badge, Callout, Card, DropZone, Feedback, ProgressBar, Tone},
     },
 };
 
@@ -225,6 +225,11 @@ fn VersionSection(props: &VersionProps) -> Html {
             }
             { failures }
             <h3>{ "Share the lesson" }</h3>
+            if current_run.is_some_and(|run| !run.failures.is_empty()) {
+                <Callout tone={Tone::Warning}>
+                    <p>{ "Fix the failing tests first, or learners might get stuck." }</p>
+                </Callout>
+            }
             <ShareForm build={Callback::from(move |()| Ok(Rc::clone(&lesson)))} {revision} />
         </Card>
     }

@@ -139,7 +139,7 @@ impl<'a> Checker<'a> {
             let shape = match key {
                 "all" | "any" => Shape::Goals,
                 "not" => Shape::Goal,
-                "event" | "audit" | "fact" | "after" | "because" => Shape::Text,
+                "event" | "audit" | "fact" | "after" | "because" | "with" => Shape::Text,
                 _ => Shape::Scalar,
             };
             self.value(value, shape, &join(path, key), "the value");
@@ -201,6 +201,9 @@ impl<'a> Checker<'a> {
     /// Completes the sentence "The value must be ...".
     fn describe(&self, shape: Shape<'a>, path: &str) -> String {
         let description = match shape {
+            Shape::Text if path.ends_with(".with") => {
+                "text in quotes, as in \"label=my-key owner=alice\""
+            }
             Shape::Text => "text in quotes",
             Shape::Number => "a whole number without quotes, such as 5",
             Shape::Flag => "true or false, without quotes",
