@@ -59,7 +59,7 @@ const FIRST_VISIT_BUDGET: f64 = 0.5;
 /// How many page loads to measure. One extra load runs first to warm up the server and browser.
 const PAGE_LOAD_RUNS: usize = 15;
 
-const FIRST_VISIT_RUNS: usize = 9;
+const FIRST_VISIT_RUNS: usize = 21;
 const SCROLLBACK_RUNS: usize = 300;
 const SCROLLBACK_LINES: usize = 10_000;
 const LARGE_OUTPUT_RUNS: usize = 5;

@@ -89,11 +89,11 @@ impl Loader {
     /// Returns the lesson for `exercise` if it's available without a download.
     fn cached_lesson(&self, exercise: Exercise) -> Option<Rc<Lesson>> {
         let file = exercise.entry.file;
-        let text = match self.fetched.iter().find(|(name, _)| *name == file) {
-            Some((_, text)) => text.as_str(),
-            None => included_text(file)?,
+        let lesson = match self.fetched.iter().find(|(name, _)| *name == file) {
+            Some((_, text)) => exercise.read(text),
+            None => exercise.read_embedded(included_text(file)?),
         };
-        exercise.read(text).ok().map(Rc::new)
+        lesson.ok().map(Rc::new)
     }
 
     /// Parses and caches the lesson file in the server's response.

@@ -67,9 +67,13 @@ impl Entry {
         if Sha256::digest(text) != self.digest {
             return Err(LessonMismatch);
         }
-        // The digest matches, so the text doesn't need the slower checks for untrusted JSON.
-        serde_json::from_str(text).map_err(|_| LessonMismatch)
+        parse_trusted(text)
     }
+}
+
+/// Parses a lesson file that this build generated, without the slower checks for untrusted JSON.
+fn parse_trusted(text: &str) -> Result<Lesson, LessonMismatch> {
+    serde_json::from_str(text).map_err(|_| LessonMismatch)
 }
 
 static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
@@ -140,11 +144,23 @@ impl Exercise {
     /// # Errors
     /// Fails if `text` doesn't match the catalog entry.
     pub fn read(self, text: &str) -> Result<Lesson, LessonMismatch> {
-        let lesson = self.entry.read(text)?;
-        Ok(match self.drill {
+        self.entry.read(text).map(|lesson| self.instantiate(lesson))
+    }
+
+    /// Like [`read`](Self::read), but for a file in [`LESSON_FILES`]. Those files are part of the
+    /// program, so this skips the digest check, which would delay the web app's first prompt.
+    ///
+    /// # Errors
+    /// Fails if `text` isn't a lesson.
+    pub fn read_embedded(self, text: &'static str) -> Result<Lesson, LessonMismatch> {
+        parse_trusted(text).map(|lesson| self.instantiate(lesson))
+    }
+
+    fn instantiate(self, lesson: Lesson) -> Lesson {
+        match self.drill {
             Some(id) => drill::generate(lesson, id),
             None => lesson,
-        })
+        }
     }
 }
 
@@ -155,7 +171,7 @@ pub fn built_in(id: &str) -> Option<Lesson> {
     let (_, text) = LESSON_FILES
         .iter()
         .find(|(file, _)| *file == exercise.entry.file)?;
-    exercise.read(text).ok()
+    exercise.read_embedded(text).ok()
 }
 
 /// Loads every built-in lesson, in catalog order.
