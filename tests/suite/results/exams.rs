@@ -125,9 +125,11 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
     ];
     let extra_user = ["exit", "createUser CU eve password1", "y"];
     let deletion = ["exit", "deleteUser CU payroll"];
+    let open_prompt = &extra_user[..2];
     for (lines, after, score, warnings) in [
         (&REPAIR[..2], &[][..], (0, 1), &[][..]),
         (&REPAIR, &[], (1, 1), &[]),
+        (&REPAIR, open_prompt, (1, 1), &[]),
         (&REPAIR, &extra_user, (1, 1), &[WarningKind::Safeguard]),
         (&REPAIR, &deletion, (1, 1), &[WarningKind::Deleted]),
     ] {
@@ -142,7 +144,7 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
         }
         assert_eq!(
             grade.outcome == GradeOutcome::Complete,
-            lines == REPAIR && after.is_empty()
+            lines == REPAIR && warnings.is_empty()
         );
     }
 }

@@ -1,10 +1,25 @@
 //! Scores each of a repair drill's problems separately, for partial credit.
 
+use dojo_lesson::FactSource;
+
 use super::{FIRST_TERMINAL, GoalResult, Lab};
-use crate::{course::Goal, view};
+use crate::{
+    course::{Fact, Goal, Scene},
+    view,
+};
 
 const NO_USER_DELETED: &str = "Don't delete a listed user from every HSM.";
 const NO_NEW_PROBLEMS: &str = "Don't cause new problems.";
+
+/// A scene in which every condition on the terminal's prompt is true. An exam can end at any
+/// prompt, and only the state of the cluster is graded.
+struct IgnoringPrompts<'a>(Scene<'a>);
+
+impl FactSource for IgnoringPrompts<'_> {
+    fn is_true(&self, fact: &Fact) -> bool {
+        matches!(fact, Fact::AtPrompt(_)) || self.0.is_true(fact)
+    }
+}
 
 impl Lab {
     /// Returns a goal for each of the drill's problems, followed by its safeguards. The list is
@@ -50,13 +65,14 @@ impl Lab {
         goals
     }
 
-    /// Describes what the drill's last step still needs. Returns `None` if its goal is met in any
-    /// terminal.
+    /// Describes what the drill's last step still needs, other than an answer to a prompt. Returns
+    /// `None` if its goal is met in any terminal.
     fn unmet_requirement(&self) -> Option<String> {
         let goal = &self.lesson()?.steps.last()?.goal;
         let mut problem = None;
         for terminal in self.terminals() {
-            let messages = goal.unmet_messages(&self.state.scene(terminal), &|_| false);
+            let scene = IgnoringPrompts(self.state.scene(terminal));
+            let messages = goal.unmet_messages(&scene, &|_| false);
             let first = messages.first()?;
             problem.get_or_insert_with(|| view::plain_sentence(first));
         }
