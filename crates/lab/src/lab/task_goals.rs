@@ -31,6 +31,14 @@ impl GoalResult {
     pub const fn is_broken_safeguard(&self) -> bool {
         self.safeguard && !self.met
     }
+
+    /// Returns how many of `goals` are broken safeguards.
+    pub fn count_broken(goals: &[Self]) -> usize {
+        goals
+            .iter()
+            .filter(|goal| goal.is_broken_safeguard())
+            .count()
+    }
 }
 
 impl Lab {

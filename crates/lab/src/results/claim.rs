@@ -200,8 +200,7 @@ impl Claim {
 
     /// Returns the number of safeguards that the learner broke.
     pub fn broken_safeguards(&self) -> usize {
-        let goals = self.goals.iter();
-        goals.filter(|goal| goal.is_broken_safeguard()).count()
+        GoalResult::count_broken(&self.goals)
     }
 
     /// Returns a short status, such as `Complete` or `3 of 5 steps`.

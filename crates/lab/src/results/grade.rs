@@ -80,8 +80,7 @@ impl GradeOutcome {
 impl Grade {
     /// Returns the number of safeguards that were broken in the graded attempt.
     pub fn broken_safeguards(&self) -> usize {
-        let goals = self.goals.iter();
-        goals.filter(|goal| goal.is_broken_safeguard()).count()
+        GoalResult::count_broken(&self.goals)
     }
 
     /// Returns the kinds of warnings that the grade has, without duplicates.
