@@ -32,7 +32,7 @@ fn exam(preset: Preset, setup: &[&str], solution: &[&str]) -> Learner {
     let draft = Draft {
         title: "Title".to_owned(),
         text: "Text".to_owned(),
-        criteria: suggest_criteria(start.world(), instructor.lab.world()),
+        criteria: suggest_criteria(start.world(), instructor.lab.world()).unwrap(),
         ..Draft::default()
     };
     let task = Rc::new(draft.build_task(&start, None).unwrap());
@@ -98,6 +98,66 @@ fn each_key_command_is_captured_as_one_goal() {
 }
 
 #[test]
+fn labels_with_spaces_commas_and_quotes_are_captured() {
+    for label in ["'my key'", "a,b", r#"'"a"'"#] {
+        let generate = GENERATE.replace("card-data", label);
+        let share = SHARE.replace("card-data", label);
+        let delete = DELETE.replace("card-data", label);
+        let existing = [AS_ALICE, &generate];
+        for (setup, line) in [
+            (&[][..], &generate),
+            (&existing, &share),
+            (&existing, &delete),
+        ] {
+            let mut learner = exam(Preset::Keys, setup, &[AS_ALICE, line]);
+            assert_eq!(claim(learner.play(&[AS_ALICE])).score(), (0, 1), "{line}");
+            assert!(claim(learner.play(&[line])).complete, "{line}");
+        }
+    }
+}
+
+/// Returns commands that create `count` users and `count` keys, named `n0`, `n1`, and so on.
+fn create_many(count: usize) -> Vec<String> {
+    let for_each_name = |line: &'static str, name| {
+        (0..count).map(move |number| line.replace(name, &format!("n{number}")))
+    };
+    let mut lines = vec![AS_ADMIN.to_owned()];
+    lines.extend(for_each_name(CREATE_DAN, "dan"));
+    lines.extend(["logout", AS_ALICE].map(str::to_owned));
+    lines.extend(for_each_name(GENERATE, "card-data"));
+    lines
+}
+
+#[test]
+fn changes_are_captured_on_a_cluster_with_many_users_and_keys() {
+    let setup = create_many(60);
+    let setup: Vec<_> = setup.iter().map(String::as_str).collect();
+    let solution = [
+        AS_ADMIN,
+        CREATE_DAN,
+        "logout",
+        AS_ALICE,
+        &SHARE.replace("card-data", "n59"),
+    ];
+
+    let mut learner = exam(Preset::Keys, &setup, &solution);
+    assert_eq!(claim(&learner).score(), (0, 2));
+    assert!(claim(learner.play(&solution)).complete);
+}
+
+#[test]
+fn solution_with_too_many_changes_is_rejected() {
+    let mut instructor = Terminal::sandbox(Preset::Keys);
+    let start = instructor.lab.clone();
+    instructor.play(&["^start-cli"]);
+    for line in create_many(51) {
+        instructor.play(&[&line]);
+    }
+    let error = suggest_criteria(start.world(), instructor.lab.world()).unwrap_err();
+    assert!(error.contains("changes 102 users and keys"), "{error}");
+}
+
+#[test]
 fn copying_a_key_to_another_hsm_is_captured() {
     let solved = Terminal::sandbox(Preset::Keys).lab.world().clone();
     let mut start = solved.clone();
@@ -105,7 +165,7 @@ fn copying_a_key_to_another_hsm_is_captured() {
     hsm.remove_keys(|key| key.label == "card-data");
 
     let expected = TaskCriterion::new("original-key", &["card-data", "label=card-data"]);
-    assert_eq!(suggest_criteria(&start, &solved)[0], expected);
+    assert_eq!(suggest_criteria(&start, &solved).unwrap()[0], expected);
 }
 
 #[test]

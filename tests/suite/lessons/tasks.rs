@@ -51,7 +51,7 @@ fn draft() -> Draft {
     let start = prepared_sandbox();
     let mut solved = prepared_sandbox();
     solved.play(&REPAIR[2..]);
-    let criteria = suggest_criteria(start.lab.world(), solved.lab.world());
+    let criteria = suggest_criteria(start.lab.world(), solved.lab.world()).unwrap();
     Draft {
         title: "Monday".to_owned(),
         text: "Unlock `bob`.\nRemove the intern.\n\n    listUsers".to_owned(),
@@ -91,7 +91,7 @@ fn criteria_are_suggested_from_a_solved_copy() {
             prepared_sandbox().lab.world(),
             prepared_sandbox().lab.world()
         ),
-        []
+        Ok(Vec::new())
     );
 }
 
@@ -106,7 +106,7 @@ fn each_captured_change_is_worth_one_point() {
     ] {
         let mut solved = prepared_sandbox();
         solved.play(change);
-        let mut goals = suggest_criteria(start, solved.lab.world());
+        let mut goals = suggest_criteria(start, solved.lab.world()).unwrap();
         goals.retain(|criterion| !criterion.is_met(start, start));
         assert_eq!(goals.len(), 1, "{goals:?}");
     }

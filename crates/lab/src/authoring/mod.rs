@@ -9,6 +9,7 @@
 //!
 //! A [`Handout`] packages either kind as a file or link for learners.
 
+mod changes;
 mod criteria;
 mod handout;
 mod lesson_file;

@@ -4,28 +4,47 @@
 use std::collections::BTreeSet;
 
 use dojo_cluster::{
-    hsm::{Service, User, UserType},
+    hsm::{Service, User},
     hsm_text::user_type_name,
 };
 
-use super::{TaskCriterion, originals, suggest_keys};
+use super::{
+    TaskCriterion,
+    changes::{token_keys, users},
+    originals, suggest_keys,
+};
 use crate::{
     course::{Fact, Quantifier, Scene},
     host::World,
 };
 
-/// The maximum number of users or keys to suggest conditions for, so that the list stays readable.
-pub(super) const MAX_LISTED: usize = 40;
+/// The most users and keys that a solution can change. This keeps the list of goals readable.
+const MAX_CHANGES: usize = 100;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
 /// Each one is worth a point, so conditions that would reward the same change twice are left out.
 /// If there are any, safeguards follow: learners must not add other users, change other
 /// passwords, or delete anything that the instructor kept.
-pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
+///
+/// # Errors
+/// Returns a message for the instructor if too many users and keys changed.
+pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriterion>, String> {
+    let changed_users = users(start).changed_in(&users(solved));
+    let changed_keys = token_keys(start).changed_in(&token_keys(solved));
+    let change_count = changed_users.len() + changed_keys.len();
+    if change_count > MAX_CHANGES {
+        return Err(format!(
+            "Your solution changes {change_count} users and keys, but goals can be captured for \
+             at most {MAX_CHANGES}. Make fewer changes, or add conditions from the list."
+        ));
+    }
+
     let mut criteria = Vec::new();
-    let general = [start, solved].into_iter().flat_map(candidates);
-    for criterion in general.chain(suggest_keys::candidates(start, solved)) {
+    let general = [start, solved]
+        .into_iter()
+        .flat_map(|world| candidates(world, &changed_users));
+    for criterion in general.chain(suggest_keys::candidates(start, solved, &changed_keys)) {
         if !criteria.contains(&criterion)
             && criterion.is_met(start, solved)
             && !criterion.is_met(start, start)
@@ -49,28 +68,26 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Vec<TaskCriterion> {
         let safeguards = safeguards(start, solved, &criteria);
         criteria.extend(safeguards);
     }
-    criteria
+    Ok(criteria)
 }
 
 fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<TaskCriterion> {
-    let (existing, created): (BTreeSet<_>, BTreeSet<_>) = users(solved)
-        .map(|user| user.name().to_owned())
-        .partition(|name| users(start).any(|user| user.name() == name));
+    let original_users = users(start);
+    let (created, existing): (Vec<_>, Vec<_>) = users(solved)
+        .ids()
+        .map(str::to_owned)
+        .partition(|name| original_users.get(name).is_empty());
 
     // Meeting a goal for a user, such as unlocking them, can involve choosing a new password.
     let changed = new_passwords(start, solved);
     let may_change = existing.into_iter().filter(|name| {
         changed.contains(name)
-            || has_several_passwords(start, name)
+            || has_several_passwords(original_users.get(name))
             || goals.iter().any(|goal| goal.values.first() == Some(name))
     });
 
     let safeguards = [
-        (
-            "no-new-users",
-            "no-other-new-users",
-            Vec::from_iter(created),
-        ),
+        ("no-new-users", "no-other-new-users", created),
         (
             "no-password-changes",
             "no-other-password-changes",
@@ -91,7 +108,7 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
                 TaskCriterion::new(kind_with_exceptions, &[&exceptions.join(", ")])
             }
         })
-        // The exceptions are incomplete if there are too many users to read.
+        // Never suggest a safeguard that the instructor's own solution breaks.
         .filter(|criterion| criterion.is_met(start, solved))
         .collect()
 }
@@ -99,17 +116,19 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
 /// Names the users who were created or given a new password between `start` and `solved`. Passwords
 /// aren't captured as goals, because a task often lets learners choose their own.
 pub fn new_passwords(start: &World, solved: &World) -> BTreeSet<String> {
-    users(solved)
-        .filter(|after| {
-            !users(start)
-                .any(|before| before.name() == after.name() && before.shares_password(after))
-        })
-        .map(|user| user.name().to_owned())
+    let (before, after) = (users(start), users(solved));
+    let has_new_password = |user: &&User| {
+        let originals = before.get(user.name());
+        !originals.iter().any(|old| old.shares_password(user))
+    };
+    after
+        .ids()
+        .filter(|name| after.get(name).iter().any(has_new_password))
+        .map(str::to_owned)
         .collect()
 }
 
-fn has_several_passwords(world: &World, name: &str) -> bool {
-    let copies: Vec<_> = users(world).filter(|user| user.name() == name).collect();
+fn has_several_passwords(copies: &[&User]) -> bool {
     copies
         .windows(2)
         .any(|pair| !pair[0].shares_password(pair[1]))
@@ -126,26 +145,13 @@ fn is_locked_out(world: &World, name: &str) -> bool {
     })
 }
 
-/// Returns the users on each HSM, except for the appliance user.
-///
-/// Reads at most [`MAX_LISTED`] + 2 users from each HSM: one extra for the appliance user, and one
-/// so that the caller can tell when the limit is exceeded.
-fn users(world: &World) -> impl Iterator<Item = &User> {
-    world
-        .cluster
-        .nodes()
-        .iter()
-        .flat_map(|node| node.hsm().users().iter().take(MAX_LISTED + 2))
-        .map(|user| &**user)
-        .filter(|user| user.user_type() != UserType::Au)
-}
-
-/// Lists possible goal conditions about the cluster and its users in `world`. They aren't
-/// necessarily true, so the caller must filter them.
-fn candidates(world: &World) -> Vec<TaskCriterion> {
+/// Lists possible goal conditions about the cluster in `world` and the users in `names`. They
+/// aren't necessarily true, so the caller must filter them.
+fn candidates(world: &World, names: &BTreeSet<&str>) -> Vec<TaskCriterion> {
     let mut criteria = vec![TaskCriterion::new("state", &[world.cluster.state().word()])];
 
-    for user in users(world) {
+    let users = users(world);
+    for user in names.iter().flat_map(|name| users.get(name)) {
         let name = user.name();
         criteria.push(TaskCriterion::new(
             "user",

@@ -1,31 +1,45 @@
 //! Suggests a task's goal conditions about keys.
 
+use std::collections::BTreeSet;
+
 use dojo_base::crypto::keys::Algorithm;
 use dojo_cluster::{
     cloudhsm_cli::attributes::{ATTRIBUTES, attribute_json},
     hsm::{Attribute, Class, Flag, HsmType, Key},
 };
 
-use super::{TaskCriterion, suggest::MAX_LISTED};
-use crate::host::World;
+use super::{TaskCriterion, changes::token_keys};
+use crate::host::{World, keys::format_condition};
 
-/// Lists conditions for the keys that were deleted, created, changed, or shared between `start` and
-/// `solved`. They aren't necessarily valid or true, so the caller must filter them.
-pub(super) fn candidates(start: &World, solved: &World) -> Vec<TaskCriterion> {
-    let mut criteria: Vec<_> = token_keys(start)
-        .map(|key| TaskCriterion::new("no-key", &[&format!("label={}", key.label)]))
+/// Lists conditions for the keys in `handles`, which were deleted, created, changed, or shared
+/// between `start` and `solved`. The conditions aren't necessarily valid or true, so the caller
+/// must filter them.
+pub(super) fn candidates(
+    start: &World,
+    solved: &World,
+    handles: &BTreeSet<u32>,
+) -> Vec<TaskCriterion> {
+    let (before, after) = (token_keys(start), token_keys(solved));
+    let mut criteria: Vec<_> = handles
+        .iter()
+        .flat_map(|&handle| before.get(handle))
+        .map(|key| TaskCriterion::new("no-key", &[&label_condition(key)]))
         .collect();
 
-    for key in token_keys(solved) {
-        let original = token_keys(start).find(|other| other.handle == key.handle);
-        match original {
+    let changed: Vec<_> = handles
+        .iter()
+        .flat_map(|&handle| after.get(handle))
+        .copied()
+        .collect();
+    for key in &changed {
+        match before.get(key.handle).first() {
             // If the instructor changed an original key, learners must change that same key.
             Some(original) => {
                 let label = &original.label;
                 // Requiring the label captures a key that was copied to the rest of the HSMs.
                 criteria.extend(
                     changes(original, key)
-                        .chain([format!("label={label}")])
+                        .chain([label_condition(original)])
                         .map(|change| TaskCriterion::new("original-key", &[label, &change])),
                 );
                 criteria.extend(
@@ -34,11 +48,12 @@ pub(super) fn candidates(start: &World, solved: &World) -> Vec<TaskCriterion> {
                         .map(|user| TaskCriterion::new("original-key-shared", &[label, user])),
                 );
             }
-            None if is_half_of_pair(key, solved) => {}
+            None if is_half_of_pair(key, &changed) => {}
             None => {
                 criteria.push(TaskCriterion::new("key", &[&describe(key)]));
                 criteria.extend(key.shared_with.iter().map(|user| {
-                    TaskCriterion::new("key", &[&format!("label={} shared={user}", key.label)])
+                    let attributes = format!("{} shared={user}", label_condition(key));
+                    TaskCriterion::new("key", &[&attributes])
                 }));
             }
         }
@@ -46,21 +61,17 @@ pub(super) fn candidates(start: &World, solved: &World) -> Vec<TaskCriterion> {
     criteria
 }
 
-/// Returns up to [`MAX_LISTED`] token keys from each HSM.
-fn token_keys(world: &World) -> impl Iterator<Item = &Key> {
-    world.cluster.nodes().iter().flat_map(|node| {
-        let keys = node.hsm().keys().iter().map(|key| &**key);
-        keys.filter(|key| key.is_token()).take(MAX_LISTED)
-    })
-}
-
-/// Returns `true` for a public key whose private key is in `world`. One command generates both, so
+/// Returns `true` for a public key whose private key is in `keys`. One command generates both, so
 /// only the private key gets a goal.
-fn is_half_of_pair(key: &Key, world: &World) -> bool {
+fn is_half_of_pair(key: &Key, keys: &[&Key]) -> bool {
     key.class == Class::Public
-        && token_keys(world).any(|other| {
+        && keys.iter().any(|other| {
             other.class == Class::Private && other.material.public == key.material.public
         })
+}
+
+fn label_condition(key: &Key) -> String {
+    format_condition("label", &key.label)
 }
 
 /// Describes a new key, as in `label=a key-type=aes key-length-bytes=32 owner=bob`.
@@ -94,7 +105,7 @@ fn setting(key: &Key, attribute: Attribute) -> Option<String> {
     let (name, _) = ATTRIBUTES.iter().find(|(_, other)| *other == attribute)?;
     let value = attribute_json(key, attribute, HsmType::default())?;
     Some(match value.as_str() {
-        Some(text) => format!("{name}={text}"),
+        Some(text) => format_condition(name, text),
         None => format!("{name}={value}"),
     })
 }

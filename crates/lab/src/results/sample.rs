@@ -142,7 +142,7 @@ async fn sample_task(runner: &mut impl ReplayRunner) -> Option<CustomLesson> {
     let draft = Draft {
         title: "Restore access to the payroll key".to_owned(),
         text: INSTRUCTIONS.to_owned(),
-        criteria: suggest_criteria(start.world(), solved.world()),
+        criteria: suggest_criteria(start.world(), solved.world()).ok()?,
         ..Draft::default()
     };
     draft.build_task(&start, None).ok()

@@ -71,7 +71,7 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
         let handle = props.handle.clone();
         let start = props.start.clone();
         add_and_report(message.setter()).reform(move |_| {
-            let criteria = suggest_criteria(&start, handle.model().lab().world());
+            let criteria = suggest_criteria(&start, handle.model().lab().world())?;
             if criteria.is_empty() {
                 Err(NOTHING_TO_CAPTURE.to_owned())
             } else {

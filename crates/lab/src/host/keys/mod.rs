@@ -2,6 +2,7 @@
 
 mod presets;
 mod staging;
+mod syntax;
 
 use dojo_base::bytes::to_hex;
 use dojo_cluster::{
@@ -12,22 +13,25 @@ use dojo_cluster::{
 
 pub(super) use self::presets::finish_preset;
 pub use self::staging::sample_material;
-pub(crate) use self::{presets::upgrade_to_2026, staging::from_description};
+use self::syntax::split_conditions;
+pub(crate) use self::{
+    presets::upgrade_to_2026, staging::from_description, syntax::format_condition,
+};
 
 /// Returns `true` if `hsm` has a key that meets all `conditions`, a space- or comma-separated list.
 ///
 /// Each condition has the form `NAME=VALUE`. The name is a CloudHSM CLI attribute, `owner`,
 /// `shared` (a user that the key is shared with), or `quorum` (the approvals needed to use the
-/// key). `count=2` requires at least two matching keys.
+/// key). `count=2` requires at least two matching keys. A value can be in double quotes.
 pub fn has_key(hsm: &Hsm, conditions: &str) -> bool {
     has_key_with(hsm, &split_conditions(conditions))
 }
 
-/// Like [`has_key`], but takes the conditions as a slice, so values can contain spaces or commas.
-pub fn has_key_with(hsm: &Hsm, conditions: &[&str]) -> bool {
+/// Like [`has_key`], but takes the conditions as a slice, so values are never quoted.
+pub fn has_key_with(hsm: &Hsm, conditions: &[impl AsRef<str>]) -> bool {
     let count = conditions
         .iter()
-        .find_map(|condition| condition.strip_prefix("count=")?.parse().ok());
+        .find_map(|condition| condition.as_ref().strip_prefix("count=")?.parse().ok());
     matching_keys(hsm, conditions).len() >= count.unwrap_or(1)
 }
 
@@ -48,12 +52,8 @@ pub(crate) fn has_private_key_for(hsm: &Hsm, label: &str, pem_file: &[u8]) -> bo
     })
 }
 
-fn split_conditions(conditions: &str) -> Vec<&str> {
-    conditions.split([' ', ',']).collect()
-}
-
 /// Returns the keys that meet all of the conditions. No key matches if a condition is invalid.
-fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[&str]) -> Vec<&'h Key> {
+fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[impl AsRef<str>]) -> Vec<&'h Key> {
     let Ok(predicates) = parse_conditions(conditions, hsm.policy().hsm_type) else {
         return Vec::new();
     };
@@ -92,19 +92,19 @@ pub fn validate_conditions(conditions: &str) -> Result<(), String> {
 ///
 /// # Errors
 /// Returns a message that describes the first invalid condition.
-pub fn validate_condition_list(conditions: &[&str]) -> Result<(), String> {
+pub fn validate_condition_list(conditions: &[impl AsRef<str>]) -> Result<(), String> {
     parse_conditions(conditions, HsmType::default()).map(drop)
 }
 
 type KeyPredicate<'a> = Box<dyn Fn(&Key) -> bool + 'a>;
 
-fn parse_conditions<'a>(
-    conditions: &[&'a str],
+fn parse_conditions(
+    conditions: &[impl AsRef<str>],
     hsm_type: HsmType,
-) -> Result<Vec<KeyPredicate<'a>>, String> {
+) -> Result<Vec<KeyPredicate<'_>>, String> {
     conditions
         .iter()
-        .map(|condition| parse_condition(condition, hsm_type))
+        .map(|condition| parse_condition(condition.as_ref(), hsm_type))
         .collect()
 }
 
