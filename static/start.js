@@ -52,6 +52,8 @@
         await init({ module_or_path: answer });
         isStarted = true;
         if (!check()) explain();
+        // The browser processes a manifest and its icons as soon as it finds one, which would delay the first prompt.
+        setTimeout(() => document.head.append(Object.assign(make('link'), { rel: 'manifest', href: 'manifest.webmanifest' })));
     };
 
     const isStyled = () => hasStyles ||= getComputedStyle(document.documentElement).getPropertyValue('--space-1') !== '';

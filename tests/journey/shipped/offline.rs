@@ -142,8 +142,13 @@ fn icons_and_social_image_exist_but_are_not_loaded() {
         }
     }
 
+    page.wait_until_js(
+        "the manifest",
+        "!!document.querySelector('link[rel=manifest]')",
+    );
     let sizes: Vec<(String, u32, u32)> = page.eval(
-        "fetch('manifest.webmanifest').then(text => text.json()).then(({ icons }) => Promise.all([
+        "fetch(document.querySelector('link[rel=manifest]').href)
+        .then(text => text.json()).then(({ icons }) => Promise.all([
             ...icons.map(({ src, sizes }) => [src, sizes]),
             ['apple-touch-icon.png', '180x180'],
             ['social.png', '1200x630'],
