@@ -12,6 +12,7 @@ mod audit;
 mod code_block;
 mod commands;
 mod diagram;
+pub mod editing;
 mod format;
 mod glossary;
 mod history;

@@ -1,0 +1,12 @@
+//! Text editing that doesn't depend on a front end: the command line's Readline keys and tab
+//! completion, and the basic keys of `vi` and `nano`.
+
+mod buffer;
+mod completion;
+mod readline;
+mod selection;
+
+pub use buffer::TextBuffer;
+pub use completion::complete;
+pub use readline::{Edit, Readline};
+pub use selection::word_at;
