@@ -405,6 +405,8 @@ fn line_editor_supports_completion_and_history() {
         ),
         ("ech\x1b[D\x1b[D\x0b\x7fpwd\r", "pwd", "/home/ec2-user\r\n"),
         ("\x10\x10\x0e\r", "pwd", "/home/ec2-user\r\n"),
+        ("echo a/b/c\x1b\x7f\x1bb\x1bd\r", "echo a//", "a//\r\n"),
+        ("echo \x1b. \x1b.\x1b.\r", "echo a// pwd", "a// pwd\r\n"),
     ] {
         send_keys(&mut terminal, keys);
         wait_for(

@@ -7,14 +7,17 @@ use std::{cell::RefCell, fmt::Write, mem, rc::Rc};
 
 use dojo_lab::{
     lab::{FIRST_TERMINAL, Lab, Prompt, TerminalId},
-    view::History,
+    view::{
+        History,
+        editing::{self, Edit, Readline, TextBuffer},
+    },
 };
 
 use super::{
     key,
     key::Key,
     keyboard::{Keyboard, KeyboardInput},
-    line::{Line, Position, escape, position_after},
+    line::{Position, escape, position_after},
     screen::{self, Screen},
 };
 use crate::failure::Failure;
@@ -37,15 +40,14 @@ pub(crate) struct LineEditor {
     /// The simulated terminal that provides completions.
     terminal: TerminalId,
     history: History,
-    /// The most recently cut text, which Ctrl-Y inserts.
-    cut: String,
+    readline: Readline,
 }
 
 /// The line being edited and its on-screen state.
 struct LineView<'a> {
     screen: &'a mut Screen,
     prompt: &'a str,
-    line: Line,
+    line: TextBuffer,
     /// Where the terminal's cursor is, relative to the start of the prompt.
     cursor: Position,
     needs_redraw: bool,
@@ -64,7 +66,7 @@ impl LineEditor {
             lab,
             terminal: FIRST_TERMINAL,
             history,
-            cut: String::new(),
+            readline: Readline::default(),
         }
     }
 
@@ -85,7 +87,7 @@ impl LineEditor {
         let mut view = LineView {
             screen,
             prompt,
-            line: Line::default(),
+            line: TextBuffer::default(),
             cursor: Position::default(),
             needs_redraw: true,
         };
@@ -192,31 +194,20 @@ impl LineEditor {
     }
 
     /// Handles the keys that only change the line's text or move its cursor.
-    fn apply_key(&mut self, line: &mut Line, key: Key) {
+    fn apply_key(&mut self, line: &mut TextBuffer, key: Key) {
         match key {
             Key::Character(character) => line.insert(character.encode_utf8(&mut [0; 4])),
             Key::Paste(text) => line.insert(&text),
-            Key::Yank => line.insert(&self.cut),
-            Key::Backspace => line.backspace(),
-            Key::Delete | Key::EndOfInput => line.delete(),
-            Key::Left => line.left(),
-            Key::Right => line.right(),
-            Key::WordLeft => line.word_left(),
-            Key::WordRight => line.word_right(),
-            Key::Home => line.home(),
-            Key::End => line.end(),
-            Key::CutToStart => self.cut = line.cut_to_start(),
-            Key::CutToEnd => self.cut = line.cut_to_end(),
-            Key::CutWordBefore => self.cut = line.cut_word_before(),
-            Key::CutWordAfter => self.cut = line.cut_word_after(),
+            Key::Edit(edit) => self.readline.apply(edit, line, &self.history),
+            Key::EndOfInput => self.readline.apply(Edit::Delete, line, &self.history),
             Key::HistoryPrevious => {
                 if let Some(older) = self.history.older(line.text()) {
-                    *line = Line::new(older);
+                    *line = TextBuffer::new(older);
                 }
             }
             Key::HistoryNext => {
                 if let Some(newer) = self.history.newer() {
-                    *line = Line::new(newer);
+                    *line = TextBuffer::new(newer);
                 }
             }
             _ => {}
@@ -227,21 +218,14 @@ impl LineEditor {
     /// there's nothing to add, lists the completions instead.
     fn complete(&self, view: &mut LineView) -> Result<(), Failure> {
         let before = view.line.before_cursor();
-        let start = before.rfind([' ', '"']).map_or(0, |index| index + 1);
         let candidates = self
             .lab
             .try_borrow()
             .map_or_else(|_| Vec::new(), |lab| lab.complete(self.terminal, before));
-        let Some(prefix) = common_prefix(&candidates) else {
+        if editing::complete(&mut view.line, &candidates) || candidates.is_empty() {
             return Ok(());
-        };
-
-        if candidates.len() > 1 && prefix.len() <= before.len() - start {
-            view.list_completions(&candidates)
-        } else {
-            view.line.replace_from(start, prefix);
-            Ok(())
         }
+        view.list_completions(&candidates)
     }
 
     /// Runs a reverse history search (Ctrl-R) and replaces the input line with the match.
@@ -275,7 +259,7 @@ impl LineEditor {
                     query.push(character);
                     skip = 0;
                 }
-                Key::Backspace => {
+                Key::Edit(Edit::Backspace) => {
                     query.pop();
                     skip = 0;
                 }
@@ -287,7 +271,7 @@ impl LineEditor {
                 Key::Cancel => return Ok(Ok(Key::Cancel)),
                 key => {
                     if let Some(found) = found {
-                        view.line = Line::new(found.to_owned());
+                        view.line = TextBuffer::new(found.to_owned());
                     }
                     view.needs_redraw = true;
                     return Ok(Ok(key));
@@ -369,7 +353,7 @@ impl LineView<'_> {
     /// doesn't overwrite what was typed.
     fn finish(&mut self, suffix: &str) -> Result<(), Failure> {
         self.needs_redraw |= !self.line.is_at_end();
-        self.line.end();
+        self.line.move_to(self.line.text().len());
         self.draw()?;
         self.screen.print(suffix)
     }
@@ -395,7 +379,7 @@ impl LineView<'_> {
         // `finish` moves the cursor to the end of the line. Give it a copy of the line so that the
         // user's cursor position is preserved.
         let line = mem::take(&mut self.line);
-        self.line = Line::new(line.text().to_owned());
+        self.line = TextBuffer::new(line.text().to_owned());
         self.finish(&format!("\n{}\n", rows.join("\n")))?;
         self.line = line;
         self.cursor = Position::default();
@@ -414,8 +398,8 @@ fn read_pager_key(keyboard: &mut Keyboard) -> KeyboardInput {
             Ok(Key::HistoryPrevious) => "k",
             Ok(Key::PageDown) => " ",
             Ok(Key::PageUp) => "b",
-            Ok(Key::Home) => "g",
-            Ok(Key::End) => "G",
+            Ok(Key::Edit(Edit::Home)) => "g",
+            Ok(Key::Edit(Edit::End)) => "G",
             Ok(Key::Interrupt) => return KeyboardInput::Interrupt,
             Ok(Key::EndOfInput) => return KeyboardInput::EndOfInput,
             Ok(Key::Suspend) => {
@@ -426,35 +410,5 @@ fn read_pager_key(keyboard: &mut Keyboard) -> KeyboardInput {
             Err(input) => return input,
         };
         return KeyboardInput::Line(command.to_owned());
-    }
-}
-
-/// Returns the longest common prefix of `words`, or `None` if `words` is empty.
-fn common_prefix(words: &[String]) -> Option<&str> {
-    let (first, others) = words.split_first()?;
-    let length = first
-        .char_indices()
-        .map(|(offset, character)| offset + character.len_utf8())
-        .take_while(|&length| others.iter().all(|word| word.starts_with(&first[..length])))
-        .last()
-        .unwrap_or(0);
-    Some(&first[..length])
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn finds_the_longest_common_prefix() {
-        for (words, expected) in [
-            (&[][..], None),
-            (&["cat"], Some("cat")),
-            (&["configure", "cocoa"], Some("co")),
-            (&["a", "b"], Some("")),
-        ] {
-            let words: Vec<String> = words.iter().map(|word: &&str| (*word).to_owned()).collect();
-            assert_eq!(common_prefix(&words), expected, "{words:?}");
-        }
     }
 }

@@ -1,5 +1,7 @@
 //! Decodes the bytes that a terminal sends into key presses.
 
+use dojo_lab::view::editing::Edit;
+
 use super::keyboard::{Keyboard, KeyboardInput};
 
 /// A stream of terminal input. Tests implement this to decode keys without a terminal.
@@ -35,26 +37,13 @@ pub(crate) enum Key {
     OversizedPaste,
     Enter,
     Complete,
-    Backspace,
-    Delete,
-    Left,
-    Right,
-    WordLeft,
-    WordRight,
-    Home,
-    End,
+    Edit(Edit),
     PageUp,
     PageDown,
     /// The Up arrow or Ctrl-P, which recalls the previous history entry.
     HistoryPrevious,
     /// The Down arrow or Ctrl-N, which recalls the next history entry.
     HistoryNext,
-    CutToStart,
-    CutToEnd,
-    CutWordBefore,
-    CutWordAfter,
-    /// Ctrl-Y, which inserts the most recently cut text.
-    Yank,
     Clear,
     Search,
     /// Ctrl-G, which abandons a history search.
@@ -71,25 +60,25 @@ pub(crate) fn read(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
     Ok(match bytes.next()? {
         b'\n' | b'\r' => Key::Enter,
         b'\t' => Key::Complete,
-        0x08 | 0x7f => Key::Backspace,
+        0x08 | 0x7f => Key::Edit(Edit::Backspace),
         0x1b => return read_escape_sequence(bytes),
         // Adding 0x40 (`@`) converts a control character to its letter: 0x01 (Ctrl-A) becomes `A`.
         byte @ 0x01..=0x1f => match byte + b'@' {
-            b'A' => Key::Home,
-            b'B' => Key::Left,
+            b'A' => Key::Edit(Edit::Home),
+            b'B' => Key::Edit(Edit::Left),
             b'C' => Key::Interrupt,
             b'D' => Key::EndOfInput,
-            b'E' => Key::End,
-            b'F' => Key::Right,
+            b'E' => Key::Edit(Edit::End),
+            b'F' => Key::Edit(Edit::Right),
             b'G' => Key::Cancel,
-            b'K' => Key::CutToEnd,
+            b'K' => Key::Edit(Edit::CutToEnd),
             b'L' => Key::Clear,
             b'N' => Key::HistoryNext,
             b'P' => Key::HistoryPrevious,
             b'R' => Key::Search,
-            b'U' => Key::CutToStart,
-            b'W' => Key::CutWordBefore,
-            b'Y' => Key::Yank,
+            b'U' => Key::Edit(Edit::CutToStart),
+            b'W' => Key::Edit(Edit::CutToSpace),
+            b'Y' => Key::Edit(Edit::Yank),
             b'Z' => Key::Suspend,
             _ => Key::Unknown,
         },
@@ -102,10 +91,11 @@ fn read_escape_sequence(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInpu
     Ok(match bytes.next()? {
         b'[' => return read_control_sequence(bytes),
         b'O' => cursor_key(bytes.next()?, false),
-        b'b' => Key::WordLeft,
-        b'd' => Key::CutWordAfter,
-        b'f' => Key::WordRight,
-        0x08 | 0x7f => Key::CutWordBefore,
+        b'.' | b'_' => Key::Edit(Edit::LastArgument),
+        b'b' => Key::Edit(Edit::WordLeft),
+        b'd' => Key::Edit(Edit::CutWordAfter),
+        b'f' => Key::Edit(Edit::WordRight),
+        0x08 | 0x7f => Key::Edit(Edit::CutWordBefore),
         byte => {
             if byte.is_ascii_control() {
                 // The user pressed Esc on its own, followed by another key such as Enter.
@@ -132,9 +122,9 @@ fn read_control_sequence(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInp
 
     Ok(match (parameters.as_slice(), final_byte) {
         (b"200", b'~') => read_paste(bytes)?,
-        (b"1" | b"7", b'~') => Key::Home,
-        (b"4" | b"8", b'~') => Key::End,
-        (b"3", b'~') => Key::Delete,
+        (b"1" | b"7", b'~') => Key::Edit(Edit::Home),
+        (b"4" | b"8", b'~') => Key::Edit(Edit::End),
+        (b"3", b'~') => Key::Edit(Edit::Delete),
         (b"5", b'~') => Key::PageUp,
         (b"6", b'~') => Key::PageDown,
         (_, b'~') => Key::Unknown,
@@ -147,12 +137,12 @@ fn cursor_key(final_byte: u8, has_modifier: bool) -> Key {
     match final_byte {
         b'A' => Key::HistoryPrevious,
         b'B' => Key::HistoryNext,
-        b'C' if has_modifier => Key::WordRight,
-        b'C' => Key::Right,
-        b'D' if has_modifier => Key::WordLeft,
-        b'D' => Key::Left,
-        b'F' => Key::End,
-        b'H' => Key::Home,
+        b'C' if has_modifier => Key::Edit(Edit::WordRight),
+        b'C' => Key::Edit(Edit::Right),
+        b'D' if has_modifier => Key::Edit(Edit::WordLeft),
+        b'D' => Key::Edit(Edit::Left),
+        b'F' => Key::Edit(Edit::End),
+        b'H' => Key::Edit(Edit::Home),
         _ => Key::Unknown,
     }
 }
@@ -233,7 +223,12 @@ mod tests {
     fn decodes_characters_and_escape_sequences() {
         assert_eq!(
             keys(b"a\r\x7f\x12"),
-            [Key::Character('a'), Key::Enter, Key::Backspace, Key::Search]
+            [
+                Key::Character('a'),
+                Key::Enter,
+                Key::Edit(Edit::Backspace),
+                Key::Search
+            ]
         );
         assert_eq!(
             keys("é漢\u{1f600}".as_bytes()),
@@ -244,8 +239,8 @@ mod tests {
             [
                 Key::HistoryPrevious,
                 Key::HistoryNext,
-                Key::Delete,
-                Key::WordLeft
+                Key::Edit(Edit::Delete),
+                Key::Edit(Edit::WordLeft)
             ]
         );
         assert_eq!(
