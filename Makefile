@@ -111,9 +111,9 @@ audit: build ## Run axe-core on every page, and Lighthouse, on the release build
 	@scripts/setup browser audits
 	$(DRIVER) $(SHIPPED) page_audits::
 
-test-firefox: single ## Test both activation lessons in headless Firefox (keyboard, touch and single file)
+test-firefox: single ## Test both activation lessons and the terminal keys in headless Firefox
 	@scripts/setup firefox
-	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: single_file::
+	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: habits:: single_file::
 
 # There is no WebKitGTK for macOS, and Safari cannot be driven without a window and the consent of its user.
 ifeq ($(shell uname),Darwin)
@@ -123,7 +123,7 @@ else
 WEBKIT = webkit
 test-webkit: single ## Run the Firefox tests in WebKit on a virtual display
 	@scripts/setup webkit
-	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: single_file::
+	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: habits:: single_file::
 endif
 
 test-journey: ## Run the end-to-end tests on a development build (filter with ONLY=NAME)

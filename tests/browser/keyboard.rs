@@ -73,7 +73,7 @@ async fn arrow_keys_recall_commands_but_not_answers() {
 }
 
 #[wasm_bindgen_test]
-async fn tab_completes_or_else_moves_focus() {
+async fn tab_completes_unless_the_line_is_empty() {
     let page = TestPage::fresh("#/sandbox").await;
     assert!(
         page.press_key("Tab"),
@@ -105,7 +105,32 @@ async fn tab_completes_or_else_moves_focus() {
     page.press_key("Tab");
     assert_eq!(page.input().value(), "loginHSM ");
     page.set_input("nothing-begins-so");
-    assert!(page.press_key("Tab"), "nothing to complete");
+    assert!(
+        !page.press_key("Tab"),
+        "the focus should stay even without a match"
+    );
+}
+
+#[wasm_bindgen_test]
+async fn passwords_are_not_revealed_by_ctrl_c_or_ctrl_y() {
+    let page = TestPage::fresh("#/sandbox").await;
+    page.submit_all(&[CMU, "loginHSM PRECO admin -hpswd"]).await;
+    page.set_input("first-secret");
+    page.press_ctrl("u");
+    page.set_input("second-secret");
+    page.press_ctrl("c");
+    wait_for_render().await;
+    page.press_ctrl("y");
+    assert!(!page.html_and_input().contains("-secret"));
+
+    page.submit(CMU).await;
+    page.set_input("loginHSM PRECO admin third-secret");
+    page.press_ctrl("c");
+    wait_for_render().await;
+    assert_contains(&page.output(), "third-secret^C");
+    let output = page.reload().await.output();
+    assert_contains(&output, "*^C");
+    assert!(!output.contains("-secret"), "{output}");
 }
 
 #[wasm_bindgen_test]
@@ -116,12 +141,12 @@ async fn ctrl_c_and_ctrl_d_work_at_every_prompt() {
     assert_eq!(
         page.input().value(),
         "half a line",
-        "Ctrl-D should do nothing unless the line is empty"
+        "Ctrl-D at the end of a line should do nothing"
     );
     assert!(!page.press_ctrl("c"));
     wait_for_render().await;
     assert_eq!(page.input().value(), "");
-    assert!(page.output().ends_with("^C\n"));
+    assert!(page.output().ends_with("$ half a line^C\n"));
 
     let shell_prompt = page.prompt();
     page.submit_all(&[

@@ -521,7 +521,7 @@ async fn turning_off_assistance_disables_coach_and_completion() {
     assert_eq!(page.notes(), "");
 
     page.set_input("listU");
-    assert!(page.press_key("Tab"), "Tab should be left to the browser");
+    assert!(!page.press_key("Tab"), "the focus should stay on the line");
     assert_eq!(page.input().value(), "listU");
 
     page.click("Hint").await;

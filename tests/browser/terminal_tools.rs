@@ -205,7 +205,7 @@ async fn selected_terminal_survives_reload() {
 }
 
 #[wasm_bindgen_test]
-async fn ctrl_r_searches_history_without_running_match() {
+async fn ctrl_r_searches_history() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&["ls /opt", "pwd", "ls /opt/cloudhsm"])
         .await;
@@ -229,7 +229,7 @@ async fn ctrl_r_searches_history_without_running_match() {
         "the search should stop at the oldest match"
     );
 
-    page.press_key("Enter");
+    page.press_key("Escape");
     wait_for_render().await;
     assert_eq!(page.input().value(), "ls /opt");
     assert_eq!(search_status(), "");
@@ -245,9 +245,10 @@ async fn ctrl_r_searches_history_without_running_match() {
     wait_for_render().await;
     assert_eq!(search_status(), "No matches in your command history.");
 
-    page.press_key("Escape");
+    page.press_key("Enter");
     wait_for_render().await;
     assert_eq!(search_status(), "");
+    assert_eq!(page.output(), output, "nothing should run without a match");
 
     page.set_input("half");
     page.press_ctrl("r");

@@ -23,7 +23,7 @@
 //! - `HSM_DOJO_DIST` is the directory of the build to test. The Makefile sets it.
 //! - `HSM_DOJO_HEADED=1` shows the browser window.
 //! - `HSM_DOJO_BROWSER=firefox` or `webkit` selects another browser. Only the tests in
-//!   `every_browser.rs` and `single_file.rs` support those browsers.
+//!   `every_browser.rs`, `habits.rs`, and `single_file.rs` support those browsers.
 //! - `BROWSERS=N` tells `make` how many browsers to run at once.
 
 #![allow(
@@ -75,6 +75,7 @@ mod shipped {
     mod chunks;
     mod every_browser;
     mod first_load;
+    mod habits;
     mod jobs;
     mod lrs;
     mod notifications;

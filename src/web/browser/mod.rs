@@ -9,6 +9,7 @@ mod dialogs;
 mod document;
 mod files;
 mod network;
+mod offsets;
 mod promise;
 mod window;
 mod worker;
@@ -27,6 +28,7 @@ pub use files::{
     FileUrl, download, dropped_files, file_url, read_exchange_file, read_text, take_selected_files,
 };
 pub use network::fetch_text;
+pub use offsets::{byte_offset, utf16_range};
 pub use promise::{await_callback, when_settled};
 pub use window::{
     WIDE_MIN_WIDTH, base_url, fit_above_keyboard, hash, is_wide, micros, navigate, query_parameter,

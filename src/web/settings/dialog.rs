@@ -15,23 +15,29 @@ use crate::{
 
 const DIALOG_ID: &str = "settings";
 
-const SHORTCUTS: [(&str, &str); 10] = [
+const SHORTCUTS: [(&str, &str); 14] = [
     ("↑ ↓", "Browse command history"),
-    ("Ctrl-R", "Search command history"),
+    (
+        "Ctrl-R",
+        "Search command history. Press Enter to run the match, or Esc to edit it.",
+    ),
+    ("Alt-.", "Insert the previous command's last argument"),
     (
         "Tab",
-        "Complete a command or path. To move keyboard focus out of the terminal input, press \
+        "Complete a command, option, or path. To move keyboard focus out of the terminal input, press \
          Shift-Tab, or press Tab on an empty line.",
     ),
     ("Ctrl-C", "Interrupt the command, or copy the selected text"),
     ("Ctrl-D", "Send end of input (EOF)"),
     ("Ctrl-L", "Clear the screen"),
     ("Ctrl-A, Ctrl-E", "Move to the start or end of the line"),
+    ("Alt-B, Alt-F", "Move back or forward one word"),
+    ("Ctrl-U, Ctrl-K", "Cut to the start or end of the line"),
     (
-        "Ctrl-U, Ctrl-K, Ctrl-W",
-        "Delete to the start of the line, delete to the end of the line, or delete the previous \
-         word",
+        "Alt-Backspace, Alt-D",
+        "Cut the previous or next word. Avoid Ctrl-W, which closes the tab in most browsers.",
     ),
+    ("Ctrl-Y", "Paste the text that you cut"),
     (
         "F6, Shift-F6",
         "Move to the next or previous panel (unless app keyboard shortcuts are off)",

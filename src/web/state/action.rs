@@ -23,7 +23,9 @@ pub struct TimedAction {
 pub enum Action {
     /// Queues lines for the terminal. Each one is submitted as soon as there's a prompt.
     Submit(Vec<String>),
-    /// Passes an input, such as Ctrl-C or a cryptographic job's result, to the lab. Typed lines use
+    /// Sends Ctrl-C. Holds the unfinished line, which stays on the screen before `^C`.
+    Interrupt(String),
+    /// Passes an input, such as Ctrl-D or a cryptographic job's result, to the lab. Typed lines use
     /// `Submit` instead.
     Input(Input),
     /// Advances the lab's clock to the earliest timer and wakes every program that's due then.

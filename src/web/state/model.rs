@@ -17,7 +17,7 @@ use super::{
 use crate::{
     course,
     course::{HintLadder, Hints},
-    lab::{Effect, FIRST_TERMINAL, Lab, TerminalId},
+    lab::{Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
     view::{History, Pulses},
 };
 
@@ -283,6 +283,11 @@ impl Model {
             Action::Submit(lines) => {
                 self.with_terminal(id, |terminal| terminal.submit(lines));
                 self.resume_demonstration(id);
+            }
+            Action::Interrupt(line) => {
+                let echo = self.lab.echo(id, &line);
+                self.with_terminal(id, |terminal| terminal.abandon_line(echo));
+                self.input(micros, id, Input::Interrupt);
             }
             Action::Input(input) => self.input(micros, id, input),
             Action::Wake => self.wake(micros),

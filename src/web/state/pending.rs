@@ -29,7 +29,7 @@ impl Pending {
             Action::Wake if !self.actions.is_empty() => return,
             // Ctrl-C discards type-ahead, as it does in a real terminal. It also discards any
             // queued `Wake` or job result that would resume the interrupted command.
-            Action::Input(Input::Interrupt) => {
+            Action::Interrupt(_) | Action::Input(Input::Interrupt) => {
                 self.discard_input(|terminal| terminal == timed.terminal);
             }
             // Discard queued input, because it was meant for the state before this undo, redo, or

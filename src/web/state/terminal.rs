@@ -2,7 +2,7 @@
 
 use std::{collections::VecDeque, rc::Rc};
 
-use dojo_base::{clock::LabTime, crypto::Job};
+use dojo_base::{clock::LabTime, crypto::Job, text::Text};
 
 use crate::{
     lab::{Effect, LineError, PromptKind, TerminalId},
@@ -44,6 +44,8 @@ pub struct Terminal {
     lines_to_insert: VecDeque<String>,
     /// The value of `submitted_lines` when a line was last inserted.
     inserted_at: u64,
+    /// The text that was typed before Ctrl-C, until the lab echoes `^C`.
+    abandoned_line: Option<Text>,
     due: Option<LabTime>,
     job: Option<Rc<Job>>,
     is_stuck: bool,
@@ -187,11 +189,22 @@ impl Terminal {
         self.is_stuck = false;
     }
 
+    /// Keeps an unfinished line on the screen, in front of the `^C` that's about to be echoed.
+    pub fn abandon_line(&mut self, line: Text) {
+        self.abandoned_line = Some(line).filter(|line| !line.is_empty());
+    }
+
     /// Applies an effect to the screen, and records any timer or job that it requests.
     pub fn apply(&mut self, effect: &Effect) {
         match effect {
             Effect::WakeAt(due) => self.due = Some(*due),
             Effect::RunJob(job) => self.job = Some(Rc::new(job.clone())),
+            Effect::Typed { .. } => {
+                if let Some(text) = self.abandoned_line.take() {
+                    let newline = false;
+                    self.screen.apply(&Effect::Typed { text, newline });
+                }
+            }
             _ => {}
         }
         self.screen.apply(effect);

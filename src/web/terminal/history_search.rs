@@ -1,13 +1,13 @@
 //! Reverse search through the command history (Ctrl-R).
-//!
-//! Unlike in Bash, Enter accepts a match without running it, because the command might be
-//! irreversible.
 
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::editing;
 use crate::web::state::LabHandle;
+
+/// The text that replaces the prompt during a search.
+pub const SEARCH_PROMPT: &str = "(reverse-i-search): ";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HistorySearch {
@@ -18,11 +18,22 @@ pub struct HistorySearch {
     pub original_line: String,
 }
 
+impl HistorySearch {
+    /// Returns the matching command after skipping `skip` newer ones. An empty query has no
+    /// matches, so that Enter can't run a command that isn't showing.
+    fn find<'a>(&self, handle: &'a LabHandle, skip: usize) -> Option<&'a str> {
+        let found = handle.terminal().history().find(&self.query, skip);
+        found.filter(|_| !self.query.is_empty())
+    }
+}
+
 /// Handles the keys that control a history search. Returns `true` if the key was consumed.
 ///
 /// - Ctrl-R starts a search or moves to an older match.
-/// - Enter and Tab put the matching command in the input.
-/// - Escape and Ctrl-G cancel the search and restore the original line.
+/// - Enter runs the matching command.
+/// - Tab and Escape put the match in the input for editing. So do the keys that move the caret,
+///   which then have their usual effect.
+/// - Ctrl-G cancels the search and restores the original line.
 /// - The up and down arrows cancel the search and then browse the history as usual.
 /// - Ctrl-C and Ctrl-D end the search and then have their usual effect.
 pub fn handle_search_key(
@@ -49,30 +60,35 @@ pub fn handle_search_key(
         return starts_search;
     };
 
-    let find_match = |skip| {
-        let history = handle.terminal().history();
-        history.find(&search.query, skip).map(str::to_owned)
+    // Ends the search. Returns `true` if there was a match to put in the input.
+    let accept = || {
+        let found = search.find(handle, search.skip);
+        editing::set_line(input, found.unwrap_or(&search.original_line));
+        state.set(None);
+        found.is_some()
     };
     match (is_ctrl, key.as_str()) {
         (true, "r") => {
             let mut next = search.clone();
-            if find_match(search.skip + 1).is_some() {
+            if search.find(handle, search.skip + 1).is_some() {
                 next.skip += 1;
             }
             state.set(Some(next));
             true
         }
-        (_, "Enter" | "Tab") => {
-            if let Some(line) = find_match(search.skip) {
-                editing::set_line(input, &line);
-            }
-            state.set(None);
+        (_, "Enter") => !accept(),
+        (_, "Tab" | "Escape") => {
+            accept();
             true
         }
-        (_, "Escape" | "ArrowUp" | "ArrowDown") | (true, "g") => {
+        (_, "ArrowLeft" | "ArrowRight" | "Home" | "End") | (true, "a" | "e") => {
+            accept();
+            false
+        }
+        (_, "ArrowUp" | "ArrowDown") | (true, "g") => {
             editing::set_line(input, &search.original_line);
             state.set(None);
-            !key.starts_with("Arrow")
+            is_ctrl
         }
         (true, "c" | "d") => {
             state.set(None);
@@ -88,11 +104,11 @@ pub fn search_status(handle: &LabHandle, search: Option<&HistorySearch>) -> Stri
         return String::new();
     };
     if search.query.is_empty() {
-        let help = "Type part of a previous command. Press Ctrl-R for an older match, Enter to use \
-            the current match, or Esc to cancel.";
+        let help = "Type part of a previous command. Press Ctrl-R for an older match, Enter to run \
+            the match, Esc to edit it, or Ctrl-G to cancel.";
         return help.into();
     }
-    match handle.terminal().history().find(&search.query, search.skip) {
+    match search.find(handle, search.skip) {
         Some(line) => format!("History match: {line}"),
         None => "No matches in your command history.".into(),
     }

@@ -1,15 +1,17 @@
 //! Key bindings for the prompt line.
 
+use std::{cell::RefCell, rc::Rc};
+
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::{
-    completion::{Completion, complete},
-    editing::{self, Edit},
+    editing,
     history_search::{HistorySearch, handle_search_key},
 };
 use crate::{
     lab::{Input, PromptKind},
+    view::editing::{Edit, Readline, complete},
     web::{
         browser,
         state::{Action, LabHandle},
@@ -34,6 +36,7 @@ pub fn on_key_down(
     handle: &LabHandle,
     completions: UseStateSetter<Vec<String>>,
     search: &UseStateHandle<Option<HistorySearch>>,
+    readline: Rc<RefCell<Readline>>,
 ) -> Callback<KeyboardEvent> {
     let handle = handle.clone();
     let search = search.clone();
@@ -57,17 +60,17 @@ pub fn on_key_down(
         let Some(action) = bound_action(&event, &input) else {
             return;
         };
-        if let KeyAction::Complete = action {
-            // If there's nothing to complete, let Tab move focus as usual.
-            let Some(completion) = complete_line(&handle, &input) else {
-                return;
-            };
-            editing::set_line(&input, &completion.line);
-            completions.set(completion.choices);
-        } else {
-            completions.set(Vec::new());
-            perform(&handle, &input, action);
-        }
+        completions.set(match action {
+            KeyAction::Complete => complete_line(&handle, &input),
+            KeyAction::Edit(edit) => {
+                edit_line(&handle, &input, edit, &mut readline.borrow_mut());
+                Vec::new()
+            }
+            action => {
+                perform(&handle, &input, &action);
+                Vec::new()
+            }
+        });
         event.prevent_default();
     })
 }
@@ -111,15 +114,22 @@ pub fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
 /// Returns the action bound to a key, or `None` if the browser should handle the key. All keys are
 /// left to the browser during input method (IME) composition.
 fn bound_action(event: &KeyboardEvent, input: &HtmlInputElement) -> Option<KeyAction> {
-    if event.is_composing() || event.alt_key() || event.meta_key() {
+    if event.is_composing() || event.meta_key() {
         return None;
     }
     let name = event.key();
+    if event.alt_key() {
+        // Windows reports the AltGr key, which types characters, as Ctrl-Alt.
+        return alt_edit(&name)
+            .filter(|_| !event.ctrl_key())
+            .map(KeyAction::Edit);
+    }
     match (event.ctrl_key(), event.shift_key(), name.as_str()) {
         (false, _, "Enter") => Some(KeyAction::Submit),
         (false, false, "ArrowUp") => Some(KeyAction::PreviousCommand),
         (false, false, "ArrowDown") => Some(KeyAction::NextCommand),
-        (false, false, "Tab") => Some(KeyAction::Complete),
+        // On an empty line, Tab moves the focus as usual. Shift-Tab always does.
+        (false, false, "Tab") if !input.value().is_empty() => Some(KeyAction::Complete),
         (true, false, name) => ctrl_action(name, input),
         _ => None,
     }
@@ -130,18 +140,45 @@ fn ctrl_action(name: &str, input: &HtmlInputElement) -> Option<KeyAction> {
         // If text is selected, let the browser copy it.
         "c" if browser::has_selection() || editing::has_selection(input) => return None,
         "c" => KeyAction::Interrupt,
-        "d" => KeyAction::EndOfInput,
+        "d" if input.value().is_empty() => KeyAction::EndOfInput,
+        "d" => KeyAction::Edit(Edit::Delete),
         "l" => KeyAction::ClearScreen,
-        "a" => KeyAction::Edit(Edit::MoveToStart),
-        "e" => KeyAction::Edit(Edit::MoveToEnd),
-        "u" => KeyAction::Edit(Edit::DeleteToStart),
-        "k" => KeyAction::Edit(Edit::DeleteToEnd),
-        "w" => KeyAction::Edit(Edit::DeletePreviousWord),
+        "a" => KeyAction::Edit(Edit::Home),
+        "e" => KeyAction::Edit(Edit::End),
+        "u" => KeyAction::Edit(Edit::CutToStart),
+        "k" => KeyAction::Edit(Edit::CutToEnd),
+        "w" => KeyAction::Edit(Edit::CutToSpace),
+        "y" => KeyAction::Edit(Edit::Yank),
         _ => return None,
     })
 }
 
-fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
+/// Returns the edit for a key that's pressed with Alt. The symbols are what the same keys type with
+/// Option on a Mac.
+fn alt_edit(name: &str) -> Option<Edit> {
+    Some(match name {
+        "b" | "∫" => Edit::WordLeft,
+        "f" | "ƒ" => Edit::WordRight,
+        "d" | "∂" => Edit::CutWordAfter,
+        "." | "≥" => Edit::LastArgument,
+        "Backspace" => Edit::CutWordBefore,
+        _ => return None,
+    })
+}
+
+fn edit_line(handle: &LabHandle, input: &HtmlInputElement, edit: Edit, readline: &mut Readline) {
+    // Forget anything that's cut from a password, so that Ctrl-Y can't reveal it later.
+    let readline = if input.type_() == "password" {
+        &mut Readline::default()
+    } else {
+        readline
+    };
+    editing::modify(input, |line| {
+        readline.apply(edit, line, handle.terminal().history());
+    });
+}
+
+fn perform(handle: &LabHandle, input: &HtmlInputElement, action: &KeyAction) {
     let is_masked = input.type_() == "password";
     match action {
         // If a "Show me" demonstration is typing, stop it instead of submitting a partial line.
@@ -149,11 +186,8 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
             handle.dispatch(Action::StopDemonstration);
         }
         KeyAction::Submit => handle.dispatch(Action::Submit(vec![take_line(input)])),
-        KeyAction::Interrupt => {
-            browser::set_input_value(input, "");
-            handle.input(Input::Interrupt);
-        }
-        KeyAction::EndOfInput if input.value().is_empty() => handle.input(Input::EndOfInput),
+        KeyAction::Interrupt => handle.dispatch(Action::Interrupt(take_line(input))),
+        KeyAction::EndOfInput => handle.input(Input::EndOfInput),
         KeyAction::ClearScreen => handle.dispatch(Action::ClearScreen),
         // Disable history at a password prompt. Browsing the history saves the current line as a
         // draft, which would expose a partially typed password.
@@ -161,11 +195,10 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: KeyAction) {
             handle.dispatch(Action::RecallOlder(input.value()));
         }
         KeyAction::NextCommand if !is_masked => handle.dispatch(Action::RecallNewer),
-        KeyAction::Edit(edit) => editing::apply(input, edit),
         KeyAction::PreviousCommand
         | KeyAction::NextCommand
-        | KeyAction::EndOfInput
-        | KeyAction::Complete => {}
+        | KeyAction::Complete
+        | KeyAction::Edit(_) => {}
     }
 }
 
@@ -175,13 +208,22 @@ fn take_line(input: &HtmlInputElement) -> String {
     line
 }
 
-/// Completes the last word in the input. Returns `None` if the line is blank, tab completion is
-/// turned off in Settings, or nothing matches.
-fn complete_line(handle: &LabHandle, input: &HtmlInputElement) -> Option<Completion> {
-    let line = input.value();
-    if line.trim().is_empty() || handle.settings().is("assist", "off") {
-        return None;
+/// Completes the word before the caret, unless tab completion is turned off in Settings. Returns
+/// the candidates to list if there's more than one.
+fn complete_line(handle: &LabHandle, input: &HtmlInputElement) -> Vec<String> {
+    if handle.settings().is("assist", "off") {
+        return Vec::new();
     }
-    let candidates = handle.model().lab().complete(handle.terminal_id(), &line);
-    complete(&line, candidates)
+    let lab = handle.model().lab();
+    let mut candidates = Vec::new();
+    editing::modify(input, |line| {
+        if !line.before_cursor().trim().is_empty() {
+            candidates = lab.complete(handle.terminal_id(), line.before_cursor());
+            complete(line, &candidates);
+        }
+    });
+    if candidates.len() == 1 {
+        candidates.clear();
+    }
+    candidates
 }

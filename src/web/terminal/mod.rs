@@ -10,7 +10,7 @@
 
 mod auto_scroll;
 mod block;
-mod completion;
+mod double_click;
 mod editing;
 mod find;
 mod history_search;

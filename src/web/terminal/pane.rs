@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::{
     auto_scroll::use_auto_scroll,
     block::MAX_STYLED_LINES,
+    double_click::extend_selection,
     find::{search_bar, search_field_id},
     names::{accessible_name, output_id},
     page::scrollback,
@@ -94,6 +95,7 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 ref={auto_scroll.scroller}
                 onscroll={auto_scroll.on_scroll}
                 onclick={on_output_click(handle)}
+                ondblclick={|event: MouseEvent| extend_selection(&event)}
                 oncopy={Callback::from(copy_exact_text)}
             >
                 <div class="terminal-content">

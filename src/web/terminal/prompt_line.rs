@@ -9,12 +9,13 @@ use yew::prelude::*;
 
 use super::{
     editing,
-    history_search::{HistorySearch, search_status},
+    history_search::{HistorySearch, SEARCH_PROMPT, search_status},
     line_keys::{on_key_down, submit_if_single_key},
     names::accessible_name,
 };
 use crate::{
     lab::PromptKind,
+    view::editing::Readline,
     web::{
         browser,
         elements::text_node,
@@ -38,12 +39,17 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
     let input = use_node_ref();
     let completions = use_state_eq(Vec::<String>::new);
     let search = use_state_eq(|| None::<HistorySearch>);
+    let readline = use_mut_ref(Readline::default);
     let prompt = screen.prompt();
     let kind = prompt.map(|prompt| prompt.kind);
     let is_masked = kind == Some(PromptKind::Hidden);
     use_input_effects(handle, &input, is_masked, !hidden);
 
-    let prompt_text = screen.partial_line().plain() + prompt.map_or("", |prompt| &prompt.text);
+    let prompt_text = if search.is_some() {
+        SEARCH_PROMPT.to_owned()
+    } else {
+        screen.partial_line().plain() + prompt.map_or("", |prompt| &prompt.text)
+    };
     let prompt_id = format!("terminal-{terminal}-prompt");
     let placeholder = if kind == Some(PromptKind::Key) {
         Some("Space: next page, q: quit")
@@ -54,7 +60,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
         None
     };
 
-    let onkeydown = on_key_down(handle, completions.setter(), &search);
+    let onkeydown = on_key_down(handle, completions.setter(), &search, readline);
     let onpaste = on_paste(handle);
     let oninput = on_input(handle, completions.setter(), &search);
     let onselectionchange = Callback::from(|event: Event| update_wrapped_line(&event));

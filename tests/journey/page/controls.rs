@@ -157,6 +157,27 @@ impl Page {
         });
     }
 
+    /// Double-clicks the terminal's output in the middle of the last occurrence of `text`.
+    #[track_caller]
+    pub fn double_click_output(&self, text: &str) {
+        let locate = "const [text] = arguments;
+            const nodes = document.createTreeWalker(document.querySelector('.log'), NodeFilter.SHOW_TEXT);
+            const range = new Range();
+            while (nodes.nextNode()) {
+                const start = nodes.currentNode.data.lastIndexOf(text);
+                if (start < 0) continue;
+                range.setStart(nodes.currentNode, start);
+                range.setEnd(nodes.currentNode, start + text.length);
+            }
+            const { x, y, width, height } = range.getBoundingClientRect();
+            return [x + width / 2, y + height / 2].map(Math.round);";
+        let (x, y) = serde_json::from_value(self.execute(locate, vec![json!(text)])).unwrap();
+        self.browser.with_session(async |session| {
+            let actions = session.action_chain().move_to(x, y).double_click();
+            actions.perform().await
+        });
+    }
+
     /// Drags the named element `distance` pixels to the right with the mouse. A negative `distance`
     /// drags it to the left.
     pub fn drag(&self, name: &str, distance: f64) {

@@ -41,6 +41,17 @@ impl Lab {
         self.session(terminal)?.edit_request(&self.state.world)
     }
 
+    /// Returns the text that would be echoed if `line` were entered in `terminal`, with any
+    /// passwords tagged. It's empty if the terminal has no prompt or hides its input.
+    pub fn echo(&self, terminal: TerminalId, line: &str) -> Text {
+        match self.session(terminal) {
+            Some(session) if self.prompt(terminal).is_some() => {
+                visible(session.echo(line, self.world()))
+            }
+            _ => Text::default(),
+        }
+    }
+
     /// Stores the editor's unsaved text in the lab. Shorthand for [`Input::Draft`].
     pub fn store_draft(&mut self, terminal: TerminalId, text: String) {
         self.apply(self.world().clock, terminal, Input::Draft(text));
@@ -299,10 +310,7 @@ impl Lab {
     }
 
     fn undo_label(&self, id: TerminalId, line: &str) -> String {
-        let echo = self
-            .session(id)
-            .map_or_else(Text::default, |session| session.echo(line, self.world()));
-        let label = visible(echo).masked().plain();
+        let label = self.echo(id, line).masked().plain();
         if label.chars().count() > LABEL_MAX {
             label.chars().take(LABEL_MAX - 1).chain(['…']).collect()
         } else {

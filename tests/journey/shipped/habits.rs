@@ -1,0 +1,116 @@
+//! Presses the keys that people bring from Bash. These tests run in every supported browser.
+
+use thirtyfour::Key;
+
+use crate::{lesson::LINUX, page::Page};
+
+const PROMPT: &str = LINUX.instance_prompt;
+
+fn open_shell() -> Page {
+    let page = Page::open("#/sandbox?preset=single");
+    page.await_prompt(PROMPT);
+    page.await_chunks();
+    page.focus_terminal();
+    page
+}
+
+#[test]
+fn reverse_search_runs_its_match_on_enter() {
+    let page = open_shell();
+    for line in ["echo one", "echo two", "pwd"] {
+        page.run_with_keystrokes(line, PROMPT);
+    }
+
+    page.press_with(Key::Control, "r");
+    page.type_text("echo");
+    page.await_text("History match: echo two");
+    page.press_with(Key::Control, "r");
+    page.await_text("History match: echo one");
+    page.press(Key::Enter);
+    page.wait_until("the match to run", || {
+        page.output().ends_with("$ echo one\none")
+    });
+
+    page.press_with(Key::Control, "r");
+    page.type_text("tw" + Key::Left + "_");
+    page.await_input("echo tw_o");
+    page.assert_no_errors();
+}
+
+#[test]
+fn words_can_be_skipped_cut_and_yanked() {
+    let page = open_shell();
+    page.type_text("ls /opt/cloudhsm/etc");
+    page.press_with(Key::Alt, Key::Backspace);
+    page.await_input("ls /opt/cloudhsm/");
+
+    page.press_with(Key::Alt, "b");
+    page.press_with(Key::Alt, "b");
+    page.press_with(Key::Alt, "f");
+    page.press_with(Key::Alt, "d");
+    page.await_input("ls /opt/");
+
+    page.press_with(Key::Control, "y");
+    page.await_input("ls /opt/cloudhsm/");
+
+    page.press_with(Key::Control, "u");
+    page.await_input("/");
+    page.press_with(Key::Control, "d");
+    page.await_input("");
+    page.press_with(Key::Control, "y");
+    page.await_input("ls /opt/cloudhsm");
+    page.assert_no_errors();
+}
+
+#[test]
+fn alt_period_inserts_earlier_arguments() {
+    let page = open_shell();
+    page.run_with_keystrokes("touch 'my file'", PROMPT);
+    page.run_with_keystrokes("ls /opt", PROMPT);
+
+    page.type_text("cat ");
+    page.press_with(Key::Alt, ".");
+    page.await_input("cat /opt");
+    page.press_with(Key::Alt, ".");
+    page.await_input("cat 'my file'");
+}
+
+#[test]
+fn ctrl_c_leaves_the_typed_text_on_screen() {
+    let page = open_shell();
+    page.type_text("rm -rf notes");
+    page.press_with(Key::Control, "c");
+    page.await_input("");
+    page.wait_until("the canceled line", || {
+        page.output().ends_with(&format!("{PROMPT}rm -rf notes^C"))
+    });
+}
+
+#[test]
+fn tab_leaves_the_terminal_only_from_an_empty_line() {
+    let page = open_shell();
+    page.type_text("no-such-comm" + Key::Tab);
+    assert!(page.input().focused);
+    assert_eq!(page.input().value, "no-such-comm");
+
+    page.press_with(Key::Shift, Key::Tab);
+    assert!(!page.input().focused, "Shift-Tab should always leave");
+
+    page.set_input("");
+    page.press(Key::Tab);
+    assert!(!page.input().focused);
+}
+
+#[test]
+fn double_click_selects_a_whole_id_path_or_address() {
+    let page = open_shell();
+    for (word, part) in [
+        ("cluster-igklspoyj5v", "igkl"),
+        ("/opt/cloudhsm/etc/a.cfg", "etc"),
+        ("10.0.2.119", "119"),
+    ] {
+        page.run(&format!("echo '({word}),'"), PROMPT);
+        page.double_click_output(part);
+        assert_eq!(page.eval::<String>("getSelection().toString()"), word);
+    }
+}
