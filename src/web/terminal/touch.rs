@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::editing;
 use crate::{
-    host::{Flavour, MachineId},
+    host::Flavour,
     lab::TerminalId,
     web::{browser, state::LabHandle},
 };
@@ -41,15 +41,7 @@ const BUTTONS: [(&str, &str, Stroke); 12] = [
 pub fn touch_row(handle: &LabHandle) -> Html {
     let terminal = handle.terminal_id();
     let lab = handle.model().lab();
-    let is_connected = lab
-        .session(terminal)
-        .is_some_and(|session| session.is_connected());
-    let machine_id = if is_connected {
-        MachineId::Instance
-    } else {
-        MachineId::Laptop
-    };
-    let is_windows = lab.world().machine(machine_id).flavour == Flavour::Windows;
+    let is_windows = lab.world().machine(lab.machine_of(terminal)).flavour == Flavour::Windows;
 
     let buttons = BUTTONS
         .iter()

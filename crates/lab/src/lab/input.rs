@@ -79,7 +79,8 @@ pub enum Input {
     Connect,
     /// Skips the optional lesson step with this ID.
     Skip(String),
-    /// Writes or deletes a file on an emulated machine without going through a terminal.
+    /// Writes or deletes a file on an emulated machine without going through a terminal. If the
+    /// terminal has the file open in an editor, the editor writes it with its own permissions.
     PutFile {
         /// The machine to write the file to or delete it from.
         machine: MachineId,

@@ -197,6 +197,15 @@ impl Lab {
             Input::PutFile {
                 machine,
                 path,
+                text: Some(text),
+            } if self.is_editing(terminal, machine, &path) => {
+                if let Some(session) = self.state.sessions.get_mut(&terminal) {
+                    session.save_in_editor(text, &mut self.state.world, &mut console);
+                }
+            }
+            Input::PutFile {
+                machine,
+                path,
                 text,
             } => self.put_file(machine, &path, text, &mut console),
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),

@@ -41,6 +41,24 @@ impl Lab {
         self.session(terminal)?.edit_request(&self.state.world)
     }
 
+    /// Returns `true` if a program in `terminal` has the file at `path` open in the editor.
+    pub(super) fn is_editing(&self, terminal: TerminalId, machine: MachineId, path: &str) -> bool {
+        self.machine_of(terminal) == machine
+            && self.editing(terminal).is_some_and(|open| open.path == path)
+    }
+
+    /// Returns the machine that `terminal` is logged in to.
+    pub fn machine_of(&self, terminal: TerminalId) -> MachineId {
+        if self
+            .session(terminal)
+            .is_some_and(|session| session.is_connected())
+        {
+            MachineId::Instance
+        } else {
+            MachineId::Laptop
+        }
+    }
+
     /// Returns the text that would be echoed if `line` were entered in `terminal`, with any
     /// passwords tagged. It's empty if the terminal has no prompt or hides its input.
     pub fn echo(&self, terminal: TerminalId, line: &str) -> Text {

@@ -26,7 +26,7 @@ pub type Vim = Editor<VIM>;
 pub type Nano = Editor<NANO>;
 pub type Notepad = Editor<NOTEPAD>;
 
-/// An editing session, which lasts until the learner saves the file or closes the editor. `KIND`
+/// An editing session, which lasts until the learner closes the editor. `KIND`
 /// selects the program to imitate.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Editor<const KIND: char> {
@@ -57,7 +57,20 @@ impl<const KIND: char> Run for Editor<KIND> {
                 self.draft = String::from_utf8(text).ok();
                 Outcome::Running
             }
-            Event::File(Ok(text)) => self.save(text, context),
+            Event::File(Ok(text)) => {
+                if self.save(text, context) {
+                    Outcome::Exited(0)
+                } else {
+                    Outcome::Running
+                }
+            }
+            // The learner saved without quitting. See `Session::save_in_editor`.
+            Event::Line(text) => {
+                if self.save(text.into_bytes(), context) {
+                    self.draft = None;
+                }
+                Outcome::Running
+            }
             Event::File(Err(_)) => Outcome::Exited(0),
             Event::Interrupt => Outcome::Exited(INTERRUPTED),
             _ => Outcome::Running,
@@ -99,7 +112,8 @@ impl<const KIND: char> Editor<KIND> {
         Outcome::Exited(1)
     }
 
-    fn save(&self, mut text: Vec<u8>, context: &mut ProgramContext) -> Outcome {
+    /// Writes the file, or reports an error and returns `false`.
+    fn save(&self, mut text: Vec<u8>, context: &mut ProgramContext) -> bool {
         // The Linux editors add a final newline if it's missing.
         if KIND != NOTEPAD && text.last().is_some_and(|last| *last != b'\n') {
             text.push(b'\n');
@@ -109,7 +123,7 @@ impl<const KIND: char> Editor<KIND> {
         let user = context.user.clone();
         let now = context.now();
         let Err(error) = context.files_mut().write_as(&path, text, &user, now) else {
-            return Outcome::Exited(0);
+            return true;
         };
 
         let message = match KIND {
@@ -125,7 +139,7 @@ impl<const KIND: char> Editor<KIND> {
             "{message}\nYour changes weren't saved. The editor is still open."
         ));
         context.report_rejection(Self::NAME, "no-permission");
-        Outcome::Running
+        false
     }
 }
 

@@ -183,6 +183,16 @@ impl Session {
         }
     }
 
+    /// Has the program that opened the editor save `text` and keep running. Does nothing if no
+    /// editor is open.
+    pub fn save_in_editor(&mut self, text: String, world: &mut dyn World, console: &mut Console) {
+        if let Some(Waiting::Editor(_)) = self.waiting(world)
+            && let Some(editor) = self.processes.foreground()
+        {
+            self.handle(editor.id, Event::Line(text), world, console);
+        }
+    }
+
     /// Sends a line, without its newline, to the process that's reading the terminal.
     pub fn line(&mut self, line: &str, world: &mut dyn World, console: &mut Console) {
         let Some(id) = self.reader(world) else { return };
