@@ -51,6 +51,18 @@ impl TextBuffer {
         self.cursor == self.text.len()
     }
 
+    /// Returns how many characters come before the cursor on its line.
+    pub fn column(&self) -> usize {
+        let start = self.line_at(self.cursor).start;
+        self.text[start..self.cursor].chars().count()
+    }
+
+    /// Returns the line that contains `offset`, without its newline.
+    pub(super) fn line_at(&self, offset: usize) -> Range<usize> {
+        let is_in_line = |character| character != '\n';
+        self.skip_back(offset, is_in_line)..self.skip_forward(offset, is_in_line)
+    }
+
     /// Moves the cursor to `offset`, or to the nearest character boundary before it.
     pub fn move_to(&mut self, offset: usize) {
         self.cursor = self.text.floor_char_boundary(offset);

@@ -3,10 +3,14 @@
 
 mod buffer;
 mod completion;
+mod editor_keys;
+mod nano;
 mod readline;
 mod selection;
 
 pub use buffer::TextBuffer;
 pub use completion::complete;
+pub use editor_keys::{EditorKey, EditorKeys, KeyResponse, OpenFile};
+pub use nano::Nano;
 pub use readline::{Edit, Readline};
 pub use selection::word_at;
