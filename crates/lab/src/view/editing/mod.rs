@@ -7,6 +7,7 @@ mod editor_keys;
 mod nano;
 mod readline;
 mod selection;
+mod vi;
 
 pub use buffer::TextBuffer;
 pub use completion::complete;
@@ -14,3 +15,4 @@ pub use editor_keys::{EditorKey, EditorKeys, KeyResponse, OpenFile};
 pub use nano::Nano;
 pub use readline::{Edit, Readline};
 pub use selection::word_at;
+pub use vi::Vi;
