@@ -24,7 +24,7 @@ use super::{
 use crate::{
     course::{Inline, Lesson},
     host::{DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
-    lab::CustomLesson,
+    lab::{CustomLesson, EditRequest},
     view::Term,
 };
 
@@ -54,6 +54,7 @@ pub(super) struct LearnerPages {
     pub exam_banners: fn(&Route) -> Html,
     pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
     pub deferred_tab: fn(&LabHandle, PanelTab) -> Vec<Html>,
+    pub program_editor: fn(&LabHandle, &EditRequest) -> Vec<Html>,
     pub review_summary: fn(&LabHandle) -> Html,
     pub with_terms: fn(&[Inline], &mut Vec<&'static Term>) -> Html,
     pub connect_platform: fn(&str, fn()),
@@ -65,6 +66,7 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     exam_banners: pages::exam_banners,
     settings: settings::dialog_contents,
     deferred_tab: panel::deferred_tab,
+    program_editor: panel::program_editor,
     review_summary: panel::review_summary,
     with_terms: lesson::with_terms,
     connect_platform: platform::connect,

@@ -310,8 +310,11 @@ async fn warns_before_unload_while_editor_has_changes() {
 }
 
 #[wasm_bindgen_test]
-async fn vi_and_nano_exit_keys_close_editor() {
+async fn exit_keys_close_the_plain_editor() {
     let page = TestPage::fresh(SANDBOX).await;
+    launch_editor(&page, "vi notes").await;
+    page.click("Use plain editor").await;
+    page.click("Discard").await;
     for (program, text, key, is_saved) in [
         ("vi", "a\n:wq", "Enter", true),
         ("vi", "a:wq", "Enter", true),
@@ -365,10 +368,10 @@ async fn nano_draft_survives_reload() {
     fire_event(&editor(&page), "input");
     wait_for_render().await;
     let page = page.reload().await;
-    assert_eq!(editor(&page).value(), "Captain Nemo");
+    assert_eq!(editor(&page).value(), "Captain Nemo\n");
 
     press_in_editor(&page, "x", true).await;
-    assert_contains(&page.html_and_input(), "You have unsaved changes");
+    assert_contains(&page.html_and_input(), "Save modified buffer?");
     page.click("Save").await;
     page.submit("cat notes").await;
     assert!(

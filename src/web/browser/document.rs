@@ -158,15 +158,21 @@ pub fn set_root_style(name: &str, value: &str) {
 
 /// Returns `true` if animations are turned off, either in the app's settings or by the system.
 pub fn prefers_reduced_motion(settings: Settings) -> bool {
-    let media_query = || {
-        web_sys::window()?
-            .match_media("(prefers-reduced-motion: reduce)")
-            .ok()?
-    };
     match settings.value("motion") {
-        "system" => media_query().is_some_and(|query| query.matches()),
+        "system" => matches_media("(prefers-reduced-motion: reduce)"),
         value => value == "still",
     }
+}
+
+/// Returns `true` if the device's main input is a touch screen.
+pub fn is_touch_screen() -> bool {
+    matches_media("(pointer: coarse)")
+}
+
+fn matches_media(query: &str) -> bool {
+    web_sys::window()
+        .and_then(|window| window.match_media(query).ok()?)
+        .is_some_and(|list| list.matches())
 }
 
 /// Returns `true` if any text on the page is selected.

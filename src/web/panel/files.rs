@@ -5,14 +5,14 @@ use yew::prelude::*;
 
 use super::{
     controls::{change_on_click, search_field, show_error},
-    editor::{EDITOR_ID, TITLE_ID, file_button, file_title, program_editor, text_area},
+    editor::{EDITOR_ID, TITLE_ID, file_button, file_title, text_area},
 };
 use crate::{
     host::{Machine, MachineId},
     lab::{FILE_MAX, Input},
     view,
     web::{
-        browser,
+        browser, deferred,
         effects::{focus_after_render, then_focus},
         elements::{button, group, text_element, text_node},
         state::{
@@ -33,8 +33,10 @@ const INTRO: &str = "In this tab, you can edit any file, regardless of who owns 
 
 /// Renders the contents of the Files tab.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
-    if let Some(editing) = handle.model().lab().editing(handle.terminal_id()) {
-        return program_editor(handle, &editing);
+    if let Some(editing) = handle.model().lab().editing(handle.terminal_id())
+        && let Some(pages) = deferred::learner_pages()
+    {
+        return (pages.program_editor)(handle, &editing);
     }
 
     let machine = selected_machine(handle);

@@ -19,6 +19,7 @@ mod hsm_card;
 mod keys;
 mod pane;
 mod pending;
+mod program_editor;
 mod review;
 mod tabs;
 mod trust;
@@ -26,5 +27,6 @@ mod users;
 
 pub use editor::EDITOR_ID;
 pub use pane::cluster_panel;
+pub(super) use program_editor::program_editor;
 pub(super) use review::summary as review_summary;
 pub(super) use tabs::deferred_tab;

@@ -42,8 +42,8 @@ impl Model {
                 }
                 self.notes.remove_transient();
             }
-            // The learner saved or quit, so remove the notice that the editor is open.
-            Input::File(_) => self.notes.remove_transient(),
+            // The learner saved or quit, so remove earlier notices about the editor.
+            Input::File(_) | Input::PutFile { .. } => self.notes.remove_transient(),
             // Drop a stale result: the command was interrupted or undone while its job was running.
             Input::Job(ref job, _) if !self.waits_for(id, job) => return,
             Input::Interrupt => {

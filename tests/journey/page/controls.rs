@@ -21,9 +21,15 @@ impl Page {
     /// Sends a keystroke to the focused element.
     #[track_caller]
     pub fn press(&self, key: Key) {
-        self.browser.with_session(async |session| {
-            session.action_chain().send_keys(key + "").perform().await
-        });
+        self.send_keys(key + "");
+    }
+
+    /// Sends several keystrokes to the focused element.
+    #[track_caller]
+    pub fn send_keys(&self, keys: impl Into<TypingData>) {
+        let keys = keys.into();
+        self.browser
+            .with_session(async |session| session.action_chain().send_keys(keys).perform().await);
     }
 
     /// Presses `key` while holding down `modifier`.

@@ -121,10 +121,8 @@ impl Page {
     /// Focuses the terminal and sends `text` as keystrokes, without adding Enter.
     #[track_caller]
     pub fn type_text(&self, text: impl Into<TypingData>) {
-        let text = text.into();
         self.focus_terminal();
-        self.browser
-            .with_session(async |session| session.action_chain().send_keys(text).perform().await);
+        self.send_keys(text);
     }
 
     /// Inserts text into the focused element without key events, as an on-screen keyboard does.

@@ -1,4 +1,6 @@
-//! Presses the keys that people bring from Bash. These tests run in every supported browser.
+//! Presses the keys that people bring from Bash, `vi`, and `nano`.
+//!
+//! These tests run in every supported browser.
 
 use thirtyfour::Key;
 
@@ -113,4 +115,78 @@ fn double_click_selects_a_whole_id_path_or_address() {
         page.double_click_output(part);
         assert_eq!(page.eval::<String>("getSelection().toString()"), word);
     }
+}
+
+/// Runs `command` and waits for its editor to have focus.
+fn open_editor(page: &Page, command: &str) {
+    page.type_line(command);
+    page.wait_until_js("the editor", "document.activeElement.id === 'file-text'");
+}
+
+/// Waits for the editor to close, and returns what `cat` prints for `file`.
+fn saved_text(page: &Page, file: &str) -> String {
+    page.wait_until("the terminal to have focus", || page.input().focused);
+    let command = format!("cat {file}");
+    page.run(&command, PROMPT);
+    let output = page.output();
+    let (_, text) = output.rsplit_once(&command).unwrap();
+    text.trim_start().to_owned()
+}
+
+#[test]
+fn vi_has_modes_and_basic_commands() {
+    let page = open_shell();
+    open_editor(&page, "vi notes");
+    page.send_keys("ihello" + Key::Enter + "drop" + Key::Enter + "world!");
+    page.await_text("-- INSERT --");
+    page.send_keys(Key::Escape + "x" + Key::Up + "dd:q" + Key::Enter);
+    page.await_text("E37: No write since last change");
+    page.send_keys(":w" + Key::Enter);
+    page.await_text("2L, 12B written");
+    page.send_keys("dd:q!" + Key::Enter);
+    assert_eq!(saved_text(&page, "notes"), "hello\nworld");
+
+    open_editor(&page, "vi notes");
+    page.send_keys("lxA!" + Key::Escape + ":wq" + Key::Enter);
+    assert_eq!(saved_text(&page, "notes"), "hllo!\nworld");
+    page.assert_no_errors();
+}
+
+#[test]
+fn vi_writes_with_the_permissions_of_its_user() {
+    let page = open_shell();
+    page.run("echo a | sudo tee /etc/notes", PROMPT);
+    for (command, message, text) in [
+        ("vi /etc/notes", "E212: Can't open file for writing", "a"),
+        ("sudo vi /etc/notes", "1L, 2B written", "b"),
+    ] {
+        open_editor(&page, command);
+        page.send_keys("rb:w" + Key::Enter);
+        page.await_text(message);
+        page.send_keys(":q!" + Key::Enter);
+        assert_eq!(saved_text(&page, "/etc/notes"), text);
+    }
+}
+
+#[test]
+fn nano_saves_with_ctrl_o_and_exits_with_ctrl_x() {
+    let page = open_shell();
+    open_editor(&page, "nano notes");
+    page.send_keys("one");
+    page.press_with(Key::Control, "o");
+    page.await_text("File Name to Write: /home/ec2-user/notes");
+    page.press(Key::Enter);
+    page.await_text("[ Wrote 1 line ]");
+    page.press_with(Key::Control, "x");
+    assert_eq!(saved_text(&page, "notes"), "one");
+
+    for (answer, text) in [("n".into(), "one"), ("y" + Key::Enter, "tone")] {
+        open_editor(&page, "nano notes");
+        page.send_keys("t");
+        page.press_with(Key::Control, "x");
+        page.await_text("Save modified buffer?");
+        page.send_keys(answer);
+        assert_eq!(saved_text(&page, "notes"), text);
+    }
+    page.assert_no_errors();
 }

@@ -58,7 +58,7 @@ impl Setting {
 }
 
 /// Every setting, in the order shown in the Settings dialog.
-pub const SETTINGS: [Setting; 10] = [
+pub const SETTINGS: [Setting; 11] = [
     Setting {
         id: "theme",
         group: SettingGroup::Appearance,
@@ -165,6 +165,18 @@ pub const SETTINGS: [Setting; 10] = [
         help: "Terminal shortcuts, such as Ctrl-C, still work when you turn off the app's \
             shortcuts.",
         options: &[("on", "On"), ("off", "Off")],
+    },
+    Setting {
+        id: "editor",
+        group: SettingGroup::Terminal,
+        title: "Keys in vi and nano",
+        help: "The plain editor is an ordinary text box, which works better with screen readers \
+            and on-screen keyboards. The automatic setting uses it on touch screens.",
+        options: &[
+            ("auto", "Automatic"),
+            ("real", "Real keys"),
+            ("plain", "Plain editor"),
+        ],
     },
 ];
 
