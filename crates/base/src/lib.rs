@@ -16,6 +16,7 @@
 pub mod arguments;
 pub mod bytes;
 pub mod clock;
+pub mod completion;
 pub mod console;
 pub mod crypto;
 #[doc(hidden)]

@@ -47,7 +47,7 @@ pub use kernel::{
     context::ProgramContext,
     installed::InstalledProgram,
     program::ProgramCode,
-    run::{Interactive, Run, SimpleProgram, View},
+    run::{Interactive, PartialCommand, Run, SimpleProgram, View},
     session::{SavedSession, Session},
 };
 pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};

@@ -144,6 +144,12 @@ impl Opt {
         self.help.contains("\n\n")
     }
 
+    /// Returns the option as the user types it, such as `--role` or `-a`.
+    pub fn flag(&self) -> String {
+        let hyphens = if self.is_long() { "--" } else { "-" };
+        format!("{hyphens}{}", self.name)
+    }
+
     fn is_long(&self) -> bool {
         self.name.len() > 1
     }
@@ -152,8 +158,7 @@ impl Opt {
 /// Formats the option as it appears in help and error messages, such as `--role <ROLE>`.
 impl fmt::Display for Opt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let hyphens = if self.is_long() { "--" } else { "-" };
-        write!(f, "{hyphens}{}", self.name)?;
+        f.write_str(&self.flag())?;
         match self.value {
             Value::None => Ok(()),
             Value::One(name) => write!(f, " <{name}>"),

@@ -9,11 +9,12 @@ use std::ops::Range;
 
 use dojo_base::{
     clock::LabTime,
+    completion::Completions,
     program::{Event, InputKind, Outcome, Waiting},
 };
 
 use super::context::ProgramContext;
-use crate::World;
+use crate::{Machine, World};
 
 /// The exit status of a program that was stopped with Ctrl-C (128 + `SIGINT`).
 pub const INTERRUPTED: i32 = 130;
@@ -26,6 +27,19 @@ pub struct View<'a> {
     pub world: &'a dyn World,
     /// The username the program runs as.
     pub user: &'a str,
+}
+
+/// A command that the user is still typing at a shell prompt.
+#[derive(Clone, Copy)]
+pub struct PartialCommand<'a> {
+    /// The finished arguments, without quotes or the program's name. Variables aren't expanded.
+    pub arguments: &'a [String],
+    /// The start of the argument to complete, which may be empty.
+    pub word: &'a str,
+    /// The machine that the command would run on.
+    pub machine: &'a Machine,
+    /// The state that all terminals share.
+    pub world: &'a dyn World,
 }
 
 /// Lets a session query a program's state between events.
@@ -66,6 +80,12 @@ pub trait Interactive {
     fn complete(&self, _line: &str, _view: View) -> Vec<String> {
         Vec::new()
     }
+
+    /// Returns the tab completions for one of this program's command-line arguments. A shell calls
+    /// this on the program's initial state, without starting the program.
+    fn complete_argument(&self, _command: PartialCommand) -> Completions {
+        Completions::FILES
+    }
 }
 
 /// A program, implemented as an event-driven state machine.
@@ -80,9 +100,18 @@ pub trait Run: Interactive {
 pub trait SimpleProgram {
     /// Runs the program and returns its exit status. `arguments` doesn't include the program name.
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32;
+
+    /// Returns the tab completions for a command-line argument. The default is file paths.
+    fn argument_completions(&self, _command: PartialCommand) -> Completions {
+        Completions::FILES
+    }
 }
 
-impl<P: SimpleProgram> Interactive for P {}
+impl<P: SimpleProgram> Interactive for P {
+    fn complete_argument(&self, command: PartialCommand) -> Completions {
+        self.argument_completions(command)
+    }
+}
 
 impl<P: SimpleProgram> Run for P {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {

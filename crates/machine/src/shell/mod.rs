@@ -101,12 +101,7 @@ impl Interactive for Shell {
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {
-        completion::complete(
-            line,
-            &self.directory,
-            view.world.machine(self.machine),
-            view.world.extension(),
-        )
+        completion::complete(line, &self.directory, self.machine, view.world)
     }
 }
 
