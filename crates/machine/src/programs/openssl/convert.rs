@@ -19,19 +19,21 @@ const UNSUPPORTED_OPTIONS: &str = "\
     aes128 aes192 aes-128-cbc aes-192-cbc camellia128 camellia192 camellia256 des des3 engine idea \
     pvk-none pvk-strong pvk-weak RSAPublicKey_in RSAPublicKey_out seed sgckey text text_pub";
 
-const RSA: OptionSpec = OptionSpec {
+pub(super) const RSA: OptionSpec = OptionSpec {
     with_value: "in out inform outform passin passout",
     flags: "aes256 aes-256-cbc check modulus noout pubin pubout",
     unsupported: UNSUPPORTED_OPTIONS,
+    operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",
     usage: "rsa [options] <infile >outfile",
 };
 
-const PKEY: OptionSpec = OptionSpec {
+pub(super) const PKEY: OptionSpec = OptionSpec {
     with_value: "in out inform outform passin passout",
     flags: "aes256 aes-256-cbc noout pubin pubout",
     unsupported: UNSUPPORTED_OPTIONS,
+    operands_are_files: false,
     options_after_operands: false,
     unknown_message: "Unknown cipher {name}",
     usage: "Usage pkey [options]",

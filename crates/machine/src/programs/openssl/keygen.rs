@@ -27,29 +27,32 @@ const P256_PARAMETERS: &str =
 const P384_PARAMETERS: &str =
     "-----BEGIN EC PARAMETERS-----\nBgUrgQQAIg==\n-----END EC PARAMETERS-----\n";
 
-const GENRSA: OptionSpec = OptionSpec {
+pub(super) const GENRSA: OptionSpec = OptionSpec {
     with_value: "out passout rand",
     flags: "aes256 F4 f4",
     unsupported: "3 aes128 aes192 camellia128 camellia192 camellia256 des des3 engine idea seed",
+    operands_are_files: false,
     options_after_operands: false,
     unknown_message: "",
     usage: "usage: genrsa [args] [numbits]",
 };
 
-const GENPKEY: OptionSpec = OptionSpec {
+pub(super) const GENPKEY: OptionSpec = OptionSpec {
     with_value: "algorithm out outform pass pkeyopt",
     flags: "aes256 aes-256-cbc",
     unsupported: "aes128 aes192 aes-128-cbc aes-192-cbc des des3 engine genparam paramfile text",
+    operands_are_files: false,
     options_after_operands: false,
     unknown_message: "Unknown cipher {name}",
     usage: "Usage: genpkey [options]",
 };
 
-const ECPARAM: OptionSpec = OptionSpec {
+pub(super) const ECPARAM: OptionSpec = OptionSpec {
     with_value: "name out",
     flags: "genkey noout",
     unsupported: "C check conv_form engine in inform list_curves no_seed outform param_enc rand \
                   text",
+    operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",
     usage: "ecparam [options] <infile >outfile",
@@ -282,13 +285,18 @@ pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
     call.write_key(parameters, key, form)
 }
 
+/// The simulated curves, under both their NIST and OpenSSL names.
+pub(super) const CURVES: [(&str, KeyKind); 4] = [
+    ("P-256", KeyKind::P256),
+    ("P-384", KeyKind::P384),
+    ("prime256v1", KeyKind::P256),
+    ("secp384r1", KeyKind::P384),
+];
+
 /// Looks up a simulated curve by its NIST or OpenSSL name.
 pub(super) fn curve(name: &str) -> Option<KeyKind> {
-    match name {
-        "P-256" | "prime256v1" => Some(KeyKind::P256),
-        "P-384" | "secp384r1" => Some(KeyKind::P384),
-        _ => None,
-    }
+    let (_, kind) = CURVES.into_iter().find(|(curve, _)| *curve == name)?;
+    Some(kind)
 }
 
 /// Generates a private key and returns it in DER format.

@@ -13,8 +13,10 @@
 mod base64;
 mod call;
 mod certificates;
+mod completion;
 mod convert;
 mod describe;
+mod help;
 mod key_io;
 mod keygen;
 mod messages;
@@ -30,6 +32,7 @@ mod version_3;
 mod x509;
 
 use dojo_base::{
+    completion::Completions,
     console::Prompt,
     crypto::{Job, JobOutput},
     event::ToolEvent,
@@ -38,11 +41,14 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-use self::call::{Call, Need, NoLine, Progress, Response, Stop};
+use self::{
+    call::{Call, Need, NoLine, Progress, Response, Stop},
+    options::OptionSpec,
+};
 use crate::{
     kernel::{
         context::ProgramContext,
-        run::{INTERRUPTED, Interactive, Run, View},
+        run::{INTERRUPTED, Interactive, PartialCommand, Run, View},
         streams::Sink,
     },
     support::filter::Wants,
@@ -50,27 +56,32 @@ use crate::{
 
 type CommandFn = fn(&mut Call) -> Result<(), Stop>;
 
-const COMMANDS: &[(&str, CommandFn)] = &[
-    ("base64", base64::base64),
-    ("dgst", signing::dgst),
-    ("ecparam", keygen::ecparam),
-    ("enc", base64::base64),
-    ("genpkey", keygen::genpkey),
-    ("genrsa", keygen::genrsa),
-    ("md5", signing::dgst),
-    ("pkey", convert::pkey),
-    ("pkeyutl", signing::pkeyutl),
-    ("rand", rand::rand),
-    ("req", req::req),
-    ("rsa", convert::rsa),
-    ("sha224", signing::dgst),
-    ("sha256", signing::dgst),
-    ("sha384", signing::dgst),
-    ("sha512", signing::dgst),
-    ("verify", verify::verify),
-    ("version", version::version),
-    ("x509", x509::x509),
+const COMMANDS: &[(&str, CommandFn, &OptionSpec)] = &[
+    ("base64", base64::base64, &base64::BASE64),
+    ("dgst", signing::dgst, &signing::DGST),
+    ("ecparam", keygen::ecparam, &keygen::ECPARAM),
+    ("enc", base64::base64, &base64::BASE64),
+    ("genpkey", keygen::genpkey, &keygen::GENPKEY),
+    ("genrsa", keygen::genrsa, &keygen::GENRSA),
+    ("md5", signing::dgst, &signing::DGST),
+    ("pkey", convert::pkey, &convert::PKEY),
+    ("pkeyutl", signing::pkeyutl, &signing::PKEYUTL),
+    ("rand", rand::rand, &rand::RAND),
+    ("req", req::req, &req::REQ),
+    ("rsa", convert::rsa, &convert::RSA),
+    ("sha224", signing::dgst, &signing::DGST),
+    ("sha256", signing::dgst, &signing::DGST),
+    ("sha384", signing::dgst, &signing::DGST),
+    ("sha512", signing::dgst, &signing::DGST),
+    ("verify", verify::verify, &verify::VERIFY),
+    ("version", version::version, &version::VERSION),
+    ("x509", x509::x509, &x509::X509),
 ];
+
+fn find_command(name: &str) -> Option<(CommandFn, &'static OptionSpec)> {
+    let (_, run, spec) = COMMANDS.iter().find(|(command, ..)| *command == name)?;
+    Some((*run, spec))
+}
 
 /// Commands that the real OpenSSL has but the simulator doesn't.
 const UNSUPPORTED_COMMANDS: &str = "\
@@ -95,6 +106,10 @@ impl Interactive for Openssl {
             Some(Need::Passphrase(prompt)) => Waiting::Keyboard(Prompt::hidden(prompt)),
             Some(Need::Job(job)) => Waiting::Job(job.clone()),
         }
+    }
+
+    fn complete_argument(&self, command: PartialCommand) -> Completions {
+        completion::complete(command.arguments, command.word)
     }
 }
 
@@ -151,10 +166,13 @@ impl Openssl {
     /// Runs the command from the beginning, replaying the recorded replies and job outputs, until
     /// it exits or needs something that hasn't been recorded yet.
     fn run_command(&mut self, context: &mut ProgramContext) -> Outcome {
+        if let Some(status) = help::try_print(&self.arguments, context) {
+            return Outcome::Exited(status);
+        }
         let Some((name, arguments)) = self.arguments.split_first() else {
             return Outcome::Exited(context.report_unsupported("openssl without a command"));
         };
-        let Some((_, command)) = COMMANDS.iter().find(|(candidate, _)| candidate == name) else {
+        let Some((command, _)) = find_command(name) else {
             return Outcome::Exited(reject_command(name, context));
         };
 

@@ -8,6 +8,7 @@ pub(super) struct OptionSpec {
     pub flags: &'static str,
     /// Options that the real command has but the simulator doesn't.
     pub unsupported: &'static str,
+    pub operands_are_files: bool,
     /// Whether options can follow operands. If not, every argument after the first operand is
     /// treated as an operand.
     pub options_after_operands: bool,
@@ -34,6 +35,18 @@ pub(super) enum ParseError {
 }
 
 impl OptionSpec {
+    /// Returns the names of the simulated options, starting with those that take a value.
+    pub fn names(&self) -> impl Iterator<Item = &'static str> {
+        let flags = self.flags.split_ascii_whitespace();
+        self.with_value.split_ascii_whitespace().chain(flags)
+    }
+
+    pub fn takes_value(&self, name: &str) -> bool {
+        self.with_value
+            .split_ascii_whitespace()
+            .any(|option| option == name)
+    }
+
     /// Returns OpenSSL 1.0.2's error message and usage line for an unrecognized argument.
     pub fn unknown_argument_error(&self, argument: &str) -> String {
         let message = self
@@ -59,7 +72,7 @@ impl Options {
             };
 
             let is_in = |list: &str| list.split_ascii_whitespace().any(|option| option == name);
-            let value = if is_in(spec.with_value) {
+            let value = if spec.takes_value(name) {
                 rest.next().ok_or(ParseError::MissingValue)?.clone()
             } else if is_in(spec.flags) {
                 String::new()

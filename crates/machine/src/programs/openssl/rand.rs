@@ -16,10 +16,11 @@ const MAX_BYTES: usize = 1 << 20;
 /// The number of bytes that [`Call::random_bytes`] returns at a time.
 const BLOCK_SIZE: usize = 32;
 
-const RAND: OptionSpec = OptionSpec {
+pub(super) const RAND: OptionSpec = OptionSpec {
     with_value: "out rand",
     flags: "base64 hex",
     unsupported: "engine",
+    operands_are_files: false,
     options_after_operands: true,
     unknown_message: "",
     usage: "Usage: rand [options] num",

@@ -19,13 +19,14 @@ use super::{
     subject::read_subject,
 };
 
-const REQ: OptionSpec = OptionSpec {
+pub(super) const REQ: OptionSpec = OptionSpec {
     with_value: "addext days extensions in inform key keyform keyout newkey out outform passin \
                  passout pkeyopt set_serial subj",
     flags: "batch modulus new nodes noenc noout pubkey sha256 sha384 sha512 subject text utf8 \
             verify x509",
     unsupported: "CA CAkey config engine md5 multivalue-rdn nameopt newhdr rand reqexts reqopt \
                   sha1 sha224 sigopt verbose",
+    operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",
     usage: "req [options] <infile >outfile",

@@ -13,11 +13,12 @@ use super::{
     options::OptionSpec,
 };
 
-const VERIFY: OptionSpec = OptionSpec {
+pub(super) const VERIFY: OptionSpec = OptionSpec {
     with_value: "CAfile attime untrusted",
     flags: "verbose",
     unsupported: "CApath CAstore CRLfile crl_check no-CAfile no-CApath partial_chain purpose \
                   show_chain trusted x509_strict",
+    operands_are_files: true,
     options_after_operands: false,
     unknown_message: "",
     usage: "usage: verify [-verbose] [-CApath path] [-CAfile file] [-purpose purpose] [-crl_check] \

@@ -7,10 +7,11 @@ use super::{
     version_3,
 };
 
-const VERSION: OptionSpec = OptionSpec {
+pub(super) const VERSION: OptionSpec = OptionSpec {
     with_value: "",
     flags: "v",
     unsupported: "a b d f o p",
+    operands_are_files: false,
     options_after_operands: true,
     unknown_message: "",
     usage: "usage:version -[avbofpd]",

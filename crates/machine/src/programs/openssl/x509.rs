@@ -19,7 +19,7 @@ use super::{
     signing::digest,
 };
 
-const X509: OptionSpec = OptionSpec {
+pub(super) const X509: OptionSpec = OptionSpec {
     with_value: "CA CAkey CAkeyform CAserial checkend days extfile in inform key out outform \
                  passin set_serial signkey",
     flags: "CAcreateserial dates enddate fingerprint hash issuer issuer_hash md5 modulus noout \
@@ -27,6 +27,7 @@ const X509: OptionSpec = OptionSpec {
     unsupported: "CAform addtrust alias certopt clrext copy_extensions email engine ext extensions \
                   force_pubkey keyform nameopt new ocsp_uri ocspid purpose sha224 subj trustout \
                   x509toreq",
+    operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",
     usage: "usage: x509 args",
