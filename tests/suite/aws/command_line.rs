@@ -248,15 +248,14 @@ fn invalid_arguments_get_the_real_status_and_message() {
 #[test]
 fn help_lists_the_supported_options() {
     let mut shell = Shell::empty_account();
-    let (_, status) = shell.run_with_status("aws cloudhsmv2 modify-cluster --cluster-id x help");
+    let (output, status) =
+        shell.run_with_status("aws cloudhsmv2 modify-cluster --cluster-id x help");
     assert_eq!(status, 127);
+    let options = "Required options:\n  --cluster-id VALUE\n\nOther options:\n  \
+                   --backup-retention-policy Type=VALUE,Value=VALUE\n  --cli-input-json VALUE\n\n";
+    assert!(output.contains(options), "{output}");
     let notice = shell.0.notices.pop().unwrap();
-    assert!(
-        notice.contains(
-            "modify-cluster [--backup-retention-policy] --cluster-id [--cli-input-json]."
-        ),
-        "{notice}"
-    );
+    assert!(notice.contains("lists what's simulated"), "{notice}");
 }
 
 #[test]

@@ -9,7 +9,8 @@
 use super::{
     Version,
     failure::{Failure, close_matches},
-    options::{self, Options, help},
+    help::{self, HELP},
+    options::{self, Options},
     output::Format,
     scan::{Arity, Parsed, Spec, scan, take_positional},
 };
@@ -66,10 +67,46 @@ const GLOBALS: [(&str, Arity, Support); 19] = [
 
 /// The recognized service names: the simulated services, the `configure` command, and `cloudhsm`
 /// (CloudHSM Classic), which is easy to type by mistake for `cloudhsmv2`.
-const SERVICES: [&str; 6] = ["cloudhsmv2", "cloudhsm", "ec2", "kms", "sts", "configure"];
+const SERVICES: [&str; 6] = ["cloudhsmv2", "cloudhsm", "ec2", "kms", "sts", CONFIGURE];
+
+pub(super) const CONFIGURE: &str = "configure";
 
 /// The commands that the "not simulated" notice lists as supported.
 const SUPPORTED_COMMANDS: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
+
+/// Returns the names of the services that have simulated operations.
+pub(super) fn services() -> Vec<&'static str> {
+    let mut names: Vec<&str> = OPERATIONS
+        .iter()
+        .map(|operation| operation.service.name())
+        .collect();
+    names.dedup();
+    names
+}
+
+/// Returns the simulated operations of `service` that exist in `version`.
+pub(super) fn operations(
+    service: &str,
+    version: Version,
+) -> impl Iterator<Item = &'static Operation> {
+    OPERATIONS.iter().filter(move |operation| {
+        operation.service.name() == service && operation.exists_in(version.era())
+    })
+}
+
+/// Returns each simulated global option's name, arity, and enumerated values, if it has any.
+pub(super) fn simulated_globals()
+-> impl Iterator<Item = (&'static str, Arity, &'static [&'static str])> {
+    GLOBALS.into_iter().filter_map(|(name, arity, support)| {
+        let values = match support {
+            Support::NotSimulated => return None,
+            Support::OneOf(values) => values,
+            Support::Accepted if name == "output" => Format::NAMES,
+            Support::Accepted => &[],
+        };
+        Some((name, arity, values))
+    })
+}
 
 impl CommandLine {
     /// Returns a global option's value, or `None` if the option is absent. If the option is
@@ -135,12 +172,13 @@ fn check_global(option: &Parsed<Support>) -> Result<(), Failure> {
 fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Failure> {
     let missing = |what| Failure::Usage(format!("the following arguments are required: {what}"));
     let service = take_positional(&mut words).ok_or_else(|| missing("command"))?;
-    if service == "help"
-        || (service == "configure" && words.iter().take(2).any(|word| word == "help"))
-    {
-        return Err(help(SUPPORTED_COMMANDS));
+    if service == HELP {
+        return Err(help::overview());
     }
-    if service == "configure" {
+    if service == CONFIGURE {
+        if words.iter().take(2).any(|word| word == HELP) {
+            return Err(help::configure());
+        }
         return Ok(Command::Configure(words));
     }
 
@@ -151,12 +189,7 @@ fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Fa
     {
         return Err(Failure::choice("command", &service, &SERVICES));
     }
-    let operations: Vec<&Operation> = OPERATIONS
-        .iter()
-        .filter(|operation| {
-            operation.service.name() == service && operation.exists_in(version.era())
-        })
-        .collect();
+    let operations: Vec<&Operation> = operations(&service, version).collect();
     if operations.is_empty() {
         return Err(Failure::NotSimulated(format!(
             "aws {service}. It supports {SUPPORTED_COMMANDS}"
@@ -174,13 +207,13 @@ fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Fa
         return Ok(Command::Operation(operation, options));
     }
 
-    if name == "help" {
-        return Err(help(&names.join(", ")));
+    if name == HELP {
+        return Err(help::service(&service, &names));
     }
     // `OPERATIONS` has every CloudHSM operation, so an unknown one is a usage error. For other
     // services, a plausible name may be a real operation that isn't simulated.
     if service == "cloudhsmv2" || !is_name(&name) {
-        let valid: Vec<&str> = names.iter().map(String::as_str).chain(["help"]).collect();
+        let valid: Vec<&str> = names.iter().map(String::as_str).chain([HELP]).collect();
         return Err(Failure::choice("operation", &name, &valid));
     }
     Err(Failure::NotSimulated(format!(

@@ -15,6 +15,14 @@ const PROMPTS: [(&str, &str); 4] = [
     ("output", "Default output format"),
 ];
 
+/// The simulated subcommands, as `(name, operands)` pairs.
+pub(super) const SUBCOMMANDS: [(&str, &str); 2] = [("get", "SETTING"), ("set", "SETTING VALUE")];
+
+/// Returns the names of the settings that `aws configure` prompts for.
+pub(super) fn settings() -> [&'static str; PROMPTS.len()] {
+    PROMPTS.map(|(name, _)| name)
+}
+
 /// Runs `aws configure`. `words` holds the arguments after `configure`, such as `get region`.
 pub(super) fn run(
     words: &[String],

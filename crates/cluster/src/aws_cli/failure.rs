@@ -67,6 +67,8 @@ pub(super) enum Failure {
     /// The operation ran, but its `--query` expression needs a feature that isn't simulated. The
     /// string names the feature.
     NotSimulatedInQuery(String),
+    /// The user asked for a help page. Holds the summary to print instead.
+    Help(String),
 }
 
 impl Failure {
@@ -94,12 +96,20 @@ impl Failure {
             Self::NoCredentials => (STATUS_CONFIGURATION, "no-credentials"),
             Self::Service(_, error) => (STATUS_SERVICE_ERROR, error.reason),
             Self::Other(_) => (STATUS_GENERAL_ERROR, "other"),
-            Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) => {
+            Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) | Self::Help(_) => {
                 (STATUS_NOT_SIMULATED, "not-yet")
             }
         };
 
+        let mut output = String::new();
         match self {
+            Self::Help(summary) => {
+                context.console.not_simulated(format!(
+                    "{SIMULATOR} doesn't include the AWS CLI help pages. This summary lists what's \
+                     simulated."
+                ));
+                output = summary;
+            }
             Self::NotSimulated(feature) => context.console.not_simulated(format!(
                 "{SIMULATOR} doesn't simulate {feature}. No request was sent."
             )),
@@ -124,6 +134,7 @@ impl Failure {
             .report(ToolEvent::rejected(PROGRAM, command, reason));
         Exit {
             status,
+            output,
             ..Exit::default()
         }
     }
@@ -192,7 +203,13 @@ impl Failure {
                     error.code, error.message
                 )
             }
-            (Self::Other(text) | Self::NotSimulated(text) | Self::NotSimulatedInQuery(text), _) => {
+            (
+                Self::Other(text)
+                | Self::NotSimulated(text)
+                | Self::NotSimulatedInQuery(text)
+                | Self::Help(text),
+                _,
+            ) => {
                 format!("{prefix}{text}")
             }
         }

@@ -11,20 +11,24 @@
 
 mod arguments;
 mod client;
+mod completion;
 mod configure;
 mod failure;
+mod help;
 mod home;
 mod ingress;
 mod options;
 mod output;
 mod paging;
 mod query;
+mod resource_ids;
 mod scan;
 mod shorthand;
 mod table;
 mod validation;
 mod values;
 
+pub use completion::complete;
 pub use dojo_base::versions::AwsCli as Version;
 use dojo_base::{
     SIMULATOR,

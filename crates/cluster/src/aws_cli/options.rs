@@ -4,6 +4,7 @@
 use super::{
     Version,
     failure::Failure,
+    help::{self, HELP},
     ingress::{self, Shortcut},
     paging::PageOption,
     scan::{Arity, Parsed, Spec, scan, take_positional},
@@ -28,6 +29,14 @@ pub(super) enum Meaning {
 }
 
 impl Meaning {
+    /// Returns `false` if using the option always results in a "not simulated" notice.
+    pub fn is_simulated(self) -> bool {
+        self != Self::NotSimulated
+            && self
+                .member()
+                .is_none_or(|member| member.missing_feature.is_none())
+    }
+
     pub fn member(self) -> Option<&'static Member> {
         match self {
             Self::Member(member) | Self::Negated(member) => Some(member),
@@ -49,7 +58,7 @@ fn is_wrapped_boolean(shape: Shape) -> bool {
     )
 }
 
-fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
+pub(super) fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
     let mut specs = Vec::new();
     let mut add = |name: &str, arity, meaning| {
         specs.push(Spec {
@@ -99,30 +108,6 @@ fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
     specs
 }
 
-/// Returns the notice to show instead of a help page. The simulator doesn't reproduce AWS's help
-/// text, so the notice lists the `supported` commands or options.
-pub(super) fn help(supported: &str) -> Failure {
-    Failure::NotSimulated(format!("the AWS CLI help pages. It supports {supported}"))
-}
-
-/// Returns a one-line usage summary of `operation`, leaving out the `--no-` forms and any options
-/// that aren't simulated.
-fn synopsis(operation: &Operation, specs: &[Spec<Meaning>]) -> String {
-    let options = specs
-        .iter()
-        .filter_map(|Spec { name, meaning, .. }| match meaning {
-            Meaning::Member(Member {
-                missing_feature: Some(_),
-                ..
-            })
-            | Meaning::Negated(_)
-            | Meaning::NotSimulated => None,
-            Meaning::Member(member) if member.is_required => Some(format!(" --{name}")),
-            _ => Some(format!(" [--{name}]")),
-        });
-    operation.command() + &options.collect::<String>()
-}
-
 pub(super) fn not_simulated(option: &str) -> Failure {
     Failure::NotSimulated(format!("the AWS CLI option --{option}"))
 }
@@ -137,8 +122,8 @@ pub(super) fn parse(
     let specs = specs(operation, version);
     let (options, mut unknown) = scan(words, &specs)?;
     let first_value = take_positional(&mut unknown);
-    if first_value.as_deref() == Some("help") {
-        return Err(help(&synopsis(operation, &specs)));
+    if first_value.as_deref() == Some(HELP) {
+        return Err(help::operation(operation, version));
     }
     let has = |meaning| options.iter().any(|option| option.meaning == meaning);
     if let Some(option) = options

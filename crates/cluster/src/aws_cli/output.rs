@@ -19,6 +19,9 @@ pub(super) enum Format {
 }
 
 impl Format {
+    /// The simulated formats that every version of the AWS CLI has.
+    pub const NAMES: &[&str] = &["json", "text", "table"];
+
     /// Parses an `--output` value. `None` selects the default format, JSON.
     pub fn from_name(name: Option<&str>, version: Version) -> Result<Self, Failure> {
         match name.unwrap_or("json") {

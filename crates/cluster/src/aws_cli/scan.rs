@@ -91,7 +91,10 @@ pub(super) fn scan<T: Copy>(
 }
 
 /// Looks up `word` in `specs`, by either the option's full name or an unambiguous prefix.
-fn find<'a, T>(word: &str, specs: &'a [Spec<T>]) -> Result<Option<&'a Spec<T>>, Failure> {
+pub(super) fn find<'a, T>(
+    word: &str,
+    specs: &'a [Spec<T>],
+) -> Result<Option<&'a Spec<T>>, Failure> {
     let name = word.split_once('=').map_or(word, |(name, _)| name);
     let Some(name) = name.strip_prefix("--").filter(|name| !name.is_empty()) else {
         return Ok(None);

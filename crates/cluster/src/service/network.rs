@@ -198,7 +198,12 @@ pub(super) fn canonical_cidr(cidr: &str) -> Option<String> {
 
 /// Returns `true` if `name` is a public AWS Region, such as `us-east-1`.
 pub fn is_region(name: &str) -> bool {
-    REGIONS.split_whitespace().any(|region| region == name)
+    regions().any(|region| region == name)
+}
+
+/// Returns the names of all public AWS Regions.
+pub(crate) fn regions<'a>() -> impl Iterator<Item = &'a str> {
+    REGIONS.split_whitespace()
 }
 
 #[cfg(test)]

@@ -2,22 +2,24 @@
 //! and the user's `~/.aws` files.
 
 use dojo_base::{
+    completion::Completions,
     console::Console,
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
 };
 use dojo_cluster::{
-    aws_cli::{AwsCli, Context, Home, VARIABLES, expand_home, take_variables},
+    aws_cli::{self, AwsCli, Context, Home, VARIABLES, Version, expand_home, take_variables},
     cloud::Cluster,
     service::{Account, network::REGION},
 };
 use dojo_machine::{
-    Flavour, Interactive, MachineId, ProgramContext, Run, View,
+    Flavour, Interactive, Machine, MachineId, PartialCommand, ProgramContext, Run, View,
     files::{Contents, Path},
 };
 use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut};
+use crate::host::World;
 
 /// A running `aws` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -37,6 +39,16 @@ impl Interactive for Aws {
 
     fn input_kind(&self) -> Option<InputKind> {
         matches!(self.cli.waiting(), Waiting::Line(_)).then_some(InputKind::Answer)
+    }
+
+    fn complete_argument(&self, command: PartialCommand) -> Completions {
+        let world = lab_world(command.world);
+        let version = installed_version(command.machine);
+        let account = match world.cluster.account() {
+            Some(account) => account,
+            None => &implied_account(world),
+        };
+        aws_cli::complete(command.arguments, command.word, version, account)
     }
 }
 
@@ -60,11 +72,7 @@ impl Run for Aws {
             (event, _) => event,
         };
 
-        let versions = context.machine().era.versions();
-        let version = match context.flavour() {
-            Flavour::Linux => versions.linux_aws_cli,
-            Flavour::Windows => versions.windows_aws_cli,
-        };
+        let version = installed_version(context.machine());
         let original_home = read_home(context, &self.caller_variables);
         let mut home = original_home.clone();
         let mut console = Console::default();
@@ -76,10 +84,7 @@ impl Run for Aws {
         let account = if let Some(account) = world.cluster.account_mut() {
             account
         } else {
-            let cluster = Cluster::clone(&world.cluster);
-            let mut account = Account::with_cluster(cluster, &world.instance.address, &world.salt);
-            account.has_role = world.cluster.has_role();
-            new_account.insert(account)
+            new_account.insert(implied_account(world))
         };
         let mut tool_context = Context {
             account,
@@ -115,6 +120,22 @@ impl Run for Aws {
         }
         Outcome::Exited(exit.status)
     }
+}
+
+fn installed_version(machine: &Machine) -> Version {
+    let versions = machine.era.versions();
+    match machine.flavour {
+        Flavour::Linux => versions.linux_aws_cli,
+        Flavour::Windows => versions.windows_aws_cli,
+    }
+}
+
+/// Creates the account for a cluster that doesn't have one yet.
+fn implied_account(world: &World) -> Account {
+    let cluster = Cluster::clone(&world.cluster);
+    let mut account = Account::with_cluster(cluster, &world.instance.address, &world.salt);
+    account.has_role = world.cluster.has_role();
+    account
 }
 
 /// Returns `true` if the program can get AWS credentials from an IAM instance role, without an

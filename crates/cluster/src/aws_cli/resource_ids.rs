@@ -1,0 +1,58 @@
+//! The resources in the account that a request member can refer to, for tab completion.
+//!
+//! The lists never depend on a resource's health or on what it's attached to, and they don't
+//! include IP addresses. Either could give away the answer to a troubleshooting drill.
+
+use crate::service::{
+    Account,
+    network::{self, INSTANCE, SUBNETS, VPC, ZONES},
+};
+
+/// Returns the values for the member with the API name `member`. Backups are limited to `region`,
+/// and HSMs to `cluster_id` if it names a cluster.
+pub(super) fn for_member(
+    member: &str,
+    account: &Account,
+    region: &str,
+    cluster_id: Option<&str>,
+) -> Vec<String> {
+    let clusters = account.clusters.iter().map(|record| record.cluster.id());
+    let groups = account.groups.iter();
+    let backups = || {
+        let in_region = account.backups.iter().filter(|item| item.region == region);
+        in_region.map(|backup| backup.id.as_str())
+    };
+    let ids: Vec<&str> = match member {
+        "ClusterId" | "CloudHsmClusterId" => clusters.collect(),
+        "BackupId" | "SourceBackupId" => backups().collect(),
+        "ResourceId" => clusters.chain(backups()).collect(),
+        "HsmId" => hsm_ids(account, cluster_id),
+        "HsmType" => vec![account.hsm_type()],
+        "SubnetIds" => SUBNETS.iter().map(|subnet| subnet.id).collect(),
+        "GroupId" | "GroupIds" | "Groups" => groups.map(|group| group.id.as_str()).collect(),
+        "GroupNames" => groups.map(|group| group.name.as_str()).collect(),
+        "InstanceId" | "InstanceIds" => vec![INSTANCE],
+        "VpcIds" => vec![VPC],
+        "AvailabilityZone" | "ZoneNames" => ZONES.to_vec(),
+        "DestinationRegion" => network::regions().collect(),
+        "CustomKeyStoreId" => {
+            let stores = account.key_stores.iter();
+            stores.map(|store| store.id.as_str()).collect()
+        }
+        _ => Vec::new(),
+    };
+    ids.into_iter().map(str::to_owned).collect()
+}
+
+fn hsm_ids<'a>(account: &'a Account, cluster_id: Option<&str>) -> Vec<&'a str> {
+    let records = || account.clusters.iter();
+    // The option's value might be a shell variable, which completion doesn't expand.
+    let cluster_id = cluster_id.filter(|id| records().any(|record| record.cluster.id() == *id));
+    records()
+        .filter(|record| cluster_id.is_none_or(|id| record.cluster.id() == id))
+        .flat_map(|record| {
+            let running = record.cluster.nodes().iter().map(|node| node.hsm().id());
+            running.chain(record.pending_hsms.iter().map(|hsm| hsm.id.as_str()))
+        })
+        .collect()
+}
