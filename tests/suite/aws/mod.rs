@@ -3,6 +3,7 @@
 mod certificate_chain;
 mod certificates;
 mod command_line;
+mod completion;
 mod constraints;
 mod ec2;
 mod initialize_checks;

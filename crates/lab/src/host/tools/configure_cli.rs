@@ -4,6 +4,7 @@
 use dojo_base::{
     arguments,
     arguments::{BinName, CommandSpec, EarlyExit, Matches, Opt, Value},
+    completion::Completions,
     diagnosis::{self, Expected},
     saved,
 };
@@ -16,10 +17,10 @@ use dojo_cluster::{
     inferred::fill,
     service::{HsmPhase, network::REGION},
 };
-use dojo_machine::{ProgramContext, SimpleProgram};
+use dojo_machine::{PartialCommand, ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
-use super::{aws::has_role, lab_world_mut, try_print_version};
+use super::{aws::has_role, configure_cli_completion, lab_world_mut, try_print_version};
 use crate::host::{ClientPaths, client::config};
 
 /// The Client SDK 5 tool that sets CloudHSM CLI's HSM addresses, certificates, and logging options.
@@ -147,6 +148,10 @@ pub static TABLE: CommandSpec = CommandSpec {
 const NO_CREDENTIALS: &str = "No credentials in the property bag";
 
 impl SimpleProgram for ConfigureCli {
+    fn argument_completions(&self, command: PartialCommand) -> Completions {
+        configure_cli_completion::complete(command)
+    }
+
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if try_print_version(TABLE.name, arguments, context) {
             return 0;
@@ -210,7 +215,7 @@ impl SimpleProgram for ConfigureCli {
 }
 
 /// Options that work on a real machine, but have no effect in the simulator.
-const NOT_SIMULATED: [&str; 6] = [
+pub(super) const NOT_SIMULATED: [&str; 6] = [
     "endpoint",
     "server-client-cert-file",
     "server-client-key-file",

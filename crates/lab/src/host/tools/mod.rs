@@ -9,6 +9,7 @@ mod cloudhsm_cli;
 mod cloudhsm_mgmt_util;
 mod configure;
 mod configure_cli;
+mod configure_cli_completion;
 mod key_mgmt_util;
 
 use std::any::Any;
