@@ -6,6 +6,7 @@
 mod bash;
 mod cmd;
 mod helpers;
+mod jq_versions;
 mod openssl;
 mod random;
 mod real_shell;

@@ -33,7 +33,7 @@ fn run_in_lab(command: &str) -> Outcome {
 }
 
 /// Enters `line` and returns its output. Notices about unsupported features appear in brackets.
-fn run_line(lab: &mut Lab, line: &str) -> String {
+pub fn run_line(lab: &mut Lab, line: &str) -> String {
     let mut output = String::new();
     let mut effects = lab.apply(
         lab.world().clock,

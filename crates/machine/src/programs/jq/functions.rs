@@ -8,8 +8,8 @@ use time::OffsetDateTime;
 use super::{
     json::{COMPACT, ReadError, number, parse_first, to_json},
     operations::{
-        cannot_index, compare, delete_path, describe, index, is_true, set_path, split, to_text,
-        type_name,
+        cannot_index, compare, delete_path, describe, index, is_true, resolve_path, set_path,
+        split, to_text, type_name,
     },
 };
 use crate::support::base64::encode;
@@ -34,7 +34,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
             '<' => "&lt;".to_owned(),
             '>' => "&gt;".to_owned(),
             '&' => "&amp;".to_owned(),
-            '\'' => "&#39;".to_owned(),
+            '\'' => "&apos;".to_owned(),
             '"' => "&quot;".to_owned(),
             other => other.to_string(),
         };
@@ -98,15 +98,22 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
         Ok(contains(&input, &arguments[0]).into())
     }),
     ("delpaths", 1, |input, arguments| {
-        let mut paths: Vec<&Value> = arguments[0]
+        let mut paths = Vec::new();
+        for path in arguments[0]
             .as_array()
             .ok_or("Paths must be specified as an array")?
-            .iter()
-            .collect();
+        {
+            paths.extend(
+                resolve_path(&input, path_keys(path)?)
+                    .into_iter()
+                    .map(Value::from),
+            );
+        }
         // Delete in descending order, so that each removal leaves the remaining paths valid.
         paths.sort_by(|left, right| compare(right, left));
+        paths.dedup_by(|left, right| compare(left, right).is_eq());
         paths
-            .into_iter()
+            .iter()
             .try_fold(input, |value, path| delete_path(value, path_keys(path)?))
     }),
     ("endswith", 1, |input, arguments| {
@@ -240,15 +247,6 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     }),
 ];
 
-/// The names of jq's built-in functions that aren't implemented.
-const UNSUPPORTED_NAMES: &str = "\
-    @base64d acos acosh ascii asin asinh atan atan2 atanh bsearch builtins cbrt cos cosh date \
-    dateadd datesub debug exp exp10 exp2 finites foreach format fromdate fromdateiso8601 \
-    fromstream get_search_list gmtime halt halt_error infinite input input_filename \
-    input_line_number inputs isempty isinfinite isnan isnormal localtime log log10 log2 match \
-    mktime modulemeta nan normals now isvalid repeat recurse_down sin sinh stderr strflocaltime \
-    strftime strptime tan tanh todateiso8601 tostream trunc truncate_stream";
-
 /// Looks up a function by name and number of arguments, since jq treats `f/0` and `f/1` as
 /// different functions.
 pub fn find(name: &str, arity: usize) -> Option<Function> {
@@ -260,11 +258,20 @@ pub fn find(name: &str, arity: usize) -> Option<Function> {
         .map(|(_, _, function)| *function)
 }
 
-/// Returns `true` if `name` is a jq built-in that the simulator doesn't implement.
-pub fn is_unsupported(name: &str) -> bool {
-    UNSUPPORTED_NAMES
-        .split_whitespace()
-        .any(|unsupported| unsupported == name)
+/// Returns `false` if the pattern or flags passed to `_match` need a feature that `regex-lite`
+/// lacks, such as lookahead.
+pub fn is_regex_simulated(arguments: &[Value]) -> bool {
+    let text = |position: usize| {
+        arguments
+            .get(position)
+            .and_then(Value::as_str)
+            .unwrap_or("")
+    };
+    text(1).chars().all(|flag| "gix".contains(flag))
+        && RegexBuilder::new(text(0))
+            .ignore_whitespace(text(1).contains('x'))
+            .build()
+            .is_ok()
 }
 
 fn map_number(value: &Value, function: impl Fn(f64) -> f64) -> Result<Value, String> {
@@ -354,7 +361,10 @@ fn regex_matches(input: &Value, expression: &Value, flags: &Value) -> Result<Val
             describe(input)
         )
     })?;
-    let Some((pattern, flags)) = expression.as_str().zip(flags.as_str()) else {
+    let Some((pattern, flags)) = expression
+        .as_str()
+        .zip(flags.as_str().or(flags.is_null().then_some("")))
+    else {
         return Err(format!(
             "{} cannot be matched, as it is not a string",
             describe(expression)

@@ -1,4 +1,4 @@
-//! `jq`, the JSON processor, modeled on jq 1.5 in Amazon Linux 2 (`docs/reference/host.md` §5).
+//! `jq`, the JSON processor, modeled on jq 1.5 and 1.7.1 (`docs/reference/host.md` §5).
 //!
 //! [`Jq`] handles the command line, reads input values with [`json`], and runs the [`filter`] on
 //! each one. Built-in functions are written either in Rust ([`functions`]) or in jq's own language
@@ -11,6 +11,7 @@ mod filter;
 mod functions;
 mod json;
 mod operations;
+mod version;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -19,6 +20,7 @@ use self::{
     filter::Unwind,
     json::{COMPACT, Position, ReadError, Reader, Style, to_json},
     operations::is_true,
+    version::Version,
 };
 use crate::{
     files::FileError,
@@ -32,7 +34,7 @@ use crate::{
 /// The exit status for invalid arguments or an unreadable file.
 const EXIT_USAGE: i32 = 2;
 const EXIT_COMPILE_ERROR: i32 = 3;
-/// The exit status if the input isn't valid JSON, or if `-e` is set and there were no results.
+/// The exit status if `-e` is set and there were no results. jq 1.5 also uses it for invalid JSON.
 const EXIT_NO_JSON: i32 = 4;
 const EXIT_RUNTIME_ERROR: i32 = 5;
 /// The exit status after running out of memory, as if the process were killed by `SIGABRT`.
@@ -40,6 +42,8 @@ const EXIT_ABORTED: i32 = 134;
 
 /// The maximum amount of unparsed input to buffer, in bytes.
 const MAX_INPUT_LEN: usize = 16 << 20;
+
+const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The supported long options, with their short forms.
 const LONG_OPTIONS: [(&str, char); 8] = [
@@ -56,8 +60,8 @@ const SHORT_OPTIONS: &str = "cejMnrsS";
 
 const UNSUPPORTED_LONG_OPTIONS: &str = "\
     args ascii-output color-output from-file help indent jsonargs raw-input rawfile seq slurpfile \
-    stream tab unbuffered version";
-const UNSUPPORTED_SHORT_OPTIONS: &str = "aCfhR";
+    stream tab unbuffered argfile raw-output0 stream-errors";
+const UNSUPPORTED_SHORT_OPTIONS: &str = "aCfhLRV";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Jq {
@@ -91,7 +95,9 @@ impl Filter for Jq {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let files = self.parse_arguments(arguments, context)?;
-        if let Err(unwind) = filter::with_parsed(self.filter_source(), |_| ()) {
+        let version = Version::installed(context);
+        let checked = filter::with_parsed(self.filter_source(), version, |filter| filter.check());
+        if let Ok(Err(unwind)) | Err(unwind) = checked {
             return Err(self.report_error(unwind, "", context));
         }
 
@@ -178,6 +184,10 @@ impl Jq {
                     return Err(report_usage_error(&message, context));
                 }
                 self.arguments.push((format!("${name}"), json));
+            } else if argument == "--version" {
+                let name = Version::installed(context).name();
+                context.print(&format!("{name}\n"));
+                return Err(0);
             } else if argument.starts_with('-') && argument != "-" {
                 self.parse_flags(argument, context)?;
             } else if self.filter.is_none() {
@@ -227,8 +237,12 @@ impl Jq {
     fn process_input(&mut self, is_eof: bool, context: &mut ProgramContext) -> Wants {
         let text = std::mem::take(&mut self.pending_input);
         let (line, column) = self.position;
+        let rest = match text.strip_prefix(BYTE_ORDER_MARK) {
+            Some(rest) if self.position == (0, 0) => rest,
+            _ => &text,
+        };
         let mut reader = Reader {
-            rest: &text,
+            rest,
             position: Position { line, column },
             is_eof,
         };
@@ -247,8 +261,12 @@ impl Jq {
                 }
                 Err(ReadError::Incomplete) => break,
                 Err(ReadError::Syntax(message)) => {
-                    context.print_error_line(&format!("parse error: {message}"));
-                    self.status = EXIT_NO_JSON;
+                    let (prefix, status) = match Version::installed(context) {
+                        Version::V1_5 => ("", EXIT_NO_JSON),
+                        Version::V1_7 => ("jq: ", EXIT_RUNTIME_ERROR),
+                    };
+                    context.print_error_line(&format!("{prefix}parse error: {message}"));
+                    self.status = status;
                     return Wants::Nothing;
                 }
             }
@@ -283,7 +301,8 @@ impl Jq {
 
         let mut last_was_true = self.last_was_true;
         let mut output = String::new();
-        let outcome = filter::with_parsed(self.filter_source(), |filter| {
+        let version = Version::installed(context);
+        let outcome = filter::with_parsed(self.filter_source(), version, |filter| {
             filter.run(value, &arguments, &context.variables, &mut |result| {
                 last_was_true = Some(is_true(&result));
                 output += &match &result {
@@ -297,7 +316,8 @@ impl Jq {
         context.print(&output);
 
         self.status = match outcome {
-            Ok(Ok(()) | Err(Unwind::Error(Value::Null))) => 0,
+            Ok(Ok(())) => 0,
+            Ok(Err(Unwind::Error(Value::Null))) if version == Version::V1_5 => 0,
             Ok(Err(unwind)) | Err(unwind) => self.report_error(unwind, location, context),
         };
     }

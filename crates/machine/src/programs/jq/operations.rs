@@ -1,7 +1,7 @@
 //! Comparison, arithmetic, indexing, and updates on JSON values, following jq's rules. An operation
 //! that fails returns jq's error message as a `String`.
 
-use std::cmp::Ordering;
+use std::{cmp::Ordering, ops::Range};
 
 use serde_json::{Map, Value, json};
 
@@ -135,12 +135,13 @@ pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, Str
         }
         (Value::Object(left), '*', Value::Object(right)) => Ok(Value::Object(merge(left, right))),
         (Value::String(text), '/', Value::String(separator)) => Ok(split(&text, &separator)),
-        (Value::String(text), '*', Value::Number(times)) => {
+        (Value::String(text), '*', Value::Number(times))
+        | (Value::Number(times), '*', Value::String(text)) => {
             let times = times.as_f64().unwrap_or_default();
             if times <= 0.0 {
                 Ok(Value::Null)
             } else if times * text.len() as f64 <= MAX_STRING_LEN as f64 {
-                Ok(text.repeat(times.ceil() as usize).into())
+                Ok(text.repeat(times.max(1.0) as usize).into())
             } else {
                 Err("Repeat string result too long".to_owned())
             }
@@ -159,7 +160,8 @@ pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, Str
                 '*' => a * b,
                 _ if is_divisor_zero => {
                     let message = operand_error(&left.into(), operator, &right.into());
-                    return Err(message + " because the divisor is zero");
+                    let kind = if operator == '%' { " (remainder)" } else { "" };
+                    return Err(format!("{message}{kind} because the divisor is zero"));
                 }
                 // `-4.0 % 2.0` is `-0.0`, which would print as `-0`. Adding zero removes the sign.
                 '%' => (a.trunc() % b.trunc().abs()) + 0.0,
@@ -219,7 +221,7 @@ pub fn index(value: Value, key: &Value) -> Result<Value, String> {
                 .unwrap_or_default())
         }
         (Value::Null, Value::String(_) | Value::Number(_) | Value::Null) => Ok(Value::Null),
-        (value, Value::Object(bounds)) => slice(value, bounds.get("start"), bounds.get("end")),
+        (value, Value::Object(bounds)) => slice(value, bounds),
         (value, key) => Err(cannot_index(&value, key)),
     }
 }
@@ -232,7 +234,7 @@ pub fn cannot_index(value: &Value, key: &Value) -> String {
 }
 
 /// Returns `value[start:end]` for an array or a string. A `null` bound is open-ended.
-fn slice(value: Value, start: Option<&Value>, end: Option<&Value>) -> Result<Value, String> {
+fn slice(value: Value, bounds: &Map<String, Value>) -> Result<Value, String> {
     let length = match &value {
         Value::Null => return Ok(Value::Null),
         Value::Array(array) => array.len(),
@@ -240,21 +242,8 @@ fn slice(value: Value, start: Option<&Value>, end: Option<&Value>) -> Result<Val
         value => return Err(format!("Cannot index {} with object", type_name(value))),
     };
 
-    let resolve_bound = |bound: Option<&Value>, default: usize| match bound {
-        Some(Value::Null) => Ok(default),
-        Some(Value::Number(number)) => {
-            let number = number.as_f64().unwrap_or_default();
-            Ok(resolve_index(number, length).unwrap_or(0).min(length))
-        }
-        _ => Err(format!(
-            "Start and end indices of an {} slice must be numbers",
-            type_name(&value)
-        )),
-    };
-    let start = resolve_bound(start, 0)?;
-    let end = resolve_bound(end, length)?;
-
-    let count = end.saturating_sub(start);
+    let Range { start, end } = slice_range(&value, length, bounds)?;
+    let count = end - start;
     Ok(match value {
         Value::Array(array) => array.into_iter().skip(start).take(count).collect(),
         value => to_text(&value)
@@ -264,6 +253,49 @@ fn slice(value: Value, start: Option<&Value>, end: Option<&Value>) -> Result<Val
             .collect::<String>()
             .into(),
     })
+}
+
+/// Resolves a slice's `start` and `end` fields to offsets in `value`, which has `length` elements.
+fn slice_range(
+    value: &Value,
+    length: usize,
+    bounds: &Map<String, Value>,
+) -> Result<Range<usize>, String> {
+    let resolve_bound = |bound: Option<&Value>, default: usize, round: fn(f64) -> f64| match bound {
+        Some(Value::Null) => Ok(default),
+        Some(Value::Number(number)) => {
+            let number = number.as_f64().unwrap_or_default();
+            Ok(resolve_index(round(number), length)
+                .unwrap_or(0)
+                .min(length))
+        }
+        _ => Err(format!(
+            "Start and end indices of an {} slice must be numbers",
+            type_name(value)
+        )),
+    };
+    let start = resolve_bound(bounds.get("start"), 0, f64::floor)?;
+    let end = resolve_bound(bounds.get("end"), length, f64::ceil)?;
+
+    Ok(start..end.max(start))
+}
+
+/// Replaces a slice of `value` with the result of calling `change` on that slice.
+fn update_slice(
+    value: Value,
+    bounds: &Map<String, Value>,
+    change: impl FnOnce(Value) -> Result<Value, String>,
+) -> Result<Value, String> {
+    let range = slice_range(&value, value.as_array().map_or(0, Vec::len), bounds)?;
+    let mut array = match value {
+        Value::Array(array) => array,
+        _ => Vec::new(),
+    };
+    let Value::Array(new) = change(array[range.clone()].into())? else {
+        return Err("A slice of an array can only be assigned another array".to_owned());
+    };
+    array.splice(range, new);
+    Ok(array.into())
 }
 
 /// Returns `value` with `new` stored at `path`, creating any missing objects and arrays on the way.
@@ -303,11 +335,40 @@ pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, Strin
             array[position] = set_path(array[position].take(), rest, new)?;
             Ok(array.into())
         }
-        (_, Value::Object(_)) => {
-            Err("A slice of an array can only be assigned another array".to_owned())
+        (value @ (Value::Null | Value::Array(_)), Value::Object(bounds)) => {
+            update_slice(value, bounds, |old| set_path(old, rest, new))
         }
         (value, key) => Err(cannot_index(&value, key)),
     }
+}
+
+/// Rewrites negative indexes and a final slice in `path` as offsets from the start of the array, so
+/// that deleting one path doesn't change what another refers to. Slices give one path per element.
+pub fn resolve_path(mut value: &Value, path: &[Value]) -> Vec<Vec<Value>> {
+    let mut resolved = path.to_vec();
+    for (depth, key) in path.iter().enumerate() {
+        value = match (value, key) {
+            (Value::Object(_), Value::String(key)) => &value[key],
+            (Value::Array(array), Value::Number(key)) => {
+                let key = key.as_f64().unwrap_or_default();
+                let Some(position) = resolve_index(key, array.len()) else {
+                    return Vec::new();
+                };
+                resolved[depth] = position.into();
+                &value[position]
+            }
+            (Value::Array(array), Value::Object(bounds)) if depth + 1 == path.len() => {
+                let Ok(range) = slice_range(value, array.len(), bounds) else {
+                    break;
+                };
+                return range
+                    .map(|position| [&resolved[..depth], &[position.into()]].concat())
+                    .collect();
+            }
+            _ => break,
+        };
+    }
+    vec![resolved]
 }
 
 /// Returns `value` without the element at `path`. A missing element is ignored.
@@ -335,6 +396,13 @@ pub fn delete_path(value: Value, path: &[Value]) -> Result<Value, String> {
             }
             Ok(array.into())
         }
+        (value @ Value::Array(_), Value::Object(bounds)) => update_slice(value, bounds, |old| {
+            if rest.is_empty() {
+                Ok(json!([]))
+            } else {
+                delete_path(old, rest)
+            }
+        }),
         (value, key) => Err(format!(
             "Cannot delete field at {} index of {}",
             type_name(key),

@@ -30,8 +30,7 @@ def paths(f): path(.. | select(f)) | select(length > 0);
 def leaf_paths: paths(scalars);
 def to_entries: [keys_unsorted[] as $k | {key: $k, value: .[$k]}];
 def from_entries: reduce .[] as $x ({}; . + {
-  ($x | [.key, .k, .name, .Name, .K, .Key] | map(select(. != null)) | .[0] | if type == "string" then . else tojson end):
-  ($x | if has("value") then .value elif has("v") then .v else .Value end)});
+  ($x | .key // .Key // .name // .Name): ($x | if has("value") then .value else .Value end)});
 def with_entries(f): to_entries | map(f) | from_entries;
 def sort: sort_by(.);
 def unique_by(f): [group_by(f)[] | .[0]];
@@ -43,11 +42,10 @@ def max: max_by(.);
 def flatten: [.[] | if type == "array" then flatten[] else . end];
 def in(xs): . as $x | xs | has($x);
 def inside(xs): . as $x | xs | contains($x);
-def join($s): if length == 0 then "" else
-  reduce .[] as $x (null; (if . == null then "" else . + $s end) + ($x | if . == null then "" elif type == "string" then . else tojson end)) end;
 def test($re; $flags): _match($re; $flags).found | length > 0;
 def test($re): if $re | type == "array" then test($re[0]; $re[1] // "") else test($re; "") end;
 def capture($re): _match($re; "").found[].names;
+def capture($re; $flags): _match($re; $flags // "").found[].names;
 def scan($re): _match($re; "g").found[] | if .groups == [] then .string else .groups end;
 def sub($re; f; $flags): _match($re; $flags) as $m | reduce $m.found[] as $x (""; . + $x.before + ($x.names | f)) + $m.rest;
 def sub($re; f): sub($re; f; "");
@@ -67,7 +65,8 @@ def INDEX(f): INDEX(.[]; f);
 def index($x): indices($x) | .[0];
 def rindex($x): indices($x) | .[-1:][0];
 def nth($n): .[$n];
-def nth($n; f): last(limit($n + 1; f));
+def nth($n; f):
+  if $n < 0 then error("nth doesn't support negative indices") else last(limit($n + 1; f)) end;
 def transpose: . as $x | [range(0; map(length) | max // 0) as $n | [$x[] | .[$n]]];
 def combinations: if length == 0 then [] else .[0][] as $x | .[1:] | combinations | [$x] + . end;
-def walk(f): (if type == "object" then with_entries(.value |= walk(f)) elif type == "array" then map(walk(f)) else . end) | f;
+def combinations($n): . as $set | [range($n) | $set] | combinations;

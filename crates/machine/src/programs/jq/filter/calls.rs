@@ -153,7 +153,7 @@ impl Interpreter<'_> {
                 })
             }
             ("range", [from, to]) => {
-                self.for_each_pair(from, to, &input, scope, &mut |from, to| {
+                self.for_each_pair(to, from, &input, scope, &mut |to, from| {
                     let Some((mut next, end)) = from.as_f64().zip(to.as_f64()) else {
                         return Err("Range bounds must be numeric".to_owned().into());
                     };
@@ -168,8 +168,11 @@ impl Interpreter<'_> {
             ("limit", [count, term]) => {
                 self.eval(count, self.copy_untracked(&input)?, scope, &mut |count| {
                     let mut remaining = count.value.as_f64().unwrap_or_default();
-                    // A zero or negative count means no limit.
-                    if remaining <= 0.0 {
+                    if remaining == 0.0 {
+                        return Ok(());
+                    }
+                    // A negative count means no limit.
+                    if remaining < 0.0 {
                         return self.eval(term, self.copy(&input)?, scope, emit);
                     }
 
@@ -264,7 +267,9 @@ impl Interpreter<'_> {
             self.input_for(argument, &input)?,
             caller_scope,
             &mut |item| {
-                let body_scope = extend_scope(name, BindingKind::Value(item.value), body_scope);
+                let filter = BindingKind::Argument(argument, caller_scope.clone());
+                let body_scope = extend_scope(&name[1..], filter, body_scope);
+                let body_scope = extend_scope(name, BindingKind::Value(item.value), &body_scope);
                 self.call_function(
                     function,
                     rest,
@@ -289,6 +294,9 @@ impl Interpreter<'_> {
         emit: Emit,
     ) -> EvalResult {
         match arguments.split_first() {
+            None if name == "_match" && !functions::is_regex_simulated(&values) => Err(
+                Unwind::Unsupported("this regular expression or flag in jq".to_owned()),
+            ),
             None => emit(input.derive(apply_function(name, self.copy(input)?.value, &values)?)),
             Some((argument, rest)) => self.eval(
                 argument,
@@ -341,9 +349,7 @@ fn unsortable_error(value: &Value) -> Unwind {
 }
 
 fn unknown_function_error(name: &str, arity: usize) -> Unwind {
-    if functions::is_unsupported(name) {
-        Unwind::Unsupported(format!("the {name} function in jq"))
-    } else if let Some(format) = name.strip_prefix('@') {
+    if let Some(format) = name.strip_prefix('@') {
         format!("{format} is not a valid format").into()
     } else {
         Unwind::Undefined(format!("{name}/{arity}"))

@@ -9,6 +9,9 @@
 //! small enough for that depth to fit in a debug build.
 
 mod calls;
+mod check;
+mod literals;
+mod operators;
 mod parsing;
 #[cfg(test)]
 mod prelude_tests;
@@ -34,6 +37,7 @@ use super::{
     functions,
     json::{self, number},
     operations::{calculate, compare, describe, index, is_true, to_text},
+    version::Version,
 };
 use crate::kernel::context::Variables;
 
@@ -167,6 +171,7 @@ fn extend_scope<'t>(name: &'t str, kind: BindingKind<'t>, outer: &Scope<'t>) -> 
 pub struct Filter<'t> {
     term: &'t Term<'t>,
     prelude: &'t [Def<&'t str>],
+    version: Version,
 }
 
 impl Filter<'_> {
@@ -183,6 +188,7 @@ impl Filter<'_> {
     ) -> Result<(), Unwind> {
         let interpreter = Interpreter {
             environment,
+            version: self.version,
             steps: Cell::default(),
             depth: Cell::default(),
             label_count: Cell::default(),
@@ -207,6 +213,7 @@ impl Filter<'_> {
 /// callbacks all borrow the interpreter at once.
 struct Interpreter<'r> {
     environment: &'r Variables,
+    version: Version,
     steps: Cell<usize>,
     depth: Cell<usize>,
     label_count: Cell<usize>,
@@ -515,7 +522,7 @@ impl Interpreter<'_> {
             }
         }
         match name {
-            "$ENV" => Ok(self.environment_object()),
+            "$ENV" if self.version == Version::V1_7 => Ok(self.environment_object()),
             _ => Err(Unwind::Undefined(name.to_owned())),
         }
     }
@@ -536,258 +543,6 @@ impl Interpreter<'_> {
             }
             _ => Ok(()),
         }
-    }
-
-    /// Evaluates the remaining `parts` of a string literal and appends them to `prefix`. `format`
-    /// names the filter, such as `@csv`, that converts each interpolated value to text.
-    fn string<'t>(
-        &self,
-        format: &str,
-        parts: &'t [StrPart<&'t str, Term<'t>>],
-        prefix: String,
-        input: &Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        match parts.split_first() {
-            None => emit(input.derive(prefix.into())),
-            Some((StrPart::Str(text), rest)) => {
-                self.nested(|| self.string(format, rest, prefix + text, input, scope, emit))
-            }
-            Some((StrPart::Char(character), rest)) => self.nested(|| {
-                self.string(
-                    format,
-                    rest,
-                    format!("{prefix}{character}"),
-                    input,
-                    scope,
-                    emit,
-                )
-            }),
-            Some((StrPart::Term(term), rest)) => {
-                self.eval(term, self.copy_untracked(input)?, scope, &mut |item| {
-                    let text = apply_function(format, item.value, &[])?;
-                    self.string(
-                        format,
-                        rest,
-                        prefix.clone() + &to_text(&text),
-                        input,
-                        scope,
-                        emit,
-                    )
-                })
-            }
-        }
-    }
-
-    /// Evaluates the remaining `entries` of an object literal and adds them to `partial`. Emits one
-    /// object for each combination of keys and values.
-    fn object<'t>(
-        &self,
-        entries: &'t [(Term<'t>, Option<Term<'t>>)],
-        partial: Map<String, Value>,
-        input: &Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        let Some(((key, value), rest)) = entries.split_first() else {
-            return emit(input.derive(partial.into()));
-        };
-
-        self.eval(key, self.input_for(key, input)?, scope, &mut |key_item| {
-            let (name, variable_value) = match (key, value) {
-                // `{$x}` is short for `{x: $x}`.
-                (Term::Var(name), None) => (name[1..].to_owned(), Some(key_item.value)),
-                _ => match key_item.value {
-                    Value::String(name) => (name, None),
-                    other => {
-                        let message =
-                            format!("Object keys must be strings, not {}", describe(&other));
-                        return Err(message.into());
-                    }
-                },
-            };
-
-            let mut add = |value: Value| {
-                let mut object = partial.clone();
-                object.insert(name.clone(), value);
-                self.charge(object.len())?;
-                self.nested(|| self.object(rest, object, input, scope, emit))
-            };
-            match (variable_value, value) {
-                (Some(value), _) => add(value),
-                (None, Some(term)) => {
-                    self.eval(term, self.input_for(term, input)?, scope, &mut |item| {
-                        add(item.value)
-                    })
-                }
-                // `{a}` is short for `{a: .a}`.
-                (None, None) => add(index(self.copy(input)?.value, &name.as_str().into())?),
-            }
-        })
-    }
-
-    fn operation<'t>(
-        &self,
-        left: &'t Term<'t>,
-        operator: &'t BinaryOp<&'t str>,
-        right: &'t Term<'t>,
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        let template = input.template();
-        match operator {
-            // Unreachable, because `eval_term` handles `|` and `,` itself.
-            BinaryOp::Pipe(None) | BinaryOp::Comma => Ok(()),
-            BinaryOp::Pipe(Some(pattern)) => {
-                let source = self.input_for(left, &input)?;
-                self.eval(left, source, scope, &mut |item| {
-                    let scope = self.bind(pattern, &item.value, scope)?;
-                    self.eval(right, self.copy(&input)?, &scope, emit)
-                })
-            }
-            BinaryOp::Alt => {
-                let mut has_truthy_result = false;
-                self.catch_error(left, self.copy(&input)?, scope, &mut |item| {
-                    if !is_true(&item.value) {
-                        return Ok(());
-                    }
-                    has_truthy_result = true;
-                    emit(item)
-                })?;
-                if has_truthy_result {
-                    Ok(())
-                } else {
-                    self.eval(right, input, scope, emit)
-                }
-            }
-            BinaryOp::Or | BinaryOp::And => {
-                let short_circuit_value = matches!(operator, BinaryOp::Or);
-                self.eval(left, self.copy_untracked(&input)?, scope, &mut |item| {
-                    if is_true(&item.value) == short_circuit_value {
-                        return emit(template.derive(short_circuit_value.into()));
-                    }
-                    let input = self.input_for(right, &input)?;
-                    self.eval(right, input, scope, &mut |item| {
-                        emit(template.derive(is_true(&item.value).into()))
-                    })
-                })
-            }
-            BinaryOp::Math(operator) => {
-                self.for_each_pair(left, right, &input, scope, &mut |left, right| {
-                    emit(template.derive(calculate(left, operator_symbol(*operator), right)?))
-                })
-            }
-            BinaryOp::Cmp(operator) => {
-                self.for_each_pair(left, right, &input, scope, &mut |left, right| {
-                    let result = is_satisfied(*operator, compare(&left, &right));
-                    emit(template.derive(result.into()))
-                })
-            }
-            BinaryOp::Update => {
-                // `|=` uses only the first result of its right side.
-                let transform = |old: Value| {
-                    let mut new = None;
-                    let result = self.eval(right, Item::untracked(old), scope, &mut |item| {
-                        new = Some(item.value);
-                        Err(Unwind::Aborted)
-                    });
-                    if new.is_none() {
-                        result.map(|()| None)
-                    } else {
-                        Ok(new)
-                    }
-                };
-                emit(template.derive(self.update(left, &input, scope, &transform)?))
-            }
-            BinaryOp::Assign | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
-                let source = self.input_for(right, &input)?;
-                self.eval(right, source, scope, &mut |item| {
-                    let transform = |old: Value| match operator {
-                        BinaryOp::UpdateMath(operator) => Ok(Some(calculate(
-                            old,
-                            operator_symbol(*operator),
-                            item.value.clone(),
-                        )?)),
-                        BinaryOp::UpdateAlt if is_true(&old) => Ok(Some(old)),
-                        _ => Ok(Some(self.copy(&item)?.value)),
-                    };
-                    emit(template.derive(self.update(left, &input, scope, &transform)?))
-                })
-            }
-        }
-    }
-
-    /// Evaluates both terms on `input` and calls `emit` with every combination of their results.
-    /// As in jq, the left value varies fastest, so `(1,2) + (10,20)` gives 11, 12, 21, 22.
-    fn for_each_pair<'t>(
-        &self,
-        left: &'t Term<'t>,
-        right: &'t Term<'t>,
-        input: &Item,
-        scope: &Scope<'t>,
-        emit: &mut dyn FnMut(Value, Value) -> EvalResult,
-    ) -> EvalResult {
-        self.eval(
-            right,
-            self.input_for(right, input)?,
-            scope,
-            &mut |right_item| {
-                let input = self.input_for(left, input)?;
-                self.eval(left, input, scope, &mut |left_item| {
-                    emit(left_item.value, self.copy(&right_item)?.value)
-                })
-            },
-        )
-    }
-
-    /// Returns a copy of `input` with `transform` applied at each path that `paths` selects. If
-    /// `transform` returns `None`, the path is deleted.
-    fn update<'t>(
-        &self,
-        paths: &'t Term<'t>,
-        input: &Item,
-        scope: &Scope<'t>,
-        transform: &dyn Fn(Value) -> Result<Option<Value>, Unwind>,
-    ) -> Result<Value, Unwind> {
-        let mut value = self.copy(input)?.value;
-        let mut deleted = Vec::new();
-        for path in self.collect_paths(paths, self.copy(input)?.value, scope)? {
-            self.charge(weight(&value))?;
-            let old = apply_function("getpath", value.clone(), std::slice::from_ref(&path))?;
-            match transform(old)? {
-                Some(new) => value = apply_function("setpath", value, &[path, new])?,
-                None => deleted.push(path),
-            }
-        }
-        apply_function("delpaths", value, &[deleted.into()])
-    }
-
-    /// Evaluates `path(term)`. Returns one path per result, each as an array of keys.
-    fn collect_paths<'t>(
-        &self,
-        term: &'t Term<'t>,
-        input: Value,
-        scope: &Scope<'t>,
-    ) -> Result<Vec<Value>, Unwind> {
-        let mut paths = Vec::new();
-        self.eval(
-            term,
-            Item {
-                value: input,
-                path: Path::Keys(Vec::new()),
-            },
-            scope,
-            &mut |item| match item.path {
-                Path::Keys(keys) => {
-                    paths.push(keys.into());
-                    self.charge(1)
-                }
-                _ => Err(invalid_path_error(&item.value)),
-            },
-        )?;
-        Ok(paths)
     }
 
     /// Evaluates an `if` expression. `branches` holds the conditions and bodies of the `if` and
@@ -928,7 +683,7 @@ mod tests {
     use super::{parsing::MAX_NESTING, *};
 
     fn run(source: &str) -> Result<(), Unwind> {
-        with_parsed(source, |filter| {
+        with_parsed(source, Version::V1_7, |filter| {
             filter.run(Value::Null, &[], &Variables::new(), &mut |_| {})
         })?
     }

@@ -6,7 +6,7 @@ use jaq_core::load::{
     parse::Expect,
 };
 
-use super::{Filter, PRELUDE, Term, Unwind};
+use super::{Filter, PRELUDE, Term, Unwind, Version};
 
 /// The maximum length of a filter, in bytes.
 const MAX_FILTER_LEN: usize = 1000;
@@ -22,18 +22,26 @@ pub(super) const MAX_NESTING: usize = 60;
 /// # Errors
 /// Returns [`Unwind::Error`] with the start of jq's message if there's a syntax error, or
 /// [`Unwind::Unsupported`] if the filter is too long or too deeply nested.
-pub fn with_parsed<T>(source: &str, use_filter: impl FnOnce(&Filter) -> T) -> Result<T, Unwind> {
+pub fn with_parsed<T>(
+    source: &str,
+    version: Version,
+    use_filter: impl FnOnce(&Filter) -> T,
+) -> Result<T, Unwind> {
     if source.len() > MAX_FILTER_LEN || estimate_nesting(source) > MAX_NESTING {
         return Err(Unwind::Unsupported(
             "jq filters this long or complex".to_owned(),
         ));
     }
 
-    let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap_or_default();
+    let prelude: Vec<_> = [PRELUDE, version.prelude()]
+        .into_iter()
+        .flat_map(|text| jaq_core::load::parse(text, |parser| parser.defs()).unwrap_or_default())
+        .collect();
     if source.trim().is_empty() {
         return Ok(use_filter(&Filter {
             term: &Term::Id,
             prelude: &prelude,
+            version,
         }));
     }
 
@@ -48,6 +56,12 @@ pub fn with_parsed<T>(source: &str, use_filter: impl FnOnce(&Filter) -> T) -> Re
     let term = Parser::new(&tokens)
         .parse(|parser| parser.term())
         .map_err(|errors| match errors.first() {
+            _ if version == Version::V1_7 && source.contains("?//") => {
+                Unwind::Unsupported("the ?// operator in jq".to_owned())
+            }
+            Some((_, Some(Token(_, Tok::Num)))) if has_bare_fraction(source) => {
+                Unwind::Unsupported("numbers that start with a period in jq".to_owned())
+            }
             Some((Expect::Nothing, token)) => {
                 unexpected(&format!("{}, expecting $end", token_name(*token)))
             }
@@ -58,6 +72,7 @@ pub fn with_parsed<T>(source: &str, use_filter: impl FnOnce(&Filter) -> T) -> Re
     Ok(use_filter(&Filter {
         term: &term,
         prelude: &prelude,
+        version,
     }))
 }
 
@@ -84,7 +99,15 @@ fn estimate_nesting(source: &str) -> usize {
     max_depth + token_count
 }
 
-fn unexpected(token: &str) -> Unwind {
+/// Returns `true` if `source` has a number like `.5`, which jq accepts but `jaq-core` doesn't.
+fn has_bare_fraction(source: &str) -> bool {
+    source.match_indices('.').any(|(offset, _)| {
+        source[offset + 1..].starts_with(|next: char| next.is_ascii_digit())
+            && !source[..offset].ends_with(|previous: char| previous.is_ascii_digit())
+    })
+}
+
+pub(super) fn unexpected(token: &str) -> Unwind {
     Unwind::Error(format!("syntax error, unexpected {token}").into())
 }
 

@@ -6,7 +6,7 @@ use super::*;
 
 fn results(filter: &str, input: &Value) -> Result<Vec<Value>, Unwind> {
     let mut results = Vec::new();
-    with_parsed(filter, |filter| {
+    with_parsed(filter, Version::V1_7, |filter| {
         filter.run(input.clone(), &[], &Variables::new(), &mut |value| {
             results.push(value);
         })

@@ -1,0 +1,184 @@
+//! The parts of the `jq` interpreter that evaluate binary operators and assignments.
+
+use super::*;
+
+impl Interpreter<'_> {
+    pub(super) fn operation<'t>(
+        &self,
+        left: &'t Term<'t>,
+        operator: &'t BinaryOp<&'t str>,
+        right: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        let template = input.template();
+        match operator {
+            // Unreachable, because `eval_term` handles `|` and `,` itself.
+            BinaryOp::Pipe(None) | BinaryOp::Comma => Ok(()),
+            BinaryOp::Pipe(Some(pattern)) => {
+                let source = self.input_for(left, &input)?;
+                self.eval(left, source, scope, &mut |item| {
+                    let scope = self.bind(pattern, &item.value, scope)?;
+                    self.eval(right, self.copy(&input)?, &scope, emit)
+                })
+            }
+            BinaryOp::Alt => {
+                let mut has_truthy_result = false;
+                self.eval(left, self.copy(&input)?, scope, &mut |item| {
+                    if !is_true(&item.value) {
+                        return Ok(());
+                    }
+                    has_truthy_result = true;
+                    emit(item)
+                })?;
+                if has_truthy_result {
+                    Ok(())
+                } else {
+                    self.eval(right, input, scope, emit)
+                }
+            }
+            BinaryOp::Or | BinaryOp::And => {
+                let short_circuit_value = matches!(operator, BinaryOp::Or);
+                self.eval(left, self.copy_untracked(&input)?, scope, &mut |item| {
+                    if is_true(&item.value) == short_circuit_value {
+                        return emit(template.derive(short_circuit_value.into()));
+                    }
+                    let input = self.input_for(right, &input)?;
+                    self.eval(right, input, scope, &mut |item| {
+                        emit(template.derive(is_true(&item.value).into()))
+                    })
+                })
+            }
+            BinaryOp::Math(operator) => {
+                self.for_each_pair(left, right, &input, scope, &mut |left, right| {
+                    emit(template.derive(calculate(left, operator_symbol(*operator), right)?))
+                })
+            }
+            BinaryOp::Cmp(operator) => {
+                self.for_each_pair(left, right, &input, scope, &mut |left, right| {
+                    let result = is_satisfied(*operator, compare(&left, &right));
+                    emit(template.derive(result.into()))
+                })
+            }
+            BinaryOp::Update if self.version == Version::V1_5 => {
+                let transform = |old: Value| self.last_result(right, old, scope).map(Some);
+                emit(template.derive(self.update(left, &input, scope, &transform)?))
+            }
+            BinaryOp::Update => {
+                // In jq 1.7.1, `|=` uses only the first result of its right side.
+                let transform = |old: Value| {
+                    let mut new = None;
+                    let result = self.eval(right, Item::untracked(old), scope, &mut |item| {
+                        new = Some(item.value);
+                        Err(Unwind::Aborted)
+                    });
+                    if new.is_none() {
+                        result.map(|()| None)
+                    } else {
+                        Ok(new)
+                    }
+                };
+                emit(template.derive(self.update(left, &input, scope, &transform)?))
+            }
+            BinaryOp::Assign | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
+                let source = self.input_for(right, &input)?;
+                self.eval(right, source, scope, &mut |item| {
+                    let transform = |old: Value| match operator {
+                        BinaryOp::UpdateMath(operator) => Ok(Some(calculate(
+                            old,
+                            operator_symbol(*operator),
+                            item.value.clone(),
+                        )?)),
+                        BinaryOp::UpdateAlt if is_true(&old) => Ok(Some(old)),
+                        _ => Ok(Some(self.copy(&item)?.value)),
+                    };
+                    emit(template.derive(self.update(left, &input, scope, &transform)?))
+                })
+            }
+        }
+    }
+
+    /// Evaluates the right side of `|=` as jq 1.5 does.
+    fn last_result<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Value,
+        scope: &Scope<'t>,
+    ) -> Result<Value, Unwind> {
+        self.collect_values(term, Item::untracked(input), scope)?
+            .pop()
+            .ok_or_else(|| Unwind::Unsupported("|= with no result in jq 1.5".to_owned()))
+    }
+
+    /// Evaluates both terms on `input` and calls `emit` with every combination of their results.
+    /// As in jq, the left value varies fastest, so `(1,2) + (10,20)` gives 11, 12, 21, 22.
+    pub(super) fn for_each_pair<'t>(
+        &self,
+        left: &'t Term<'t>,
+        right: &'t Term<'t>,
+        input: &Item,
+        scope: &Scope<'t>,
+        emit: &mut dyn FnMut(Value, Value) -> EvalResult,
+    ) -> EvalResult {
+        self.eval(
+            right,
+            self.input_for(right, input)?,
+            scope,
+            &mut |right_item| {
+                let input = self.input_for(left, input)?;
+                self.eval(left, input, scope, &mut |left_item| {
+                    emit(left_item.value, self.copy(&right_item)?.value)
+                })
+            },
+        )
+    }
+
+    /// Returns a copy of `input` with `transform` applied at each path that `paths` selects. If
+    /// `transform` returns `None`, the path is deleted.
+    fn update<'t>(
+        &self,
+        paths: &'t Term<'t>,
+        input: &Item,
+        scope: &Scope<'t>,
+        transform: &dyn Fn(Value) -> Result<Option<Value>, Unwind>,
+    ) -> Result<Value, Unwind> {
+        let mut value = self.copy(input)?.value;
+        let mut deleted = Vec::new();
+        for path in self.collect_paths(paths, self.copy(input)?.value, scope)? {
+            self.charge(weight(&value))?;
+            let old = apply_function("getpath", value.clone(), std::slice::from_ref(&path))?;
+            match transform(old)? {
+                Some(new) => value = apply_function("setpath", value, &[path, new])?,
+                None => deleted.push(path),
+            }
+        }
+        apply_function("delpaths", value, &[deleted.into()])
+    }
+
+    /// Evaluates `path(term)`. Returns one path per result, each as an array of keys.
+    pub(super) fn collect_paths<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Value,
+        scope: &Scope<'t>,
+    ) -> Result<Vec<Value>, Unwind> {
+        let mut paths = Vec::new();
+        self.eval(
+            term,
+            Item {
+                value: input,
+                path: Path::Keys(Vec::new()),
+            },
+            scope,
+            &mut |item| match item.path {
+                Path::Keys(keys) => {
+                    paths.push(keys.into());
+                    self.charge(1)
+                }
+                _ => Err(invalid_path_error(&item.value)),
+            },
+        )?;
+        Ok(paths)
+    }
+}

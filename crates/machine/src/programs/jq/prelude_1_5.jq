@@ -1,0 +1,1 @@
+def join($s): reduce .[] as $x (null; if . == null then "" + $x else . + ($s + $x) end) // "";

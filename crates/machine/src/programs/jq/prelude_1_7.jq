@@ -1,0 +1,22 @@
+def join($s):
+  def text: if type == "number" or type == "boolean" then tojson else . end;
+  reduce .[] as $x (null; (if . == null then "" else . + $s end) + ($x | text)) // "";
+def abs: if . >= 0 then . else -. end;
+def pick(f): [path(f) as $p | [$p, getpath($p)]] | reduce .[] as [$p, $v] (null; setpath($p; $v));
+def isempty(f): [limit(1; f)] == [];
+def any(g; f): isempty(g | select(f)) | not;
+def all(g; f): isempty(g | select(f | not));
+def scan($re; $flags):
+  _match($re; "g" + $flags).found[] | if .groups == [] then .string else .groups end;
+def nth($n; f):
+  if $n < 0 then error("nth doesn't support negative indices")
+  else [limit($n + 1; f)][$n:][] end;
+def walk(f):
+  (if type == "object" then map_values(walk(f)) elif type == "array" then map(walk(f)) else . end)
+  | f;
+def sub($re; f; $flags): . as $text | _match($re; $flags) as $m
+  | [$m.found[] | [.before + (.names | f)]] | transpose
+  | if . == [] then $text else .[] | add + $m.rest end;
+def sub($re; f): sub($re; f; "");
+def gsub($re; f; $flags): sub($re; f; $flags + "g");
+def gsub($re; f): sub($re; f; "g");

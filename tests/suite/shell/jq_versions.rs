@@ -1,0 +1,70 @@
+//! Checks the differences between jq 1.5 on Amazon Linux 2 and jq 1.7.1 on Amazon Linux 2023.
+
+use hsm_dojo::{
+    host::{Flavour, Preset},
+    lab::{Lab, Start},
+};
+
+use super::real_shell::run_line;
+
+const JQ_1_5: Preset = Preset::Activation;
+const JQ_1_7: Preset = Preset::EmptyAccount;
+
+fn run(preset: Preset, line: &str) -> String {
+    let mut lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
+    run_line(&mut lab, line)
+}
+
+#[test]
+fn amazon_linux_2023_reports_its_version() {
+    assert_eq!(run(JQ_1_7, "jq --version"), "jq-1.7.1\n");
+}
+
+#[test]
+fn newer_features_work_only_in_1_7() {
+    for (filter, expected) in [
+        ("0 - 3 | abs", "3"),
+        ("{a: 1, b: 2} | pick(.b)", r#"{"b":2}"#),
+        ("[isempty(empty), isempty(1)]", "[true,false]"),
+        ("[2 | IN(1, 2), IN(3)]", "[true,false]"),
+        ("[{a: 1}] | INDEX(.a)", r#"{"1":{"a":1}}"#),
+        ("[3.5, 3.2, -3.5 | ceil, round]", "[4,4,4,3,-3,-4]"),
+        (
+            "[1, {a: 3}] | walk((numbers | . + 1) // .)",
+            r#"[2,{"a":4}]"#,
+        ),
+        ("1 | if . then 2 end", "2"),
+        (r#"[1, null, true] | join("-")"#, r#""1--true""#),
+    ] {
+        let line = format!("jq -nc '{filter}'");
+        assert_eq!(run(JQ_1_7, &line), format!("{expected}\n"));
+        assert!(run(JQ_1_5, &line).starts_with("jq: error"), "{filter}");
+    }
+}
+
+#[test]
+fn missing_features_get_a_notice() {
+    for filter in [
+        ".5",
+        r#""ab" | test("a(?=b)")"#,
+        "$__loc__",
+        "if false then fabs else 1 end",
+        ". as [$a] ?// $a | $a",
+    ] {
+        let output = run(JQ_1_7, &format!("jq -n '{filter}'"));
+        assert!(output.contains("simulate"), "{filter}: {output}");
+    }
+}
+
+#[test]
+fn shared_features_follow_1_7() {
+    for (line, expected) in [
+        ("jq -nc '[nth(3; 1, 2)]'", "[]\n"),
+        ("jq -nc '[range(0, 1; 2, 3)]'", "[0,1,0,1,2,1,1,2]\n"),
+        (r#"jq -nr '"xy" | sub("x"; "1", "2")'"#, "1y\n2y\n"),
+        ("echo x | jq . 2> /dev/null; echo $?", "5\n"),
+        ("jq -n 'error(null)' 2> /dev/null; echo $?", "5\n"),
+    ] {
+        assert_eq!(run(JQ_1_7, line), expected, "{line}");
+    }
+}
