@@ -68,3 +68,42 @@ fn shared_features_follow_1_7() {
         assert_eq!(run(JQ_1_7, line), expected, "{line}");
     }
 }
+
+#[test]
+fn numbers_that_1_7_would_preserve_get_a_notice() {
+    for (line, has_notice) in [
+        ("echo 1.0 | jq .", true),
+        ("echo [13911860366432393] | jq .", true),
+        ("jq -n 1e2", true),
+        ("jq -n --argjson a 1.50 '$a'", true),
+        (
+            r#"echo '{"a": "\" 1.0", "b": [-1, 0.5]}' | jq '.b[1]'"#,
+            false,
+        ),
+    ] {
+        assert_eq!(run(JQ_1_7, line).contains("simulate"), has_notice, "{line}");
+        assert!(!run(JQ_1_5, line).contains("simulate"), "{line}");
+    }
+}
+
+#[test]
+fn edge_cases_follow_each_version() {
+    for (filter, old, new) in [
+        (r#""(a b)" | @uri"#, "(a%20b)", "%28a%20b%29"),
+        (r#""a" * 0"#, "null", ""),
+        ("try (1 / 0) catch 2", "jq: error: Division by zero?", "2"),
+        ("try {(0): 1} catch 2", "2", "jq: error: Cannot use number"),
+    ] {
+        for (version, expected) in [(JQ_1_5, old), (JQ_1_7, new)] {
+            let output = run(version, &format!("jq -nr '{filter}'"));
+            let is_error = expected.starts_with("jq:") && output.starts_with(expected);
+            assert!(
+                is_error || output.trim_end() == expected,
+                "{filter}: {output}"
+            );
+        }
+    }
+
+    let line = r#"jq -nr '"1a" | gsub("[0-9]*(?<x>[a-z]*)"; "Z\(.x)")'"#;
+    assert_eq!(run(JQ_1_7, line), "ZaZ\n");
+}

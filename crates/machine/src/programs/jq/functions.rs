@@ -1,8 +1,7 @@
 //! The built-in `jq` functions that depend only on their input and the values of their arguments.
 
 use dojo_base::clock::strftime;
-use regex_lite::RegexBuilder;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use time::OffsetDateTime;
 
 use super::{
@@ -11,6 +10,8 @@ use super::{
         cannot_index, compare, delete_path, describe, index, is_true, resolve_path, set_path,
         split, to_text, type_name,
     },
+    regex,
+    version::Version,
 };
 use crate::support::base64::encode;
 
@@ -63,20 +64,9 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
                 .replace('\r', r"\r")
         })
     }),
-    ("@uri", 0, |input, _| {
-        let escape = |byte: u8| match byte {
-            b'-' | b'_' | b'.' | b'~' => char::from(byte).to_string(),
-            byte if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
-            byte => format!("%{byte:02X}"),
-        };
-        Ok(to_text(&input)
-            .bytes()
-            .map(escape)
-            .collect::<String>()
-            .into())
-    }),
+    ("@uri", 0, |input, _| Ok(percent_encode(&input, "-_.~"))),
     ("_match", 2, |input, arguments| {
-        regex_matches(&input, &arguments[0], &arguments[1])
+        regex::matches(&input, &arguments[0], &arguments[1], Version::V1_7)
     }),
     ("ascii_downcase", 0, |input, _| {
         let text = input.as_str().ok_or("explode input must be a string")?;
@@ -150,16 +140,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
             type_name(key)
         )),
     }),
-    ("implode", 0, |input, _| match &input {
-        Value::Array(codes) => {
-            let to_char = |code: &Value| {
-                char::from_u32(code.as_f64().unwrap_or_default() as u32)
-                    .unwrap_or(char::REPLACEMENT_CHARACTER)
-            };
-            Ok(codes.iter().map(to_char).collect::<String>().into())
-        }
-        _ => Err(format!("{} cannot be imploded", describe(&input))),
-    }),
+    ("implode", 0, |input, _| implode(&input)),
     ("indices", 1, |input, arguments| {
         indices(&input, &arguments[0])
     }),
@@ -247,31 +228,60 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     }),
 ];
 
+/// The functions that behave differently in jq 1.5.
+const FUNCTIONS_IN_1_5: &[(&str, usize, Function)] = &[
+    ("@uri", 0, |input, _| {
+        Ok(percent_encode(&input, "-_.~!*'()"))
+    }),
+    ("_match", 2, |input, arguments| {
+        regex::matches(&input, &arguments[0], &arguments[1], Version::V1_5)
+    }),
+];
+
 /// Looks up a function by name and number of arguments, since jq treats `f/0` and `f/1` as
 /// different functions.
-pub fn find(name: &str, arity: usize) -> Option<Function> {
-    FUNCTIONS
+pub fn find(name: &str, arity: usize, version: Version) -> Option<Function> {
+    let overrides = match version {
+        Version::V1_5 => FUNCTIONS_IN_1_5,
+        Version::V1_7 => &[],
+    };
+    overrides
         .iter()
+        .chain(FUNCTIONS)
         .find(|(function_name, function_arity, _)| {
             *function_name == name && *function_arity == arity
         })
         .map(|(_, _, function)| *function)
 }
 
-/// Returns `false` if the pattern or flags passed to `_match` need a feature that `regex-lite`
-/// lacks, such as lookahead.
-pub fn is_regex_simulated(arguments: &[Value]) -> bool {
-    let text = |position: usize| {
-        arguments
-            .get(position)
-            .and_then(Value::as_str)
-            .unwrap_or("")
+/// Percent-encodes every byte other than letters, digits, and the characters in `unreserved`.
+fn percent_encode(input: &Value, unreserved: &str) -> Value {
+    let escape = |byte: u8| {
+        if byte.is_ascii_alphanumeric() || unreserved.as_bytes().contains(&byte) {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
     };
-    text(1).chars().all(|flag| "gix".contains(flag))
-        && RegexBuilder::new(text(0))
-            .ignore_whitespace(text(1).contains('x'))
-            .build()
-            .is_ok()
+    to_text(input)
+        .bytes()
+        .map(escape)
+        .collect::<String>()
+        .into()
+}
+
+fn implode(input: &Value) -> Result<Value, String> {
+    let to_char = |value: &Value| {
+        let code = value.as_f64().ok_or_else(|| {
+            let value = describe(value);
+            format!("{value} can't be imploded, unicode codepoint needs to be numeric")
+        })?;
+        let character = u32::try_from(code as i64).ok().and_then(char::from_u32);
+        Ok(character.unwrap_or(char::REPLACEMENT_CHARACTER))
+    };
+    let codes = input.as_array().ok_or("implode input must be an array")?;
+    let text: Result<String, String> = codes.iter().map(to_char).collect();
+    text.map(Value::from)
 }
 
 fn map_number(value: &Value, function: impl Fn(f64) -> f64) -> Result<Value, String> {
@@ -348,61 +358,6 @@ fn indices(haystack: &Value, needle: &Value) -> Result<Value, String> {
         }
         _ => Err(cannot_index(haystack, needle)),
     }
-}
-
-/// Implements `_match`, which the prelude uses to define `test`, `sub`, and other regex functions.
-///
-/// Returns an object with two fields. `found` lists each match, along with its groups and the text
-/// before it. `rest` is the text after the last match.
-fn regex_matches(input: &Value, expression: &Value, flags: &Value) -> Result<Value, String> {
-    let text = input.as_str().ok_or_else(|| {
-        format!(
-            "{} cannot be matched, as it is not a string",
-            describe(input)
-        )
-    })?;
-    let Some((pattern, flags)) = expression
-        .as_str()
-        .zip(flags.as_str().or(flags.is_null().then_some("")))
-    else {
-        return Err(format!(
-            "{} cannot be matched, as it is not a string",
-            describe(expression)
-        ));
-    };
-
-    let regex = RegexBuilder::new(pattern)
-        .case_insensitive(flags.contains('i'))
-        .ignore_whitespace(flags.contains('x'))
-        .build()
-        .map_err(|_| format!("{pattern} (at offset 0) is not a valid regex"))?;
-
-    let max_matches = if flags.contains('g') { usize::MAX } else { 1 };
-    let mut matches = Vec::new();
-    let mut last_end = 0;
-    for captures in regex.captures_iter(text).take(max_matches) {
-        let range = captures.get(0).map_or(0..0, |found| found.range());
-        let groups: Vec<Value> = captures
-            .iter()
-            .skip(1)
-            .map(|group| group.map_or(Value::Null, |group| group.as_str().into()))
-            .collect();
-        let named_groups: Map<String, Value> = regex
-            .capture_names()
-            .skip(1)
-            .zip(&groups)
-            .filter_map(|(name, group)| Some((name?.to_owned(), group.clone())))
-            .collect();
-
-        matches.push(json!({
-            "before": text[last_end..range.start],
-            "string": text[range.clone()],
-            "groups": groups,
-            "names": named_groups,
-        }));
-        last_end = range.end;
-    }
-    Ok(json!({ "found": matches, "rest": text[last_end..] }))
 }
 
 /// Formats an array as one row for `@csv` or `@tsv`, applying `escape` to each string. `format` is

@@ -11,8 +11,10 @@ mod filter;
 mod functions;
 mod json;
 mod operations;
+mod regex;
 mod version;
 
+use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -84,6 +86,8 @@ pub struct Jq {
     #[serde(rename = "last")]
     last_was_true: Option<bool>,
     status: i32,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_reported_rounding: bool,
 }
 
 impl Filter for Jq {
@@ -100,6 +104,10 @@ impl Filter for Jq {
         if let Ok(Err(unwind)) | Err(unwind) = checked {
             return Err(self.report_error(unwind, "", context));
         }
+
+        let values = self.arguments.iter().map(|(_, json)| json.as_str());
+        let literals: Vec<_> = values.chain([self.filter_source()]).collect();
+        self.report_rounding(&literals.join(" "), context);
 
         if self.has_flag('n') {
             self.run(Value::Null, "<unknown>", context);
@@ -271,6 +279,7 @@ impl Jq {
                 }
             }
         }
+        self.report_rounding(&rest[..rest.len() - reader.rest.len()], context);
         if is_eof && self.has_flag('s') && !self.has_flag('n') {
             let location = format!("{}:{}", self.file, reader.position.line);
             self.run(slurped.into(), &location, context);
@@ -279,6 +288,20 @@ impl Jq {
         self.position = (reader.position.line, reader.position.column);
         self.pending_input = reader.rest.into();
         Wants::MoreInput
+    }
+
+    /// Shows a notice, at most once, if `text` has a number whose digits jq 1.7.1 would preserve.
+    fn report_rounding(&mut self, text: &str, context: &mut ProgramContext) {
+        if !self.has_reported_rounding
+            && Version::installed(context) == Version::V1_7
+            && let Some(literal) = json::find_inexact_number(text)
+        {
+            self.has_reported_rounding = true;
+            context.console.not_simulated(format!(
+                "{SIMULATOR} doesn't simulate how jq 1.7.1 preserves numbers such as {literal}. \
+                 They're converted to floating point, so the output might differ."
+            ));
+        }
     }
 
     /// Runs the filter on `value` and prints the results. `location` identifies the value in error
@@ -335,6 +358,10 @@ impl Jq {
             Unwind::Unsupported(feature) => context.report_unsupported(&feature),
             Unwind::Undefined(name) => report_compile_error(
                 format!("{name} is not defined at <top-level>, line 1:\n{source}"),
+                context,
+            ),
+            Unwind::Compile(message) => report_compile_error(
+                format!("{message} at <top-level>, line 1:\n{source}"),
                 context,
             ),
             Unwind::Error(Value::String(message)) if location.is_empty() => {

@@ -5,7 +5,10 @@ use std::{cmp::Ordering, ops::Range};
 
 use serde_json::{Map, Value, json};
 
-use super::json::{COMPACT, MAX_DEPTH, number, to_json};
+use super::{
+    json::{COMPACT, MAX_DEPTH, number, to_json},
+    version::Version,
+};
 
 /// The longest string that concatenation or repetition can produce, in bytes.
 const MAX_STRING_LEN: usize = 16 << 20;
@@ -14,7 +17,7 @@ const MAX_STRING_LEN: usize = 16 << 20;
 const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
 
 /// The maximum length of a value quoted in an error message, in bytes, including any `...`.
-const MAX_EXCERPT_LEN: usize = 14;
+pub const MAX_EXCERPT_LEN: usize = 14;
 
 /// Returns `true` if `value` is truthy in jq, where only `null` and `false` are falsy.
 pub fn is_true(value: &Value) -> bool {
@@ -34,12 +37,17 @@ pub fn type_name(value: &Value) -> &'static str {
 
 /// Describes a value for an error message, as in `string ("abc")`. Long values are truncated.
 pub fn describe(value: &Value) -> String {
-    let mut excerpt = to_json(value, COMPACT);
-    if excerpt.len() > MAX_EXCERPT_LEN {
-        let end = excerpt.floor_char_boundary(MAX_EXCERPT_LEN - "...".len());
-        excerpt = format!("{}...", &excerpt[..end]);
+    format!("{} ({})", type_name(value), excerpt(value, MAX_EXCERPT_LEN))
+}
+
+/// Formats a value as JSON for an error message, shortened to `max_len` bytes.
+pub fn excerpt(value: &Value, max_len: usize) -> String {
+    let text = to_json(value, COMPACT);
+    if text.len() <= max_len {
+        return text;
     }
-    format!("{} ({excerpt})", type_name(value))
+    let end = text.floor_char_boundary(max_len - "...".len());
+    format!("{}...", &text[..end])
 }
 
 /// Converts a value as `tostring` does: a string is unchanged, and anything else becomes JSON.
@@ -113,7 +121,12 @@ pub fn split(text: &str, separator: &str) -> Value {
 
 /// Applies `+`, `-`, `*`, `/`, or `%`. Some operators also accept non-numeric operands. For
 /// example, `+` concatenates arrays and `/` splits a string.
-pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, String> {
+pub fn calculate(
+    left: Value,
+    operator: char,
+    right: Value,
+    version: Version,
+) -> Result<Value, String> {
     match (left, operator, right) {
         (Value::Null, '+', other) | (other, '+', Value::Null) => Ok(other),
         (Value::String(left), '+', Value::String(right))
@@ -138,7 +151,9 @@ pub fn calculate(left: Value, operator: char, right: Value) -> Result<Value, Str
         (Value::String(text), '*', Value::Number(times))
         | (Value::Number(times), '*', Value::String(text)) => {
             let times = times.as_f64().unwrap_or_default();
-            if times <= 0.0 {
+            if version == Version::V1_7 && (0.0..1.0).contains(&times) {
+                Ok("".into())
+            } else if times <= 0.0 {
                 Ok(Value::Null)
             } else if times * text.len() as f64 <= MAX_STRING_LEN as f64 {
                 Ok(text.repeat(times.max(1.0) as usize).into())
@@ -338,6 +353,7 @@ pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, Strin
         (value @ (Value::Null | Value::Array(_)), Value::Object(bounds)) => {
             update_slice(value, bounds, |old| set_path(old, rest, new))
         }
+        (Value::String(_), Value::Object(_)) => Err("Cannot update string slices".to_owned()),
         (value, key) => Err(cannot_index(&value, key)),
     }
 }

@@ -70,6 +70,9 @@ impl Interpreter<'_> {
         let Item { mut value, path } = item;
         let count = keys.len();
         for (position, key) in keys.into_iter().enumerate() {
+            if matches!(path, Path::Computed) {
+                return Err(invalid_access_error(&value, Some(&key)));
+            }
             // Indexing consumes the container, so copy it for every key except the last.
             let container = if position + 1 == count {
                 value.take()
@@ -226,7 +229,7 @@ impl Interpreter<'_> {
                 }
                 emit(template.derive(sort_by_keys(keyed, name == "group_by")))
             }
-            _ if functions::find(name, arguments.len()).is_some() => {
+            _ if functions::find(name, arguments.len(), self.version).is_some() => {
                 self.call_with_values(name, arguments, Vec::new(), &input, scope, emit)
             }
             _ => Err(unknown_function_error(name, arguments.len())),
@@ -294,10 +297,12 @@ impl Interpreter<'_> {
         emit: Emit,
     ) -> EvalResult {
         match arguments.split_first() {
-            None if name == "_match" && !functions::is_regex_simulated(&values) => Err(
-                Unwind::Unsupported("this regular expression or flag in jq".to_owned()),
-            ),
-            None => emit(input.derive(apply_function(name, self.copy(input)?.value, &values)?)),
+            None if name == "_match" && !regex::is_simulated(&values) => Err(Unwind::Unsupported(
+                "this regular expression or flag in jq".to_owned(),
+            )),
+            None => {
+                emit(input.derive(self.apply_function(name, self.copy(input)?.value, &values)?))
+            }
             Some((argument, rest)) => self.eval(
                 argument,
                 self.input_for(argument, input)?,

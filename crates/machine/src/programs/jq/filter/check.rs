@@ -33,6 +33,19 @@ impl Filter<'_> {
                 Term::IfThenElse(_, None) if self.version == Version::V1_5 => {
                     return Err(unexpected("end"));
                 }
+                Term::BinOp(left, BinaryOp::Math(Math::Div), right)
+                    if self.version == Version::V1_5
+                        && literal(left).is_some_and(|dividend| dividend != 0.0)
+                        && literal(right) == Some(0.0) =>
+                {
+                    return Err(Unwind::Compile("Division by zero?".to_owned()));
+                }
+                Term::Obj(entries) if self.version == Version::V1_7 => {
+                    if let Some(key) = entries.iter().find_map(|(key, _)| literal(key)) {
+                        let key = describe(&number(key));
+                        return Err(Unwind::Compile(format!("Cannot use {key} as object key")));
+                    }
+                }
                 Term::Var(name @ ("$__loc__" | "$ARGS")) => {
                     return Err(Unwind::Unsupported(format!("{name} in jq")));
                 }
@@ -54,13 +67,20 @@ impl Filter<'_> {
 
         let is_match = |function: &Def<&str>| function.name == name && function.args.len() == arity;
         let is_simulated = self.prelude.iter().any(is_match)
-            || functions::find(name, arity).is_some()
+            || functions::find(name, arity, self.version).is_some()
             || INTERPRETER_FUNCTIONS.split(' ').any(|known| known == name);
         if is_simulated {
             Ok(())
         } else {
             Err(Unwind::Unsupported(format!("the {name} function in jq")))
         }
+    }
+}
+
+fn literal(term: &Term) -> Option<f64> {
+    match term {
+        Term::Num(digits) => digits.parse().ok(),
+        _ => None,
     }
 }
 

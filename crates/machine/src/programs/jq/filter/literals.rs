@@ -31,7 +31,7 @@ impl Interpreter<'_> {
             }),
             Some((StrPart::Term(term), rest)) => {
                 self.eval(term, self.copy_untracked(input)?, scope, &mut |item| {
-                    let text = apply_function(format, item.value, &[])?;
+                    let text = self.apply_function(format, item.value, &[])?;
                     self.string(format, rest, to_text(&text) + &suffix, input, scope, emit)
                 })
             }

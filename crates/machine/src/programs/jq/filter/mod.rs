@@ -36,7 +36,8 @@ pub use self::parsing::with_parsed;
 use super::{
     functions,
     json::{self, number},
-    operations::{calculate, compare, describe, index, is_true, to_text},
+    operations::{MAX_EXCERPT_LEN, calculate, compare, describe, excerpt, index, is_true, to_text},
+    regex,
     version::Version,
 };
 use crate::kernel::context::Variables;
@@ -47,6 +48,9 @@ const MAX_STEPS: usize = 1_000_000;
 
 /// The maximum number of evaluations that can be in progress at once, which bounds stack use.
 const MAX_DEPTH: usize = 150;
+
+/// How many bytes of a value appear in an error about an invalid path.
+const PATH_EXCERPT_LEN: usize = 29;
 
 /// The built-in functions that are written in jq's own language.
 const PRELUDE: &str = include_str!("../prelude.jq");
@@ -64,6 +68,8 @@ pub enum Unwind {
     Error(Value),
     /// The filter used an undefined function or variable. Holds its name, such as `foo/1` or `$x`.
     Undefined(String),
+    /// The filter has a mistake that jq finds while folding constants. Holds the message.
+    Compile(String),
     /// The filter used a feature that isn't simulated. Holds a description to show the learner.
     Unsupported(String),
     /// The filter exceeded a limit on size, steps, or depth.
@@ -138,7 +144,18 @@ impl Item {
 }
 
 fn invalid_path_error(value: &Value) -> Unwind {
-    format!("Invalid path expression with result {}", to_text(value)).into()
+    let result = excerpt(value, PATH_EXCERPT_LEN);
+    format!("Invalid path expression with result {result}").into()
+}
+
+/// Returns the error for indexing a computed value with `key`, or iterating over it, in a path.
+fn invalid_access_error(value: &Value, key: Option<&Value>) -> Unwind {
+    let value = excerpt(value, PATH_EXCERPT_LEN);
+    let attempt = match key {
+        Some(key) => format!("access element {} of", excerpt(key, MAX_EXCERPT_LEN)),
+        None => "iterate through".to_owned(),
+    };
+    format!("Invalid path expression near attempt to {attempt} {value}").into()
 }
 
 /// The variables, labels, and functions in scope, as a linked list from innermost to outermost.
@@ -527,6 +544,24 @@ impl Interpreter<'_> {
         }
     }
 
+    /// Calls a built-in from [`functions`] with evaluated arguments. An unknown `name` can only
+    /// come from a format string (`@foo "..."`), so it's reported as an invalid format.
+    fn apply_function(
+        &self,
+        name: &str,
+        input: Value,
+        arguments: &[Value],
+    ) -> Result<Value, Unwind> {
+        match functions::find(name, arguments.len(), self.version) {
+            Some(function) => {
+                let value = function(input, arguments)?;
+                check_depth(&value)?;
+                Ok(value)
+            }
+            None => Err(format!("{} is not a valid format", name.trim_start_matches('@')).into()),
+        }
+    }
+
     fn environment_object(&self) -> Value {
         self.environment
             .iter()
@@ -576,19 +611,6 @@ impl Interpreter<'_> {
     }
 }
 
-/// Calls a built-in from [`functions`] with arguments that have already been evaluated. An unknown
-/// `name` can only come from a format string (`@foo "..."`), so it's reported as an invalid format.
-fn apply_function(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Unwind> {
-    match functions::find(name, arguments.len()) {
-        Some(function) => {
-            let value = function(input, arguments)?;
-            check_depth(&value)?;
-            Ok(value)
-        }
-        None => Err(format!("{} is not a valid format", name.trim_start_matches('@')).into()),
-    }
-}
-
 /// Fails if `value` is nested so deeply that processing it recursively could overflow the stack.
 fn check_depth(value: &Value) -> EvalResult {
     fn is_deeper(value: &Value, levels: usize) -> bool {
@@ -614,6 +636,7 @@ fn check_depth(value: &Value) -> EvalResult {
 fn iterate(item: Item, emit: Emit) -> EvalResult {
     let path = item.path;
     match item.value {
+        value if matches!(path, Path::Computed) => Err(invalid_access_error(&value, None)),
         Value::Array(array) => {
             for (position, value) in array.into_iter().enumerate() {
                 emit(Item::child(&path, &number(position as f64), value)?)?;

@@ -52,7 +52,12 @@ impl Interpreter<'_> {
             }
             BinaryOp::Math(operator) => {
                 self.for_each_pair(left, right, &input, scope, &mut |left, right| {
-                    emit(template.derive(calculate(left, operator_symbol(*operator), right)?))
+                    emit(template.derive(calculate(
+                        left,
+                        operator_symbol(*operator),
+                        right,
+                        self.version,
+                    )?))
                 })
             }
             BinaryOp::Cmp(operator) => {
@@ -89,6 +94,7 @@ impl Interpreter<'_> {
                             old,
                             operator_symbol(*operator),
                             item.value.clone(),
+                            self.version,
                         )?)),
                         BinaryOp::UpdateAlt if is_true(&old) => Ok(Some(old)),
                         _ => Ok(Some(self.copy(&item)?.value)),
@@ -147,13 +153,13 @@ impl Interpreter<'_> {
         let mut deleted = Vec::new();
         for path in self.collect_paths(paths, self.copy(input)?.value, scope)? {
             self.charge(weight(&value))?;
-            let old = apply_function("getpath", value.clone(), std::slice::from_ref(&path))?;
+            let old = self.apply_function("getpath", value.clone(), std::slice::from_ref(&path))?;
             match transform(old)? {
-                Some(new) => value = apply_function("setpath", value, &[path, new])?,
+                Some(new) => value = self.apply_function("setpath", value, &[path, new])?,
                 None => deleted.push(path),
             }
         }
-        apply_function("delpaths", value, &[deleted.into()])
+        self.apply_function("delpaths", value, &[deleted.into()])
     }
 
     /// Evaluates `path(term)`. Returns one path per result, each as an array of keys.

@@ -59,6 +59,11 @@ pub fn with_parsed<T>(
             _ if version == Version::V1_7 && source.contains("?//") => {
                 Unwind::Unsupported("the ?// operator in jq".to_owned())
             }
+            Some((_, Some(Token(":", _))))
+                if version == Version::V1_7 && has_variable_before_colon(source) =>
+            {
+                Unwind::Unsupported("patterns such as {$name: PATTERN} in jq".to_owned())
+            }
             Some((_, Some(Token(_, Tok::Num)))) if has_bare_fraction(source) => {
                 Unwind::Unsupported("numbers that start with a period in jq".to_owned())
             }
@@ -104,6 +109,13 @@ fn has_bare_fraction(source: &str) -> bool {
     source.match_indices('.').any(|(offset, _)| {
         source[offset + 1..].starts_with(|next: char| next.is_ascii_digit())
             && !source[..offset].ends_with(|previous: char| previous.is_ascii_digit())
+    })
+}
+
+fn has_variable_before_colon(source: &str) -> bool {
+    source.split('$').skip(1).any(|rest| {
+        let after_name = rest.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '_');
+        after_name.trim_start().starts_with(':')
     })
 }
 

@@ -196,7 +196,9 @@ impl PartialValue {
         let token = &text[start..end];
         let value = match token {
             "true" | "false" => Value::Bool(token == "true"),
-            "null" | "nan" => Value::Null,
+            "null" | "nan" | "NaN" | "-NaN" => Value::Null,
+            "Infinity" => number(f64::INFINITY),
+            "-Infinity" => number(f64::NEG_INFINITY),
             _ if token.starts_with(['t', 'f', 'n']) => return Err("Invalid literal"),
             _ => {
                 let is_number = token
