@@ -93,7 +93,7 @@ const fn outcome_tone(outcome: GradeOutcome) -> Tone {
         GradeOutcome::Complete => Tone::Success,
         GradeOutcome::TimedOut => Tone::Warning,
         GradeOutcome::Incomplete => Tone::Danger,
-        GradeOutcome::NotVerified | GradeOutcome::NotAccepted => Tone::Neutral,
+        GradeOutcome::NotVerified | GradeOutcome::Copy | GradeOutcome::NotAccepted => Tone::Neutral,
     }
 }
 

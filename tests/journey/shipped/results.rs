@@ -141,11 +141,11 @@ fn sample_class_has_the_same_grades_as_the_command_line() {
             "Learner D|Incomplete|2 of 3|6:40|Verified|Deleted key payroll",
             "Learner E|Complete|3 of 3|4:31|Verified|Practiced before the exam",
             "Learner F|Complete|3 of 3|11:05|Verified|Possible copy",
-            "Learner G|Complete|3 of 3|11:05|Verified|Possible copy",
+            "Learner G|Not counted|–|–|Verified|Possible copy",
             "Learner H|Not accepted|–|–|Edited|",
         ]
     );
-    page.await_text("4 of 7");
+    page.await_text("3 of 6");
 
     page.click("Time");
     page.click("Time");

@@ -138,6 +138,8 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
         let grade = &results::grades(&[checked(&learner, "Ann")])[0];
         assert_eq!(grade.score, Some(score), "{after:?}");
         assert_eq!(grade.warning_kinds(), warnings, "{after:?}");
+        let points = if warnings.is_empty() { score.0 } else { 0 };
+        assert_eq!(grade.points, Some(points), "{after:?}");
         if after == extra_user {
             let message = &grade.warnings[0].message;
             assert!(message.contains("a user that isn't listed"), "{message}");

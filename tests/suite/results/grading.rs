@@ -48,17 +48,11 @@ const EXPECTED: [[&str; 7]; 8] = [
         "submitted",
         "copy",
     ],
-    [
-        "Learner G",
-        "complete",
-        "3",
-        "3",
-        "665",
-        "submitted",
-        "copy",
-    ],
+    ["Learner G", "copy", "", "", "", "", "copy"],
     ["Learner H", "not-accepted", "", "", "", "", "not-verified"],
 ];
+
+const POINTS: [&str; 8] = ["3", "1", "2", "2", "3", "3", "", ""];
 
 const SHARED_GOAL: &str = "On every HSM, the original payroll key is shared with bob.";
 
@@ -136,7 +130,9 @@ fn csv_has_each_learners_grade_on_the_graded_attempt() {
         graded[3]["warning_details"],
         "Deleted the original key payroll."
     );
-    assert!(graded[5]["warning_details"].ends_with("Learner G."));
+    assert!(graded[5]["warning_details"].contains("Learner G."));
+    let points: Vec<_> = graded.iter().map(|row| row["points"]).collect();
+    assert_eq!(points, POINTS);
     assert_eq!(others.len(), 1);
     assert_eq!(others[0]["goals_met"], "");
 }
@@ -153,32 +149,46 @@ fn gradebook_has_one_row_per_learner() {
     assert_eq!(rows[1], "Complete|3|3|3|0|492|");
     assert_eq!(
         rows[4],
-        "Incomplete|1|2|3|1|400|Deleted the original key payroll."
+        "Incomplete|2|2|3|1|400|Deleted the original key payroll."
     );
     assert!(rows[8].starts_with("Not accepted||||||"), "{}", rows[8]);
 }
 
 #[test]
-fn earliest_of_two_copies_is_identified() {
+fn only_the_earliest_of_two_copies_is_counted() {
     let mut learner = Learner::start("users", 1, Some(30));
     let original = learner.play(&["pwd"]).result("Ann");
     let mut copy = learner.result("Bob");
+    let points = |results: &[&ResultFile]| -> Vec<_> {
+        let results: Vec<_> = results
+            .iter()
+            .map(|result| check(&result.name, &result.write()))
+            .collect();
+        results::grades(&results)
+            .iter()
+            .map(|grade| grade.points)
+            .collect()
+    };
+    assert_eq!(
+        points(&[&original, &copy]),
+        [None, None],
+        "neither is earlier"
+    );
+
     copy.date = "2026-12-26T10:05:00.000Z".to_owned();
-    let results = [check("a", &original.write()), check("b", &copy.write())];
-    let is_earliest: Vec<_> = results::grades(&results)
-        .iter()
-        .map(|grade| grade.warnings[0].message.contains("earliest"))
-        .collect();
-    assert_eq!(is_earliest, [true, false]);
+    assert_eq!(points(&[&original, &copy]), [Some(0), None]);
+    assert_eq!(points(&[&copy]), [Some(0)]);
 }
 
 #[test]
 fn json_has_the_same_grades() {
     let grades: Vec<_> = verify(&["--json"])
         .lines()
-        .map(|line| {
+        .zip(POINTS)
+        .map(|(line, points)| {
             let report = saved::parse(line).unwrap();
             let grade = &report["grade"];
+            assert_eq!(grade["points"].as_u64(), points.parse().ok());
             assert!(grade["warnings"][1].is_null(), "{grade}");
             [
                 &report["name"],
@@ -202,7 +212,7 @@ fn text_report_has_grades_and_warnings_but_no_forged_claims() {
         format!("  result: Timed out, 2 of 3 goals in 20 min 0 s\n  missed: {SHARED_GOAL}\n"),
         "  warning: Deleted the original key payroll.\n".to_owned(),
         "  warning: Attempt 1 is a practice attempt made before the exam.\n".to_owned(),
-        "also submitted by Learner F.\n".to_owned(),
+        "also submitted by Learner F. This file wasn't saved first".to_owned(),
     ] {
         assert!(text.contains(&expected), "{expected}\n{text}");
     }
@@ -222,7 +232,7 @@ fn summary_counts_only_verified_results_for_the_exercise() {
     let task = summaries.iter().find(|summary| summary.id != "users");
     let task = task.unwrap();
     assert_eq!(task.grades.len(), 8);
-    assert_eq!((task.completed(), task.verified()), (4, 7));
+    assert_eq!((task.completed(), task.verified()), (3, 6));
     assert_eq!(task.flagged(), 5);
     assert_eq!(task.most_missed_goal(), Some((SHARED_GOAL, 3)));
 }

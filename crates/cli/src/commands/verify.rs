@@ -135,6 +135,9 @@ fn grade_lines(grade: &Grade) -> Vec<String> {
     if let Some(((met, total), seconds)) = grade.score.zip(grade.seconds) {
         let time = view::format_duration(seconds);
         summary += &format!(", {met} of {} in {time}", view::pluralize(total, "goal"));
+        if let Some(points) = grade.points.filter(|points| *points != met) {
+            summary += &format!(" ({})", view::pluralize(points, "point"));
+        }
     }
     let missed = grade.goals.iter().filter(|goal| !goal.met);
     let warnings = grade.warnings.iter();
@@ -209,6 +212,7 @@ fn grade_json(grade: &Grade) -> Value {
         "result": grade.outcome.name(),
         "goals_met": grade.score.map(|(met, _)| met),
         "goals_total": grade.score.map(|(_, total)| total),
+        "points": grade.points,
         "goals": grade.goals,
         "elapsed_seconds": grade.seconds,
         "exam_end": grade.exam_end.map(ExamEnd::name),

@@ -198,6 +198,17 @@ impl Claim {
         )
     }
 
+    /// Returns one point for each goal that was met, but less than the total if a safeguard was
+    /// broken.
+    pub fn points(&self) -> usize {
+        let (met, total) = self.score();
+        if self.broken_safeguards() == 0 {
+            met
+        } else {
+            met.min(total.saturating_sub(1))
+        }
+    }
+
     /// Returns the number of safeguards that the learner broke.
     pub fn broken_safeguards(&self) -> usize {
         GoalResult::count_broken(&self.goals)

@@ -8,7 +8,8 @@ use super::{
 };
 use crate::lab::GoalResult;
 
-/// One learner's grade for one exercise. Only a verified result has a score, a time, and goals.
+/// One learner's grade for one exercise. Only a verified result that isn't a copy has a score, a
+/// time, and goals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Grade {
     /// The result's index in the slice that was passed to [`grades`].
@@ -17,6 +18,9 @@ pub struct Grade {
     pub outcome: GradeOutcome,
     /// The number of goals met and the total. See [`Claim::score`](super::Claim::score).
     pub score: Option<(usize, usize)>,
+    /// The learner's points, out of the total in `score`. Each goal is worth one, but an attempt
+    /// that broke a safeguard can't get them all. A copy has none.
+    pub points: Option<usize>,
     /// The status of each goal in the graded attempt.
     pub goals: Vec<GoalResult>,
     /// How long the graded attempt took. See [`AttemptEntry::elapsed_seconds`].
@@ -38,6 +42,8 @@ pub enum GradeOutcome {
     Incomplete,
     /// This version of HSM Dojo couldn't replay the result.
     NotVerified,
+    /// Another learner submitted the same attempt, and their file isn't newer.
+    Copy,
     /// The file was edited or failed verification.
     NotAccepted,
 }
@@ -61,6 +67,7 @@ impl GradeOutcome {
             Self::TimedOut => "timed-out",
             Self::Incomplete => "incomplete",
             Self::NotVerified => "not-verified",
+            Self::Copy => "copy",
             Self::NotAccepted => "not-accepted",
         }
     }
@@ -72,6 +79,7 @@ impl GradeOutcome {
             Self::TimedOut => "Timed out",
             Self::Incomplete => "Incomplete",
             Self::NotVerified => "Not verified",
+            Self::Copy => "Not counted",
             Self::NotAccepted => "Not accepted",
         }
     }
@@ -110,13 +118,19 @@ pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
 }
 
 fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -> Grade {
-    let attempt = checked.result.graded().filter(|_| checked.is_verified());
+    let is_copy = classmates.iter().any(|other| is_copy_of(checked, other));
+    let attempt = checked
+        .result
+        .graded()
+        .filter(|_| checked.is_verified() && !is_copy);
     let outcome = if checked.verdict.is_invalid() {
         GradeOutcome::NotAccepted
-    } else if checked.is_verified() {
-        attempt.map_or(GradeOutcome::Incomplete, GradeOutcome::of)
-    } else {
+    } else if !checked.is_verified() {
         GradeOutcome::NotVerified
+    } else if is_copy {
+        GradeOutcome::Copy
+    } else {
+        attempt.map_or(GradeOutcome::Incomplete, GradeOutcome::of)
     };
 
     let mut warnings = warnings_in(&checked.result);
@@ -137,18 +151,30 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
         }));
     }
     warnings.extend(extra_time(checked, classmates));
-    warnings.extend(compare(checked, classmates));
+    warnings.extend(compare(checked, classmates, outcome));
     warnings.sort_by_key(|warning| warning.kind);
 
     Grade {
         index,
         outcome,
         score: attempt.map(|attempt| attempt.claim.score()),
+        points: attempt.map(|attempt| attempt.claim.points()),
         goals: attempt.map_or_else(Vec::new, |attempt| attempt.claim.goals.clone()),
         seconds: attempt.map(AttemptEntry::elapsed_seconds),
         exam_end: attempt.and_then(|attempt| attempt.exam_end),
         warnings,
     }
+}
+
+/// Returns `true` if `other` is someone else's verified result for the same graded attempt, and it
+/// wasn't saved later than `checked`.
+fn is_copy_of(checked: &CheckedResult, other: &CheckedResult) -> bool {
+    let attempts = checked.result.graded().zip(other.result.graded());
+    other.is_verified()
+        && !other.is_from(&checked.result.name)
+        // ISO 8601 timestamps in UTC sort chronologically as strings.
+        && other.result.date <= checked.result.date
+        && attempts.is_some_and(|(ours, theirs)| ours.is_same_attempt(theirs))
 }
 
 /// Warns if the exam's time limit is longer than the class's most common one. The limit is part of
@@ -177,7 +203,11 @@ fn extra_time(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Option<
 }
 
 /// Returns the warnings that come from comparing a result with others for the same exercise.
-fn compare(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Vec<Warning> {
+fn compare(
+    checked: &CheckedResult,
+    classmates: &[&CheckedResult],
+    outcome: GradeOutcome,
+) -> Vec<Warning> {
     let (namesakes, others): (Vec<&CheckedResult>, Vec<_>) = classmates
         .iter()
         .partition(|other| other.is_from(&checked.result.name));
@@ -197,11 +227,12 @@ fn compare(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Vec<Warnin
             "Attempts from the same browser were also submitted by {}.",
             names.join(", ")
         );
-        // ISO 8601 timestamps in UTC sort chronologically as strings.
-        let is_later_copy = |other: &&CheckedResult| {
-            other.verdict.is_invalid() || other.result.date > checked.result.date
-        };
-        if checked.is_verified() && same_browser.iter().all(is_later_copy) {
+        let is_later_copy =
+            |other: &&CheckedResult| other.verdict.is_invalid() || is_copy_of(other, checked);
+        if outcome == GradeOutcome::Copy {
+            message += " This file wasn't saved first, so it isn't counted. If it's the original, \
+                        remove the other file from the class.";
+        } else if checked.is_verified() && same_browser.iter().all(is_later_copy) {
             message += " This is the earliest verified file.";
         }
         warnings.push(Warning::new(WarningKind::Copy, &message));

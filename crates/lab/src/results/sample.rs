@@ -173,7 +173,12 @@ async fn take_exam(
         });
     }
 
-    let saved = format!("{date}T10:30:00.000Z");
+    // The second learner with a given seed saves their copy a few minutes later.
+    let is_copy = LEARNERS
+        .iter()
+        .any(|other| other.seed == learner.seed && other.name < learner.name);
+    let minute = if is_copy { 35 } else { 30 };
+    let saved = format!("{date}T10:{minute}:00.000Z");
     let custom = Some(Rc::clone(task));
     let mut result = ResultFile::new(learner.name, &saved, task.lesson(), custom, attempts);
     result.attempts.last_mut()?.exam_end = Some(ExamEnd {

@@ -34,7 +34,7 @@ const HEADERS: [&str; 23] = [
 
 /// The columns that describe the grade. They follow [`HEADERS`], and they're empty for an attempt
 /// that isn't graded, so that each one can be totaled without filtering.
-const GRADE_HEADERS: [&str; 10] = [
+const GRADE_HEADERS: [&str; 11] = [
     "result",
     "goals_met",
     "goals_total",
@@ -45,6 +45,7 @@ const GRADE_HEADERS: [&str; 10] = [
     "warnings",
     "warning_details",
     "safeguards_broken",
+    "points",
 ];
 
 /// The columns of the gradebook, which is meant for people rather than scripts.
@@ -52,7 +53,7 @@ const GRADEBOOK_HEADERS: [&str; 10] = [
     "Learner",
     "Exercise",
     "Result",
-    "Points (goals met minus safeguards broken)",
+    "Points",
     "Goals met",
     "Total goals",
     "Safeguards broken",
@@ -91,11 +92,7 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
             checked.result.name.clone(),
             exercise.title.clone(),
             grade.outcome.label().to_owned(),
-            number(
-                grade
-                    .score
-                    .map(|(met, _)| met.saturating_sub(grade.broken_safeguards())),
-            ),
+            number(grade.points),
             number(grade.score.map(|(met, _)| met)),
             number(grade.score.map(|(_, total)| total)),
             number(grade.score.map(|_| grade.broken_safeguards())),
@@ -195,6 +192,7 @@ fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
         join(grade.warning_kinds().iter().map(|kind| kind.name())),
         join(grade.warnings.iter().map(|warning| &*warning.message)),
         number(grade.score.map(|_| grade.broken_safeguards())),
+        number(grade.points),
     ]
 }
 

@@ -47,7 +47,11 @@ impl ExerciseSummary {
         }
 
         for summary in &mut summaries {
-            let submitted = summary.grades.iter().map(|grade| &results[grade.index]);
+            let submitted = summary
+                .grades
+                .iter()
+                .filter(|grade| grade.outcome != GradeOutcome::Copy)
+                .map(|grade| &results[grade.index]);
             summary.mistakes = common_mistakes(submitted, |_, reason| reason.to_owned());
         }
         summaries.sort_by(|a, b| a.title.cmp(&b.title));
@@ -62,7 +66,7 @@ impl ExerciseSummary {
         )
     }
 
-    /// Returns the number of verified results.
+    /// Returns the number of verified results, other than copies.
     pub fn verified(&self) -> usize {
         self.count(|grade| grade.outcome < GradeOutcome::NotVerified)
     }

@@ -66,6 +66,12 @@ pub fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
                 <p>
                     { safe_text(&escape_control(&checked.result.title)) }
                     { format!(": {met} of {} met", view::pluralize(total, "goal")) }
+                    if let Some(points) = props.grade.points.filter(|points| *points != met) {
+                        { format!(
+                            ", but only {} because a safeguard was broken",
+                            view::pluralize(points, "point")
+                        ) }
+                    }
                 </p>
             }
             { text_element("p", "muted", &file) }

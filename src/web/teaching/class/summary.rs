@@ -17,14 +17,14 @@ const VISIBLE_MISTAKES: usize = 5;
 
 pub fn statistics(exercise: &ExerciseSummary) -> Html {
     let verified = exercise.verified();
-    let unverified = exercise.grades.len() - verified;
+    let excluded = exercise.grades.len() - verified;
     html! {
         <div class="class-statistics">
             <Card title="Completed">
                 <p class="statistic">{ format!("{} of {verified}", exercise.completed()) }</p>
-                if unverified > 0 {
+                if excluded > 0 {
                     <p class="muted">
-                        { format!("Excludes {}", view::pluralize(unverified, "unverified file")) }
+                        { "Excludes " }{ view::pluralize(excluded, "unverified or copied file") }
                     </p>
                 }
             </Card>

@@ -21,7 +21,7 @@ enum Column {
     #[default]
     Learner,
     Result,
-    Goals,
+    Points,
     Time,
     Verification,
     Warnings,
@@ -30,7 +30,7 @@ enum Column {
 const COLUMNS: [(Column, &str); 6] = [
     (Column::Learner, "Learner"),
     (Column::Result, "Result"),
-    (Column::Goals, "Goals"),
+    (Column::Points, "Points"),
     (Column::Time, "Time"),
     (Column::Verification, "Verification"),
     (Column::Warnings, "Warnings"),
@@ -65,7 +65,7 @@ pub fn GradeTable(props: &GradeTableProps) -> Html {
     match props.sort.column {
         Column::Learner => {}
         Column::Result => grades.sort_by_key(|grade| grade.outcome),
-        Column::Goals => grades.sort_by_key(|grade| grade.score),
+        Column::Points => grades.sort_by_key(|grade| grade.points),
         Column::Time => grades.sort_by_key(|grade| grade.seconds),
         Column::Verification => grades.sort_by_key(|grade| results[grade.index].verdict.label()),
         Column::Warnings => grades.sort_by_key(|grade| Reverse(grade.warnings.len())),
@@ -129,7 +129,10 @@ fn heading(column: Column, label: &'static str, props: &GradeTableProps) -> Html
 fn row(grade: &Grade, checked: &CheckedResult, on_select: &Callback<usize>) -> Html {
     let index = grade.index;
     let name = escape_control(&checked.result.name);
-    let score = grade.score.map(|(met, total)| format!("{met} of {total}"));
+    let score = grade
+        .points
+        .zip(grade.score)
+        .map(|(points, (_, total))| format!("{points} of {total}"));
     let time = grade.seconds.map(view::format_stopwatch);
     let verification = if checked.is_verified() {
         html! { checked.verdict.label() }
