@@ -287,6 +287,13 @@ pub enum Fact {
         /// The user's distinct `(ID, password digest)` pairs across the HSMs at the start.
         originals: Vec<(u32, String)>,
     },
+    /// No key is shared with anyone, apart from the listed users. Only tasks use this fact.
+    NoOtherShares {
+        /// The `(key handle, username)` pairs that were shared in the task's starting state.
+        originals: Vec<(u32, String)>,
+        /// The `(key label, username)` pairs that the learner may add.
+        allowed: Vec<(String, String)>,
+    },
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.

@@ -98,6 +98,62 @@ fn each_key_command_is_captured_as_one_goal() {
 }
 
 #[test]
+fn renaming_a_key_does_not_delete_it() {
+    let rename = "key set-attribute --filter attr.label=card-data --name label --value old";
+    for (line, score) in [(DELETE, (1, 1)), (rename, (0, 1))] {
+        let mut learner = exam(Preset::Keys, &[], &[AS_ALICE, DELETE]);
+        assert_eq!(claim(learner.play(&[AS_ALICE, line])).score(), score);
+    }
+
+    // Renaming is one change, even though the old label disappears too.
+    let learner = exam(Preset::Keys, &[], &[AS_ALICE, rename]);
+    assert_eq!(claim(&learner).score(), (0, 1));
+}
+
+#[test]
+fn sharing_more_than_the_instructor_did_breaks_a_safeguard() {
+    for extra in [
+        SHARE.replace("bob", "dan"),
+        SHARE.replace("card-data", "other"),
+    ] {
+        let setup = [
+            AS_ADMIN,
+            CREATE_DAN,
+            "logout",
+            AS_ALICE,
+            &GENERATE.replace("card-data", "other"),
+        ];
+        let mut learner = exam(Preset::Keys, &setup, &[AS_ALICE, SHARE]);
+        assert_eq!(claim(learner.play(&[AS_ALICE, SHARE])).points(), 1);
+
+        let claim = claim(learner.play(&[&extra]));
+        assert_eq!(
+            (claim.points(), claim.broken_safeguards()),
+            (0, 1),
+            "{extra}"
+        );
+    }
+}
+
+#[test]
+fn password_reset_is_a_goal_that_accepts_any_new_password() {
+    let reset = "user change-password --username dan --role crypto-user --password password2";
+    let other = reset.replace("password2", "password3");
+    let recreate = CREATE_DAN.replace("password1", "password2");
+    for (lines, points) in [(&[][..], 0), (&[&*other], 1), (&[DELETE_DAN, &recreate], 0)] {
+        let mut learner = exam(Preset::Keys, &[AS_ADMIN, CREATE_DAN], &[AS_ADMIN, reset]);
+        let claim = claim(learner.play(&[AS_ADMIN]).play(lines));
+        assert_eq!(claim.score(), (points, 1), "{lines:?}");
+    }
+
+    let specific = TaskCriterion::new("password", &["dan", "password2"]);
+    let mut draft = Draft::default();
+    draft.add_criteria(vec![TaskCriterion::new("new-password", &["dan"])]);
+    draft.add_criteria(vec![specific.clone()]);
+    assert_eq!(draft.criteria, [specific]);
+}
+
+#[test]
 fn labels_with_spaces_commas_and_quotes_are_captured() {
     for label in ["'my key'", "a,b", r#"'"a"'"#] {
         let generate = GENERATE.replace("card-data", label);

@@ -466,6 +466,7 @@ fn every_kind_of_criterion_can_be_built_described_and_saved() {
         "Number" | "Value" => "2",
         "Label" => "card-data",
         label if label.starts_with("Exceptions") => "user bob",
+        label if label.starts_with("Shares") => "a,b with bob, c with carol",
         label if label.starts_with("Attributes") => "label=a",
         _ => choices.first().copied().unwrap_or("bob"),
     };

@@ -140,6 +140,12 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         },
     ),
     kind(
+        "new-password",
+        "The original `{0}` user has a new password on every HSM.",
+        &[USER_FIELD],
+        |values, start| Ok(originals::new_password(start, &username(&values[0])?)),
+    ),
+    kind(
         "no-password-changes",
         "Don't change any passwords.",
         &[],
@@ -294,6 +300,21 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
             let shared = format!("shared={}", username(&values[1])?);
             originals::same_key_with(start, &values[0], &shared)
         },
+    ),
+    kind("no-new-shares", "Don't share any keys.", &[], |_, start| {
+        originals::no_other_shares(start, "")
+    }),
+    kind(
+        "no-other-new-shares",
+        "Don't share any keys, other than `{0}`.",
+        &[("Shares to allow, such as my-key with bob", &[])],
+        |values, start| originals::no_other_shares(start, &values[0]),
+    ),
+    kind(
+        "original-key-deleted",
+        "The original `{0}` key is deleted from every HSM.",
+        &[("Label", &[])],
+        |values, start| originals::key_deleted(start, &values[0]),
     ),
     kind(
         "no-key",

@@ -3,7 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_lesson::{Resource, ResourceKind};
+use dojo_cluster::hsm::is_valid_user_name;
+use dojo_lesson::{Comparison, Resource, ResourceKind};
 
 use crate::{
     course::{Fact, Goal},
@@ -36,6 +37,10 @@ pub(super) fn no_new_users(start: &World, mut allowed: Vec<String>) -> Goal {
 
 /// Requires every user in the starting state to keep their password, except for those in `exempt`.
 pub(super) fn no_password_changes(start: &World, exempt: &[String]) -> Goal {
+    Goal::AllOf(unchanged_passwords(start, exempt).map(Goal::Fact).collect())
+}
+
+fn unchanged_passwords(start: &World, exempt: &[String]) -> impl Iterator<Item = Fact> {
     let mut users: BTreeMap<&str, BTreeSet<_>> = BTreeMap::new();
     let hsms = start.cluster.nodes().iter().map(|node| node.hsm());
     for user in hsms.flat_map(|hsm| hsm.users()) {
@@ -50,13 +55,87 @@ pub(super) fn no_password_changes(start: &World, exempt: &[String]) -> Goal {
                 .insert((user.id(), digest));
         }
     }
-    let facts = users.into_iter().map(|(name, originals)| {
-        Goal::Fact(Fact::PasswordUnchanged {
+    users
+        .into_iter()
+        .map(|(name, originals)| Fact::PasswordUnchanged {
             name: name.to_owned(),
             originals: originals.into_iter().collect(),
         })
-    });
-    Goal::AllOf(facts.collect())
+}
+
+/// Requires the user called `name` to be the original, with the same new password on every HSM.
+pub(super) fn new_password(start: &World, name: &str) -> Goal {
+    let is_for_user = |fact: &Fact| matches!(fact, Fact::PasswordUnchanged { name: other, .. } if other.eq_ignore_ascii_case(name));
+    let unchanged = unchanged_passwords(start, &[])
+        .filter(is_for_user)
+        .map(Goal::Fact);
+    Goal::AllOf(vec![
+        same_user(start, name),
+        Goal::NoneOf(vec![Goal::AllOf(unchanged.collect())]),
+        Goal::Fact(Fact::HsmsInSync {
+            comparison: Comparison::Passwords,
+            name: Some(name.to_owned()),
+        }),
+    ])
+}
+
+/// Requires the original keys that `name` identifies to be deleted. It can be a label, or a key
+/// reference such as `0x1c`.
+///
+/// # Errors
+/// Returns a message for the instructor if the starting state has no such key.
+pub(super) fn key_deleted(start: &World, name: &str) -> Result<Goal, String> {
+    let mut keys = resources::list(start);
+    keys.retain(|resource| covers(&format!("key {name}"), resource));
+    if keys.is_empty() {
+        return Err(format!("the starting state has no key labeled \"{name}\""));
+    }
+    Ok(Goal::NoneOf(keys.into_iter().map(still_exists).collect()))
+}
+
+/// Requires keys to be shared only as they were in the starting state, or as listed in
+/// `exceptions`, such as `orders with bob, invoices with carol`.
+///
+/// # Errors
+/// Returns a message for the instructor if `exceptions` isn't in that form.
+pub(super) fn no_other_shares(start: &World, exceptions: &str) -> Result<Goal, String> {
+    let mut allowed = Vec::new();
+    let mut item = String::new();
+    // A label can contain a comma, so an item ends only at a comma that follows a username.
+    for part in exceptions.split_inclusive(',') {
+        item += part;
+        if let Some((label, user)) = item.trim_end_matches(',').rsplit_once(" with ")
+            && is_valid_user_name(user.trim())
+        {
+            allowed.push((label.trim().to_owned(), user.trim().to_owned()));
+            item.clear();
+        }
+    }
+    if !item.trim().is_empty() {
+        return Err(format!(
+            "\"{}\" isn't in the form \"LABEL with USER\"",
+            item.trim()
+        ));
+    }
+    let originals = original_shares(start).into_iter().collect();
+    Ok(Goal::Fact(Fact::NoOtherShares { originals, allowed }))
+}
+
+/// Lists the keys that were shared between `start` and `solved`, as exceptions for
+/// [`no_other_shares`].
+pub(super) fn new_shares(start: &World, solved: &World) -> Vec<String> {
+    let originals = original_shares(start);
+    let added: BTreeSet<_> = resources::shares(solved)
+        .filter(|(key, user)| !originals.contains(&(key.handle, (*user).to_owned())))
+        .map(|(key, user)| format!("{} with {user}", key.label))
+        .collect();
+    added.into_iter().collect()
+}
+
+fn original_shares(start: &World) -> BTreeSet<(u32, String)> {
+    resources::shares(start)
+        .map(|(key, user)| (key.handle, user.to_owned()))
+        .collect()
 }
 
 /// Requires one of the original keys labeled `label` to have `attributes` on every HSM.

@@ -25,7 +25,7 @@ const MAX_CHANGES: usize = 100;
 ///
 /// Each one is worth a point, so conditions that would reward the same change twice are left out.
 /// If there are any, safeguards follow: learners must not add other users, change other
-/// passwords, or delete anything that the instructor kept.
+/// passwords, share other keys, or delete anything that the instructor kept.
 ///
 /// # Errors
 /// Returns a message for the instructor if too many users and keys changed.
@@ -64,11 +64,32 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriteri
         criteria.retain(|criterion| *criterion != TaskCriterion::new("agree", &["users"]));
     }
 
+    let password_goals = password_goals(start, solved, &criteria);
+    criteria.extend(password_goals);
+
     if !criteria.is_empty() {
         let safeguards = safeguards(start, solved, &criteria);
         criteria.extend(safeguards);
     }
     Ok(criteria)
+}
+
+/// Returns a goal for each password that the instructor changed, unless the change is already part
+/// of one of `goals`, such as unlocking the user or making their passwords match.
+fn password_goals(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<TaskCriterion> {
+    let original_users = users(start);
+    new_passwords(start, solved)
+        .iter()
+        .filter(|name| !has_goal(name, goals) && !has_several_passwords(original_users.get(name)))
+        .map(|name| TaskCriterion::new("new-password", &[name]))
+        .filter(|criterion| criterion.is_met(start, solved))
+        .collect()
+}
+
+fn has_goal(username: &str, goals: &[TaskCriterion]) -> bool {
+    goals
+        .iter()
+        .any(|goal| goal.values.first().is_some_and(|first| first == username))
 }
 
 fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<TaskCriterion> {
@@ -83,10 +104,10 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
     let may_change = existing.into_iter().filter(|name| {
         changed.contains(name)
             || has_several_passwords(original_users.get(name))
-            || goals.iter().any(|goal| goal.values.first() == Some(name))
+            || has_goal(name, goals)
     });
 
-    let safeguards = [
+    let mut safeguards = vec![
         ("no-new-users", "no-other-new-users", created),
         (
             "no-password-changes",
@@ -99,6 +120,10 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
             originals::deletions(start, solved),
         ),
     ];
+    if token_keys(solved).ids().next().is_some() {
+        let shares = originals::new_shares(start, solved);
+        safeguards.push(("no-new-shares", "no-other-new-shares", shares));
+    }
     safeguards
         .into_iter()
         .map(|(kind, kind_with_exceptions, exceptions)| {
@@ -113,8 +138,8 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
         .collect()
 }
 
-/// Names the users who were created or given a new password between `start` and `solved`. Passwords
-/// aren't captured as goals, because a task often lets learners choose their own.
+/// Names the users who were created or given a new password between `start` and `solved`.
+/// The passwords themselves aren't captured, because a task often lets learners choose them.
 pub fn new_passwords(start: &World, solved: &World) -> BTreeSet<String> {
     let (before, after) = (users(start), users(solved));
     let has_new_password = |user: &&User| {

@@ -8,7 +8,7 @@ use dojo_cluster::{
     hsm::{Attribute, Class, Flag, HsmType, Key},
 };
 
-use super::{TaskCriterion, changes::token_keys};
+use super::{TaskCriterion, changes::token_keys, originals};
 use crate::host::{World, keys::format_condition};
 
 /// Lists conditions for the keys in `handles`, which were deleted, created, changed, or shared
@@ -20,10 +20,11 @@ pub(super) fn candidates(
     handles: &BTreeSet<u32>,
 ) -> Vec<TaskCriterion> {
     let (before, after) = (token_keys(start), token_keys(solved));
-    let mut criteria: Vec<_> = handles
+    // The goal refers to the original key, so giving it another label doesn't count.
+    let mut criteria: Vec<_> = originals::deletions(start, solved)
         .iter()
-        .flat_map(|&handle| before.get(handle))
-        .map(|key| TaskCriterion::new("no-key", &[&label_condition(key)]))
+        .filter_map(|resource| resource.strip_prefix("key "))
+        .map(|name| TaskCriterion::new("original-key-deleted", &[name]))
         .collect();
 
     let changed: Vec<_> = handles

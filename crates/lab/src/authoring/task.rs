@@ -171,6 +171,21 @@ impl Draft {
         }
     }
 
+    /// Adds goal conditions. Requiring a specific password replaces the goal of giving that user
+    /// any new password, so that one change isn't worth two points.
+    pub fn add_criteria(&mut self, criteria: Vec<TaskCriterion>) {
+        self.criteria.extend(criteria);
+        let replaced: Vec<_> = self
+            .criteria
+            .iter()
+            .filter(|criterion| criterion.kind == "password")
+            .filter_map(|criterion| criterion.values.first())
+            .map(|name| TaskCriterion::new("new-password", &[name]))
+            .collect();
+        self.criteria
+            .retain(|criterion| !replaced.contains(criterion));
+    }
+
     /// Checks that the goal conditions give learners something to do in the lab `start`.
     ///
     /// # Errors

@@ -50,6 +50,13 @@ pub(crate) fn has_key_everywhere(world: &World, resource: &Resource, conditions:
         .is_some_and(|cluster| !cluster.nodes().is_empty() && hsms(cluster).all(has_key))
 }
 
+/// Returns each key in the current cluster with each user that it's shared with, once per HSM.
+pub(crate) fn shares(world: &World) -> impl Iterator<Item = (&Key, &str)> {
+    hsms(&world.cluster)
+        .flat_map(Hsm::keys)
+        .flat_map(|key| key.shared_with.iter().map(|user| (&**key, user.as_str())))
+}
+
 fn clusters(world: &World) -> impl Iterator<Item = &Cluster> {
     world.cluster.all().filter(|cluster| {
         !matches!(

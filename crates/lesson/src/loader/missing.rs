@@ -222,6 +222,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         | Fact::StillExists(_)
         | Fact::OriginalKeyWith { .. }
         | Fact::PasswordUnchanged { .. }
+        | Fact::NoOtherShares { .. }
         | Fact::PrivateKeyAsPublic => return None,
         Fact::Connected(on) => match on {
             Quantifier::Everywhere => {

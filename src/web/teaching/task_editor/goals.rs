@@ -59,7 +59,7 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
                     let mut draft = draft.clone();
                     criteria.retain(|criterion| !draft.criteria.contains(criterion));
                     let feedback = added_message(&criteria, &start);
-                    draft.criteria.extend(criteria);
+                    draft.add_criteria(criteria);
                     on_change.emit(draft);
                     message.set(Some(feedback));
                 }

@@ -122,6 +122,17 @@ impl dojo_lesson::FactSource for Scene<'_> {
                         && !originals.contains(&current)
                 })
             }
+            Fact::NoOtherShares { originals, allowed } => {
+                resources::shares(world).all(|(key, user)| {
+                    let is_user = |name: &String| name.eq_ignore_ascii_case(user);
+                    originals
+                        .iter()
+                        .any(|(handle, name)| *handle == key.handle && is_user(name))
+                        || allowed
+                            .iter()
+                            .any(|(label, name)| *label == key.label && is_user(name))
+                })
+            }
             Fact::MValue { service, value, on } => {
                 let service = Service::from_number(u32::from(*service));
                 self.check_hsms(on, &|hsm| {
