@@ -60,6 +60,7 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     );
     if let broken @ 1.. = graded.claim.broken_safeguards() {
         summary += &format!(", but {} broken", view::pluralize(broken, "safeguard"));
+        summary += &format!(" ({})", view::pluralize(graded.claim.points(), "point"));
     }
     let header = html! {
         <header class="page-header">

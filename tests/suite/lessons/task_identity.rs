@@ -6,10 +6,10 @@ use hsm_dojo::{
     authoring::{Draft, TaskCriterion, suggest_criteria},
     host::Preset,
     lab::{Input, Lab, Start},
-    results::Claim,
+    results::{Claim, ResultFile, check_blocking, grades},
 };
 
-use crate::support::{Terminal, learner::Learner};
+use crate::support::{Terminal, learner::Learner, run_job};
 
 const AS_ADMIN: &str = "login --username admin --role admin --password co12345";
 const AS_ALICE: &str = "login --username alice --role crypto-user --password password1";
@@ -108,6 +108,27 @@ fn renaming_a_key_does_not_delete_it() {
     // Renaming is one change, even though the old label disappears too.
     let learner = exam(Preset::Keys, &[], &[AS_ALICE, rename]);
     assert_eq!(claim(&learner).score(), (0, 1));
+}
+
+#[test]
+fn warnings_name_each_violation_but_not_a_required_deletion() {
+    let mut learner = exam(Preset::Keys, &[], &[AS_ALICE, DELETE]);
+    let warnings = |learner: &Learner| {
+        let parsed = ResultFile::read(&learner.result("Ann").write()).unwrap();
+        let checked = check_blocking(String::new(), parsed, run_job);
+        let grade = grades(&[checked]).remove(0);
+        Vec::from_iter(grade.warnings.into_iter().map(|warning| warning.message))
+    };
+    assert!(warnings(learner.play(&[AS_ALICE, DELETE])).is_empty());
+
+    learner.play(&[DELETE_OTHER, "logout", AS_ADMIN, CREATE_DAN]);
+    assert_eq!(
+        warnings(&learner),
+        [
+            "Deleted the original key transport.",
+            "Safeguard broken: Don't add any users."
+        ]
+    );
 }
 
 #[test]

@@ -133,6 +133,10 @@ fn csv_has_each_learners_grade_on_the_graded_attempt() {
     assert!(graded[5]["warning_details"].contains("Learner G."));
     let points: Vec<_> = graded.iter().map(|row| row["points"]).collect();
     assert_eq!(points, POINTS);
+    assert_eq!(
+        (graded[5]["complete"], graded[6]["complete"]),
+        ("yes", "no")
+    );
     assert_eq!(others.len(), 1);
     assert_eq!(others[0]["goals_met"], "");
 }

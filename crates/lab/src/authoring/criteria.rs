@@ -125,7 +125,7 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
     ),
     kind(
         "password",
-        "`{0}` has the password `{1}` on every HSM.",
+        "`{0}` has the password `{1}` on every HSM and wasn't replaced with a new user.",
         &[USER_FIELD, ("Password", &[])],
         |values, start| {
             let password = Goal::Fact(Fact::PasswordIs {

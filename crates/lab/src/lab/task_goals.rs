@@ -32,6 +32,12 @@ impl GoalResult {
         self.safeguard && !self.met
     }
 
+    /// Returns `true` if this is the safeguard of a task or drill against deleting things. Results
+    /// identify a goal only by its text.
+    pub fn forbids_deletion(&self) -> bool {
+        self.text.starts_with("Don't delete ")
+    }
+
     /// Returns how many of `goals` are broken safeguards.
     pub fn count_broken(goals: &[Self]) -> usize {
         goals
@@ -69,7 +75,7 @@ impl Lab {
     pub fn deleted_resources(&self) -> Vec<String> {
         let scene = self.state.scene(FIRST_TERMINAL);
         let mut names = self.deleted_users();
-        for fact in self.task_goal().map(Goal::facts).unwrap_or_default() {
+        for fact in self.task_goal().map(required_facts).unwrap_or_default() {
             if let Fact::StillExists(resource) = fact
                 && !fact.is_true(&scene)
                 && !names.contains(&resource.name())
@@ -95,6 +101,16 @@ impl Lab {
             [step] if self.is_task() => Some(&step.goal),
             _ => None,
         }
+    }
+}
+
+/// Returns the facts that must be true to meet `goal`, as opposed to those that must be false.
+fn required_facts(goal: &Goal) -> Vec<&Fact> {
+    match goal {
+        Goal::AllOf(goals) => goals.iter().flat_map(required_facts).collect(),
+        Goal::WithMessage(goal, _) => required_facts(goal),
+        Goal::Fact(fact) => vec![fact],
+        Goal::AnyOf(_) | Goal::NoneOf(_) | Goal::Event(_) => Vec::new(),
     }
 }
 

@@ -141,9 +141,16 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
     if !checked.deleted.is_empty() {
         let message = format!("Deleted the original {}.", checked.deleted.join(", "));
         warnings.push(Warning::new(WarningKind::Deleted, &message));
-    } else if let Some(attempt) = attempt {
-        let goals = attempt.claim.goals.iter();
-        warnings.extend(goals.filter(|goal| goal.is_broken_safeguard()).map(|goal| {
+    }
+    if let Some(attempt) = attempt {
+        let is_reported =
+            |goal: &GoalResult| !checked.deleted.is_empty() && goal.forbids_deletion();
+        let broken = attempt
+            .claim
+            .goals
+            .iter()
+            .filter(|goal| goal.is_broken_safeguard() && !is_reported(goal));
+        warnings.extend(broken.map(|goal| {
             Warning::new(
                 WarningKind::Safeguard,
                 &format!("Safeguard broken: {}", goal.text),

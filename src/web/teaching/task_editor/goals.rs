@@ -26,8 +26,8 @@ const GOAL_HELP: &str = "Solve the task in the terminal, then capture what you c
     a goal checks.";
 
 const SCORING_HELP: &str = "Each goal is worth one point. A safeguard is already true at the \
-    start. It earns no points, but a learner who breaks it can't complete the task or get full \
-    points. Anything that isn't listed here isn't graded.";
+    start. It earns no points, but a learner who breaks one can't complete the task, and gets at \
+    most one point less than the total. Anything that isn't listed here isn't graded.";
 
 const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still matches the task's \
     starting state, or your changes aren't ones that a goal condition can check. Solve the task in \
