@@ -38,8 +38,8 @@ fn strict_mode_exits_at_the_first_unsimulated_feature() {
         ),
         (
             strict(native.dojo(&[])),
-            "x=(1 2)\nls\n",
-            "doesn't simulate arrays in Bash",
+            "trap ls DEBUG\nls\n",
+            "doesn't simulate the DEBUG trap in Bash",
         ),
         (
             strict(native.dojo(&[])),

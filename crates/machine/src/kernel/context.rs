@@ -147,6 +147,9 @@ impl ProgramContext<'_> {
         if self.is_null_device(path) {
             return Ok(&[]);
         }
+        if let Some(pipe) = self.pipes.find_path(path) {
+            return Ok(self.pipes.unread(pipe));
+        }
         self.files().read(&self.resolve(path), &self.user)
     }
 
@@ -173,7 +176,7 @@ impl ProgramContext<'_> {
         self.streams.errors == Sink::Stderr
     }
 
-    fn is_null_device(&self, path: &str) -> bool {
+    pub(crate) fn is_null_device(&self, path: &str) -> bool {
         match self.flavour() {
             Flavour::Linux => path == "/dev/null",
             Flavour::Windows => path.eq_ignore_ascii_case("nul"),
@@ -194,6 +197,9 @@ impl ProgramContext<'_> {
     pub(crate) fn open_output(&mut self, path: &str, append: bool) -> Result<Sink, FileError> {
         if self.is_null_device(path) {
             return Ok(Sink::Null);
+        }
+        if let Some(pipe) = self.pipes.find_path(path) {
+            return Ok(Sink::Pipe(pipe));
         }
 
         let path = self.resolve(path);

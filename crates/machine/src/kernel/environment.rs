@@ -6,6 +6,10 @@
 use super::context::{ProgramContext, Variables};
 use crate::system::flavour::Flavour;
 
+/// The stored value of a variable that was unset, which hides the default. A real value can't
+/// contain a NUL character.
+pub(crate) const UNSET: &str = "\0";
+
 impl ProgramContext<'_> {
     /// Returns the value of an environment variable. Names are case-insensitive on Windows.
     pub fn variable(&self, name: &str) -> Option<String> {
@@ -13,7 +17,7 @@ impl ProgramContext<'_> {
         let is_match = |key: &str| key == name || (is_windows && key.eq_ignore_ascii_case(name));
 
         if let Some((_, value)) = self.variables.iter().find(|(key, _)| is_match(key)) {
-            return Some(value.clone());
+            return (value != UNSET).then(|| value.clone());
         }
         self.system_variables()
             .into_iter()
@@ -32,11 +36,14 @@ impl ProgramContext<'_> {
 
     /// Returns the program's entire environment, including the operating system's defaults.
     pub fn all_variables(&self) -> Variables {
-        self.system_variables()
+        let mut variables: Variables = self
+            .system_variables()
             .into_iter()
             .map(|(name, value)| (name.to_owned(), value))
             .chain(self.variables.clone())
-            .collect()
+            .collect();
+        variables.retain(|_, value| value != UNSET);
+        variables
     }
 
     fn system_variables(&self) -> Vec<(&'static str, String)> {

@@ -9,7 +9,7 @@
 //! session can be saved or cloned at any point.
 
 pub mod context;
-mod environment;
+pub(crate) mod environment;
 pub mod installed;
 pub mod launch;
 pub mod process;

@@ -123,6 +123,9 @@ pub struct Pipes {
     /// How many times each endless pipe of random bytes (like `/dev/urandom`) has been refilled.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     random: BTreeMap<PipeId, u32>,
+    /// The pipes that can be opened as files, by path.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    paths: BTreeMap<String, PipeId>,
 }
 
 impl Pipes {
@@ -210,6 +213,31 @@ impl Pipes {
         buffer.take(end)
     }
 
+    /// Discards up to `length` of a pipe's unread bytes.
+    pub fn skip(&mut self, pipe: PipeId, length: usize) {
+        if let Some(buffer) = self.open.get_mut(&pipe) {
+            buffer.take(length.min(buffer.unread().len()));
+        }
+    }
+
+    /// Gives `pipe` a path such as `/dev/fd/63`, which works until the pipe is closed. As in Bash,
+    /// the numbers count down.
+    pub fn path_for(&mut self, pipe: PipeId) -> String {
+        let path = (3..=63)
+            .rev()
+            .chain(64..=u32::MAX)
+            .map(|descriptor| format!("/dev/fd/{descriptor}"))
+            .find(|path| !self.paths.contains_key(path))
+            .unwrap_or_default();
+        self.paths.insert(path.clone(), pipe);
+        path
+    }
+
+    /// Returns the pipe at `path`. See [`Pipes::path_for`].
+    pub fn find_path(&self, path: &str) -> Option<PipeId> {
+        self.paths.get(path).copied()
+    }
+
     pub fn open_ids(&self) -> impl Iterator<Item = PipeId> {
         self.open.keys().copied()
     }
@@ -218,6 +246,7 @@ impl Pipes {
     pub fn retain(&mut self, keep_open: impl Fn(PipeId) -> bool) {
         self.open.retain(|pipe, _| keep_open(*pipe));
         self.random.retain(|pipe, _| self.open.contains_key(pipe));
+        self.paths.retain(|_, pipe| self.open.contains_key(pipe));
     }
 
     /// Returns `true` if no pipe has ever been opened, so there's nothing to save. Even if every

@@ -87,11 +87,14 @@ impl Bash {
                 // The first argument after the command becomes `$0`.
                 let name = rest.first().map_or("bash", |name| name);
                 arguments = rest.get(1..).unwrap_or_default();
-                break Some(Shell::for_script(name, command, context));
+                break Some(Shell::for_command_string(name, command, context));
             }
 
             match argument.as_str() {
                 "-l" | "--login" => is_login = true,
+                "-i" if rest.first().is_some_and(|next| next == "-c") => {
+                    return Err(context.report_unsupported("bash -i -c"));
+                }
                 "-i" | "-s" => reads_stdin = true,
                 "-n" | "-v" => return Err(context.report_unsupported(&format!("bash {argument}"))),
                 option if !letters.is_empty() || IGNORED_OPTIONS.contains(&option) => {}

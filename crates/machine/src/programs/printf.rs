@@ -19,51 +19,58 @@ pub struct Printf;
 
 impl SimpleProgram for Printf {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let (format, arguments) = match arguments {
-            [dashes, format, rest @ ..] if dashes == "--" => (format, rest),
-            [option, ..] if option == "-v" => return context.report_unsupported("printf -v"),
-            [option, ..] if option.len() > 1 && option.starts_with('-') && option != "--" => {
-                context.print_shell_error(&format!(
-                    "printf: {}: invalid option",
-                    option.chars().take(2).collect::<String>()
-                ));
-                context.print_error_line(USAGE);
-                return 2;
-            }
-            [format, rest @ ..] if format != "--" => (format, rest),
-            _ => {
-                context.print_error_line(USAGE);
-                return 2;
-            }
-        };
-
-        let mut printer = Printer {
-            arguments,
-            output: Vec::new(),
-            messages: Vec::new(),
-        };
-        let result = printer.print_all(format);
-
-        let Printer {
-            output, messages, ..
-        } = printer;
-        for message in &messages {
-            context.print_shell_error(&format!("printf: {message}"));
-        }
+        let (output, status) = format(arguments, context);
         context.write(&output);
-        match result {
-            Err(Stop::Unsupported(letter)) => {
-                context.report_unsupported(&format!("printf %{letter}"))
-            }
-            Err(Stop::TooWide) => context.report_unsupported(TOO_WIDE),
-            Err(Stop::InvalidFormat) => 1,
-            Ok(()) | Err(Stop::Requested) => i32::from(
-                messages
-                    .iter()
-                    .any(|message| !message.starts_with("warning")),
-            ),
-        }
+        status
     }
+}
+
+/// Returns the output and exit status of `printf`, and prints any errors.
+pub fn format(arguments: &[String], context: &mut ProgramContext) -> (Vec<u8>, i32) {
+    let (format, arguments) = match arguments {
+        [dashes, format, rest @ ..] if dashes == "--" => (format, rest),
+        [option, ..] if option == "-v" => {
+            return (Vec::new(), context.report_unsupported("printf -v"));
+        }
+        [option, ..] if option.len() > 1 && option.starts_with('-') && option != "--" => {
+            context.print_shell_error(&format!(
+                "printf: {}: invalid option",
+                option.chars().take(2).collect::<String>()
+            ));
+            context.print_error_line(USAGE);
+            return (Vec::new(), 2);
+        }
+        [format, rest @ ..] if format != "--" => (format, rest),
+        _ => {
+            context.print_error_line(USAGE);
+            return (Vec::new(), 2);
+        }
+    };
+
+    let mut printer = Printer {
+        arguments,
+        output: Vec::new(),
+        messages: Vec::new(),
+    };
+    let result = printer.print_all(format);
+
+    let Printer {
+        output, messages, ..
+    } = printer;
+    for message in &messages {
+        context.print_shell_error(&format!("printf: {message}"));
+    }
+    let status = match result {
+        Err(Stop::Unsupported(letter)) => context.report_unsupported(&format!("printf %{letter}")),
+        Err(Stop::TooWide) => context.report_unsupported(TOO_WIDE),
+        Err(Stop::InvalidFormat) => 1,
+        Ok(()) | Err(Stop::Requested) => i32::from(
+            messages
+                .iter()
+                .any(|message| !message.starts_with("warning")),
+        ),
+    };
+    (output, status)
 }
 
 enum Stop {

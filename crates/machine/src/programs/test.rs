@@ -216,6 +216,7 @@ fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> 
 fn exists(path: &str, context: &ProgramContext) -> bool {
     find_entry(path, context).is_some()
         || path == "/dev/null"
+        || context.pipes.find_path(path).is_some()
         || context.is_random_device(path)
         || is_root(path, context)
 }

@@ -4,7 +4,8 @@ use brush_parser::ast::{
     ArithmeticExpr, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
 };
 
-use super::bash::{Expander, Halt};
+use super::bash::{Expander, Halt, Key, is_identifier_char, named_key};
+use crate::system::flavour::Flavour;
 
 /// The maximum number of opening parentheses in an expression.
 const PARENTHESES_MAX: usize = 12;
@@ -18,83 +19,192 @@ const PUNCTUATION_MAX: usize = 150;
 /// # Errors
 ///
 /// Returns [`Halt::Error`] with Bash's message for a syntax error, division by zero, or negative
-/// exponent, and [`Halt::Unsupported`] if the expression is too complex or uses an array.
+/// exponent, and [`Halt::Unsupported`] if the expression is too complex.
 pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
+    if text.contains("[$(") {
+        let feature = "command substitution in a stored subscript";
+        return Err(Halt::Unsupported(feature.to_owned()));
+    }
     let text = text.trim();
     if text.is_empty() {
         return Ok(0);
     }
-    if text.matches('(').count() > PARENTHESES_MAX {
+    let (source, keys) = extract_keys(text, expander);
+    if source.matches(['(', '[']).count() > PARENTHESES_MAX {
         return Err(Halt::Unsupported(format!(
-            "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses"
+            "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses or brackets"
         )));
     }
-    if text.bytes().filter(u8::is_ascii_punctuation).count() > PUNCTUATION_MAX {
+    if source.bytes().filter(u8::is_ascii_punctuation).count() > PUNCTUATION_MAX {
         return Err(Halt::Unsupported(
             "arithmetic with this many operators".to_owned(),
         ));
     }
 
-    let Ok(expression) = brush_parser::arithmetic::parse(text) else {
+    let Ok(expression) = brush_parser::arithmetic::parse(&source) else {
+        // Dates and times make it easy to write `08`, which is invalid in octal.
+        let mut words = text.split(|c: char| !is_identifier_char(c) && c != '#');
+        let is_bad_octal = |word: &&str| {
+            word.starts_with('0') && word.contains(['8', '9']) && word.parse::<u64>().is_ok()
+        };
+        if let Some(number) = words.find(is_bad_octal) {
+            return Err(Halt::Error(format!(
+                "{text}: value too great for base (error token is \"{number}\")"
+            )));
+        }
         return Err(Halt::Error(format!(
             "{text}: syntax error: operand expected (error token is \"{text}\")"
         )));
     };
-    evaluate_node(&expression, text, expander)
+    Evaluator {
+        text,
+        keys,
+        expander,
+    }
+    .evaluate(&expression)
 }
 
-/// Evaluates a subexpression. `text` is the whole expression, for use in error messages.
-fn evaluate_node(node: &ArithmeticExpr, text: &str, expander: &mut Expander) -> Result<i64, Halt> {
-    let mut eval = |node: &ArithmeticExpr| evaluate_node(node, text, expander);
-    Ok(match node {
-        ArithmeticExpr::Literal(number) => *number,
-        ArithmeticExpr::Reference(target) => read_variable(target, expander)?,
-        ArithmeticExpr::UnaryOp(operator, operand) => {
-            let number = eval(operand)?;
-            match operator {
-                UnaryOperator::UnaryPlus => number,
-                UnaryOperator::UnaryMinus => number.wrapping_neg(),
-                UnaryOperator::BitwiseNot => !number,
-                UnaryOperator::LogicalNot => i64::from(number == 0),
+/// Replaces each associative array's subscript with its position in the returned list, because the
+/// parser accepts only an expression there.
+fn extract_keys(text: &str, expander: &Expander) -> (String, Vec<String>) {
+    let mut source = String::new();
+    let mut keys = Vec::new();
+    let mut rest = text;
+    while let Some((before, after)) = rest.split_once('[') {
+        source += before;
+        source.push('[');
+        rest = after;
+
+        let name = &before[before.trim_end_matches(is_identifier_char).len()..];
+        if expander.is_associative(name)
+            && let Some(end) = after.find(']')
+        {
+            source += &keys.len().to_string();
+            keys.push(after[..end].trim_matches(['\'', '"']).to_owned());
+            rest = &after[end..];
+        } else {
+            rest = rest.trim_start();
+        }
+    }
+    ((source + rest).replace(" ]", "]"), keys)
+}
+
+/// A variable, or one of its elements.
+type Place<'a> = (&'a str, Option<Key>);
+
+struct Evaluator<'e, 'a, 'b> {
+    /// The whole expression, for error messages.
+    text: &'e str,
+    /// The subscripts that [`extract_keys`] removed.
+    keys: Vec<String>,
+    expander: &'e mut Expander<'a, 'b>,
+}
+
+impl Evaluator<'_, '_, '_> {
+    fn evaluate(&mut self, node: &ArithmeticExpr) -> Result<i64, Halt> {
+        Ok(match node {
+            ArithmeticExpr::Literal(number) => *number,
+            ArithmeticExpr::Reference(target) => match self.place(target) {
+                Err(Halt::BadSubscript(message)) => {
+                    self.expander.context.print_shell_error(&message);
+                    0
+                }
+                place => self.read(&place?)?,
+            },
+            ArithmeticExpr::UnaryOp(operator, operand) => {
+                let number = self.evaluate(operand)?;
+                match operator {
+                    UnaryOperator::UnaryPlus => number,
+                    UnaryOperator::UnaryMinus => number.wrapping_neg(),
+                    UnaryOperator::BitwiseNot => !number,
+                    UnaryOperator::LogicalNot => i64::from(number == 0),
+                }
             }
-        }
-        ArithmeticExpr::BinaryOp(BinaryOperator::LogicalAnd, left, right) => {
-            i64::from(eval(left)? != 0 && eval(right)? != 0)
-        }
-        ArithmeticExpr::BinaryOp(BinaryOperator::LogicalOr, left, right) => {
-            i64::from(eval(left)? != 0 || eval(right)? != 0)
-        }
-        ArithmeticExpr::BinaryOp(operator, left, right) => {
-            apply(operator, eval(left)?, eval(right)?, text)?
-        }
-        ArithmeticExpr::Conditional(condition, if_true, if_false) => {
-            if eval(condition)? != 0 {
-                eval(if_true)?
-            } else {
-                eval(if_false)?
+            ArithmeticExpr::BinaryOp(BinaryOperator::LogicalAnd, left, right) => {
+                i64::from(self.evaluate(left)? != 0 && self.evaluate(right)? != 0)
             }
+            ArithmeticExpr::BinaryOp(BinaryOperator::LogicalOr, left, right) => {
+                i64::from(self.evaluate(left)? != 0 || self.evaluate(right)? != 0)
+            }
+            ArithmeticExpr::BinaryOp(operator, left, right) => apply(
+                operator,
+                self.evaluate(left)?,
+                self.evaluate(right)?,
+                self.text,
+            )?,
+            ArithmeticExpr::Conditional(condition, if_true, if_false) => {
+                let is_true = self.evaluate(condition)? != 0;
+                self.evaluate(if is_true { if_true } else { if_false })?
+            }
+            ArithmeticExpr::Assignment(target, operand) => {
+                let number = self.evaluate(operand)?;
+                let place = self.place(target)?;
+                self.write(&place, number)?
+            }
+            ArithmeticExpr::BinaryAssignment(operator, target, operand) => {
+                let place = self.place(target)?;
+                let left = self.read(&place)?;
+                let number = apply(operator, left, self.evaluate(operand)?, self.text)?;
+                self.write(&place, number)?
+            }
+            ArithmeticExpr::UnaryAssignment(operator, target) => {
+                let place = self.place(target)?;
+                let old = self.read(&place)?;
+                let (delta, is_postfix) = match operator {
+                    UnaryAssignmentOperator::PrefixIncrement => (1, false),
+                    UnaryAssignmentOperator::PrefixDecrement => (-1, false),
+                    UnaryAssignmentOperator::PostfixIncrement => (1, true),
+                    UnaryAssignmentOperator::PostfixDecrement => (-1, true),
+                };
+                let new = self.write(&place, old.wrapping_add(delta))?;
+                if is_postfix { old } else { new }
+            }
+        })
+    }
+
+    fn place<'t>(&mut self, target: &'t ArithmeticTarget) -> Result<Place<'t>, Halt> {
+        let (name, subscript) = match target {
+            ArithmeticTarget::Variable(name) => return Ok((name, None)),
+            ArithmeticTarget::ArrayElement(name, subscript) => (name, self.evaluate(subscript)?),
+        };
+        let key = if self.expander.is_associative(name) {
+            let key = usize::try_from(subscript)
+                .ok()
+                .and_then(|it| self.keys.get(it));
+            named_key(name, key.cloned().unwrap_or_default())?
+        } else {
+            self.expander.index_key(name, subscript)?
+        };
+        Ok((name, Some(key)))
+    }
+
+    /// Evaluates a variable. In Bash, its value can be another expression.
+    fn read(&mut self, (name, key): &Place) -> Result<i64, Halt> {
+        let text = match key {
+            Some(key) => self.expander.element(name, key).or_else(|| {
+                // With `set -u`, a missing element is an error only if the array is unset.
+                self.expander.is_declared(name).then(String::new)
+            }),
+            None => self.expander.scalar(name),
+        };
+        let Some(text) = text else {
+            return self.expander.check_unset(name).map(|()| 0);
+        };
+
+        // A leading zero makes a number octal.
+        let is_decimal = text == "0" || !text.trim_start_matches(['-', '+']).starts_with('0');
+        match text.trim().parse() {
+            number if self.expander.shell.flavour == Flavour::Windows => Ok(number.unwrap_or(0)),
+            Ok(number) if is_decimal => Ok(number),
+            _ => self.expander.nested(|expander| evaluate(&text, expander)),
         }
-        ArithmeticExpr::Assignment(target, operand) => {
-            let number = eval(operand)?;
-            assign(target, number, expander)?
-        }
-        ArithmeticExpr::BinaryAssignment(operator, target, operand) => {
-            let right = eval(operand)?;
-            let number = apply(operator, read_variable(target, expander)?, right, text)?;
-            assign(target, number, expander)?
-        }
-        ArithmeticExpr::UnaryAssignment(operator, target) => {
-            let old = read_variable(target, expander)?;
-            let (delta, is_postfix) = match operator {
-                UnaryAssignmentOperator::PrefixIncrement => (1, false),
-                UnaryAssignmentOperator::PrefixDecrement => (-1, false),
-                UnaryAssignmentOperator::PostfixIncrement => (1, true),
-                UnaryAssignmentOperator::PostfixDecrement => (-1, true),
-            };
-            let new = assign(target, old.wrapping_add(delta), expander)?;
-            if is_postfix { old } else { new }
-        }
-    })
+    }
+
+    fn write(&mut self, (name, key): &Place, number: i64) -> Result<i64, Halt> {
+        self.expander
+            .assign(name, key.as_ref(), &number.to_string(), false)?;
+        Ok(number)
+    }
 }
 
 fn apply(operator: &BinaryOperator, left: i64, right: i64, text: &str) -> Result<i64, Halt> {
@@ -131,29 +241,4 @@ fn apply(operator: &BinaryOperator, left: i64, right: i64, text: &str) -> Result
         BinaryOperator::LogicalAnd => i64::from(left != 0 && right != 0),
         BinaryOperator::LogicalOr => i64::from(left != 0 || right != 0),
     })
-}
-
-/// Returns a variable's value, or 0 if it's unset or isn't a decimal number.
-fn read_variable(target: &ArithmeticTarget, expander: &Expander) -> Result<i64, Halt> {
-    let name = variable_name(target)?;
-    let text = expander
-        .shell
-        .variable(name, expander.context)
-        .unwrap_or_default();
-    Ok(text.trim().parse().unwrap_or(0))
-}
-
-fn assign(target: &ArithmeticTarget, number: i64, expander: &mut Expander) -> Result<i64, Halt> {
-    let name = variable_name(target)?;
-    expander
-        .shell
-        .set_tentatively(name, &number.to_string(), expander.context);
-    Ok(number)
-}
-
-fn variable_name(target: &ArithmeticTarget) -> Result<&str, Halt> {
-    match target {
-        ArithmeticTarget::Variable(name) => Ok(name),
-        ArithmeticTarget::ArrayElement(..) => Err(Halt::Unsupported("arrays".to_owned())),
-    }
 }

@@ -140,6 +140,13 @@ impl Shell {
         shell
     }
 
+    /// Like [`Shell::for_script`], for the command string in `bash -c`.
+    pub fn for_command_string(name: &str, text: &str, context: &ProgramContext) -> Self {
+        let mut shell = Self::for_script(name, text, context);
+        shell.bash.runs_command_string = true;
+        shell
+    }
+
     /// Replaces Bash's `set` options. Each letter enables one option, as in `"ex"` for `bash -ex`.
     pub fn set_options(&mut self, letters: String) {
         self.bash.options = letters;
@@ -234,6 +241,13 @@ impl Shell {
             || self
                 .saved_streams()
                 .any(|streams| streams.input == Source::Pipe(pipe))
+    }
+
+    /// Records how a pipeline stage other than the last one ended, for `pipefail` and `PIPESTATUS`.
+    pub(crate) fn record_stage_status(&mut self, process: u32, status: i32) {
+        if self.flavour == Flavour::Linux {
+            self.bash.stage_statuses.push((process, status));
+        }
     }
 
     /// Returns `true` if the shell will resume writing to `pipe` when an active redirection ends.

@@ -1,7 +1,7 @@
 //! Bash's glob patterns (`*`, `?`, and `[...]`), for matching both strings and file names.
 
-use brush_parser::pattern::pattern_to_regex_str;
-use regex_lite::{NoExpand, Regex};
+use brush_parser::{pattern::pattern_to_regex_str, word::SubstringMatchKind};
+use regex_lite::{Captures, Regex};
 
 use crate::{kernel::context::ProgramContext, support::collation::collation_key};
 
@@ -9,6 +9,8 @@ use crate::{kernel::context::ProgramContext, support::collation::collation_key};
 /// nothing.
 pub struct Pattern {
     source: String,
+    /// Whether groups such as `@(a|b)` are recognized.
+    is_extended: bool,
 }
 
 /// Which match to use when a pattern matches more than one prefix or suffix.
@@ -22,17 +24,38 @@ impl Pattern {
     pub fn new(source: &str) -> Self {
         Self {
             source: source.to_owned(),
+            is_extended: false,
         }
+    }
+
+    /// Creates a pattern that can have groups such as `@(a|b)`. Returns `None` if it has a negated
+    /// group, which the regular expression engine can't match.
+    pub(super) fn extended(source: &str) -> Option<Self> {
+        (!source.contains("!(")).then(|| Self {
+            is_extended: true,
+            ..Self::new(source)
+        })
+    }
+
+    /// Returns `true` if the pattern could match anything other than its own text.
+    pub(super) fn has_wildcards(&self) -> bool {
+        self.source.contains(['*', '?'])
+            || self
+                .source
+                .find('[')
+                .is_some_and(|open| self.source[open..].contains(']'))
+            || (self.is_extended && self.source.contains('('))
     }
 
     /// Returns `true` if the pattern matches all of `text`.
     pub fn matches(&self, text: &str) -> bool {
-        anchored_regex(&self.source).is_some_and(|regex| regex.is_match(text))
+        self.anchored_regex()
+            .is_some_and(|regex| regex.is_match(text))
     }
 
     /// Removes a matching suffix from `text`, as `${name%pattern}` and `${name%%pattern}` do.
     pub fn remove_suffix(&self, text: &str, length: MatchLength) -> String {
-        let Some(regex) = anchored_regex(&self.source) else {
+        let Some(regex) = self.anchored_regex() else {
             return text.to_owned();
         };
         let is_match = |start: &usize| regex.is_match(&text[*start..]);
@@ -45,7 +68,7 @@ impl Pattern {
 
     /// Removes a matching prefix from `text`, as `${name#pattern}` and `${name##pattern}` do.
     pub fn remove_prefix(&self, text: &str, length: MatchLength) -> String {
-        let Some(regex) = anchored_regex(&self.source) else {
+        let Some(regex) = self.anchored_regex() else {
             return text.to_owned();
         };
         let is_match = |end: &usize| regex.is_match(&text[..*end]);
@@ -56,15 +79,24 @@ impl Pattern {
         text[end.unwrap_or(0)..].to_owned()
     }
 
-    /// Replaces the first match in `text`, or every match if `all` is `true`.
-    pub fn replace(&self, text: &str, replacement: &str, all: bool) -> String {
-        let Some(regex) = unanchored_regex(&self.source) else {
-            return text.to_owned();
+    /// Replaces matches in `text` with the result of calling `replacement` on the matched text.
+    pub(super) fn replace(
+        &self,
+        text: &str,
+        kind: &SubstringMatchKind,
+        replacement: impl Fn(&str) -> String,
+    ) -> String {
+        let (regex, limit) = match kind {
+            SubstringMatchKind::Prefix => (self.regex("^", ""), 1),
+            SubstringMatchKind::Suffix => (self.regex("", "$"), 1),
+            _ if self.source.is_empty() => (None, 0),
+            SubstringMatchKind::FirstOccurrence => (self.regex("", ""), 1),
+            SubstringMatchKind::Anywhere => (self.regex("", ""), usize::MAX),
         };
-        if all {
-            regex.replace_all(text, NoExpand(replacement)).into_owned()
-        } else {
-            regex.replace(text, NoExpand(replacement)).into_owned()
+        let replace = |captures: &Captures| replacement(&captures[0]);
+        match regex {
+            Some(regex) => regex.replacen(text, limit, replace).into_owned(),
+            None => text.to_owned(),
         }
     }
 
@@ -78,9 +110,13 @@ impl Pattern {
 
         let mut paths = vec![root.to_owned()];
         for component in relative.split('/').filter(|part| !part.is_empty()) {
+            let component = Self {
+                source: component.to_owned(),
+                is_extended: self.is_extended,
+            };
             paths = paths
                 .iter()
-                .flat_map(|parent| glob_component(parent, component, context))
+                .flat_map(|parent| glob_component(parent, &component, context))
                 .collect();
         }
 
@@ -98,16 +134,15 @@ impl Pattern {
         paths.sort_by_cached_key(|path| collation_key(path));
         paths
     }
-}
 
-fn anchored_regex(pattern: &str) -> Option<Regex> {
-    let expression = pattern_to_regex_str(pattern, false).ok()?;
-    Regex::new(&format!("^(?s:{expression})$")).ok()
-}
+    fn anchored_regex(&self) -> Option<Regex> {
+        self.regex("^", "$")
+    }
 
-fn unanchored_regex(pattern: &str) -> Option<Regex> {
-    let expression = pattern_to_regex_str(pattern, false).ok()?;
-    Regex::new(&format!("(?s:{expression})")).ok()
+    fn regex(&self, start: &str, end: &str) -> Option<Regex> {
+        let expression = pattern_to_regex_str(&self.source, self.is_extended).ok()?;
+        Regex::new(&format!("{start}(?s:{expression}){end}")).ok()
+    }
 }
 
 /// Returns every byte offset at which `text` can be split, including both ends.
@@ -118,15 +153,15 @@ fn char_boundaries(text: &str) -> impl DoubleEndedIterator<Item = usize> {
 }
 
 /// Returns the paths in `parent` whose names match `component`, a single path segment of a glob.
-fn glob_component(parent: &str, component: &str, context: &ProgramContext) -> Vec<String> {
+fn glob_component(parent: &str, component: &Pattern, context: &ProgramContext) -> Vec<String> {
     let files = context.files();
     let join = |name: &str| match parent {
         "" | "/" => format!("{parent}{name}"),
         _ => format!("{parent}/{name}"),
     };
 
-    let literal = component.replace('\\', "");
-    if !component.contains(['*', '?', '[']) || literal == "." || literal == ".." {
+    let literal = component.source.replace('\\', "");
+    if !component.has_wildcards() || literal == "." || literal == ".." {
         let path = join(&literal);
         let exists = files.find(&context.resolve(&path), &context.user).is_ok();
         return if exists || literal.starts_with('.') {
@@ -136,10 +171,10 @@ fn glob_component(parent: &str, component: &str, context: &ProgramContext) -> Ve
         };
     }
 
-    let Some(regex) = anchored_regex(component) else {
+    let Some(regex) = component.anchored_regex() else {
         return Vec::new();
     };
-    let includes_hidden = component.starts_with('.');
+    let includes_hidden = component.source.starts_with('.');
     files
         .list(&context.resolve(parent), &context.user)
         .unwrap_or_default()

@@ -500,6 +500,10 @@ impl Session {
         if let Some(parent) = process.parent {
             if process.is_last_stage {
                 self.queue_event(parent, PendingEvent::ChildrenExited(status));
+            } else if let Some(index) = self.processes.index(parent)
+                && let Program::Shell(shell) = &mut self.processes.0[index].program
+            {
+                shell.record_stage_status(id, status);
             }
         } else {
             console.emit(Effect::Exit(status));

@@ -326,7 +326,7 @@ impl Jq {
         let mut output = String::new();
         let version = Version::installed(context);
         let outcome = filter::with_parsed(self.filter_source(), version, |filter| {
-            filter.run(value, &arguments, &context.variables, &mut |result| {
+            filter.run(value, &arguments, &context.all_variables(), &mut |result| {
                 last_was_true = Some(is_true(&result));
                 output += &match &result {
                     Value::String(text) if is_raw => text.clone(),

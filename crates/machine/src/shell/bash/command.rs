@@ -1,20 +1,24 @@
 //! Runs a simple command: resolves aliases, expands words, opens redirections, and then calls a
 //! function, a built-in, or a program.
 
+use std::collections::BTreeMap;
+
 use dojo_base::event::ToolEvent;
 
 use super::{
-    Expander, Halt, Shell,
-    expansion::EXPANSION_BYTES_MAX,
+    Expander, Halt, Mode, Shell,
+    built_ins::{Invocation, is_declaration},
     interpreter::{FRAMES_MAX, Flow, Frame},
+    quoting,
     script::{Assignment, CommandStep, Script},
+    variables::{is_identifier, split_reference},
 };
 use crate::{
     files::FileError,
     kernel::{
         context::{Launch, PipelineStage, ProgramContext},
         launch::{self, LaunchError},
-        streams::{Source, Streams},
+        streams::{Sink, Source, Streams},
     },
     shell::redirection::{Redirection, sink_mut},
     support::wording,
@@ -29,7 +33,7 @@ impl Shell {
         command: CommandStep,
         context: &mut ProgramContext,
     ) -> Result<Flow, Halt> {
-        self.current_frame().line = command.line;
+        self.current_frame().set_line(command.line);
 
         let mut raw_words = command.words;
         if let Some(alias) = raw_words.first().and_then(|name| self.alias(name)) {
@@ -48,8 +52,14 @@ impl Shell {
             raw_words.splice(..1, alias.split_whitespace().map(String::from));
         }
 
+        check_subscripts(&raw_words)?;
         let mut expander = Expander::new(self, context);
         let words = expand_words(&mut expander, &raw_words)?;
+        let mut arrays = BTreeMap::new();
+        for Assignment { name, elements, .. } in &command.arrays {
+            let words = elements.clone().unwrap_or_default();
+            arrays.insert(name.clone(), expander.expand_elements(&words)?);
+        }
         let variables = expand_assignments(&mut expander, &command.assignments, words.is_empty())?;
         let substitutions_used = expander.substitutions_used;
         if self.bash.has_option('x') {
@@ -61,54 +71,73 @@ impl Shell {
         else {
             return Ok(Flow::Continue);
         };
+        // The reader would have to run alongside the rest of the script.
+        if words == ["exec"]
+            && self.bash.readers.iter().any(|reader| {
+                [&streams.output, &streams.errors].contains(&&Sink::Pipe(reader.pipe))
+            })
+        {
+            self.bash.readers.pop();
+            return Err(Halt::Unsupported("exec with >(…)".to_owned()));
+        }
         let Some((name, arguments)) = words.split_first() else {
             // With no command name, the exit status comes from the last command substitution, or is
             // 0 if there wasn't one.
+            self.bash.pipe_statuses.clear();
             if substitutions_used == 0 {
                 self.status = 0;
             }
             return Ok(Flow::Continue);
         };
 
+        let invocation = Invocation {
+            name,
+            arguments,
+            variables: &variables,
+            arrays: &arrays,
+        };
         if let Some(body) = self.bash.functions.get(name).cloned() {
             if self.bash.frames.len() >= FRAMES_MAX {
                 return Err(Halt::Fatal(format!(
                     "{name}: maximum function nesting level exceeded ({FRAMES_MAX})"
                 )));
             }
-            self.call_function(body, arguments, &variables, streams, context);
+            self.call_function(body, &invocation, streams, context);
             return Ok(Flow::Continue);
         }
-        Ok(self.run_with_streams(name, arguments, &variables, streams, context))
+        self.bash.pipe_statuses.clear();
+        self.run_with_streams(&invocation, streams, context)
     }
 
-    fn alias(&self, name: &str) -> Option<&str> {
+    pub(super) fn alias(&self, name: &str) -> Option<&str> {
+        let is_script = matches!(self.bash.mode.original(), Mode::Script(_));
+        if is_script && !self.bash.has_named_option("expand_aliases") {
+            return None;
+        }
         if let Some(definition) = self.bash.aliases.get(name) {
             return Some(definition);
         }
         (name == "ll" && self.bash.is_interactive()).then_some(LL_ALIAS)
     }
 
-    /// Pushes a frame for a function call. `variables` holds the assignments before the function's
-    /// name, as in `NAME=value func`. Those variables stay exported until the function returns.
+    /// Pushes a frame for a function call. The assignments before the function's name, as in
+    /// `NAME=value func`, stay exported until the function returns.
     fn call_function(
         &mut self,
         body: Script,
-        arguments: &[String],
-        variables: &[(String, String)],
+        invocation: &Invocation,
         streams: Streams,
         context: &mut ProgramContext,
     ) {
-        let outer_arguments = std::mem::replace(&mut self.bash.arguments, arguments.to_vec());
-        let outer_streams = std::mem::replace(&mut context.streams, streams);
-        let mut frame = Frame::restoring(body, outer_streams);
-        frame.saved_arguments = Some(outer_arguments);
-        self.bash.frames.push(frame);
-
-        for (name, value) in variables {
-            self.set_local(name, value, context);
-            self.export(name, context);
+        let arguments = invocation.arguments.to_vec();
+        let mut frame = Frame::restoring(body, std::mem::replace(&mut context.streams, streams));
+        frame.saved_arguments = Some(std::mem::replace(&mut self.bash.arguments, arguments));
+        frame.function = Some(invocation.name.to_owned());
+        if !self.bash.has_option('E') {
+            frame.saved_error_trap = self.bash.traps.remove("ERR");
         }
+        self.bash.frames.push(frame);
+        self.bind_to_frame(invocation.variables, context);
     }
 
     /// Runs a built-in or program with the redirected `streams`, then restores the shell's own
@@ -116,20 +145,19 @@ impl Shell {
     /// place until the script or `read` finishes.
     fn run_with_streams(
         &mut self,
-        name: &str,
-        arguments: &[String],
-        variables: &[(String, String)],
+        invocation: &Invocation,
         streams: Streams,
         context: &mut ProgramContext,
-    ) -> Flow {
+    ) -> Result<Flow, Halt> {
         let outer = std::mem::replace(&mut context.streams, streams);
         let depth = self.bash.frames.len();
-        let flow = self.run_built_in_or_program(name, arguments, variables, context);
+        let flow = self.run_built_in_or_program(invocation, context);
 
         if self.bash.frames.len() > depth {
             // The command started a script, which keeps the redirections until it ends.
-            self.current_frame().saved_streams = Some(outer);
-        } else if name == "exec" && arguments.is_empty() {
+            self.bash.frames[depth].saved_streams = Some(outer);
+            self.bind_to_frame(invocation.variables, context);
+        } else if invocation.name == "exec" && invocation.arguments.is_empty() {
             // A bare `exec` makes its redirections permanent.
         } else if self.bash.frames.len() < depth {
             // The command ended a script. Popping the script's frame already restored the streams.
@@ -144,17 +172,6 @@ impl Shell {
         flow
     }
 
-    pub(super) fn run_built_in_or_program(
-        &mut self,
-        name: &str,
-        arguments: &[String],
-        variables: &[(String, String)],
-        context: &mut ProgramContext,
-    ) -> Flow {
-        self.run_built_in(name, arguments, variables, context)
-            .unwrap_or_else(|| self.start_program(name, arguments, variables, context))
-    }
-
     /// Launches a program with `variables` added to its environment, or reports why it can't run.
     pub(super) fn start_program(
         &mut self,
@@ -163,6 +180,8 @@ impl Shell {
         variables: &[(String, String)],
         context: &mut ProgramContext,
     ) -> Flow {
+        // An earlier command on the same line may have changed `PATH`.
+        context.variables = self.exported();
         match launch::find(name, &context.user, context) {
             Ok(program) => {
                 let stage = PipelineStage {
@@ -217,9 +236,20 @@ impl Shell {
         for redirection in redirections {
             match redirection {
                 Redirection::Read(file) => {
-                    let path = expander.expand_string(file)?;
+                    let Some(path) = expand_target(&mut expander, file)? else {
+                        return Ok(None);
+                    };
+                    if path == "/dev/stdin" {
+                        continue;
+                    }
                     match expander.context.open_input(&path) {
                         Ok(source) => streams.input = source,
+                        // Bash opens the directory, and the command fails when it tries to read.
+                        Err(FileError::IsADirectory) => {
+                            return Err(Halt::Unsupported(
+                                "reading input from a directory".to_owned(),
+                            ));
+                        }
                         Err(error) => {
                             self.report_redirection_error(&path, error, context);
                             return Ok(None);
@@ -231,8 +261,15 @@ impl Shell {
                     file,
                     appends,
                 } => {
-                    let path = expander.expand_string(file)?;
-                    match expander.context.open_output(&path, *appends) {
+                    let Some(path) = expand_target(&mut expander, file)? else {
+                        return Ok(None);
+                    };
+                    let sink = match path.as_str() {
+                        "/dev/stdout" => Ok(streams.output.clone()),
+                        "/dev/stderr" => Ok(streams.errors.clone()),
+                        _ => expander.context.open_output(&path, *appends),
+                    };
+                    match sink {
                         Ok(sink) => {
                             for descriptor in descriptors {
                                 *sink_mut(&mut streams, *descriptor) = sink.clone();
@@ -289,16 +326,57 @@ fn substitute_alias(definition: &str, words: &[String]) -> String {
     parts.join(" ")
 }
 
+/// Expands a redirection's file name. If it isn't exactly one word, prints an error and returns
+/// `None`.
+fn expand_target(expander: &mut Expander, word: &str) -> Result<Option<String>, Halt> {
+    if let Ok([path]) = <[String; 1]>::try_from(expander.expand_fields(word)?) {
+        return Ok(Some(path));
+    }
+    let Expander { shell, context, .. } = expander;
+    shell.print_error(&format!("{word}: ambiguous redirect"), context);
+    shell.reject(word, "redirection", 1, context);
+    Ok(None)
+}
+
+/// Fails if the parser has split an assignment such as `a[i + 1]=x` inside its subscript.
+fn check_subscripts(raw_words: &[String]) -> Result<(), Halt> {
+    let is_split = |word: &String| {
+        let target = word.split('=').next().unwrap_or_default();
+        target
+            .split_once('[')
+            .is_some_and(|(name, _)| is_identifier(name))
+            && target.matches('[').count() > target.matches(']').count()
+    };
+    let takes_assignments = raw_words.first().is_some_and(|name| is_declaration(name));
+    let count = if takes_assignments {
+        raw_words.len()
+    } else {
+        1
+    };
+    if raw_words.iter().take(count).any(is_split) {
+        let feature = "a space or an equals sign in the subscript of an assignment";
+        return Err(Halt::Unsupported(feature.to_owned()));
+    }
+    Ok(())
+}
+
 fn expand_words(expander: &mut Expander, raw_words: &[String]) -> Result<Vec<String>, Halt> {
     let takes_assignments = raw_words
         .first()
-        .is_some_and(|name| matches!(name.as_str(), "export" | "local" | "alias"));
+        .is_some_and(|name| is_declaration(name) || name == "alias");
 
     let mut words = Vec::new();
     for word in raw_words {
         // The value in `export NAME=value` isn't split into fields.
-        if takes_assignments && word.contains('=') && !word.starts_with('=') {
-            words.push(expander.expand_string(word)?);
+        let assignment = word.split_once('=').filter(|(target, _)| {
+            takes_assignments && split_reference(target.trim_end_matches('+')).is_some()
+        });
+        if let Some((target, value)) = assignment {
+            let target = expander.expand_string(target)?;
+            words.push(format!(
+                "{target}={}",
+                expander.expand_assigned_value(value)?
+            ));
         } else {
             words.extend(expander.expand_fields(word)?);
         }
@@ -306,36 +384,60 @@ fn expand_words(expander: &mut Expander, raw_words: &[String]) -> Result<Vec<Str
     Ok(words)
 }
 
-/// Expands a command's leading `NAME=value` assignments. If `sets_variables` is `true`, each one is
-/// also applied to the shell right away, so that `b` sees the new `a` in `a=1 b=$a`.
+/// Performs a command's leading `NAME=value` assignments in order, so that `b` sees the new `a` in
+/// `a=1 b=$a`, and returns their values. They're undone afterward unless `is_permanent` is set.
 fn expand_assignments(
     expander: &mut Expander,
     assignments: &[Assignment],
-    sets_variables: bool,
+    is_permanent: bool,
 ) -> Result<Vec<(String, String)>, Halt> {
     let mut variables = Vec::new();
-    for assignment in assignments {
-        let name = &assignment.name;
-        let mut value = if assignment.appends {
-            expander
-                .shell
-                .variable(name, expander.context)
-                .unwrap_or_default()
-        } else {
-            String::new()
-        };
-        value += &expander.expand_string(&assignment.value)?;
-        if value.len() > EXPANSION_BYTES_MAX {
-            return Err(Halt::out_of_memory(value.len()));
+    let mut previous = Vec::new();
+    for Assignment {
+        name,
+        subscript,
+        value,
+        elements,
+        appends,
+    } in assignments
+    {
+        if !is_permanent {
+            if subscript.is_some() || elements.is_some() {
+                return Err(Halt::Unsupported(
+                    "assigning an array for one command".to_owned(),
+                ));
+            }
+            previous.push((
+                name.clone(),
+                expander.shell.bash.variables.get(name).cloned(),
+            ));
         }
 
-        if sets_variables {
-            expander
-                .shell
-                .set_tentatively(name, &value, expander.context);
+        match (elements, subscript) {
+            (Some(_), Some(subscript)) => {
+                let message = format!("{name}[{subscript}]: cannot assign list to array member");
+                return Err(Halt::Error(message));
+            }
+            (None, Some(subscript)) if subscript.is_empty() => {
+                return Err(Halt::Error(format!("{name}[]: bad array subscript")));
+            }
+            (Some(words), None) => {
+                let elements = expander.expand_elements(words)?;
+                expander.assign_array(name, elements, *appends)?;
+            }
+            (None, _) => {
+                let value = expander.expand_assigned_value(value)?;
+                let key = subscript
+                    .as_ref()
+                    .map(|subscript| expander.expand_key_to_change(name, subscript))
+                    .transpose()?;
+                expander.assign(name, key.as_ref(), &value, *appends)?;
+                let stored = expander.shell.variable(name, expander.context);
+                variables.push((name.clone(), stored.unwrap_or(value)));
+            }
         }
-        variables.push((name.clone(), value));
     }
+    expander.shell.restore_variables(previous, expander.context);
     Ok(variables)
 }
 
@@ -343,17 +445,8 @@ fn expand_assignments(
 fn print_trace(variables: &[(String, String)], words: &[String], context: &mut ProgramContext) {
     let parts: Vec<String> = variables
         .iter()
-        .map(|(name, value)| format!("{name}={}", quote_for_trace(value)))
-        .chain(words.iter().map(|word| quote_for_trace(word)))
+        .map(|(name, value)| format!("{name}={}", quoting::for_trace(value)))
+        .chain(words.iter().map(|word| quoting::for_trace(word)))
         .collect();
     context.print_error_line(&format!("+ {}", parts.join(" ")));
-}
-
-fn quote_for_trace(word: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"_-./:=@%+,".contains(&byte);
-    if !word.is_empty() && word.bytes().all(is_plain) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', "'\\''"))
-    }
 }

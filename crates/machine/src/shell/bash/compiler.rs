@@ -1,13 +1,16 @@
 //! Compiles a `brush-parser` syntax tree into a [`Script`].
 
 use brush_parser::ast::{
-    self, AndOr, AssignmentName, AssignmentValue, CaseClauseCommand, CaseItemPostAction, Command,
-    CommandPrefixOrSuffixItem, CompoundCommand, CompoundList, ElseClause, ExtendedTestExpr,
-    ForClauseCommand, IfClauseCommand, IoFileRedirectKind, IoFileRedirectTarget, IoRedirect,
-    Pipeline, Program, SeparatorOperator, SimpleCommand, WhileOrUntilClauseCommand, Word,
+    self, AndOr, ArithmeticForClauseCommand, AssignmentName, AssignmentValue, CaseClauseCommand,
+    CaseItemPostAction, Command, CommandPrefixOrSuffixItem, CompoundCommand, CompoundList,
+    ElseClause, ExtendedTestExpr, ForClauseCommand, IfClauseCommand, IoFileRedirectKind,
+    IoFileRedirectTarget, IoRedirect, Pipeline, ProcessSubstitutionKind, Program,
+    SeparatorOperator, SimpleCommand, SourceLocation, SubshellCommand, WhileOrUntilClauseCommand,
+    Word,
 };
 
 use super::{
+    built_ins::is_declaration,
     parser::ParseError,
     script::{Assignment, CommandStep, Script, Step},
 };
@@ -59,8 +62,14 @@ impl Compiler {
     fn patch(&mut self, index: usize) {
         let next = self.steps.len();
         match &mut self.steps[index] {
-            Step::Jump(target) | Step::JumpUnless(_, target) | Step::Loop(target) => *target = next,
-            Step::For { end, .. } | Step::Case { end, .. } => *end = next,
+            Step::Jump(target)
+            | Step::JumpUnless(_, target)
+            | Step::Loop(target)
+            | Step::Condition(target)
+            | Step::Negation(target) => *target = next,
+            Step::For { end, .. } | Step::Case { end, .. } | Step::CountedLoop { end, .. } => {
+                *end = next;
+            }
             _ => {}
         }
     }
@@ -81,19 +90,44 @@ impl Compiler {
         Ok(compiler.steps.into())
     }
 
+    /// Compiles commands whose failure doesn't trigger `set -e`.
+    fn condition(
+        &mut self,
+        build: impl FnOnce(&mut Self) -> Result<(), ParseError>,
+    ) -> Result<(), ParseError> {
+        let start = self.emit(Step::Condition(UNPATCHED));
+        build(self)?;
+        self.patch(start);
+        Ok(())
+    }
+
+    /// Compiles one pipeline of a list. `is_tested` is set if `&&` or `||` follows it.
+    fn list_item(&mut self, pipeline: &Pipeline, is_tested: bool) -> Result<(), ParseError> {
+        if is_tested {
+            self.condition(|compiler| compiler.pipeline(pipeline))
+        } else if pipeline.bang {
+            let start = self.emit(Step::Negation(UNPATCHED));
+            self.pipeline(pipeline)?;
+            self.patch(start);
+            Ok(())
+        } else {
+            self.pipeline(pipeline)
+        }
+    }
+
     fn list(&mut self, list: &CompoundList) -> Result<(), ParseError> {
         for ast::CompoundListItem(and_or, separator) in &list.0 {
             if matches!(separator, SeparatorOperator::Async) {
                 self.emit(Step::ForegroundNotice);
             }
-            self.pipeline(&and_or.first)?;
-            for next in &and_or.additional {
+            self.list_item(&and_or.first, !and_or.additional.is_empty())?;
+            for (index, next) in and_or.additional.iter().enumerate() {
                 let (needs_success, pipeline) = match next {
                     AndOr::And(pipeline) => (true, pipeline),
                     AndOr::Or(pipeline) => (false, pipeline),
                 };
                 let skip = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
-                self.pipeline(pipeline)?;
+                self.list_item(pipeline, index + 1 < and_or.additional.len())?;
                 self.patch(skip);
             }
         }
@@ -103,6 +137,12 @@ impl Compiler {
     fn pipeline(&mut self, pipeline: &Pipeline) -> Result<(), ParseError> {
         if pipeline.timed.is_some() {
             self.emit(Step::StartTimer);
+        }
+
+        if !matches!(pipeline.seq.as_slice(), [Command::Simple(_)])
+            && let Some(span) = pipeline.seq.first().and_then(SourceLocation::location)
+        {
+            self.emit(Step::Line(span.start.line));
         }
 
         if let [command] = pipeline.seq.as_slice() {
@@ -150,7 +190,18 @@ impl Compiler {
                 let script = self.nested(|compiler| compiler.command(&body))?;
                 self.emit(Step::DefineFunction(function.fname.value.clone(), script));
             }
-            Command::ExtendedTest(test, _) => self.extended_test(&test.expr),
+            Command::ExtendedTest(test, Some(redirects)) if !redirects.0.is_empty() => {
+                let redirections = redirects.0.iter().map(convert_redirection);
+                let plain = Command::ExtendedTest(test.clone(), None);
+                let script = self.nested(|compiler| compiler.command(&plain))?;
+                self.emit(Step::Group(script, redirections.collect::<Result<_, _>>()?));
+            }
+            Command::ExtendedTest(test, _) => {
+                let start = self.emit(Step::Condition(UNPATCHED));
+                self.extended_test(&test.expr);
+                self.patch(start);
+                self.emit(Step::CheckStatus);
+            }
         }
         Ok(())
     }
@@ -196,9 +247,7 @@ impl Compiler {
                 self.emit(Step::Subshell(script, Vec::new()));
                 Ok(())
             }
-            CompoundCommand::ArithmeticForClause(_) => {
-                Err(ParseError::Unsupported("for ((…)) loops"))
-            }
+            CompoundCommand::ArithmeticForClause(clause) => self.counted_loop(clause),
             CompoundCommand::Coprocess(_) => Err(ParseError::Unsupported("coproc")),
         }
     }
@@ -214,7 +263,7 @@ impl Compiler {
         let mut has_else = false;
         for ElseClause { condition, body } in branches {
             let skip = if let Some(condition) = condition {
-                self.list(condition)?;
+                self.condition(|compiler| compiler.list(condition))?;
                 Some(self.emit(Step::JumpUnless(true, UNPATCHED)))
             } else {
                 has_else = true;
@@ -245,7 +294,7 @@ impl Compiler {
     ) -> Result<(), ParseError> {
         let WhileOrUntilClauseCommand(condition, body, ..) = clause;
         let start = self.emit(Step::Loop(UNPATCHED));
-        self.list(condition)?;
+        self.condition(|compiler| compiler.list(condition))?;
         let exit = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
         self.list(&body.list)?;
         self.emit(Step::Repeat);
@@ -273,6 +322,34 @@ impl Compiler {
         Ok(())
     }
 
+    fn counted_loop(&mut self, clause: &ArithmeticForClauseCommand) -> Result<(), ParseError> {
+        // An omitted expression counts as true.
+        let [initializer, condition, updater] =
+            [&clause.initializer, &clause.condition, &clause.updater].map(|expression| {
+                let text = expression.as_ref().map(|it| it.value.trim());
+                Step::Evaluate(
+                    text.filter(|text| !text.is_empty())
+                        .unwrap_or("1")
+                        .to_owned(),
+                )
+            });
+
+        self.emit(initializer);
+        let start = self.emit(Step::CountedLoop {
+            first: self.steps.len() + 2,
+            end: UNPATCHED,
+        });
+        self.emit(updater);
+        self.emit(condition);
+        let exit = self.emit(Step::JumpUnless(true, UNPATCHED));
+        self.list(&clause.body.list)?;
+        self.emit(Step::Repeat);
+        self.patch(start);
+        self.patch(exit);
+        self.emit(Step::EndLoop);
+        Ok(())
+    }
+
     fn case_clause(&mut self, clause: &CaseClauseCommand) -> Result<(), ParseError> {
         let dispatch = self.emit(Step::Case {
             word: source_text(&clause.value),
@@ -283,18 +360,24 @@ impl Compiler {
         let mut targets = Vec::new();
         let mut exits = Vec::new();
         for case in &clause.cases {
-            if !matches!(case.post_action, CaseItemPostAction::ExitCase) {
-                return Err(ParseError::Unsupported("the ;& and ;;& case terminators"));
+            if matches!(
+                case.post_action,
+                CaseItemPostAction::ContinueEvaluatingCases
+            ) {
+                return Err(ParseError::Unsupported("the ;;& case terminator"));
             }
             for pattern in &case.patterns {
                 targets.push((source_text(pattern), self.steps.len()));
             }
-            self.emit(Step::SetStatus(0));
-            if let Some(body) = &case.cmd {
-                self.list(body)?;
+            match &case.cmd {
+                Some(body) => self.list(body)?,
+                None => _ = self.emit(Step::SetStatus(0)),
             }
-            exits.push(self.emit(Step::Jump(UNPATCHED)));
+            if matches!(case.post_action, CaseItemPostAction::ExitCase) {
+                exits.push(self.emit(Step::Jump(UNPATCHED)));
+            }
         }
+        exits.push(self.emit(Step::Jump(UNPATCHED)));
 
         self.patch(dispatch);
         if let Step::Case { patterns, .. } = &mut self.steps[dispatch] {
@@ -315,8 +398,12 @@ impl Compiler {
             ..CommandStep::default()
         };
         for item in simple.prefix.iter().flat_map(|prefix| &prefix.0) {
-            if let CommandPrefixOrSuffixItem::AssignmentWord(assignment, _) = item {
-                command.assignments.push(convert_assignment(assignment)?);
+            if let CommandPrefixOrSuffixItem::AssignmentWord(assignment, word) = item {
+                command.line = word
+                    .loc
+                    .as_ref()
+                    .map_or(command.line, |span| span.start.line);
+                command.assignments.push(convert_assignment(assignment));
             } else {
                 add_item(&mut command, item)?;
             }
@@ -337,6 +424,22 @@ impl Compiler {
 /// `export A=1`, is added as an ordinary argument.
 fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Result<(), ParseError> {
     match item {
+        CommandPrefixOrSuffixItem::AssignmentWord(assignment, _)
+            if matches!(assignment.value, AssignmentValue::Array(_)) =>
+        {
+            if !command
+                .words
+                .first()
+                .is_some_and(|name| is_declaration(name))
+            {
+                return Err(ParseError::Unsupported(
+                    "an array literal in this command's arguments",
+                ));
+            }
+            let operator = if assignment.append { "+=" } else { "=" };
+            command.words.push(format!("{}{operator}", assignment.name));
+            command.arrays.push(convert_assignment(assignment));
+        }
         CommandPrefixOrSuffixItem::Word(word)
         | CommandPrefixOrSuffixItem::AssignmentWord(_, word) => {
             command.words.push(source_text(word));
@@ -344,8 +447,8 @@ fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Resu
         CommandPrefixOrSuffixItem::IoRedirect(redirect) => {
             command.redirections.push(convert_redirection(redirect)?);
         }
-        CommandPrefixOrSuffixItem::ProcessSubstitution(..) => {
-            return Err(ParseError::Unsupported("process substitution"));
+        CommandPrefixOrSuffixItem::ProcessSubstitution(kind, subshell) => {
+            command.words.push(process_substitution(kind, subshell));
         }
     }
     Ok(())
@@ -356,14 +459,36 @@ fn source_text(word: &Word) -> String {
     word.value.clone()
 }
 
-fn convert_assignment(assignment: &ast::Assignment) -> Result<Assignment, ParseError> {
-    match (&assignment.name, &assignment.value) {
-        (AssignmentName::VariableName(name), AssignmentValue::Scalar(value)) => Ok(Assignment {
-            name: name.clone(),
-            value: source_text(value),
-            appends: assignment.append,
-        }),
-        _ => Err(ParseError::Unsupported("arrays")),
+/// Returns the word that stands for `<(...)` or `>(...)`. The expander recognizes it by its first
+/// characters.
+fn process_substitution(kind: &ProcessSubstitutionKind, subshell: &SubshellCommand) -> String {
+    let direction = match kind {
+        ProcessSubstitutionKind::Read => '<',
+        ProcessSubstitutionKind::Write => '>',
+    };
+    format!("{direction}(\n{}\n)", subshell.list)
+}
+
+fn convert_assignment(assignment: &ast::Assignment) -> Assignment {
+    let (name, subscript) = match &assignment.name {
+        AssignmentName::VariableName(name) => (name, None),
+        AssignmentName::ArrayElementName(name, subscript) => (name, Some(subscript.clone())),
+    };
+    let (value, elements) = match &assignment.value {
+        AssignmentValue::Scalar(value) => (source_text(value), None),
+        AssignmentValue::Array(words) => {
+            let words = words.iter();
+            let elements =
+                words.map(|(key, word)| (key.as_ref().map(source_text), source_text(word)));
+            (String::new(), Some(elements.collect()))
+        }
+    };
+    Assignment {
+        name: name.clone(),
+        subscript,
+        value,
+        elements,
+        appends: assignment.append,
     }
 }
 
@@ -424,8 +549,9 @@ fn convert_file_redirection(
                 target,
             })
         }
-        (_, Target::ProcessSubstitution(..)) => {
-            Err(ParseError::Unsupported("process substitution"))
+        (_, Target::ProcessSubstitution(direction, subshell)) => {
+            let word = Word::from(process_substitution(direction, subshell));
+            convert_file_redirection(descriptor, kind, &Target::Filename(word))
         }
         _ => Err(UNSUPPORTED_DESCRIPTOR),
     }

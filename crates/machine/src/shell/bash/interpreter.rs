@@ -1,24 +1,23 @@
 //! The Bash interpreter, which runs a compiled script's steps until it has to wait for a program,
 //! wait for input, or pause a long-running script.
 
-use std::collections::VecDeque;
+use std::ops::{Not, Range};
 
 use dojo_base::{SIMULATOR, program::Outcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Expander, Halt, Shell, parser,
+    Expander, Halt, Shell,
+    loops::Loop,
+    parser,
     script::{Script, Step},
-    variables::{Variable, is_identifier},
+    variables::Variable,
 };
-use crate::{
-    kernel::{
-        context::{Launch, PipelineStage, ProgramContext},
-        program::Program,
-        run::INTERRUPTED,
-        streams::{Sink, Source, Streams},
-    },
-    programs::test,
+use crate::kernel::{
+    context::{Launch, PipelineStage, ProgramContext},
+    program::Program,
+    run::INTERRUPTED,
+    streams::{PipeId, Sink, Source, Streams},
 };
 
 /// The number of steps that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
@@ -32,12 +31,12 @@ pub const FRAMES_MAX: usize = 200;
 pub struct Frame {
     script: Script,
     /// The index of the next step to run.
-    next: usize,
+    pub next: usize,
     /// The line number of the current command, for error messages.
     pub line: usize,
     /// The active loops, innermost last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    loops: Vec<Loop>,
+    pub loops: Vec<Loop>,
     /// The streams to restore when the frame ends.
     #[serde(rename = "streams", default, skip_serializing_if = "Option::is_none")]
     pub saved_streams: Option<Streams>,
@@ -48,20 +47,31 @@ pub struct Frame {
     /// when the frame ends. `None` means the variable was unset.
     #[serde(rename = "variables", default, skip_serializing_if = "Vec::is_empty")]
     pub saved_variables: Vec<(String, Option<Variable>)>,
-}
-
-/// A running `for`, `while`, or `until` loop.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Loop {
-    /// The index of the step that starts each iteration.
-    start: usize,
-    /// The index of the loop's [`Step::EndLoop`].
-    end: usize,
-    /// A `for` loop's variable name and remaining words.
+    /// The shadowed variables that come from assignments before the command's name, not `local`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub temporary_variables: Vec<String>,
+    /// The function's name, if this frame is a function call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    words: Option<(String, VecDeque<String>)>,
-    /// The exit status of the most recent iteration.
-    status: i32,
+    pub function: Option<String>,
+    /// The file's path, if this frame is a sourced file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<String>,
+    /// The caller's `ERR` trap, which a function doesn't inherit without `set -E`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub saved_error_trap: Option<String>,
+    /// The steps of the outermost condition that the frame has entered most recently.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    condition: Option<Range<usize>>,
+    /// The pipes behind the current step's `<(...)` arguments.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub process_pipes: Vec<PipeId>,
+    /// Whether the frames above this one are running a trap.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub is_trap: bool,
+    /// What to add to the script's line numbers. Text from `eval` or a trap starts on the line of
+    /// the command that ran it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line_offset: Option<usize>,
 }
 
 impl Frame {
@@ -74,6 +84,14 @@ impl Frame {
             saved_streams: None,
             saved_arguments: None,
             saved_variables: Vec::new(),
+            temporary_variables: Vec::new(),
+            function: None,
+            source: None,
+            saved_error_trap: None,
+            condition: None,
+            process_pipes: Vec::new(),
+            is_trap: false,
+            line_offset: None,
         }
     }
 
@@ -88,6 +106,34 @@ impl Frame {
     /// Returns `true` if `return` can exit this frame, meaning it's a function or a sourced file.
     pub fn can_return(&self) -> bool {
         self.saved_arguments.is_some()
+    }
+
+    pub fn set_line(&mut self, line: usize) {
+        self.line = line.saturating_add(self.line_offset.unwrap_or(0));
+    }
+
+    pub fn is_function(&self) -> bool {
+        self.can_return() && self.source.is_none()
+    }
+
+    /// Returns `true` if the frame has its own variable called `name`.
+    pub fn shadows(&self, name: &str) -> bool {
+        self.saved_variables.iter().any(|(other, _)| other == name)
+    }
+
+    /// Returns `true` if the step that ran last is part of a condition.
+    pub fn is_in_condition(&self) -> bool {
+        let last = self.next.saturating_sub(1);
+        // Scripts in older saves have no `Step::Condition`.
+        self.condition
+            .as_ref()
+            .is_some_and(|steps| steps.contains(&last))
+            || matches!(self.script.get(self.next), Some(Step::JumpUnless(..)))
+    }
+
+    /// Returns `true` if the exit status of the step that ran last is about to be inverted.
+    pub fn is_negated(&self) -> bool {
+        matches!(self.script.get(self.next), Some(Step::Not))
     }
 }
 
@@ -108,80 +154,95 @@ impl Shell {
             if context.launch.is_some() || context.broken_pipe || self.bash.pending_read.is_some() {
                 return Outcome::Running;
             }
-            let Some(frame) = self.bash.frames.last() else {
-                return if self.bash.is_interactive() {
-                    Outcome::Running
-                } else {
-                    Outcome::Exited(self.status)
-                };
-            };
-            let Some(step) = frame.script.get(frame.next).cloned() else {
-                self.pop_frame(context);
-                continue;
-            };
-            if self.should_exit_on_error() {
-                self.abort(self.status, context);
-                return Outcome::Exited(self.status);
+            if self.start_reader(context) {
+                return Outcome::Running;
             }
-
-            self.current_frame().next += 1;
-            self.bash.errexit_applies = matches!(
-                step,
-                Step::Command(_)
-                    | Step::Pipeline(_)
-                    | Step::Subshell(..)
-                    | Step::Test(_)
-                    | Step::Arithmetic(_)
-            );
-            match self.run_step(step, context) {
-                Ok(flow) => {
-                    self.bash.substitutions.clear();
-                    self.bash.undo_log.clear();
-                    match flow {
-                        Flow::Continue => {}
-                        Flow::Wait => return Outcome::Running,
-                        Flow::Exit => return Outcome::Exited(self.status),
-                    }
+            if self.bash.frames.is_empty() && self.bash.is_interactive() {
+                return Outcome::Running;
+            }
+            match self.advance(context) {
+                Flow::Wait => return Outcome::Running,
+                Flow::Exit if !self.start_exit_trap(context) && !self.finish_readers(context) => {
+                    return Outcome::Exited(self.status);
                 }
-                Err(halt) => self.handle_halt(halt, context),
+                Flow::Continue | Flow::Exit => {}
             }
         }
         self.bash.has_yielded = true;
         Outcome::Running
     }
 
-    fn should_exit_on_error(&self) -> bool {
-        self.status != 0
-            && self.bash.errexit_applies
-            && self.bash.has_option('e')
-            && !self.bash.is_interactive()
-            && !self.is_status_tested()
+    /// Runs one step, or handles the end of a frame or the failure of the previous command.
+    fn advance(&mut self, context: &mut ProgramContext) -> Flow {
+        if let Some(flow) = self.handle_failure(context) {
+            return flow;
+        }
+        let Some(frame) = self.bash.frames.last_mut() else {
+            return Flow::Exit;
+        };
+        let Some(step) = frame.script.get(frame.next).cloned() else {
+            self.pop_frame(context);
+            return Flow::Continue;
+        };
+        frame.next += 1;
+        if self.bash.substitutions.is_empty() {
+            frame.process_pipes.clear();
+        }
+
+        self.bash.errexit_applies = matches!(
+            step,
+            Step::Command(_)
+                | Step::Pipeline(_)
+                | Step::Subshell(..)
+                | Step::Group(..)
+                | Step::Test(_)
+                | Step::CheckStatus
+                | Step::Arithmetic(_)
+        );
+        let depth = self.bash.frames.len();
+        let result = self.run_step(step, context);
+        // A function or script has no exit status until it ends.
+        self.bash.errexit_applies &= self.bash.frames.len() <= depth;
+        match result {
+            Ok(flow) => {
+                self.bash.substitutions.clear();
+                self.bash.undo_log.clear();
+                flow
+            }
+            Err(halt) => {
+                self.handle_halt(halt, context);
+                Flow::Continue
+            }
+        }
     }
 
-    /// Returns `true` if the current command is part of a condition (`if`, `while`, `&&`, `||`, or
-    /// `!`), where `set -e` doesn't apply.
-    fn is_status_tested(&self) -> bool {
-        self.bash.frames.iter().any(|frame| {
-            let next_step = frame.script.get(frame.next);
-            matches!(next_step, Some(Step::JumpUnless(..) | Step::Not))
-        })
-    }
-
-    /// Handles a step that couldn't finish. Undoes the step's variable assignments, then either
-    /// starts the command substitution that the step needs or reports the error.
+    /// Handles a step that couldn't finish. Either reports the error, or undoes the step's variable
+    /// assignments and starts the substitution that it needs.
     pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
         let changes = std::mem::take(&mut self.bash.undo_log);
-        self.restore_variables(changes, context);
+        if matches!(
+            halt,
+            Halt::NeedsOutput(_) | Halt::NeedsFile(_) | Halt::NeedsReader(_)
+        ) {
+            self.restore_variables(changes, context);
+        }
 
         match halt {
             Halt::NeedsOutput(command) => self.start_substitution(&command, context),
-            Halt::Error(message) => {
+            Halt::NeedsFile(command) => self.start_file_substitution(&command, context),
+            Halt::NeedsReader(command) => self.add_reader(&command, context),
+            Halt::Error(message) | Halt::BadSubscript(message) => {
                 self.print_error(&message, context);
                 self.skip_top_level_command(context);
             }
             Halt::Fatal(message) => {
                 self.print_error(&message, context);
-                self.abort(1, context);
+                let status = if self.bash.runs_command_string {
+                    127
+                } else {
+                    1
+                };
+                self.abort(status, context);
             }
             Halt::Unsupported(feature) => {
                 context.console.not_simulated(format!(
@@ -193,36 +254,28 @@ impl Shell {
         }
     }
 
-    /// Launches a command substitution and rewinds the script, so that the current step runs again
-    /// once the substitution's output is available.
-    fn start_substitution(&mut self, command: &str, context: &mut ProgramContext) {
-        let bash = &mut self.bash;
-        bash.errexit_applies = false;
-        if let Some(frame) = bash.frames.last_mut() {
-            frame.next -= 1;
-        }
-        bash.statuses_before_substitution
-            .truncate(bash.substitutions.len());
-        bash.statuses_before_substitution.push(self.status);
-
-        let Ok(script) = parser::parse(command) else {
-            self.bash.substitutions.push(String::new());
-            self.print_error("command substitution: syntax error", context);
-            return;
+    /// Prints an error that makes only `command` fail, and returns the exit status. Any other kind
+    /// of [`Halt`] is passed on.
+    pub(super) fn report_failure(
+        &self,
+        command: &str,
+        halt: Halt,
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let (Halt::Error(message) | Halt::BadSubscript(message)) = halt else {
+            return Err(halt);
         };
-        let pipe = context.pipes.open(Vec::new());
-        self.bash.capture = Some(pipe);
-        let streams = Streams {
-            output: Sink::Pipe(pipe),
-            ..context.streams.clone()
-        };
-        context.launch = Some(Launch::Programs(vec![self.subshell(script, streams)]));
+        let separator = if command.is_empty() { "" } else { ": " };
+        self.print_error(&format!("{command}{separator}{message}"), context);
+        Ok(1)
     }
 
     /// Sets the exit status to 1 and skips to the end of the current top-level command, breaking
     /// out of any active functions and loops.
-    fn skip_top_level_command(&mut self, context: &mut ProgramContext) {
-        while self.bash.frames.len() > 1 {
+    pub(super) fn skip_top_level_command(&mut self, context: &mut ProgramContext) {
+        // An error in `eval` or a sourced file doesn't affect the script that ran it.
+        let is_outermost = |frame: &Frame| frame.source.is_some() || frame.line_offset.is_some();
+        while self.bash.frames.len() > 1 && !is_outermost(self.current_frame()) {
             self.pop_frame(context);
         }
         self.status = 1;
@@ -245,6 +298,8 @@ impl Shell {
         self.status = status;
         self.bash.pending_read = None;
         self.bash.capture = None;
+        self.bash.captures_file = false;
+        self.bash.errexit_applies = false;
         self.bash.has_yielded = false;
         self.bash.substitutions.clear();
         self.bash.timers.clear();
@@ -261,23 +316,52 @@ impl Shell {
             self.bash.arguments = arguments;
             self.bash.errexit_applies = true;
         }
+        if let Some(command) = frame.saved_error_trap {
+            self.bash.traps.entry("ERR".to_owned()).or_insert(command);
+        }
         self.restore_variables(frame.saved_variables, context);
     }
 
     /// Records the exit status of the shell's child processes, along with their output if they were
     /// running a command substitution.
     pub(super) fn handle_child_exit(&mut self, status: i32, context: &mut ProgramContext) {
-        self.status = status;
-        if let Some(pipe) = self.bash.capture.take() {
-            let bytes = context.pipes.take(pipe);
-            context.report_invalid_utf_8("command substitution", &bytes);
-            let output = String::from_utf8_lossy(&bytes)
-                .trim_end_matches('\n')
-                .replace('\0', "");
-            self.bash.substitutions.push(output);
+        let mut stages = std::mem::take(&mut self.bash.stage_statuses);
+        stages.sort_unstable();
+        let statuses: Vec<_> = stages
+            .into_iter()
+            .map(|(_, status)| status)
+            .chain([status])
+            .collect();
+
+        match self.bash.capture.take() {
+            // The command in a `>(...)` doesn't affect `$?`.
+            None if std::mem::take(&mut self.bash.is_running_reader) => {}
+            Some(pipe) if std::mem::take(&mut self.bash.captures_file) => {
+                self.bash.substitutions.push(context.pipes.path_for(pipe));
+                if let Some(frame) = self.bash.frames.last_mut() {
+                    frame.process_pipes.push(pipe);
+                }
+            }
+            Some(pipe) => {
+                self.status = status;
+                let bytes = context.pipes.take(pipe);
+                context.report_invalid_utf_8("command substitution", &bytes);
+                let output = String::from_utf8_lossy(&bytes)
+                    .trim_end_matches('\n')
+                    .replace('\0', "");
+                self.bash.substitutions.push(output);
+            }
+            None => {
+                let failure = statuses.iter().rfind(|status| **status != 0);
+                let uses_failure = self.bash.has_named_option("pipefail");
+                self.status = *failure.filter(|_| uses_failure).unwrap_or(&status);
+                if statuses.len() > 1 {
+                    self.bash.pipe_statuses = statuses;
+                }
+            }
         }
         if status == INTERRUPTED {
-            self.abort(status, context);
+            self.interrupt(context);
         }
     }
 
@@ -306,8 +390,12 @@ impl Shell {
                 if let Some(streams) = self.open_redirections(&redirections, 0, context)? {
                     let outer = std::mem::replace(&mut context.streams, streams);
                     self.bash.frames.push(Frame::restoring(script, outer));
+                } else {
+                    // A failed redirection here triggers `set -e`, but not the `ERR` trap alone.
+                    self.bash.errexit_applies = self.bash.has_option('e');
                 }
             }
+            Step::Line(line) => self.current_frame().set_line(line),
             Step::Not => self.status = i32::from(succeeded),
             Step::Jump(target) => self.current_frame().next = target,
             Step::JumpUnless(needs_success, target) => {
@@ -316,6 +404,21 @@ impl Shell {
                 }
             }
             Step::Loop(end) => self.push_loop(end, None),
+            Step::CountedLoop { first, end } => {
+                self.push_loop(end, None);
+                self.current_frame().next = first;
+            }
+            Step::Negation(_) if !self.bash.has_option('e') => {}
+            Step::Condition(end) | Step::Negation(end) => {
+                let frame = self.current_frame();
+                let is_nested = frame
+                    .condition
+                    .as_ref()
+                    .is_some_and(|it| it.contains(&frame.next));
+                if !is_nested {
+                    frame.condition = Some(frame.next..end);
+                }
+            }
             Step::For {
                 variable,
                 words,
@@ -323,7 +426,7 @@ impl Shell {
             } => {
                 self.start_for_loop(variable, words.as_deref(), end, context)?;
             }
-            Step::NextWord => self.advance_for_loop(context),
+            Step::NextWord => self.advance_for_loop(context)?,
             Step::Repeat => self.repeat_loop(),
             Step::EndLoop => {
                 let finished = self.current_frame().loops.pop();
@@ -339,6 +442,12 @@ impl Shell {
             }
             Step::Test(words) => self.status = self.run_test(&words, context)?,
             Step::Arithmetic(expression) => {
+                self.status = match Expander::new(self, context).expand_arithmetic(&expression) {
+                    Ok(result) => i32::from(result == 0),
+                    Err(halt) => self.report_failure("((", halt, context)?,
+                };
+            }
+            Step::Evaluate(expression) => {
                 let result = Expander::new(self, context).expand_arithmetic(&expression)?;
                 self.status = i32::from(result == 0);
             }
@@ -355,7 +464,7 @@ impl Shell {
                     self.report_parse_error(&error, &text, context);
                 }
             }
-            Step::Boundary => {}
+            Step::Boundary | Step::CheckStatus => {}
             Step::Exit => return Ok(Flow::Exit),
             Step::ForegroundNotice => context.console.notice(
                 "In a real shell, a trailing & runs the command in the background. In this lab, \
@@ -364,46 +473,6 @@ impl Shell {
             ),
         }
         Ok(Flow::Continue)
-    }
-
-    /// Returns the step index of the first `case` branch whose pattern matches `word`, or `None` if
-    /// no pattern matches.
-    fn match_case(
-        &mut self,
-        word: &str,
-        patterns: &[(String, usize)],
-        context: &mut ProgramContext,
-    ) -> Result<Option<usize>, Halt> {
-        let mut expander = Expander::new(self, context);
-        let text = expander.expand_string(word)?;
-        for (pattern, target) in patterns {
-            if expander.expand_pattern(pattern)?.matches(&text) {
-                return Ok(Some(*target));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Evaluates one test in `[[ ... ]]` and returns its exit status.
-    fn run_test(&mut self, words: &[String], context: &mut ProgramContext) -> Result<i32, Halt> {
-        let mut expander = Expander::new(self, context);
-        if let [left, operator, pattern] = words
-            && matches!(operator.as_str(), "=" | "==" | "!=" | "=~")
-        {
-            let text = expander.expand_string(left)?;
-            let is_true = match operator.as_str() {
-                "=~" => expander.expand_regex(pattern)?.is_match(&text),
-                "!=" => !expander.expand_pattern(pattern)?.matches(&text),
-                _ => expander.expand_pattern(pattern)?.matches(&text),
-            };
-            return Ok(i32::from(!is_true));
-        }
-
-        let arguments = words
-            .iter()
-            .map(|word| expander.expand_string(word))
-            .collect::<Result<Vec<_>, _>>()?;
-        Ok(test::evaluate_condition("[[", &arguments, context))
     }
 
     fn print_elapsed_time(&mut self, context: &mut ProgramContext) {
@@ -417,118 +486,11 @@ impl Shell {
         ));
     }
 
-    fn push_loop(&mut self, end: usize, words: Option<(String, VecDeque<String>)>) {
-        let frame = self.current_frame();
-        frame.loops.push(Loop {
-            start: frame.next,
-            end,
-            words,
-            status: 0,
-        });
-    }
-
-    fn start_for_loop(
-        &mut self,
-        variable: String,
-        words: Option<&[String]>,
-        end: usize,
-        context: &mut ProgramContext,
-    ) -> Result<(), Halt> {
-        if !is_identifier(&variable) {
-            return Err(Halt::Error(format!("`{variable}': not a valid identifier")));
-        }
-
-        let mut values = VecDeque::new();
-        if let Some(words) = words {
-            let mut expander = Expander::new(self, context);
-            for word in words {
-                values.extend(expander.expand_fields(word)?);
-            }
-        } else {
-            values.extend(self.bash.arguments.iter().cloned());
-        }
-        self.push_loop(end, Some((variable, values)));
-        Ok(())
-    }
-
-    fn advance_for_loop(&mut self, context: &ProgramContext) {
-        let frame = self.current_frame();
-        let Some(current) = frame.loops.last_mut() else {
-            return;
-        };
-        let Some((variable, words)) = &mut current.words else {
-            return;
-        };
-
-        if let Some(word) = words.pop_front() {
-            let variable = variable.clone();
-            self.set_variable(&variable, &word, context);
-        } else {
-            frame.next = current.end;
-        }
-    }
-
-    fn repeat_loop(&mut self) {
-        let status = self.status;
-        let frame = self.current_frame();
-        if let Some(current) = frame.loops.last_mut() {
-            current.status = status;
-            frame.next = current.start;
-        }
-    }
-
-    /// Implements `break N` and `continue N`. `levels` is `N`, where 1 means the innermost loop.
-    pub(super) fn break_or_continue(
-        &mut self,
-        levels: usize,
-        is_continue: bool,
-        context: &mut ProgramContext,
-    ) {
-        self.status = 0;
-        if self.bash.frames.iter().all(|frame| frame.loops.is_empty()) {
-            let name = if is_continue { "continue" } else { "break" };
-            let message = format!("{name}: only meaningful in a `for', `while', or `until' loop");
-            self.print_error(&message, context);
-            return;
-        }
-
-        // A group with redirections, such as `{ break; } > file`, has its own frame, so the target
-        // loop may be in an outer frame.
-        let mut levels = levels.max(1);
-        while self.current_frame().loops.len() < levels && self.has_outer_loop() {
-            levels -= self.current_frame().loops.len();
-            self.pop_frame(context);
-        }
-
-        // If `levels` exceeds the number of enclosing loops, target the outermost one.
-        let frame = self.current_frame();
-        let remaining = frame.loops.len().saturating_sub(levels - 1).max(1);
-        frame.loops.truncate(remaining);
-        if let Some(target) = frame.loops.last_mut() {
-            target.status = 0;
-            frame.next = if is_continue {
-                target.start
-            } else {
-                target.end
-            };
-        }
-    }
-
-    /// Returns `true` if an enclosing frame within the current function is running a loop.
-    fn has_outer_loop(&self) -> bool {
-        let frames = &self.bash.frames;
-        let function_start = frames.iter().rposition(Frame::can_return).unwrap_or(0);
-        let innermost = frames.len().saturating_sub(1);
-        frames[function_start..innermost]
-            .iter()
-            .any(|frame| !frame.loops.is_empty())
-    }
-
     /// Creates a pipeline stage that runs `script` in a subshell (a copy of this shell).
-    fn subshell(&self, script: Script, streams: Streams) -> PipelineStage {
+    pub(super) fn subshell(&self, script: Script, streams: Streams) -> PipelineStage {
         let mut shell = self.clone();
-        // `set -e` doesn't apply inside a command substitution or a condition.
-        if self.bash.capture.is_some() || self.is_status_tested() {
+        shell.bash.is_in_condition = self.is_status_tested();
+        if self.bash.capture.is_some() && !self.bash.has_named_option("inherit_errexit") {
             shell.bash.options.retain(|letter| letter != 'e');
         }
         shell.bash.become_subshell(script);
@@ -542,6 +504,16 @@ impl Shell {
     }
 
     fn start_pipeline(&self, scripts: Vec<Script>, context: &mut ProgramContext) {
+        let ends_with_subshell = scripts
+            .last()
+            .is_some_and(|last| matches!(**last, [Step::Subshell(..)]));
+        if ends_with_subshell && self.bash.traps.contains_key("ERR") {
+            context.console.not_simulated(format!(
+                "{SIMULATOR} doesn't simulate how Bash repeats the ERR trap for a pipeline that \
+                 ends with a subshell. The trap runs once."
+            ));
+        }
+
         let count = scripts.len();
         let mut input = context.streams.input;
         let mut stages = Vec::with_capacity(count);
@@ -555,7 +527,15 @@ impl Shell {
                 streams.output = Sink::Pipe(pipe);
                 input = Source::Pipe(pipe);
             }
-            stages.push(self.subshell(script, streams));
+            let is_simple = matches!(*script, [Step::Command(_)]);
+            let mut stage = self.subshell(script, streams);
+            // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
+            if let Program::Shell(shell) = &mut stage.program
+                && is_simple
+            {
+                shell.bash.traps.clear();
+            }
+            stages.push(stage);
         }
         context.launch = Some(Launch::Programs(stages));
     }

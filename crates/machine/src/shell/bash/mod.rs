@@ -1,4 +1,4 @@
-//! Bash 4.2, as shipped with Amazon Linux 2 (`docs/reference/host.md` §4 and 5).
+//! Bash 4.2 on Amazon Linux 2, and Bash 5.2 on Amazon Linux 2023 (`docs/reference/host.md` §4).
 //!
 //! Errors use the real shell's wording, and features that aren't simulated produce a notice.
 //!
@@ -9,17 +9,29 @@
 //!
 //! This file defines the shell's state, handles input, and prints the shell's own error messages.
 
+mod array;
+mod assignment;
 mod built_ins;
 mod command;
 mod compiler;
+mod conditional;
 mod expansion;
 mod history;
 mod interpreter;
+mod loops;
 mod parser;
+mod predefined;
+mod quoting;
 mod script;
+mod substitution;
+mod traps;
 mod variables;
+mod version;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::{
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    ops::Not,
+};
 
 use dojo_base::{
     SIMULATOR,
@@ -30,19 +42,26 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-pub(super) use self::expansion::{Expander, Halt};
+pub(super) use self::{
+    array::Key,
+    assignment::named_key,
+    expansion::{Expander, Halt},
+    variables::is_identifier_char,
+};
 use self::{
+    built_ins::PendingRead,
     interpreter::{FRAMES_MAX, Frame},
     parser::ParseError,
     script::{Script, Step},
+    substitution::PendingReader,
     variables::Variable,
+    version::Version,
 };
 use super::Shell;
 use crate::{
     files::Path,
     kernel::{
         context::ProgramContext,
-        run::INTERRUPTED,
         streams::{PipeId, Streams},
     },
     system::machine::{Machine, MachineId},
@@ -86,18 +105,6 @@ impl Mode {
             _ => self,
         }
     }
-}
-
-/// A `read` command that's waiting for a line.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct PendingRead {
-    prompt: String,
-    /// Whether echo is turned off, as with `read -s`.
-    hidden: bool,
-    names: Vec<String>,
-    /// The field separators, if `IFS` was set for this command only, as in `IFS=: read`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    separators: Option<String>,
 }
 
 /// The part of a [`Shell`]'s state that's specific to Bash.
@@ -152,6 +159,46 @@ pub(super) struct Bash {
     /// gives Ctrl-C a chance to stop the script.
     #[serde(rename = "has_turn")]
     has_yielded: bool,
+    /// The enabled options that have no letter, such as `pipefail` and `nullglob`.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    named_options: BTreeSet<String>,
+    /// The command for each trapped condition, such as `EXIT` or `SIGINT`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    traps: BTreeMap<String, String>,
+    /// The traps of a subshell's parent. They don't run, but `trap` lists them until one changes.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    parent_traps: BTreeMap<String, String>,
+    /// The commands in `>(...)` substitutions that haven't started yet.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    readers: Vec<PendingReader>,
+    #[serde(skip_serializing_if = "Not::not")]
+    is_running_reader: bool,
+    /// Whether the script came from `bash -c`, which has its own exit status for a fatal error.
+    #[serde(skip_serializing_if = "Not::not")]
+    pub runs_command_string: bool,
+    /// Whether this is a subshell that was started as part of a condition.
+    #[serde(skip_serializing_if = "Not::not")]
+    is_in_condition: bool,
+    /// Whether `capture` is for a process substitution instead of a command substitution.
+    #[serde(skip_serializing_if = "Not::not")]
+    captures_file: bool,
+    /// The `(process ID, exit status)` of each finished stage of the running pipeline, other than
+    /// the last stage.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub stage_statuses: Vec<(u32, i32)>,
+    /// The value of `PIPESTATUS`, if the last command was a pipeline.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pipe_statuses: Vec<i32>,
+    /// How many letters of the current argument `getopts` has handled.
+    #[serde(skip_serializing_if = "is_zero")]
+    option_offset: usize,
+    /// The reading of the lab's clock, in seconds, at which `SECONDS` was 0.
+    #[serde(skip_serializing_if = "is_zero")]
+    seconds_origin: i64,
+}
+
+fn is_zero<T: Default + PartialEq>(number: &T) -> bool {
+    *number == T::default()
 }
 
 impl Bash {
@@ -192,7 +239,21 @@ impl Bash {
             subshell @ Mode::Subshell(_) => subshell,
             parent => Mode::Subshell(Box::new(parent)),
         };
-        self.frames = vec![Frame::new(script)];
+        // A subshell can use `local` and `return` if it's inside a function.
+        let mut frame = Frame::new(script);
+        if let Some(function) = self.function_frame() {
+            frame.function = function.function.clone();
+            frame.saved_arguments = Some(Vec::new());
+        }
+        self.frames = vec![frame];
+        self.parent_traps.extend(self.traps.clone());
+        self.readers = Vec::new();
+        self.runs_command_string = false;
+        let inherits_error_trap = self.has_option('E');
+        self.traps
+            .retain(|name, _| name == "ERR" && inherits_error_trap);
+        self.errexit_applies = false;
+        self.undo_log = Vec::new();
         self.substitutions = Vec::new();
         self.capture = None;
         self.pending_read = None;
@@ -204,25 +265,31 @@ impl Bash {
         self.options.contains(letter)
     }
 
-    /// Returns `true` if the running command substitution writes to `pipe`.
-    pub fn captures(&self, pipe: PipeId) -> bool {
-        self.capture == Some(pipe)
+    fn has_named_option(&self, name: &str) -> bool {
+        self.named_options.contains(name)
     }
 
-    /// Returns the streams that each frame on the call stack will restore when it ends.
+    /// Returns `true` if `pipe` holds the output of a command or process substitution.
+    pub fn captures(&self, pipe: PipeId) -> bool {
+        self.capture == Some(pipe)
+            || self.readers.iter().any(|reader| reader.pipe == pipe)
+            || self
+                .frames
+                .iter()
+                .any(|frame| frame.process_pipes.contains(&pipe))
+    }
+
+    /// Returns the streams that the shell will use later, such as when a frame ends.
     pub fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
         self.frames
             .iter()
             .filter_map(|frame| frame.saved_streams.as_ref())
+            .chain(self.readers.iter().map(|reader| &reader.streams))
     }
 
     pub fn waiting(&self, directory: &Path, user: &str, machine: &Machine) -> Waiting {
         if let Some(read) = &self.pending_read {
-            return Waiting::Line(if read.hidden {
-                Prompt::hidden(read.prompt.as_str())
-            } else {
-                Prompt::answer(read.prompt.as_str())
-            });
+            return read.waiting();
         }
 
         if self.has_yielded {
@@ -264,24 +331,16 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
     let is_reading = shell.bash.pending_read.is_some();
     match event {
         Event::Started(arguments) => shell.start_script(arguments, context),
-        Event::Line(line) if is_reading => shell.finish_read(&line, context),
-        Event::Bytes(bytes) if is_reading => {
-            // The input ended without a newline. As in Bash, `read` assigns the partial line but
-            // exits with status 1.
-            shell.finish_read(&String::from_utf8_lossy(&bytes), context);
-            shell.status = 1;
-        }
-        Event::EndOfInput if is_reading => {
-            shell.bash.pending_read = None;
-            shell.status = 1;
-        }
+        Event::Line(line) if is_reading => shell.continue_read((line + "\n").as_bytes(), context),
+        Event::Bytes(bytes) if is_reading => shell.continue_read(&bytes, context),
+        Event::EndOfInput if is_reading => shell.finish_read(false, context),
         Event::Line(line) => return shell.handle_line(&line, context),
         Event::EndOfInput => return shell.handle_end_of_input(context),
         Event::ChildrenExited(status) => shell.handle_child_exit(status, context),
         Event::Interrupt => {
             shell.bash.pending_input = None;
             shell.bash.here_delimiter = None;
-            shell.abort(INTERRUPTED, context);
+            shell.interrupt(context);
         }
         Event::Time => shell.bash.has_yielded = false,
         Event::Bytes(_) | Event::File(_) | Event::Job(_) => {}
@@ -294,6 +353,7 @@ impl Shell {
     fn start_script(&mut self, arguments: Vec<String>, context: &mut ProgramContext) {
         if let Some(text) = self.bash.pending_input.take() {
             self.bash.arguments = arguments;
+            self.set_seconds(0, context);
             self.load_script(&text, context);
         }
     }
@@ -379,11 +439,23 @@ impl Shell {
         }
 
         if let Some(script) = parse_before_error(text, &error) {
-            let report = Frame::new([Step::SyntaxError(text.into())].into());
-            self.bash.frames.push(report);
-            self.bash.frames.push(Frame::new(script));
+            let steps = script
+                .iter()
+                .cloned()
+                .chain([Step::SyntaxError(text.into())]);
+            self.bash.frames.push(Frame::new(steps.collect()));
         } else {
             self.report_parse_error(&error, text, context);
+        }
+    }
+
+    /// Like [`Self::load_script`], for text that has no line numbers of its own.
+    fn load_script_at_current_line(&mut self, text: &str, context: &mut ProgramContext) {
+        let depth = self.bash.frames.len();
+        let line = self.bash.frames.last().map_or(1, |frame| frame.line);
+        self.load_script(text, context);
+        if self.bash.frames.len() > depth {
+            self.current_frame().line_offset = Some(line.saturating_sub(1));
         }
     }
 
@@ -422,6 +494,9 @@ impl Shell {
             return self.resume(context);
         }
         self.print_exit_message(context);
+        if self.start_exit_trap(context) {
+            return self.resume(context);
+        }
         Outcome::Exited(self.status)
     }
 

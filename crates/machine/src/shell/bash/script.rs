@@ -33,6 +33,22 @@ pub enum Step {
     JumpUnless(bool, usize),
     /// Starts a `while` or `until` loop. Contains the index of its [`Step::EndLoop`].
     Loop(usize),
+    /// Starts a `for ((...))` loop. The first iteration begins at `first`, which skips the update.
+    CountedLoop {
+        first: usize,
+        end: usize,
+    },
+    /// Marks the steps up to this index as a condition, where `set -e` doesn't apply.
+    Condition(usize),
+    /// Like [`Step::Condition`], for a command after `!`. It has no effect unless `set -e` is
+    /// already on.
+    Negation(usize),
+    /// Sets the line number for the next step, which isn't a simple command.
+    Line(usize),
+    /// Applies `set -e` to the result of a whole `[[ ... ]]`.
+    CheckStatus,
+    /// Like [`Step::Arithmetic`], for the parts of `for ((...))`. An error ends the loop.
+    Evaluate(String),
     /// Starts a `for` loop over `words`, or over the positional parameters if `words` is `None`.
     /// `end` is the index of the loop's [`Step::EndLoop`].
     For {
@@ -93,6 +109,10 @@ pub struct CommandStep {
     #[serde(rename = "variables", default, skip_serializing_if = "Vec::is_empty")]
     pub assignments: Vec<Assignment>,
     pub words: Vec<String>,
+    /// The array literals among the arguments, as in `local names=(a b)`. Each one's word has only
+    /// the part up to the `=`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub arrays: Vec<Assignment>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub redirections: Vec<Redirection>,
 }
@@ -101,7 +121,12 @@ pub struct CommandStep {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Assignment {
     pub name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subscript: Option<String>,
     pub value: String,
+    /// The `(subscript, word)` pairs of an array literal, which takes the place of `value`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub elements: Option<Vec<(Option<String>, String)>>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub appends: bool,
 }

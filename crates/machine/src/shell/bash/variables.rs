@@ -1,32 +1,109 @@
-//! Reading, setting, and exporting shell variables.
+//! Storing, scoping, and exporting shell variables. The rules for assigning to them are in
+//! [`assignment`](super::assignment).
+
+use std::{borrow::Cow, ops::Not};
 
 use serde::{Deserialize, Serialize};
 
-use super::{Bash, Shell};
+use super::{
+    Bash, Shell,
+    array::{Array, Key},
+    interpreter::Frame,
+};
 use crate::{
-    kernel::context::{ProgramContext, Variables},
+    kernel::{
+        context::{ProgramContext, Variables},
+        environment::UNSET,
+    },
     shell::cmd,
     system::flavour::Flavour,
 };
 
 /// The characters that separate fields when `IFS` is unset.
-const DEFAULT_IFS: &str = " \t\n";
+pub const DEFAULT_IFS: &str = " \t\n";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Variable {
+    /// The value, unless the variable is an array.
     #[serde(rename = "text")]
-    value: String,
+    pub value: String,
     /// Whether child processes inherit the variable.
     #[serde(default)]
-    exported: bool,
+    pub exported: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub array: Option<Array>,
+    /// Whether the variable has no value, because it was only declared or because it hides one of
+    /// the machine's default variables.
+    #[serde(rename = "unset", default, skip_serializing_if = "Not::not")]
+    pub is_unset: bool,
+    /// The letters of the `declare` attributes `i`, `l`, `r`, and `u` that are set.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub attributes: String,
 }
 
 impl Variable {
-    fn new_exported(value: String) -> Self {
+    pub fn new(value: String) -> Self {
         Self {
             value,
-            exported: true,
+            ..Self::default()
         }
+    }
+
+    pub fn new_exported(value: String) -> Self {
+        Self {
+            exported: true,
+            ..Self::new(value)
+        }
+    }
+
+    pub fn new_array(values: impl IntoIterator<Item = String>) -> Self {
+        Self {
+            array: Some(Array::from_values(values)),
+            ..Self::default()
+        }
+    }
+
+    pub fn without_value() -> Self {
+        Self {
+            is_unset: true,
+            ..Self::default()
+        }
+    }
+
+    pub fn has(&self, attribute: char) -> bool {
+        self.attributes.contains(attribute)
+    }
+
+    pub fn is_associative(&self) -> bool {
+        self.array.as_ref().is_some_and(Array::is_associative)
+    }
+
+    /// Returns an element. As in Bash, a scalar acts as an array with one element.
+    pub fn element(&self, key: &Key) -> Option<&str> {
+        match &self.array {
+            Some(array) => array.get(key),
+            None => (!self.is_unset && *key == Key::Index(0)).then_some(&self.value),
+        }
+    }
+
+    /// Returns the variable's elements as an array, which is empty if it's unset.
+    pub fn to_array(&self) -> Cow<'_, Array> {
+        match &self.array {
+            Some(array) => Cow::Borrowed(array),
+            None => Cow::Owned(Array::from_values(
+                self.is_unset.not().then(|| self.value.clone()),
+            )),
+        }
+    }
+
+    /// Returns the value that child processes see. Arrays can't be exported.
+    fn exported_value(&self) -> Option<&str> {
+        (self.exported && !self.is_unset && self.array.is_none()).then_some(&self.value)
+    }
+
+    /// Like [`Self::exported_value`], but an unset variable hides the machine's default value.
+    fn environment_value(&self) -> Option<&str> {
+        self.exported_value().or(self.is_unset.then_some(UNSET))
     }
 }
 
@@ -34,16 +111,27 @@ impl Bash {
     /// Imports the parent process's environment variables and marks them as exported.
     pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
         for (name, value) in variables {
-            self.variables.insert(name, Variable::new_exported(value));
+            let variable = if value == UNSET {
+                Variable::without_value()
+            } else {
+                Variable::new_exported(value)
+            };
+            self.variables.insert(name, variable);
         }
     }
 
     pub fn exported(&self) -> Variables {
         self.variables
             .iter()
-            .filter(|(_, variable)| variable.exported)
-            .map(|(name, variable)| (name.clone(), variable.value.clone()))
+            .filter_map(|(name, variable)| {
+                Some((name.clone(), variable.environment_value()?.to_owned()))
+            })
             .collect()
+    }
+
+    /// Returns the frame of the function that's running, if any.
+    pub(super) fn function_frame(&mut self) -> Option<&mut Frame> {
+        self.frames.iter_mut().rfind(|frame| frame.is_function())
     }
 }
 
@@ -58,21 +146,26 @@ impl Shell {
         if self.flavour == Flavour::Windows {
             return cmd::variable(self, name, context);
         }
-        if let Some(variable) = self.bash.variables.get(name) {
-            return Some(variable.value.clone());
-        }
+        let variable = self.find_variable(name, context)?;
+        variable.element(&Key::Index(0)).map(str::to_owned)
+    }
 
-        let display = |path| context.files().style().display(path);
-        match name {
-            "OLDPWD" => self.last_directory.as_ref().map(display),
-            "PWD" => Some(display(&self.directory)),
-            "BASH_VERSION" => Some("4.2.46(2)-release".to_owned()),
-            "HOSTNAME" => Some(context.machine().host_name.clone()),
-            "SECONDS" => Some((context.now().micros() / 1_000_000).to_string()),
-            // Use `system_variable` instead of `variable`, which also searches the context's copy
-            // of the exported variables. That copy can still hold a variable that was just unset.
-            _ => context.system_variable(name),
+    /// Looks up a variable that was set or declared, or else one that the shell provides.
+    pub(super) fn find_variable(
+        &self,
+        name: &str,
+        context: &ProgramContext,
+    ) -> Option<Cow<'_, Variable>> {
+        match self.bash.variables.get(name) {
+            Some(variable) => Some(Cow::Borrowed(variable)),
+            None => self.predefined_variable(name, context).map(Cow::Owned),
         }
+    }
+
+    /// Returns a copy of a variable to modify and pass to [`Self::store`].
+    pub(super) fn copy_variable(&self, name: &str, context: &ProgramContext) -> Variable {
+        self.find_variable(name, context)
+            .map_or_else(Variable::without_value, Cow::into_owned)
     }
 
     pub(super) fn field_separators(&self, context: &ProgramContext) -> String {
@@ -80,40 +173,26 @@ impl Shell {
             .unwrap_or_else(|| DEFAULT_IFS.to_owned())
     }
 
-    /// Sets a variable without changing whether it's exported.
-    pub(super) fn set_variable(&mut self, name: &str, value: &str, context: &ProgramContext) {
-        if self.flavour == Flavour::Windows {
-            cmd::set_variable(self, name, value, context);
-            return;
-        }
-
-        // System variables such as `PATH` are exported from the start.
-        let exported = context.system_variable(name).is_some();
-        let variable = self
-            .bash
-            .variables
-            .entry(name.to_owned())
-            .or_insert_with(|| Variable {
-                exported,
-                ..Variable::default()
-            });
-        variable.value = value.into();
-        if variable.exported {
-            self.update_derived(name, value, context.world);
-        }
-    }
-
-    /// Sets a variable and records its previous value, so that the change can be rolled back if the
-    /// current step stops early, such as to wait for a command substitution.
-    pub(in crate::shell) fn set_tentatively(
+    /// Replaces a variable, or removes it if `variable` is `None`. Returns its previous state.
+    pub(super) fn store(
         &mut self,
         name: &str,
-        value: &str,
+        variable: Option<Variable>,
         context: &ProgramContext,
-    ) {
-        let previous = self.bash.variables.get(name).cloned();
-        self.bash.undo_log.push((name.to_owned(), previous));
-        self.set_variable(name, value, context);
+    ) -> Option<Variable> {
+        let exported = variable.as_ref().and_then(Variable::exported_value);
+        let was_exported = self.bash.variables.get(name).is_some_and(|it| it.exported);
+        if exported.is_some() || was_exported {
+            self.update_derived(name, exported.unwrap_or_default(), context.world);
+        }
+        if name == "OPTIND" {
+            self.bash.option_offset = 0;
+        }
+
+        match variable {
+            Some(variable) => self.bash.variables.insert(name.to_owned(), variable),
+            None => self.bash.variables.remove(name),
+        }
     }
 
     /// Undoes variable changes, newest first. Each entry in `changes` is a variable's name and its
@@ -124,45 +203,64 @@ impl Shell {
         context: &ProgramContext,
     ) {
         for (name, previous) in changes.into_iter().rev() {
-            let exported_value = match &previous {
-                Some(variable) if variable.exported => variable.value.as_str(),
-                _ => "",
-            };
-            self.update_derived(&name, exported_value, context.world);
-
-            if let Some(variable) = previous {
-                self.bash.variables.insert(name, variable);
-            } else {
-                self.bash.variables.remove(&name);
-            }
+            self.store(&name, previous, context);
         }
     }
 
-    /// Sets a local variable. Its previous value is restored when the current function returns.
-    pub(super) fn set_local(&mut self, name: &str, value: &str, context: &ProgramContext) {
-        let previous = self.bash.variables.get(name).cloned();
-        if let Some(function) = self
-            .bash
-            .frames
-            .iter_mut()
-            .rfind(|frame| frame.can_return())
-        {
-            function.saved_variables.push((name.to_owned(), previous));
+    /// Hides a variable behind an unset local one until the current function returns. Does nothing
+    /// if the function already has a local variable with that name.
+    pub(super) fn make_local(&mut self, name: &str, context: &ProgramContext) {
+        let Some(frame) = self.bash.function_frame() else {
+            return;
+        };
+        frame.temporary_variables.retain(|other| other != name);
+        if frame.shadows(name) {
+            return;
         }
-        self.set_variable(name, value, context);
+
+        let local = Variable {
+            exported: self.copy_variable(name, context).exported,
+            ..Variable::without_value()
+        };
+        let previous = self.store(name, Some(local), context);
+        if let Some(frame) = self.bash.function_frame() {
+            frame.saved_variables.push((name.to_owned(), previous));
+        }
     }
 
-    /// Exports a variable. An unset variable is exported with an empty value.
-    pub(super) fn export(&mut self, name: &str, context: &ProgramContext) {
-        let value = self.variable(name, context).unwrap_or_default();
-        let variable = Variable::new_exported(value.clone());
-        self.bash.variables.insert(name.to_owned(), variable);
-        self.update_derived(name, &value, context.world);
+    /// Exports the assignments before a command's name until the current frame ends.
+    pub(super) fn bind_to_frame(
+        &mut self,
+        variables: &[(String, String)],
+        context: &ProgramContext,
+    ) {
+        for (name, value) in variables {
+            let variable = Variable::new_exported(value.clone());
+            let previous = self.store(name, Some(variable), context);
+            let frame = self.current_frame();
+            frame.saved_variables.push((name.clone(), previous));
+            frame.temporary_variables.push(name.clone());
+        }
     }
 
+    /// Unsets a variable. If it's temporary, or local to one of the current function's callers,
+    /// this uncovers the variable that it was hiding.
     pub(super) fn unset(&mut self, name: &str, context: &ProgramContext) {
-        self.bash.variables.remove(name);
-        self.update_derived(name, "", context.world);
+        let is_own_local = self.bash.function_frame().is_some_and(|frame| {
+            frame.shadows(name) && !frame.temporary_variables.iter().any(|other| other == name)
+        });
+        let caller = self.bash.frames.iter_mut().rfind(|it| it.shadows(name));
+        let replacement = match caller.filter(|_| !is_own_local) {
+            Some(frame) => {
+                let saved = &mut frame.saved_variables;
+                let index = saved.iter().rposition(|(other, _)| other == name);
+                index.and_then(|index| saved.remove(index).1)
+            }
+            None => self
+                .predefined_variable(name, context)
+                .map(|_| Variable::without_value()),
+        };
+        self.store(name, replacement, context);
     }
 }
 
@@ -174,4 +272,13 @@ pub fn is_identifier(word: &str) -> bool {
 
 pub fn is_identifier_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
+}
+
+/// Splits `name` or `name[subscript]` into its parts. Returns `None` for anything else.
+pub fn split_reference(text: &str) -> Option<(&str, Option<&str>)> {
+    let (name, subscript) = match text.split_once('[') {
+        Some((name, rest)) => (name, Some(rest.strip_suffix(']')?)),
+        None => (text, None),
+    };
+    (is_identifier(name) && subscript != Some("")).then_some((name, subscript))
 }

@@ -16,20 +16,30 @@ pub fn expand(word: &str) -> Result<Vec<String>, Halt> {
         return Ok(vec![word.to_owned()]);
     }
     match parse_brace_expansions(word, &ParserOptions::default()) {
-        Ok(Some(parts)) => combinations(&parts),
+        Ok(Some(parts)) => combinations(&parts, word),
         Ok(None) => Ok(vec![word.to_owned()]),
         Err(_) => Err(Halt::bad_substitution(word)),
     }
 }
 
+pub fn has_brace_expansion(word: &str) -> bool {
+    expand(word).is_ok_and(|words| words.len() > 1)
+}
+
+/// Returns `true` for the `{b` in `{a,{b}}`, where the parser closes the outer braces too early.
+fn has_unclosed_brace(part: &BraceExpressionOrText) -> bool {
+    matches!(part, BraceExpressionOrText::Text(text)
+        if !text.contains(['\\', '\'', '"']) && text.matches('{').count() > text.matches('}').count())
+}
+
 /// Expands each brace expression in `parts` and returns every combination. For example,
 /// `{a,b}{1,2}` gives `a1`, `a2`, `b1`, and `b2`.
-fn combinations(parts: &[BraceExpressionOrText]) -> Result<Vec<String>, Halt> {
+fn combinations(parts: &[BraceExpressionOrText], source: &str) -> Result<Vec<String>, Halt> {
     let mut words = vec![String::new()];
     for part in parts {
         let suffixes = match part {
             BraceExpressionOrText::Text(text) => vec![text.clone()],
-            BraceExpressionOrText::Expr(expression) => alternatives(expression)?,
+            BraceExpressionOrText::Expr(expression) => alternatives(expression, source)?,
         };
         words = collect_limited(words.iter().flat_map(|prefix| {
             suffixes
@@ -41,37 +51,73 @@ fn combinations(parts: &[BraceExpressionOrText]) -> Result<Vec<String>, Halt> {
 }
 
 /// Expands a single brace expression, such as `{a,b}` or `{1..3}`, into its words.
-fn alternatives(expression: &BraceExpression) -> Result<Vec<String>, Halt> {
+fn alternatives(expression: &BraceExpression, source: &str) -> Result<Vec<String>, Halt> {
     let mut words = Vec::new();
     for member in expression {
         let member_words = match *member {
-            BraceExpressionMember::Child(ref parts) => combinations(parts)?,
+            BraceExpressionMember::Child(ref parts) if parts.iter().any(has_unclosed_brace) => {
+                return Err(Halt::Unsupported(
+                    "literal braces inside a brace expansion".to_owned(),
+                ));
+            }
+            BraceExpressionMember::Child(ref parts) => combinations(parts, source)?,
             BraceExpressionMember::NumberSequence {
                 start,
                 end,
                 increment,
-            } => sequence(start.min(end)..=start.max(end), start > end, increment)?,
+            } => {
+                let width = padded_width(source, start, end);
+                let numbers = start.min(end)..=start.max(end);
+                sequence(numbers, start > end, increment, |number| {
+                    format!("{number:0width$}")
+                })?
+            }
             BraceExpressionMember::CharSequence {
                 start,
                 end,
                 increment,
-            } => sequence(start.min(end)..=start.max(end), start > end, increment)?,
+            } => sequence(
+                start.min(end)..=start.max(end),
+                start > end,
+                increment,
+                String::from,
+            )?,
         };
         words = collect_limited(words.into_iter().chain(member_words))?;
     }
     Ok(words)
 }
 
-fn sequence<T: ToString>(
+/// Returns the width to pad a sequence's numbers to, which is 0 unless `source` writes `start` or
+/// `end` with a leading zero. The parser discards those zeros.
+fn padded_width(source: &str, start: i64, end: i64) -> usize {
+    let is_padded = |text: &str| {
+        let digits = text.trim_start_matches('-');
+        digits.len() > 1 && digits.starts_with('0')
+    };
+    source
+        .split(['{', '}'])
+        .find_map(|part| {
+            let mut bounds = part.split("..");
+            let (first, last) = (bounds.next()?, bounds.next()?);
+            let is_match = first.parse() == Ok(start) && last.parse() == Ok(end);
+            (is_match && (is_padded(first) || is_padded(last))).then(|| first.len().max(last.len()))
+        })
+        .unwrap_or(0)
+        .min(u16::MAX.into())
+}
+
+fn sequence<T>(
     ascending: impl DoubleEndedIterator<Item = T>,
     is_reversed: bool,
     increment: i64,
+    format: impl Fn(T) -> String,
 ) -> Result<Vec<String>, Halt> {
     let step = usize::try_from(increment.unsigned_abs().max(1)).unwrap_or(usize::MAX);
     if is_reversed {
-        collect_limited(ascending.rev().step_by(step).map(|item| item.to_string()))
+        collect_limited(ascending.rev().step_by(step).map(format))
     } else {
-        collect_limited(ascending.step_by(step).map(|item| item.to_string()))
+        collect_limited(ascending.step_by(step).map(format))
     }
 }
 

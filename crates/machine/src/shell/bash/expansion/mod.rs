@@ -6,6 +6,8 @@
 //! its output, and restarts the step. This repeats until every substitution in the step has run.
 
 mod braces;
+mod fields;
+mod operators;
 mod parameter;
 
 use brush_parser::{
@@ -15,7 +17,8 @@ use brush_parser::{
 use dojo_base::event::ToolEvent;
 use regex_lite::Regex;
 
-use self::parameter::is_all_arguments;
+pub(super) use self::braces::has_brace_expansion;
+use self::fields::{Segment, join};
 use crate::{
     kernel::context::ProgramContext,
     shell::{Shell, arithmetic, pattern::Pattern},
@@ -29,12 +32,25 @@ use crate::{
 /// command's arguments.
 pub const EXPANSION_BYTES_MAX: usize = 2 << 20;
 
+/// How deeply variables can refer to each other in arithmetic and indirect expansions.
+const REFERENCE_DEPTH_MAX: usize = 16;
+
+/// How many such references one step can follow. Depth alone allows exponentially many.
+const REFERENCES_MAX: usize = 10_000;
+
 /// Why the interpreter couldn't finish a script step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Halt {
     /// The step needs a command substitution's output. Holds the command, which the interpreter
     /// runs before restarting the step.
     NeedsOutput(String),
+    /// Like [`Self::NeedsOutput`], for the command in a `<(...)` process substitution.
+    NeedsFile(String),
+    /// The step needs a path to write to. Holds the command in a `>(...)` process substitution.
+    NeedsReader(String),
+    /// An array subscript is out of range or empty. This is an [`Self::Error`] unless the element
+    /// is only being read.
+    BadSubscript(String),
     /// A recoverable error. The shell prints this message and skips the rest of the top-level
     /// command.
     Error(String),
@@ -51,6 +67,10 @@ impl Halt {
         Self::Error(format!("xrealloc: cannot allocate {bytes} bytes"))
     }
 
+    pub fn invalid_identifier(word: &str) -> Self {
+        Self::Error(format!("`{word}': not a valid identifier"))
+    }
+
     fn argument_list_too_long() -> Self {
         Self::Error("Argument list too long".to_owned())
     }
@@ -60,66 +80,16 @@ impl Halt {
     }
 }
 
-/// A piece of a word that has been expanded but not yet split into fields.
-enum Segment {
-    Text {
-        text: String,
-        /// Whether the text was quoted, which makes its glob characters literal.
-        quoted: bool,
-        /// Whether the text is subject to field splitting.
-        splits: bool,
-    },
-    /// The boundary between two arguments in the expansion of `$@`.
-    FieldBreak,
-}
-
-impl Segment {
-    /// Creates a segment that's exempt from field splitting and globbing.
-    fn literal(text: String) -> Self {
-        Self::Text {
-            text,
-            quoted: true,
-            splits: false,
-        }
-    }
-
-    /// Creates a segment for the result of a parameter expansion or command substitution. Unless
-    /// `quoted` is set, the text is subject to field splitting and globbing.
-    fn substituted(text: String, quoted: bool) -> Self {
-        Self::Text {
-            text,
-            quoted,
-            splits: !quoted,
-        }
-    }
-}
-
-/// One field of an expanded word, stored both as plain text and as a glob pattern.
-#[derive(Default)]
-struct Field {
-    text: String,
-    /// The field as a glob pattern, with any quoted glob characters escaped.
-    pattern: String,
-    /// Whether the field has an unquoted glob character.
-    is_glob: bool,
-}
-
-impl Field {
-    fn push(&mut self, character: char, quoted: bool) {
-        let is_wildcard = matches!(character, '*' | '?' | '[');
-        self.is_glob |= is_wildcard && !quoted;
-        if quoted && (is_wildcard || matches!(character, ']' | '\\')) {
-            self.pattern.push('\\');
-        }
-        self.pattern.push(character);
-        self.text.push(character);
-    }
-
-    fn push_str(&mut self, text: &str, quoted: bool) {
-        for character in text.chars() {
-            self.push(character, quoted);
-        }
-    }
+/// Where the pieces of a word appear, which determines what quotes mean and what's split.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Quoting {
+    None,
+    /// Inside double quotes or a here-document.
+    Double,
+    /// The word in an unquoted `${name:-word}`. Even its plain text is split into fields.
+    Operand,
+    /// The word in `"${name:-word}"`, where single quotes are ordinary characters.
+    QuotedOperand,
 }
 
 /// Expands the words of one script step.
@@ -131,6 +101,10 @@ pub struct Expander<'a, 'b> {
     pub context: &'a mut ProgramContext<'b>,
     /// How many command substitutions have been encountered so far while expanding this step.
     pub substitutions_used: usize,
+    /// Whether the step can still be restarted. It can't once a built-in has begun to run.
+    can_restart: bool,
+    reference_depth: usize,
+    reference_count: usize,
 }
 
 impl<'a, 'b> Expander<'a, 'b> {
@@ -139,28 +113,67 @@ impl<'a, 'b> Expander<'a, 'b> {
             shell,
             context,
             substitutions_used: 0,
+            can_restart: true,
+            reference_depth: 0,
+            reference_count: 0,
         }
+    }
+
+    /// Creates an expander for the subscripts and expressions in a built-in's arguments.
+    pub fn for_built_in(shell: &'a mut Shell, context: &'a mut ProgramContext<'b>) -> Self {
+        Self {
+            can_restart: false,
+            ..Self::new(shell, context)
+        }
+    }
+
+    /// Calls `expand` to follow a reference from one variable to another.
+    pub fn nested<T>(
+        &mut self,
+        expand: impl FnOnce(&mut Self) -> Result<T, Halt>,
+    ) -> Result<T, Halt> {
+        self.reference_count += 1;
+        if self.reference_depth == REFERENCE_DEPTH_MAX || self.reference_count > REFERENCES_MAX {
+            return Err(Halt::Error(
+                "expression recursion level exceeded".to_owned(),
+            ));
+        }
+        self.reference_depth += 1;
+        let result = expand(self);
+        self.reference_depth -= 1;
+        result
     }
 
     /// Applies every expansion to a command argument. The result can have any number of fields.
     pub fn expand_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
+        if let Some(command) = word.strip_prefix('<').filter(|rest| rest.starts_with('(')) {
+            return Ok(vec![self.substitute(Halt::NeedsFile(command.to_owned()))?]);
+        }
+
+        if let Some(command) = word.strip_prefix('>').filter(|rest| rest.starts_with('(')) {
+            return Ok(vec![
+                self.substitute(Halt::NeedsReader(command.to_owned()))?,
+            ]);
+        }
+
         let mut fields: Vec<String> = Vec::new();
         let mut total_bytes = 0;
         for alternative in braces::expand(word)? {
             let first_new = fields.len();
             let segments = self.segments(&alternative)?;
             let separators = self.shell.field_separators(self.context);
-            for field in split_fields(segments, &separators) {
-                let paths = if field.is_glob {
-                    Pattern::new(&field.pattern).glob(self.context)
-                } else {
-                    Vec::new()
-                };
-                if paths.is_empty() {
+            for field in fields::split(segments, &separators) {
+                let bash = &self.shell.bash;
+                let glob = pattern(&field.pattern, bash.has_named_option("extglob"))?;
+                if !field.is_glob || bash.has_option('f') || !glob.has_wildcards() {
                     fields.push(field.text);
-                } else {
-                    fields.extend(paths);
+                    continue;
                 }
+                let paths = glob.glob(self.context);
+                if paths.is_empty() && !bash.has_named_option("nullglob") {
+                    fields.push(field.text);
+                }
+                fields.extend(paths);
             }
 
             for field in &fields[first_new..] {
@@ -183,17 +196,56 @@ impl<'a, 'b> Expander<'a, 'b> {
         Ok(text)
     }
 
-    /// Expands a word into a glob pattern in which the quoted parts match literally.
-    pub fn expand_pattern(&mut self, word: &str) -> Result<Pattern, Halt> {
-        Ok(Pattern::new(&join(self.segments(word)?).pattern))
+    /// Expands the value in an assignment, where a tilde can also follow a colon.
+    pub fn expand_assigned_value(&mut self, word: &str) -> Result<String, Halt> {
+        if !word.contains(":~") {
+            return self.expand_string(word);
+        }
+        let options = ParserOptions {
+            tilde_expansion_after_colon: true,
+            ..ParserOptions::default()
+        };
+        let pieces = word::parse(word, &options).map_err(|_| Halt::bad_substitution(word))?;
+        let mut segments = Vec::new();
+        self.push_pieces(pieces, Quoting::None, &mut segments)?;
+        Ok(join(segments).text)
     }
 
-    /// Expands the right side of `=~` and compiles it as an extended regular expression.
-    pub fn expand_regex(&mut self, word: &str) -> Result<Regex, Halt> {
-        let text = self.expand_string(word)?;
-        expression::translate(&text, Syntax::Extended)
-            .and_then(|translated| expression::compile(&translated, false))
-            .map_err(|_| Halt::Error("syntax error in conditional expression".to_owned()))
+    /// Expands a word into a glob pattern in which the quoted parts match literally.
+    pub fn expand_pattern(&mut self, word: &str) -> Result<Pattern, Halt> {
+        let source = join(self.segments(word)?).pattern;
+        pattern(&source, self.shell.bash.has_named_option("extglob"))
+    }
+
+    /// Like [`Self::expand_pattern`], but always recognizes groups such as `@(a|b)`.
+    pub fn expand_extended_pattern(&mut self, word: &str) -> Result<Pattern, Halt> {
+        let source = join(self.segments(word)?).pattern;
+        pattern(&source, true)
+    }
+
+    /// Expands the right side of `=~` and compiles it as an extended regular expression in which
+    /// the quoted parts match literally. Returns `None` if it's invalid.
+    pub fn expand_regex(&mut self, word: &str) -> Result<Option<Regex>, Halt> {
+        let mut source = String::new();
+        for segment in self.segments(word)? {
+            let is_quoted = matches!(segment, Segment::Text { quoted: true, .. });
+            for character in join(vec![segment]).text.chars() {
+                let is_in_brackets =
+                    source.rfind('[') > source.rfind(']') && !source.contains("\\[");
+                if is_quoted && !is_in_brackets && "\\.[()*+?{|^$".contains(character) {
+                    source.push('\\');
+                }
+                source.push(character);
+            }
+        }
+        // Unlike grep, Bash rejects a repetition with nothing before it.
+        if source.starts_with(['*', '+', '?']) {
+            return Ok(None);
+        }
+        let translated = expression::translate(&source, Syntax::Extended);
+        Ok(translated
+            .and_then(|it| expression::compile(&it, false))
+            .ok())
     }
 
     /// Expands the body of a here-document whose delimiter wasn't quoted.
@@ -202,37 +254,46 @@ impl<'a, 'b> Expander<'a, 'b> {
         let pieces = word::parse_heredoc(&body, &ParserOptions::default())
             .map_err(|_| Halt::bad_substitution(&body))?;
         let mut segments = Vec::new();
-        self.push_pieces(pieces, true, &mut segments)?;
+        self.push_pieces(pieces, Quoting::Double, &mut segments)?;
         Ok(join(segments).text)
     }
 
     /// Expands an arithmetic expression as if it were in double quotes, then evaluates it.
     pub fn expand_arithmetic(&mut self, expression: &str) -> Result<i64, Halt> {
+        if expression.contains("$'") || expression.contains("$\"") {
+            return Err(Halt::Unsupported(
+                "$'…' and $\"…\" in arithmetic".to_owned(),
+            ));
+        }
         let text = self.expand_string(&format!("\"{expression}\""))?;
         arithmetic::evaluate(&text, self)
     }
 
     fn segments(&mut self, word: &str) -> Result<Vec<Segment>, Halt> {
         let mut segments = Vec::new();
-        self.push_pieces(parse_word(word)?, false, &mut segments)?;
+        self.push_pieces(parse_word(word)?, Quoting::None, &mut segments)?;
         Ok(segments)
     }
 
-    /// Expands the pieces of a parsed word and appends the results to `segments`. `quoted` is
-    /// `true` inside double quotes or a here-document.
+    /// Expands the pieces of a parsed word and appends the results to `segments`.
     fn push_pieces(
         &mut self,
         pieces: Vec<WordPieceWithSource>,
-        quoted: bool,
+        quoting: Quoting,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
+        let quoted = matches!(quoting, Quoting::Double | Quoting::QuotedOperand);
         for piece in pieces {
             match piece.piece {
                 WordPiece::Text(text) => segments.push(Segment::Text {
                     text,
                     quoted,
-                    splits: false,
+                    splits: quoting == Quoting::Operand,
                 }),
+                WordPiece::SingleQuotedText(text) if quoted => {
+                    let text = self.expand_here_document(&text)?;
+                    segments.push(Segment::literal(format!("'{text}'")));
+                }
                 WordPiece::SingleQuotedText(text) => segments.push(Segment::literal(text)),
                 WordPiece::AnsiCQuotedText(text) => {
                     let (bytes, _) = escapes::unescape(&text, escapes::EscapeDialect::Format);
@@ -241,17 +302,28 @@ impl<'a, 'b> Expander<'a, 'b> {
                 }
                 // A backslash before a newline is a line continuation.
                 WordPiece::EscapeSequence(text) if text == "\\\n" => {}
+                WordPiece::EscapeSequence(text)
+                    if quoting == Quoting::QuotedOperand
+                        && !text.ends_with(['$', '`', '"', '\\', '}']) =>
+                {
+                    segments.push(Segment::literal(text));
+                }
                 WordPiece::EscapeSequence(text) => {
                     segments.push(Segment::literal(text[1..].to_owned()));
                 }
-                // With no arguments, `"$@"` expands to no fields rather than to one empty field.
-                WordPiece::DoubleQuotedSequence(inner)
-                    if self.shell.bash.arguments.is_empty() && is_only_all_arguments(&inner) => {}
                 WordPiece::DoubleQuotedSequence(inner)
                 | WordPiece::GettextDoubleQuotedSequence(inner) => {
-                    // Quotes produce a field even if there's nothing between them.
-                    segments.push(Segment::literal(String::new()));
-                    self.push_pieces(inner, true, segments)?;
+                    let mut contents = Vec::new();
+                    self.push_pieces(inner, Quoting::Double, &mut contents)?;
+                    // Quotes produce a field even if they're empty, except around an empty list.
+                    let has_empty_list = contents.iter().any(|it| matches!(it, Segment::EmptyList));
+                    if !has_empty_list || !contents.iter().all(Segment::is_empty) {
+                        segments.push(Segment::literal(String::new()));
+                        segments.extend(contents);
+                    }
+                }
+                WordPiece::TildeExpansion(TildeExpr::Home) if quoted => {
+                    segments.push(Segment::literal("~".to_owned()));
                 }
                 WordPiece::TildeExpansion(tilde) => {
                     segments.push(Segment::literal(self.expand_tilde(&tilde)));
@@ -260,29 +332,38 @@ impl<'a, 'b> Expander<'a, 'b> {
                     self.push_parameter(expression, quoted, segments)?;
                 }
                 WordPiece::CommandSubstitution(command) => {
-                    let output = self.substitute_command(command)?;
+                    let output = self.substitute(Halt::NeedsOutput(command))?;
                     segments.push(Segment::substituted(output, quoted));
                 }
                 WordPiece::BackquotedCommandSubstitution(escaped) => {
+                    let escaped = if quoted {
+                        escaped.replace("\\\"", "\"")
+                    } else {
+                        escaped
+                    };
                     let command = escaped
                         .replace("\\`", "`")
                         .replace("\\$", "$")
                         .replace("\\\\", "\\");
-                    let output = self.substitute_command(command)?;
+                    let output = self.substitute(Halt::NeedsOutput(command))?;
                     segments.push(Segment::substituted(output, quoted));
                 }
                 WordPiece::ArithmeticExpression(expression) => {
                     let number = self.expand_arithmetic(&expression.value)?;
-                    segments.push(Segment::literal(number.to_string()));
+                    segments.push(Segment::substituted(number.to_string(), quoted));
                 }
             }
         }
         Ok(())
     }
 
-    /// Returns the stored output of the next command substitution. Fails with [`Halt::NeedsOutput`]
+    /// Returns the stored result of the next command or process substitution. Fails with `request`
     /// if the command hasn't run yet.
-    fn substitute_command(&mut self, command: String) -> Result<String, Halt> {
+    fn substitute(&mut self, request: Halt) -> Result<String, Halt> {
+        if !self.can_restart {
+            let feature = "command substitution in a quoted subscript or expression";
+            return Err(Halt::Unsupported(feature.to_owned()));
+        }
         let output = self
             .shell
             .bash
@@ -290,7 +371,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             .get(self.substitutions_used)
             .cloned();
         self.substitutions_used += 1;
-        output.ok_or(Halt::NeedsOutput(command))
+        output.ok_or(request)
     }
 
     /// Returns the value of `$?` and reports a [`ToolEvent::StatusRead`] event.
@@ -312,12 +393,21 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     fn expand_tilde(&self, tilde: &TildeExpr) -> String {
         let variable = |name| self.shell.variable(name, self.context).unwrap_or_default();
+        let home = || {
+            self.context
+                .files()
+                .style()
+                .display(&self.context.machine().home)
+        };
         match tilde {
-            TildeExpr::Home => variable("HOME"),
+            TildeExpr::Home => self
+                .shell
+                .variable("HOME", self.context)
+                .unwrap_or_else(home),
             TildeExpr::WorkingDir => variable("PWD"),
             TildeExpr::OldWorkingDir => variable("OLDPWD"),
             TildeExpr::UserHome(user) if user == "root" => "/root".to_owned(),
-            TildeExpr::UserHome(user) if *user == self.context.machine().user => variable("HOME"),
+            TildeExpr::UserHome(user) if *user == self.context.machine().user => home(),
             TildeExpr::UserHome(user) => format!("~{user}"),
             TildeExpr::NthDirFromTopOfDirStack { n, .. }
             | TildeExpr::NthDirFromBottomOfDirStack { n } => format!("~{n}"),
@@ -329,28 +419,42 @@ fn parse_word(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
     let pieces =
         word::parse(word, &ParserOptions::default()).map_err(|_| Halt::bad_substitution(word))?;
 
-    // The parser treats a malformed expansion such as `${a b}` as plain text, but Bash rejects it.
-    let is_malformed = pieces
-        .iter()
-        .any(|piece| is_text_starting_with(piece, "${"))
-        || pieces.windows(2).any(|pair| {
-            is_text_starting_with(&pair[0], "$") && is_text_starting_with(&pair[1], "{")
-        });
-    if is_malformed {
-        return Err(Halt::bad_substitution(word));
+    if is_malformed(&pieces) {
+        // Bash accepts an operator after `${!name[@]`, and a conditional expression in a slice.
+        let is_indirect_array =
+            word.contains("${!") && (word.contains("[@]") || word.contains("[*]"));
+        if is_indirect_array || (word.contains('?') && word.matches(':').count() > 2) {
+            return Err(operators::unsupported());
+        }
+        let unquoted = word
+            .strip_prefix('"')
+            .and_then(|rest| rest.strip_suffix('"'));
+        return Err(Halt::bad_substitution(unquoted.unwrap_or(word)));
     }
     Ok(pieces)
+}
+
+/// Returns `true` if there's an expansion such as `${a b}`, which the parser treats as plain text.
+fn is_malformed(pieces: &[WordPieceWithSource]) -> bool {
+    let is_bad_piece = |piece: &WordPieceWithSource| match &piece.piece {
+        WordPiece::DoubleQuotedSequence(inner) => is_malformed(inner),
+        _ => is_text_starting_with(piece, "${"),
+    };
+    pieces.iter().any(is_bad_piece)
+        || pieces.windows(2).any(|pair| {
+            is_text_starting_with(&pair[0], "$") && is_text_starting_with(&pair[1], "{")
+        })
 }
 
 fn is_text_starting_with(piece: &WordPieceWithSource, prefix: &str) -> bool {
     matches!(&piece.piece, WordPiece::Text(text) if text.starts_with(prefix))
 }
 
-fn is_only_all_arguments(pieces: &[WordPieceWithSource]) -> bool {
-    let [only] = pieces else {
-        return false;
-    };
-    matches!(&only.piece, WordPiece::ParameterExpansion(expression) if is_all_arguments(expression))
+fn pattern(source: &str, is_extended: bool) -> Result<Pattern, Halt> {
+    if !is_extended {
+        return Ok(Pattern::new(source));
+    }
+    Pattern::extended(source).ok_or_else(|| Halt::Unsupported("!(…) patterns".to_owned()))
 }
 
 /// Removes each unescaped backslash at the end of a line, joining that line to the next.
@@ -366,54 +470,4 @@ fn remove_line_continuations(text: &str) -> String {
         }
     }
     joined
-}
-
-/// Concatenates segments into a single field, with a space for each field break.
-fn join(segments: Vec<Segment>) -> Field {
-    let mut field = Field::default();
-    for segment in segments {
-        match segment {
-            Segment::Text { text, quoted, .. } => field.push_str(&text, quoted),
-            Segment::FieldBreak => field.push(' ', true),
-        }
-    }
-    field
-}
-
-/// Performs field splitting. `separators` is the value of `IFS`.
-fn split_fields(segments: Vec<Segment>, separators: &str) -> Vec<Field> {
-    let mut fields = Vec::new();
-    let mut current: Option<Field> = None;
-    for segment in segments {
-        match segment {
-            Segment::FieldBreak => fields.push(current.take().unwrap_or_default()),
-            Segment::Text {
-                text,
-                quoted,
-                splits: true,
-            } => {
-                for character in text.chars() {
-                    if !separators.contains(character) {
-                        current.get_or_insert_default().push(character, quoted);
-                    } else if character.is_whitespace() {
-                        fields.extend(current.take());
-                    } else {
-                        // A non-whitespace separator can produce an empty field.
-                        fields.push(current.take().unwrap_or_default());
-                    }
-                }
-            }
-            Segment::Text {
-                text,
-                quoted,
-                splits: false,
-            } => {
-                if quoted || !text.is_empty() {
-                    current.get_or_insert_default().push_str(&text, quoted);
-                }
-            }
-        }
-    }
-    fields.extend(current);
-    fields
 }

@@ -1,23 +1,58 @@
-//! Parameter expansion: `$name`, special parameters such as `$?`, and the `${...}` operators.
+//! Parameter expansion: `$name`, special parameters such as `$?`, and the `${...}` operators that
+//! supply a default. The operators that transform a value are in [`super::operators`].
 
-use brush_parser::word::{
-    Parameter, ParameterExpr, ParameterTestType, SpecialParameter, SubstringMatchKind,
+use brush_parser::{
+    ParserOptions,
+    word::{self, Parameter, ParameterExpr, ParameterTestType, SpecialParameter},
 };
 
-use super::{EXPANSION_BYTES_MAX, Expander, Halt, Segment, parse_word};
-use crate::shell::pattern::{
-    MatchLength::{Longest, Shortest},
-    Pattern,
-};
-
-/// The maximum size of the result of `${name/pattern/replacement}`, in bytes. The worst-case size
-/// is checked against this limit before anything is replaced.
-const REPLACEMENT_BYTES_MAX: usize = EXPANSION_BYTES_MAX * 16;
+use super::{Expander, Halt, Quoting, Segment, parse_word};
+use crate::shell::bash::{Mode, Version, array::Key, predefined, variables::Variable};
 
 const RANDOM_MULTIPLIER: u64 = 0x5851_f42d_4c95_7f2d;
 
 /// The number of bits in a value of `$RANDOM`, which ranges from 0 to 32767.
 const RANDOM_BITS: u32 = 15;
+
+/// What a parameter expands to.
+pub(super) enum Value {
+    Unset,
+    Text(String),
+    /// The items of `$@` or `${name[@]}`. `is_joined` is set for the forms with `*`.
+    List {
+        items: Vec<String>,
+        is_joined: bool,
+    },
+}
+
+impl Value {
+    /// Transforms the text, or each item of a list.
+    pub fn map(self, transform: impl Fn(&str) -> String) -> Self {
+        match self {
+            Self::Unset => Self::Unset,
+            Self::Text(text) => Self::Text(transform(&text)),
+            Self::List { items, is_joined } => Self::List {
+                items: items.iter().map(|item| transform(item)).collect(),
+                is_joined,
+            },
+        }
+    }
+
+    /// Returns the text, or the items of a list.
+    pub fn items(&self) -> &[String] {
+        match self {
+            Self::Unset => &[],
+            Self::Text(text) => std::slice::from_ref(text),
+            Self::List { items, .. } => items,
+        }
+    }
+}
+
+impl From<Option<String>> for Value {
+    fn from(text: Option<String>) -> Self {
+        text.map_or(Self::Unset, Self::Text)
+    }
+}
 
 impl Expander<'_, '_> {
     /// Expands a parameter expression and appends the result to `segments`. `quoted` is `true`
@@ -28,68 +63,52 @@ impl Expander<'_, '_> {
         quoted: bool,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
-        if is_all_arguments(&expression) {
-            for (index, argument) in self.shell.bash.arguments.iter().enumerate() {
-                if index > 0 {
-                    segments.push(Segment::FieldBreak);
-                }
-                segments.push(Segment::substituted(argument.clone(), quoted));
-            }
-            return Ok(());
-        }
-
-        let text = match expression {
-            ParameterExpr::Parameter {
-                parameter,
-                indirect: false,
-            } => {
-                let value = self.value(&parameter)?;
-                if value.is_none() && self.shell.bash.has_option('u') {
-                    let name = display_name(&parameter);
-                    return Err(Halt::Fatal(format!("{name}: unbound variable")));
-                }
-                value.unwrap_or_default()
-            }
+        let value = match expression {
             ParameterExpr::UseDefaultValues {
                 parameter,
-                indirect: false,
+                indirect,
                 test_type,
                 default_value,
             } => {
-                let Some(value) = self.value_if_set(&parameter, &test_type)? else {
-                    let pieces = parse_word(&default_value.unwrap_or_default())?;
-                    return self.push_pieces(pieces, quoted, segments);
-                };
+                let (_, value) = self.resolve(parameter, indirect)?;
+                if self.is_missing(&value, &test_type, quoted, indirect) {
+                    return self.push_operand(default_value, quoted, segments);
+                }
                 value
             }
             ParameterExpr::UseAlternativeValue {
                 parameter,
-                indirect: false,
+                indirect,
                 test_type,
                 alternative_value,
             } => {
-                if self.value_if_set(&parameter, &test_type)?.is_some() {
-                    let pieces = parse_word(&alternative_value.unwrap_or_default())?;
-                    return self.push_pieces(pieces, quoted, segments);
+                let (_, value) = self.resolve(parameter, indirect)?;
+                if !self.is_missing(&value, &test_type, quoted, indirect) {
+                    return self.push_operand(alternative_value, quoted, segments);
                 }
-                String::new()
+                value
             }
             ParameterExpr::AssignDefaultValues {
                 parameter,
-                indirect: false,
+                indirect,
                 test_type,
                 default_value,
-            } => match self.value_if_set(&parameter, &test_type)? {
-                Some(value) => value,
-                None => self.assign_default(&parameter, &default_value.unwrap_or_default())?,
+            } => match self.resolve(parameter, indirect)? {
+                (parameter, value) if self.is_missing(&value, &test_type, quoted, indirect) => {
+                    let mut operand = Vec::new();
+                    self.push_operand(default_value, quoted, &mut operand)?;
+                    self.assign_default(&parameter, &super::join(operand).text)?
+                }
+                (_, value) => value,
             },
             ParameterExpr::IndicateErrorIfNullOrUnset {
                 parameter,
-                indirect: false,
+                indirect,
                 test_type,
                 error_message,
             } => {
-                let Some(value) = self.value_if_set(&parameter, &test_type)? else {
+                let (parameter, value) = self.resolve(parameter, indirect)?;
+                if self.is_missing(&value, &test_type, quoted, indirect) {
                     let mut message = self.expand_string(&error_message.unwrap_or_default())?;
                     if message.is_empty() {
                         message = "parameter null or not set".to_owned();
@@ -98,140 +117,245 @@ impl Expander<'_, '_> {
                         "{}: {message}",
                         display_name(&parameter)
                     )));
-                };
+                }
                 value
             }
-            expression => self.expand_string_operator(expression)?,
+            expression => self.apply_operator(expression)?,
         };
-        segments.push(Segment::substituted(text, quoted));
+        self.push_value(value, quoted, segments);
         Ok(())
     }
 
-    /// Expands an operator that derives a new string from a parameter's value, such as `${#name}`
-    /// or `${name%pattern}`.
-    fn expand_string_operator(&mut self, expression: ParameterExpr) -> Result<String, Halt> {
-        Ok(match expression {
-            ParameterExpr::ParameterLength {
-                parameter,
-                indirect: false,
-            } => self.value_or_empty(&parameter)?.chars().count().to_string(),
-            ParameterExpr::RemoveSmallestSuffixPattern {
-                parameter,
-                indirect: false,
-                pattern,
-            } => {
-                let (value, pattern) = self.value_and_pattern(&parameter, pattern)?;
-                pattern.remove_suffix(&value, Shortest)
-            }
-            ParameterExpr::RemoveLargestSuffixPattern {
-                parameter,
-                indirect: false,
-                pattern,
-            } => {
-                let (value, pattern) = self.value_and_pattern(&parameter, pattern)?;
-                pattern.remove_suffix(&value, Longest)
-            }
-            ParameterExpr::RemoveSmallestPrefixPattern {
-                parameter,
-                indirect: false,
-                pattern,
-            } => {
-                let (value, pattern) = self.value_and_pattern(&parameter, pattern)?;
-                pattern.remove_prefix(&value, Shortest)
-            }
-            ParameterExpr::RemoveLargestPrefixPattern {
-                parameter,
-                indirect: false,
-                pattern,
-            } => {
-                let (value, pattern) = self.value_and_pattern(&parameter, pattern)?;
-                pattern.remove_prefix(&value, Longest)
-            }
-            ParameterExpr::ReplaceSubstring {
-                parameter,
-                indirect: false,
-                pattern,
-                replacement,
-                match_kind,
-            } => {
-                let replacement = self.expand_string(&replacement.unwrap_or_default())?;
-                let length = self.value_or_empty(&parameter)?.len();
-                let worst_case = length.saturating_mul(replacement.len());
-                if worst_case > REPLACEMENT_BYTES_MAX {
-                    return Err(Halt::out_of_memory(worst_case));
-                }
+    /// Returns `true` if an operator such as `-` should use its operand. The operators with a colon
+    /// also treat an empty value as missing.
+    fn is_missing(
+        &self,
+        value: &Value,
+        test: &ParameterTestType,
+        quoted: bool,
+        indirect: bool,
+    ) -> bool {
+        let is_empty = match value {
+            Value::List { .. } if indirect => false,
+            Value::List {
+                items,
+                is_joined: true,
+            } if quoted && self.has_no_separators() => items.iter().all(String::is_empty),
+            _ => matches!(value.items(), [only] if only.is_empty()),
+        };
+        value.items().is_empty() || (is_empty && matches!(test, ParameterTestType::UnsetOrNull))
+    }
 
-                let (value, pattern) = self.value_and_pattern(&parameter, Some(pattern))?;
-                let replaces_all = matches!(match_kind, SubstringMatchKind::Anywhere);
-                pattern.replace(&value, &replacement, replaces_all)
+    pub(super) fn has_no_separators(&self) -> bool {
+        self.shell.field_separators(self.context).is_empty()
+    }
+
+    fn push_value(&self, value: Value, quoted: bool, segments: &mut Vec<Segment>) {
+        let (items, is_joined) = match value {
+            Value::Unset => return,
+            Value::Text(text) => return segments.push(Segment::substituted(text, quoted)),
+            Value::List { items, is_joined } => (items, is_joined),
+        };
+        let joiner: String = if is_joined {
+            let separators = self.shell.field_separators(self.context);
+            separators.chars().take(1).collect()
+        } else {
+            " ".to_owned()
+        };
+        if is_joined && quoted {
+            return segments.push(Segment::literal(items.join(&joiner)));
+        }
+
+        if items.is_empty() {
+            segments.push(Segment::EmptyList);
+        }
+        for (index, item) in items.into_iter().enumerate() {
+            if index > 0 {
+                let joiner = joiner.clone();
+                segments.push(Segment::FieldBreak { quoted, joiner });
             }
-            ParameterExpr::Substring {
-                parameter,
-                indirect: false,
-                offset,
-                length,
-            } => {
-                let value = self.value_or_empty(&parameter)?;
-                let offset = self.expand_arithmetic(&offset.value)?;
-                let length = length
-                    .map(|length| self.expand_arithmetic(&length.value))
-                    .transpose()?;
-                substring(&value, offset, length)
-            }
-            ParameterExpr::UppercasePattern {
-                parameter,
-                indirect: false,
-                pattern,
-            } if pattern.as_ref().is_none_or(String::is_empty) => {
-                self.value_or_empty(&parameter)?.to_uppercase()
-            }
-            ParameterExpr::LowercasePattern {
-                parameter,
-                indirect: false,
-                pattern,
-            } if pattern.as_ref().is_none_or(String::is_empty) => {
-                self.value_or_empty(&parameter)?.to_lowercase()
-            }
-            _ => return Err(Halt::Unsupported("this form of ${…} expansion".to_owned())),
-        })
+            segments.push(Segment::substituted(item, quoted));
+        }
+    }
+
+    /// Expands the word after an operator such as `:-`.
+    fn push_operand(
+        &mut self,
+        word: Option<String>,
+        quoted: bool,
+        segments: &mut Vec<Segment>,
+    ) -> Result<(), Halt> {
+        let quoting = if quoted {
+            Quoting::QuotedOperand
+        } else {
+            Quoting::Operand
+        };
+        self.push_pieces(parse_word(&word.unwrap_or_default())?, quoting, segments)
     }
 
     /// Performs the assignment in `${name:=word}` and returns the new value.
-    fn assign_default(&mut self, parameter: &Parameter, word: &str) -> Result<String, Halt> {
-        let Parameter::Named(name) = parameter else {
-            return Err(Halt::Error("$1: cannot assign in this way".to_owned()));
-        };
-        let value = self.expand_string(word)?;
-        self.shell.set_tentatively(name, &value, self.context);
-        Ok(value)
+    fn assign_default(&mut self, parameter: &Parameter, text: &str) -> Result<Value, Halt> {
+        match parameter {
+            Parameter::Named(name) => self.assign(name, None, text, false)?,
+            Parameter::NamedWithIndex { name, index } => {
+                let key = self.expand_key_to_change(name, index)?;
+                self.assign(name, Some(&key), text, false)?;
+            }
+            _ => {
+                let name = display_name(parameter);
+                return Err(Halt::Error(format!("${name}: cannot assign in this way")));
+            }
+        }
+        self.value(parameter)
     }
 
-    fn value(&mut self, parameter: &Parameter) -> Result<Option<String>, Halt> {
+    /// Looks up a parameter, following `${!name}` if `indirect` is set. Also returns the parameter
+    /// that the value came from.
+    pub(super) fn resolve(
+        &mut self,
+        parameter: Parameter,
+        indirect: bool,
+    ) -> Result<(Parameter, Value), Halt> {
+        let value = self.value(&parameter)?;
+        if !indirect {
+            return Ok((parameter, value));
+        }
+
+        if matches!(parameter, Parameter::NamedWithAllIndices { .. }) {
+            return Err(super::operators::unsupported());
+        }
+
+        let reference = value.items().join(" ");
+        let is_undeclared =
+            matches!(&parameter, Parameter::Named(name) if self.entries(name).is_empty());
+        let problem = match word::parse_parameter(&reference, &ParserOptions::default()) {
+            // A subscript could refer back to this same parameter.
+            Ok(target) => return self.nested(|it| Ok((target.clone(), it.value(&target)?))),
+            Err(_) if Version::of(self.context) == Version::V4_2 => None,
+            Err(_) if !value.items().is_empty() => {
+                Some(format!("{reference}: invalid variable name"))
+            }
+            Err(_) => is_undeclared
+                .then(|| format!("{}: invalid indirect expansion", display_name(&parameter))),
+        };
+        problem.map_or(Ok((parameter, Value::Unset)), |it| Err(Halt::Error(it)))
+    }
+
+    /// Like [`Self::resolve`], but an unset parameter is an error if `set -u` is on.
+    pub(super) fn require(
+        &mut self,
+        parameter: Parameter,
+        indirect: bool,
+    ) -> Result<(Parameter, Value), Halt> {
+        let (parameter, value) = self.resolve(parameter, indirect)?;
+        // Bash 4.2 treats an empty array as unset.
+        let is_unset = match (&value, &parameter) {
+            (Value::List { items, .. }, Parameter::NamedWithAllIndices { .. }) => {
+                items.is_empty() && Version::of(self.context) == Version::V4_2
+            }
+            (value, _) => matches!(value, Value::Unset),
+        };
+        if is_unset {
+            let is_positional = matches!(parameter, Parameter::Positional(_));
+            let sigil = if is_positional { "$" } else { "" };
+            self.check_unset(&format!("{sigil}{}", display_name(&parameter)))?;
+        }
+        Ok((parameter, value))
+    }
+
+    /// Fails if `set -u` is on. Call this after finding that `name` is unset.
+    pub fn check_unset(&self, name: &str) -> Result<(), Halt> {
+        if self.shell.bash.has_option('u') {
+            return Err(Halt::Fatal(format!("{name}: unbound variable")));
+        }
+        Ok(())
+    }
+
+    /// Returns a variable's value. Unlike `Shell::variable`, this advances `RANDOM`.
+    pub fn scalar(&mut self, name: &str) -> Option<String> {
+        if name == "RANDOM" {
+            return Some(self.next_random().to_string());
+        }
+        self.shell.variable(name, self.context)
+    }
+
+    /// Evaluates a subscript. As in Bash, one that's out of range prints an error but doesn't stop
+    /// the command.
+    pub(in crate::shell::bash) fn key_to_read(
+        &mut self,
+        name: &str,
+        subscript: &str,
+    ) -> Result<Option<Key>, Halt> {
+        match self.expand_key(name, subscript) {
+            Err(Halt::BadSubscript(message)) => {
+                self.shell.print_error(&message, self.context);
+                Ok(None)
+            }
+            result => result.map(Some),
+        }
+    }
+
+    pub(super) fn entries(&self, name: &str) -> Vec<(Key, String)> {
+        let variable = self.shell.find_variable(name, self.context);
+        let entries = |variable: &Variable| variable.to_array().entries(Version::of(self.context));
+        variable.as_deref().map(entries).unwrap_or_default()
+    }
+
+    fn value(&mut self, parameter: &Parameter) -> Result<Value, Halt> {
+        if let Parameter::Named(name)
+        | Parameter::NamedWithIndex { name, .. }
+        | Parameter::NamedWithAllIndices { name, .. } = parameter
+            && predefined::is_unsimulated(name)
+            && !self.shell.bash.variables.contains_key(name)
+        {
+            return Err(Halt::Unsupported(format!("the ${name} variable")));
+        }
+
         Ok(match parameter {
-            Parameter::Named(name) if name == "RANDOM" => Some(self.next_random().to_string()),
-            Parameter::Named(name) => self.shell.variable(name, self.context),
-            Parameter::Positional(0) => Some(self.shell.script_name().to_owned()),
+            Parameter::Named(name) => self.scalar(name).into(),
+            Parameter::Positional(0) => Value::Text(self.shell.script_name().to_owned()),
             Parameter::Positional(number) => {
-                self.shell.bash.arguments.get(*number as usize - 1).cloned()
+                let arguments = &self.shell.bash.arguments;
+                arguments.get(*number as usize - 1).cloned().into()
             }
             Parameter::Special(special) => self.special_value(special),
-            Parameter::NamedWithIndex { .. } | Parameter::NamedWithAllIndices { .. } => {
-                return Err(Halt::Unsupported("arrays".to_owned()));
+            Parameter::NamedWithIndex { index, .. } if index.is_empty() => {
+                return Err(Halt::bad_substitution(&parameter.to_string()));
             }
+            Parameter::NamedWithIndex { name, index } => {
+                let key = self.key_to_read(name, index)?;
+                key.and_then(|key| self.element(name, &key)).into()
+            }
+            Parameter::NamedWithAllIndices { name, concatenate } => Value::List {
+                items: self.entries(name).into_iter().map(|(_, it)| it).collect(),
+                is_joined: *concatenate,
+            },
         })
     }
 
-    fn special_value(&mut self, parameter: &SpecialParameter) -> Option<String> {
-        let arguments = &self.shell.bash.arguments;
-        match parameter {
-            SpecialParameter::AllPositionalParameters { .. } => Some(arguments.join(" ")),
-            SpecialParameter::PositionalParameterCount => Some(arguments.len().to_string()),
-            SpecialParameter::LastExitStatus => Some(self.read_last_status().to_string()),
-            SpecialParameter::CurrentOptionFlags => Some("himBH".to_owned()),
-            SpecialParameter::ProcessId => Some("3347".to_owned()),
-            SpecialParameter::LastBackgroundProcessId => None,
-            SpecialParameter::ShellName => Some(self.shell.script_name().to_owned()),
-        }
+    fn special_value(&mut self, parameter: &SpecialParameter) -> Value {
+        let bash = &self.shell.bash;
+        Value::Text(match parameter {
+            SpecialParameter::AllPositionalParameters { concatenate } => {
+                return Value::List {
+                    items: bash.arguments.clone(),
+                    is_joined: *concatenate,
+                };
+            }
+            SpecialParameter::PositionalParameterCount => bash.arguments.len().to_string(),
+            SpecialParameter::LastExitStatus => self.read_last_status().to_string(),
+            SpecialParameter::CurrentOptionFlags => {
+                let is_script = matches!(bash.mode.original(), Mode::Script(_));
+                let always_on = if is_script { "hB" } else { "himBH" };
+                "aefhimuxBEH"
+                    .chars()
+                    .filter(|letter| always_on.contains(*letter) || bash.has_option(*letter))
+                    .collect()
+            }
+            SpecialParameter::ProcessId => "3347".to_owned(),
+            SpecialParameter::LastBackgroundProcessId => return Value::Unset,
+            SpecialParameter::ShellName => self.shell.script_name().to_owned(),
+        })
     }
 
     /// Returns the next value of `$RANDOM`. It's derived from simulated time, so it's reproducible.
@@ -241,73 +365,13 @@ impl Expander<'_, '_> {
         *state = mixed.wrapping_mul(RANDOM_MULTIPLIER) | 1;
         *state >> (u64::BITS - RANDOM_BITS)
     }
-
-    fn value_or_empty(&mut self, parameter: &Parameter) -> Result<String, Halt> {
-        Ok(self.value(parameter)?.unwrap_or_default())
-    }
-
-    /// Returns a parameter's value, or `None` if it's unset. Operators with a colon, such as `:-`,
-    /// also treat an empty value as unset.
-    fn value_if_set(
-        &mut self,
-        parameter: &Parameter,
-        test: &ParameterTestType,
-    ) -> Result<Option<String>, Halt> {
-        let value = self.value(parameter)?;
-        Ok(match test {
-            ParameterTestType::Unset => value,
-            ParameterTestType::UnsetOrNull => value.filter(|value| !value.is_empty()),
-        })
-    }
-
-    fn value_and_pattern(
-        &mut self,
-        parameter: &Parameter,
-        pattern: Option<String>,
-    ) -> Result<(String, Pattern), Halt> {
-        let value = self.value_or_empty(parameter)?;
-        let pattern = self.expand_pattern(&pattern.unwrap_or_default())?;
-        Ok((value, pattern))
-    }
 }
 
-/// Returns `true` if `expression` is `$@`.
-pub fn is_all_arguments(expression: &ParameterExpr) -> bool {
-    matches!(
-        expression,
-        ParameterExpr::Parameter {
-            parameter: Parameter::Special(SpecialParameter::AllPositionalParameters {
-                concatenate: false
-            }),
-            ..
-        }
-    )
-}
-
+/// Formats a parameter without its `$` and braces.
 fn display_name(parameter: &Parameter) -> String {
-    match parameter {
-        Parameter::Named(name) => name.clone(),
-        Parameter::Positional(number) => number.to_string(),
-        _ => "@".to_owned(),
-    }
-}
-
-/// Implements `${name:offset:length}`. `offset` and `length` are in characters, and negative values
-/// count back from the end of `text`.
-fn substring(text: &str, offset: i64, length: Option<i64>) -> String {
-    let characters: Vec<char> = text.chars().collect();
-    let count = i64::try_from(characters.len()).unwrap_or(i64::MAX);
-    let resolve = |distance: i64, origin: i64| {
-        let base = if distance < 0 { count } else { origin };
-        base.saturating_add(distance)
-    };
-
-    let start = resolve(offset, 0);
-    if !(0..=count).contains(&start) {
-        return String::new();
-    }
-    let end = length
-        .map_or(count, |length| resolve(length, start))
-        .clamp(start, count);
-    characters[start as usize..end as usize].iter().collect()
+    let text = parameter.to_string();
+    let name = text.strip_prefix('$').unwrap_or(&text);
+    name.trim_start_matches('{')
+        .trim_end_matches('}')
+        .to_owned()
 }

@@ -3,6 +3,8 @@
 //! The `brush-parser` crate does the actual parsing. Most of this module screens out input that
 //! would make it hang, panic, or overflow the stack, and translates its errors.
 
+mod tokens;
+
 use std::borrow::Cow;
 
 use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_str};
@@ -48,6 +50,19 @@ pub enum ParseError {
 /// Parses and compiles `text`. Input that would hang or crash `brush-parser` is rejected as
 /// `ParseError::Unsupported`.
 pub fn parse(text: &str) -> Result<Script, ParseError> {
+    parse_text(text).map_err(|error| {
+        // The tokenizer takes the `)` after a `case` pattern for the end of the substitution.
+        let has_case = text.split("$(").skip(1).any(|it| it.contains("case "));
+        match error {
+            ParseError::Unexpected { .. } if has_case => {
+                ParseError::Unsupported("case inside a command substitution")
+            }
+            error => error,
+        }
+    })
+}
+
+fn parse_text(text: &str) -> Result<Script, ParseError> {
     if has_too_many_parentheses(text) {
         return Err(ParseError::Unsupported("this many nested parentheses"));
     }
@@ -61,11 +76,15 @@ pub fn parse(text: &str) -> Result<Script, ParseError> {
     }
 
     let text = normalize_here_documents(text)?;
-    let tokens = tokenize_str(&text).map_err(|error| convert_tokenizer_error(&text, &error))?;
+    let mut tokens = tokenize_str(&text).map_err(|error| convert_tokenizer_error(&text, &error))?;
     check_reserved_words(&tokens)?;
+    tokens::correct(&mut tokens, &text)?;
 
     match parse_tokens(&tokens, &ParserOptions::default()) {
         Ok(program) => compiler::compile(&program),
+        Err(_) if tokens::has_invalid_test(&tokens) => Err(ParseError::Unsupported(
+            "the error message for an invalid [[ … ]] expression",
+        )),
         Err(brush_parser::ParseError::ParsingNear(position)) => {
             let token = tokens
                 .iter()
@@ -250,6 +269,18 @@ fn check_reserved_words(tokens: &[Token]) -> Result<(), ParseError> {
         let word = token.to_str();
         let is_operator = matches!(token, Token::Operator(..));
 
+        // The words in an array literal aren't commands.
+        if word.ends_with('=')
+            && tokens
+                .as_slice()
+                .first()
+                .is_some_and(|it| it.to_str() == "(")
+        {
+            tokens.find(|token| matches!(token, Token::Operator(operator, _) if operator == ")"));
+            at_command_start = false;
+            continue;
+        }
+
         if at_command_start {
             let is_expected = is_operator
                 || match word {
@@ -268,6 +299,7 @@ fn check_reserved_words(tokens: &[Token]) -> Result<(), ParseError> {
             match word {
                 "if" => closers.push("fi"),
                 "for" | "while" | "until" => closers.push("done"),
+                "select" => return Err(ParseError::Unsupported("select")),
                 "case" => closers.push("esac"),
                 "{" => closers.push("}"),
                 "function" => {

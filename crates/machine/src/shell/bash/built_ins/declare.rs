@@ -1,0 +1,333 @@
+//! `declare` and its relatives `typeset`, `local`, `readonly`, and `export`, along with `unset`.
+
+use super::{Invocation, listing};
+use crate::{
+    kernel::context::ProgramContext,
+    shell::{
+        Shell,
+        bash::{
+            Expander, Halt, Version,
+            array::Array,
+            assignment::Elements,
+            parser,
+            script::Step,
+            variables::{Variable, split_reference},
+        },
+    },
+};
+
+/// The attribute letters that a command turns on with `-` and off with `+`.
+#[derive(Clone, Default)]
+struct Changes {
+    on: String,
+    off: String,
+}
+
+/// An argument such as `name`, `name=value`, or `name[1]+=value`.
+struct Declaration<'a> {
+    name: &'a str,
+    subscript: Option<&'a str>,
+    value: Option<&'a str>,
+    appends: bool,
+}
+
+impl<'a> Declaration<'a> {
+    fn parse(argument: &'a str) -> Option<Self> {
+        let (target, value) = match argument.split_once('=') {
+            Some((target, value)) => (target, Some(value)),
+            None => (argument, None),
+        };
+        let appended = target.strip_suffix('+').filter(|_| value.is_some());
+        let (name, subscript) = split_reference(appended.unwrap_or(target))?;
+        Some(Self {
+            name,
+            subscript,
+            value,
+            appends: appended.is_some(),
+        })
+    }
+}
+
+/// Returns the option letters that the built-in `name` accepts, and its usage line.
+fn syntax(name: &str, version: Version) -> (&'static str, String) {
+    let (letters, usage) = match (name, version) {
+        ("export", _) => ("aAfnp", "[-fn] [name[=value] ...] or export -p"),
+        ("readonly", _) => ("aAfp", "[-aAf] [name[=value] ...] or readonly -p"),
+        ("local", Version::V4_2) => ("aAfFgilprtux", "[option] name[=value] ..."),
+        ("local", Version::V5_2) => ("aAfFgiIlnprtux", "[option] name[=value] ..."),
+        (_, Version::V4_2) => ("aAfFgilprtux", "[-aAfFgilrtux] [-p] [name[=value] ...]"),
+        (_, Version::V5_2) => (
+            "aAfFgiIlnprtux",
+            "[-aAfFgiIlnrtux] [name[=value] ...] or declare -p [-aAfFilnrtux] [name ...]",
+        ),
+    };
+    (letters, format!("{name} {usage}"))
+}
+
+impl Shell {
+    pub(super) fn run_declare(
+        &mut self,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let command = invocation.name;
+        let (letters, usage) = syntax(command, Version::of(context));
+        let (mut changes, operands) = match parse_changes(invocation.arguments, letters) {
+            Ok(parsed) => parsed,
+            Err(problem) => return Ok(self.usage_error(&problem, &usage, context)),
+        };
+        let is_in_function = self.bash.function_frame().is_some();
+        if command == "local" && !is_in_function {
+            return Err(Halt::Error("can only be used in a function".to_owned()));
+        }
+
+        match command {
+            "export" if changes.on.contains('n') => changes.off.push('x'),
+            "export" => changes.on.push('x'),
+            "readonly" => changes.on.push('r'),
+            _ => {}
+        }
+        let unsupported = if command == "export" { "ft" } else { "fInt" };
+        if let Some(letter) = unsupported.chars().find(|it| changes.on.contains(*it)) {
+            return Err(Halt::Unsupported(format!("{command} -{letter}")));
+        }
+        if changes.on.contains('F') {
+            return Ok(listing::functions(self, operands, context));
+        }
+        let sets_attribute = matches!(command, "export" | "readonly");
+        if operands.is_empty() || (changes.on.contains('p') && !sets_attribute) {
+            return listing::variables(self, command, &changes.on, operands, context);
+        }
+
+        let is_local = is_in_function && !sets_attribute && !changes.on.contains('g');
+        let mut status = 0;
+        for operand in operands {
+            let declaration = Declaration::parse(operand)
+                .filter(|declaration| !sets_attribute || declaration.subscript.is_none());
+            let Some(declaration) = declaration else {
+                status =
+                    self.report_failure(command, Halt::invalid_identifier(operand), context)?;
+                context.report_rejection(command, "usage");
+                continue;
+            };
+            let literal = invocation.arrays.get(declaration.name);
+            // `readonly -a name` doesn't create an array unless it assigns a value.
+            let mut changes = changes.clone();
+            if sets_attribute && declaration.value.is_none() {
+                changes.on.retain(|letter| !"aA".contains(letter));
+            }
+            let result = Expander::for_built_in(self, context).declare(
+                &declaration,
+                literal.cloned(),
+                &changes,
+                is_local,
+            );
+            if let Err(halt) = result {
+                let prefix = if sets_attribute { "" } else { command };
+                status = self.report_failure(prefix, halt, context)?;
+            }
+        }
+        Ok(status)
+    }
+
+    pub(super) fn run_unset(
+        &mut self,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let usage = "unset [-f] [-v] [name ...]";
+        let flags = match self.parse_flags(invocation.arguments, "fnv", usage, context) {
+            Ok(flags) => flags,
+            Err(status) => return Ok(status),
+        };
+
+        let mut status = 0;
+        for operand in flags.operands {
+            // In `x=1 unset x`, only the temporary variable is removed.
+            if invocation.variables.iter().any(|(name, _)| name == operand) {
+                continue;
+            }
+            let reference = split_reference(operand).filter(|_| !flags.has('f'));
+            let variable =
+                reference.filter(|(name, _)| self.find_variable(name, context).is_some());
+            let result = match variable {
+                Some((name, subscript)) => {
+                    Expander::for_built_in(self, context).unset(name, subscript)
+                }
+                None if flags.has('v') && reference.is_none() => {
+                    Err(Halt::invalid_identifier(operand))
+                }
+                None if flags.has('v') => Ok(()),
+                None => {
+                    self.bash.functions.remove(operand);
+                    Ok(())
+                }
+            };
+            if let Err(halt) = result {
+                status = self.report_failure("unset", halt, context)?;
+            }
+        }
+        Ok(status)
+    }
+}
+
+impl Expander<'_, '_> {
+    /// Declares one variable. `literal` holds the elements if its value is an array literal.
+    fn declare(
+        &mut self,
+        declaration: &Declaration,
+        literal: Option<Elements>,
+        changes: &Changes,
+        is_local: bool,
+    ) -> Result<(), Halt> {
+        let Declaration { name, appends, .. } = *declaration;
+        if declaration.value.is_some() || is_local || changes.off.contains('r') {
+            self.writable(name)?;
+        }
+        if is_local {
+            self.shell.make_local(name, self.context);
+        } else if changes.on.contains('g')
+            && self.shell.bash.frames.iter().any(|it| it.shadows(name))
+        {
+            let feature = "declare -g for a name that's also local";
+            return Err(Halt::Unsupported(feature.to_owned()));
+        }
+
+        let mut variable = self.shell.copy_variable(name, self.context);
+        apply_changes(
+            &mut variable,
+            name,
+            changes,
+            declaration.subscript.is_some(),
+        )?;
+        let is_array = variable.array.is_some();
+        self.shell.store(name, Some(variable), self.context);
+
+        let value = declaration.value.unwrap_or_default();
+        let literal = match literal {
+            None if is_array && declaration.subscript.is_none() => self.quoted_literal(value)?,
+            literal => literal,
+        };
+        if let Some(elements) = literal {
+            self.assign_array(name, elements, appends)?;
+        } else if declaration.value.is_some() {
+            let key = declaration
+                .subscript
+                .map(|subscript| self.expand_key_to_change(name, subscript))
+                .transpose()?;
+            self.assign(name, key.as_ref(), value, appends)?;
+        }
+
+        // The variable becomes read-only after it has its value.
+        if let Some(variable) = self.shell.bash.variables.get_mut(name)
+            && changes.on.contains('r')
+            && !variable.has('r')
+        {
+            variable.attributes.push('r');
+        }
+        Ok(())
+    }
+
+    /// Expands the array literal in `declare -a name='(a b)'`. Returns `None` for any other value.
+    fn quoted_literal(&mut self, value: &str) -> Result<Option<Elements>, Halt> {
+        if !value.starts_with('(') || !value.ends_with(')') {
+            return Ok(None);
+        }
+        let script = parser::parse(&format!("array={value}")).unwrap_or_default();
+        if let [Step::Command(command), Step::Boundary] = &*script
+            && let [assignment] = command.assignments.as_slice()
+            && let Some(words) = &assignment.elements
+        {
+            return self.expand_elements(words).map(Some);
+        }
+        Err(Halt::Unsupported("this quoted array literal".to_owned()))
+    }
+
+    fn unset(&mut self, name: &str, subscript: Option<&str>) -> Result<(), Halt> {
+        let mut variable = self
+            .writable(name)
+            .map_err(|_| Halt::Error(format!("{name}: cannot unset: readonly variable")))?;
+        let is_bash_5 = Version::of(self.context) == Version::V5_2;
+        match (subscript, &mut variable.array) {
+            (Some("@" | "*"), Some(Array::Indexed(elements))) if is_bash_5 => elements.clear(),
+            (None, _) | (Some("@" | "*"), Some(Array::Indexed(_))) => {
+                self.shell.unset(name, self.context);
+                return Ok(());
+            }
+            (Some(subscript), None) if self.expand_arithmetic(subscript) == Ok(0) => {
+                self.shell.unset(name, self.context);
+                return Ok(());
+            }
+            (Some(_), None) => return Err(Halt::Error(format!("{name}: not an array variable"))),
+            (Some(subscript), Some(array)) => {
+                array.remove(&self.expand_key_to_change(name, subscript)?);
+            }
+        }
+        self.shell.store(name, Some(variable), self.context);
+        Ok(())
+    }
+}
+
+fn parse_changes<'a>(
+    mut arguments: &'a [String],
+    letters: &str,
+) -> Result<(Changes, &'a [String]), String> {
+    let mut changes = Changes::default();
+    while let Some((argument, rest)) = arguments.split_first()
+        && argument.len() > 1
+        && argument.starts_with(['-', '+'])
+    {
+        arguments = rest;
+        let (sign, group) = argument.split_at(1);
+        if argument == "--" {
+            break;
+        } else if let Some(letter) = group.chars().find(|it| !letters.contains(*it)) {
+            return Err(format!("{sign}{letter}: invalid option"));
+        } else if sign == "-" {
+            changes.on += group;
+        } else {
+            changes.off += group;
+        }
+    }
+    Ok((changes, arguments))
+}
+
+/// Applies every attribute except `r` to `variable`.
+fn apply_changes(
+    variable: &mut Variable,
+    name: &str,
+    Changes { on, off }: &Changes,
+    has_subscript: bool,
+) -> Result<(), Halt> {
+    let error = |problem| Err(Halt::Error(format!("{name}: {problem}")));
+    match &variable.array {
+        Some(_) if off.contains(['a', 'A']) => {
+            return error("cannot destroy array variables in this way");
+        }
+        Some(Array::Indexed(_)) if on.contains('A') => {
+            return error("cannot convert indexed to associative array");
+        }
+        Some(Array::Associative(_)) if on.contains('a') => {
+            return error("cannot convert associative to indexed array");
+        }
+        None if on.contains('A') => {
+            let first = (!variable.is_unset).then(|| ("0".to_owned(), variable.value.clone()));
+            variable.array = Some(Array::Associative(Vec::from_iter(first)));
+        }
+        None if on.contains('a') || has_subscript => {
+            variable.array = Some(variable.to_array().into_owned());
+        }
+        _ => {}
+    }
+
+    for letter in on.chars().filter(|letter| "ilu".contains(*letter)) {
+        let replaced = if letter == 'i' { "i" } else { "lu" };
+        variable
+            .attributes
+            .retain(|other| !replaced.contains(other));
+        variable.attributes.push(letter);
+    }
+    variable.attributes.retain(|letter| !off.contains(letter));
+    variable.exported = (variable.exported || on.contains('x')) && !off.contains('x');
+    Ok(())
+}

@@ -1,0 +1,111 @@
+//! Prints variables and function names for `declare -p`, `export`, and their relatives.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    kernel::context::ProgramContext,
+    shell::{
+        Shell,
+        bash::{Halt, Version, quoting, variables::Variable},
+    },
+};
+
+/// Prints the variables in `names`. If there are none, prints those that have one of the attributes
+/// in `options`. Returns the exit status.
+pub fn variables(
+    shell: &Shell,
+    command: &str,
+    options: &str,
+    names: &[String],
+    context: &mut ProgramContext,
+) -> Result<i32, Halt> {
+    if names.is_empty() {
+        // The other listings would include dozens of variables that the simulator doesn't have.
+        if !options.contains('x') || command == "local" {
+            return Err(Halt::Unsupported(format!(
+                "listing variables with {command}"
+            )));
+        }
+        let mut names: BTreeSet<_> = context.all_variables().into_keys().collect();
+        names.extend(shell.bash.variables.keys().cloned());
+        for name in names {
+            let variable = shell.copy_variable(&name, context);
+            if variable.exported {
+                context.print_line(&declaration(&name, &variable, Version::of(context)));
+            }
+        }
+        return Ok(0);
+    }
+
+    let mut status = 0;
+    for name in names {
+        if let Some(variable) = shell.find_variable(name, context) {
+            context.print_line(&declaration(name, &variable, Version::of(context)));
+        } else {
+            shell.print_error(&format!("{command}: {name}: not found"), context);
+            status = 1;
+        }
+    }
+    Ok(status)
+}
+
+/// Runs `declare -F`, which fails unless every one of `names` is a function.
+pub fn functions(shell: &Shell, names: &[String], context: &mut ProgramContext) -> i32 {
+    let functions = &shell.bash.functions;
+    if names.is_empty() {
+        for name in functions.keys() {
+            context.print_line(&format!("declare -f {name}"));
+        }
+    }
+    for name in names.iter().filter(|name| functions.contains_key(*name)) {
+        context.print_line(name);
+    }
+    i32::from(!names.iter().all(|name| functions.contains_key(name)))
+}
+
+/// Formats the `declare` command that would recreate a variable.
+fn declaration(name: &str, variable: &Variable, version: Version) -> String {
+    let mut letters: String = "aAirxlu"
+        .chars()
+        .filter(|letter| match letter {
+            'a' => variable.array.is_some() && !variable.is_associative(),
+            'A' => variable.is_associative(),
+            'x' => variable.exported,
+            _ => variable.has(*letter),
+        })
+        .collect();
+    if letters.is_empty() {
+        letters.push('-');
+    }
+
+    let prefix = format!("declare -{letters} {name}");
+    let Some(array) = &variable.array else {
+        if variable.is_unset {
+            return prefix;
+        }
+        return format!(
+            "{prefix}={}",
+            quoting::for_listing(&variable.value, version)
+        );
+    };
+
+    let elements: Vec<_> = array
+        .entries(version)
+        .into_iter()
+        .map(|(key, value)| {
+            let key = quoting::subscript(&key.to_string(), version);
+            format!("[{key}]={}", quoting::for_listing(&value, version))
+        })
+        .collect();
+    let padding = if array.is_associative() && !elements.is_empty() {
+        " "
+    } else {
+        ""
+    };
+    let literal = format!("({}{padding})", elements.join(" "));
+    match version {
+        Version::V4_2 => format!("{prefix}={}", quoting::single(&literal)),
+        Version::V5_2 if variable.is_unset => prefix,
+        Version::V5_2 => format!("{prefix}={literal}"),
+    }
+}

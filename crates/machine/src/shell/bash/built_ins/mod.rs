@@ -1,0 +1,447 @@
+//! The Bash built-ins that need access to the shell's state (`docs/reference/host.md` §4).
+//!
+//! Bash's other built-ins, such as `echo`, are implemented as ordinary programs. Most of the
+//! `run_*` methods here return the command's exit status.
+
+mod declare;
+mod fields;
+mod flags;
+mod listing;
+mod lookup;
+mod options;
+mod read;
+mod trap;
+
+use std::collections::BTreeMap;
+
+pub use self::read::PendingRead;
+use super::{
+    Expander, Halt, Shell, Version,
+    assignment::Elements,
+    command::LL_ALIAS,
+    interpreter::{Flow, Frame},
+    script::Step,
+};
+use crate::{
+    kernel::context::ProgramContext, programs::printf, shell::arithmetic, support::wording,
+};
+
+/// A command whose words have been expanded.
+#[derive(Clone, Copy)]
+pub struct Invocation<'a> {
+    pub name: &'a str,
+    pub arguments: &'a [String],
+    /// The assignments before the command name, such as the `IFS=:` in `IFS=: read a b`.
+    pub variables: &'a [(String, String)],
+    /// The array literals among the arguments, by variable name.
+    pub arrays: &'a BTreeMap<String, Elements>,
+}
+
+/// Returns `true` if the command `name` treats its arguments as assignments.
+pub fn is_declaration(name: &str) -> bool {
+    matches!(
+        name,
+        "declare" | "export" | "local" | "readonly" | "typeset"
+    )
+}
+
+impl Shell {
+    /// Runs a command that isn't an alias or a function. An error in a built-in fails only that
+    /// command.
+    pub(super) fn run_built_in_or_program(
+        &mut self,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) -> Result<Flow, Halt> {
+        self.dispatch(invocation, context).or_else(|halt| {
+            let status = self.report_failure(invocation.name, halt, context)?;
+            Ok(self.finish_with(status))
+        })
+    }
+
+    fn dispatch(
+        &mut self,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) -> Result<Flow, Halt> {
+        let Invocation {
+            name,
+            arguments,
+            variables,
+            ..
+        } = *invocation;
+        let words: Vec<_> = arguments.iter().map(String::as_str).collect();
+        let status = match (name, words.as_slice()) {
+            (":" | "wait", _) | ("command" | "builtin", []) => 0,
+            ("cd", _) => self.run_cd(arguments, context),
+            _ if is_declaration(name) => self.run_declare(invocation, context)?,
+            ("unset", _) => self.run_unset(invocation, context)?,
+            ("let", _) => self.run_let(arguments, context)?,
+            ("umask", []) => {
+                context.print_line("0002");
+                0
+            }
+            ("umask", _) => {
+                options::report_no_effect(&format!("umask {}", words.join(" ")), context);
+                0
+            }
+            ("set", _) => self.run_set(arguments, context)?,
+            ("shopt", _) => self.run_shopt(arguments, context)?,
+            ("shift", _) => self.run_shift(arguments)?,
+            ("trap", _) => self.run_trap(arguments, context)?,
+            ("alias", _) => self.run_alias(arguments, context),
+            ("unalias", _) => self.run_unalias(arguments, context),
+            ("history", _) => self.run_history(arguments, context),
+            ("read", _) => return self.run_read(invocation, context),
+            ("mapfile" | "readarray", _) => return self.run_mapfile(arguments, context),
+            ("break" | "continue", _) => self.run_break(name, arguments, context),
+            ("return", _) => self.run_return(arguments, context),
+            ("exit" | "logout", _) => return Ok(self.run_exit(name, arguments, context)),
+            ("source" | ".", _) => self.run_source(name, arguments, context),
+            ("eval", ["--", words @ ..] | words) => self.run_eval(&words.join(" "), context),
+            ("command", ["-v", ..]) => self.run_command_v(&arguments[1..], context),
+            ("command", ["-V", ..]) => self.run_type(&arguments[1..], context)?,
+            ("builtin", [name, ..]) if *name != "--" && !Self::is_shell_built_in(name, context) => {
+                return Err(Halt::Error(format!("{name}: not a shell builtin")));
+            }
+            ("command" | "builtin", _) => return self.run_wrapped(invocation, context),
+            ("exec", _) => return Ok(self.run_exec(arguments, variables, context)),
+            ("type", _) => self.run_type(arguments, context)?,
+            ("printf", ["-v", reference, ..]) => {
+                let (output, status) = printf::format(&arguments[2..], context);
+                let text = String::from_utf8_lossy(&output);
+                Expander::for_built_in(self, context).assign_reference(reference, &text)?;
+                status
+            }
+            ("test", ["-v", reference]) | ("[", ["-v", reference, "]"]) => {
+                i32::from(!Expander::for_built_in(self, context).is_set(reference)?)
+            }
+            _ => return Ok(self.start_program(name, arguments, variables, context)),
+        };
+        Ok(self.finish_with(status))
+    }
+
+    fn finish_with(&mut self, status: i32) -> Flow {
+        self.status = status;
+        Flow::Continue
+    }
+
+    /// Runs the command that follows `command` or `builtin`, bypassing any function with its name.
+    fn run_wrapped(
+        &mut self,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) -> Result<Flow, Halt> {
+        let is_wrapper =
+            |word: &&String| matches!(word.as_str(), "command" | "builtin" | "-p" | "--");
+        let skipped = invocation.arguments.iter().take_while(is_wrapper).count();
+        let Some((name, arguments)) = invocation.arguments[skipped..].split_first() else {
+            return Ok(self.finish_with(0));
+        };
+        self.run_built_in_or_program(
+            &Invocation {
+                name,
+                arguments,
+                ..*invocation
+            },
+            context,
+        )
+    }
+
+    /// Runs `break` or `continue`. An error also ends the loop, which might have no other way out.
+    fn run_break(&mut self, name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        match number_argument(arguments) {
+            Ok(levels) => {
+                let levels = usize::try_from(levels.unwrap_or(1)).unwrap_or(usize::MAX);
+                self.break_or_continue(levels, name == "continue", context);
+            }
+            Err(halt) => {
+                _ = self.report_failure(name, halt, context);
+                if arguments.len() > 1 {
+                    self.skip_top_level_command(context);
+                } else {
+                    self.abort(self.status | 128, context);
+                }
+            }
+        }
+        self.status
+    }
+
+    fn run_eval(&mut self, text: &str, context: &mut ProgramContext) -> i32 {
+        if text.trim().is_empty() {
+            return 0;
+        }
+        self.load_script_at_current_line(text, context);
+        self.status
+    }
+
+    fn run_cd(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let home = self.variable("HOME", context).unwrap_or_default();
+        let is_option = |word: &&String| matches!(word.as_str(), "-L" | "-P" | "--");
+        let target = match &arguments[arguments.iter().take_while(is_option).count()..] {
+            [] => home.as_str(),
+            [path] => path,
+            _ => {
+                self.print_error("cd: too many arguments", context);
+                return 1;
+            }
+        };
+
+        let directory = if target == "-" {
+            let Some(directory) = self.last_directory.clone() else {
+                self.print_error("cd: OLDPWD not set", context);
+                return 1;
+            };
+            context.print_line(&context.files().style().display(&directory));
+            directory
+        } else {
+            context.resolve(target)
+        };
+
+        if let Err(error) = self.change_directory(&directory, context) {
+            self.print_error(
+                &format!("cd: {target}: {}", wording::linux_error(error)),
+                context,
+            );
+            context.report_rejection("cd", "no-such-file");
+            return 1;
+        }
+        context.directory = self.directory.clone();
+        // These are computed from the directory unless they've been assigned.
+        for name in ["PWD", "OLDPWD"] {
+            self.store(name, None, context);
+        }
+        0
+    }
+
+    /// Runs `let`, which evaluates each expression and succeeds if the last result is nonzero.
+    fn run_let(
+        &mut self,
+        expressions: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        if expressions.is_empty() {
+            return Err(Halt::Error("expression expected".to_owned()));
+        }
+        let mut expander = Expander::for_built_in(self, context);
+        let mut last = 0;
+        for expression in expressions {
+            last = arithmetic::evaluate(expression, &mut expander)?;
+        }
+        Ok(i32::from(last == 0))
+    }
+
+    fn run_shift(&mut self, arguments: &[String]) -> Result<i32, Halt> {
+        let count = number_argument(arguments)?.unwrap_or(1);
+        if count < 0 {
+            return Err(Halt::Error(format!("{count}: shift count out of range")));
+        }
+        let count = usize::try_from(count).unwrap_or(usize::MAX);
+        if count > self.bash.arguments.len() {
+            return Ok(1);
+        }
+        self.bash.arguments.drain(..count);
+        Ok(0)
+    }
+
+    fn run_unalias(&mut self, names: &[String], context: &mut ProgramContext) -> i32 {
+        let mut status = 0;
+        for name in names {
+            if name == "-a" {
+                self.bash.aliases.clear();
+            } else if self.bash.aliases.remove(name).is_none() && name != "ll" {
+                self.print_error(&format!("unalias: {name}: not found"), context);
+                status = 1;
+            }
+        }
+        status
+    }
+
+    fn run_alias(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        if arguments.is_empty() {
+            // `ll` is predefined and isn't stored in `aliases`, so print it separately.
+            if self.bash.is_interactive() && !self.bash.aliases.contains_key("ll") {
+                context.print_line(&format!("alias ll='{LL_ALIAS}'"));
+            }
+            for (name, definition) in &self.bash.aliases {
+                context.print_line(&format!("alias {name}='{definition}'"));
+            }
+            return 0;
+        }
+
+        let mut status = 0;
+        for argument in arguments {
+            if let Some((name, definition)) = argument.split_once('=') {
+                self.bash.aliases.insert(name.to_owned(), definition.into());
+            } else if let Some(definition) = self.bash.aliases.get(argument) {
+                context.print_line(&format!("alias {argument}='{definition}'"));
+            } else {
+                self.print_error(&format!("alias: {argument}: not found"), context);
+                status = 1;
+            }
+        }
+        status
+    }
+
+    fn run_history(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let count = match arguments.first().map(String::as_str) {
+            None => self.bash.history.len(),
+            Some("-c") => {
+                self.bash.history.clear();
+                return 0;
+            }
+            Some(argument) => {
+                let Ok(count) = argument.parse() else {
+                    let message = format!("history: {argument}: numeric argument required");
+                    self.print_error(&message, context);
+                    return 1;
+                };
+                count
+            }
+        };
+
+        let skipped = self.bash.history.len().saturating_sub(count);
+        for (index, command) in self.bash.history.iter().enumerate().skip(skipped) {
+            let number = self.bash.history_offset + index + 1;
+            context.print_line(&format!("{number:>5}  {command}"));
+        }
+        0
+    }
+
+    fn run_return(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        if !self.bash.frames.iter().any(Frame::can_return) {
+            let message = "return: can only `return' from a function or sourced script";
+            self.print_error(message, context);
+            return if Version::of(context) == Version::V4_2 {
+                1
+            } else {
+                2
+            };
+        }
+        let status = match number_argument(arguments) {
+            Ok(number) => number.map_or(self.status, |number| (number & 0xff) as i32),
+            Err(halt) => {
+                _ = self.report_failure("return", halt, context);
+                invalid_number_status(context)
+            }
+        };
+        while let Some(frame) = self.bash.frames.last()
+            && !frame.can_return()
+        {
+            self.pop_frame(context);
+        }
+        self.pop_frame(context);
+        status
+    }
+
+    /// Runs `exit` or `logout`. Without an argument, the shell exits with the last command's
+    /// status.
+    fn run_exit(&mut self, name: &str, arguments: &[String], context: &mut ProgramContext) -> Flow {
+        if name == "logout" && !self.can_log_out() {
+            self.print_error("logout: not login shell: use `exit'", context);
+            self.reject(name, "usage", 1, context);
+            return Flow::Continue;
+        }
+
+        self.print_exit_message(context);
+        let Some((argument, extra)) = arguments.split_first() else {
+            return Flow::Exit;
+        };
+        let Ok(status) = argument.trim().parse::<i64>() else {
+            self.print_error(
+                &format!("exit: {argument}: numeric argument required"),
+                context,
+            );
+            self.status = invalid_number_status(context);
+            return Flow::Exit;
+        };
+        if !extra.is_empty() {
+            self.print_error("exit: too many arguments", context);
+            self.reject("exit", "usage", 1, context);
+            return Flow::Continue;
+        }
+
+        // The operating system keeps only the low byte of an exit status.
+        self.status = (status & 0xff) as i32;
+        Flow::Exit
+    }
+
+    /// Runs a file's commands in the current shell. `name` is either `source` or `.`.
+    fn run_source(
+        &mut self,
+        name: &str,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> i32 {
+        let Some((file, arguments)) = arguments.split_first() else {
+            self.print_error(&format!("{name}: filename argument required"), context);
+            context.print_error_line(&format!("{name}: usage: {name} filename [arguments]"));
+            return 2;
+        };
+        let text = match context.read(file) {
+            Ok(bytes) => String::from_utf8_lossy(bytes).into_owned(),
+            Err(error) => {
+                self.print_error(&format!("{file}: {}", wording::linux_error(error)), context);
+                context.report_rejection(name, "no-such-file");
+                return 1;
+            }
+        };
+
+        let outer_arguments = self.bash.arguments.clone();
+        if !arguments.is_empty() {
+            self.bash.arguments = arguments.to_vec();
+        }
+
+        let depth = self.bash.frames.len();
+        self.load_script(&text, context);
+        if self.bash.frames.len() > depth {
+            let frame = self.current_frame();
+            frame.saved_arguments = Some(outer_arguments);
+            frame.source = Some(file.clone());
+        } else {
+            self.bash.arguments = outer_arguments;
+        }
+        self.status
+    }
+
+    /// Runs `exec`. The program doesn't really replace the shell: the shell runs it and then exits.
+    fn run_exec(
+        &mut self,
+        arguments: &[String],
+        variables: &[(String, String)],
+        context: &mut ProgramContext,
+    ) -> Flow {
+        let Some((name, arguments)) = arguments.split_first() else {
+            return Flow::Continue;
+        };
+        let flow = self.start_program(name, arguments, variables, context);
+
+        // An interactive shell keeps running if the program couldn't be started.
+        if flow != Flow::Continue || !self.bash.is_interactive() {
+            self.bash.traps.clear();
+            self.bash.frames.push(Frame::new([Step::Exit].into()));
+        }
+        flow
+    }
+}
+
+/// Parses the optional number that a built-in such as `shift` takes.
+fn number_argument(arguments: &[String]) -> Result<Option<i64>, Halt> {
+    match arguments {
+        [] => Ok(None),
+        [text] => text
+            .trim()
+            .parse()
+            .map(Some)
+            .map_err(|_| Halt::Error(format!("{text}: numeric argument required"))),
+        _ => Err(Halt::Error("too many arguments".to_owned())),
+    }
+}
+
+/// Returns the exit status of `exit` or `return` when its argument isn't a number.
+fn invalid_number_status(context: &ProgramContext) -> i32 {
+    match Version::of(context) {
+        Version::V4_2 => 255,
+        Version::V5_2 => 2,
+    }
+}

@@ -1,0 +1,172 @@
+//! `set` and `shopt`, which change the shell's options.
+
+use crate::{
+    kernel::context::ProgramContext,
+    shell::{
+        Shell,
+        bash::{Halt, Version, quoting},
+    },
+};
+
+const SET_USAGE: &str = "set [-abefhkmnptuvxBCHP] [-o option-name] [--] [arg ...]";
+const SHOPT_USAGE: &str = "shopt [-pqsu] [-o] [optname ...]";
+
+/// The simulated `set` options that have a letter.
+const LETTERS: [(char, &str); 6] = [
+    ('a', "allexport"),
+    ('e', "errexit"),
+    ('E', "errtrace"),
+    ('f', "noglob"),
+    ('u', "nounset"),
+    ('x', "xtrace"),
+];
+
+/// Bash's other `set` options.
+const UNSIMULATED_LETTERS: &str = "bhkmnptvBCHPT";
+const UNSIMULATED_NAMES: &str = "braceexpand emacs functrace hashall histexpand history ignoreeof \
+    interactive-comments keyword monitor noclobber noexec nolog notify onecmd physical posix \
+    privileged verbose vi";
+
+/// The simulated `shopt` options. They all start out off.
+const SHOPT_NAMES: [&str; 4] = ["expand_aliases", "extglob", "inherit_errexit", "nullglob"];
+
+impl Shell {
+    /// Runs `set`, which changes options or positional parameters. With no arguments, it lists the
+    /// variables that have been set.
+    pub(super) fn run_set(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        if arguments.is_empty() {
+            let mut variables = context.all_variables();
+            for name in self.bash.variables.keys() {
+                match self.variable(name, context) {
+                    Some(value) => variables.insert(name.clone(), value),
+                    None => variables.remove(name),
+                };
+            }
+            for (name, value) in variables {
+                let quote = if value.contains(char::is_control) {
+                    quoting::for_input
+                } else {
+                    quoting::for_trace
+                };
+                context.print_line(&format!("{name}={}", quote(&value)));
+            }
+            return Ok(0);
+        }
+
+        let mut rest = arguments.iter().peekable();
+        let mut replaces_arguments = false;
+        while let Some(group) = rest.next_if(|argument| argument.starts_with(['-', '+'])) {
+            if group == "--" || group == "-" {
+                replaces_arguments = group == "--";
+                self.bash
+                    .options
+                    .retain(|letter| replaces_arguments || letter != 'x');
+                break;
+            }
+            let (sign, letters) = group.split_at(1);
+            for letter in letters.chars() {
+                let name = match LETTERS.iter().find(|(other, _)| *other == letter) {
+                    Some((_, name)) => name,
+                    None if letter == 'o' => rest.next().map_or("", String::as_str),
+                    None if UNSIMULATED_LETTERS.contains(letter) => {
+                        report_no_effect(&format!("set {sign}{letter}"), context);
+                        continue;
+                    }
+                    None => {
+                        let problem = format!("{sign}{letter}: invalid option");
+                        return Ok(self.usage_error(&problem, SET_USAGE, context));
+                    }
+                };
+                if !self.set_option(name, sign == "-", context)? {
+                    self.print_error(&format!("set: {name}: invalid option name"), context);
+                    return Ok(2);
+                }
+            }
+        }
+
+        if replaces_arguments || rest.peek().is_some() {
+            self.bash.arguments = rest.cloned().collect();
+        }
+        Ok(0)
+    }
+
+    /// Applies `set -o name` or `set +o name`. Returns `false` if Bash has no such option.
+    fn set_option(
+        &mut self,
+        name: &str,
+        enables: bool,
+        context: &mut ProgramContext,
+    ) -> Result<bool, Halt> {
+        if let Some((letter, _)) = LETTERS.iter().find(|(_, other)| *other == name) {
+            self.bash.options.retain(|enabled| enabled != *letter);
+            self.bash.options.extend(enables.then_some(letter));
+        } else if name == "pipefail" {
+            self.set_named_option(name, enables);
+        } else if name.is_empty() {
+            return Err(Halt::Unsupported("listing options with set -o".to_owned()));
+        } else if UNSIMULATED_NAMES
+            .split_ascii_whitespace()
+            .any(|it| it == name)
+        {
+            let sign = if enables { '-' } else { '+' };
+            report_no_effect(&format!("set {sign}o {name}"), context);
+        } else {
+            return Ok(false);
+        }
+        Ok(true)
+    }
+
+    pub(super) fn run_shopt(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let flags = match self.parse_flags(arguments, "opqsu", SHOPT_USAGE, context) {
+            Ok(flags) => flags,
+            Err(status) => return Ok(status),
+        };
+        if flags.operands.is_empty() || flags.has('o') {
+            return Err(Halt::Unsupported("this form of shopt".to_owned()));
+        }
+
+        let mut status = 0;
+        for name in flags.operands {
+            if name == "inherit_errexit" && Version::of(context) == Version::V4_2 {
+                return Err(Halt::Error(format!("{name}: invalid shell option name")));
+            } else if !SHOPT_NAMES.contains(&name.as_str()) {
+                report_no_effect(&format!("shopt {name}"), context);
+                continue;
+            } else if flags.any_of("su").is_some() {
+                self.set_named_option(name, flags.has('s'));
+                continue;
+            }
+
+            let is_on = self.bash.has_named_option(name);
+            status |= i32::from(!is_on);
+            let (letter, word) = if is_on { ('s', "on") } else { ('u', "off") };
+            if flags.has('p') {
+                context.print_line(&format!("shopt -{letter} {name}"));
+            } else if !flags.has('q') {
+                context.print_line(&format!("{name:<15}\t{word}"));
+            }
+        }
+        Ok(status)
+    }
+
+    fn set_named_option(&mut self, name: &str, enables: bool) {
+        if enables {
+            self.bash.named_options.insert(name.to_owned());
+        } else {
+            self.bash.named_options.remove(name);
+        }
+    }
+}
+
+pub(super) fn report_no_effect(command: &str, context: &mut ProgramContext) {
+    let message = format!("{command} has no effect in the simulator.");
+    context.console.notice(message);
+}

@@ -1,0 +1,404 @@
+//! `read` and `mapfile`, which store standard input in variables. Either may have to wait for its
+//! input, so their progress is part of the shell's state.
+
+use std::ops::Not;
+
+use dojo_base::{bytes::Bytes, console::Prompt, program::Waiting};
+use serde::{Deserialize, Serialize};
+
+use super::{
+    Invocation,
+    fields::{Character, Fields, to_text},
+    flags::Flags,
+};
+use crate::{
+    kernel::{context::ProgramContext, streams::Source},
+    shell::{
+        Shell,
+        bash::{
+            Expander, Halt, Version,
+            expansion::EXPANSION_BYTES_MAX,
+            interpreter::Flow,
+            variables::{is_identifier, split_reference},
+        },
+    },
+};
+
+const READ_USAGE: &str = "read [-ers] [-a array] [-d delim] [-i text] [-n nchars] [-N nchars] \
+                          [-p prompt] [-t timeout] [-u fd] [name ...]";
+
+const MAPFILE_USAGE: &str = "mapfile [-n count] [-O origin] [-s count] [-t] [-u fd] \
+                             [-C callback] [-c quantum] [array]";
+
+/// A `read` or `mapfile` command that's waiting for input.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PendingRead {
+    prompt: String,
+    /// Whether echo is turned off, as with `read -s`.
+    hidden: bool,
+    names: Vec<String>,
+    /// The field separators, if `IFS` was set for this command only, as in `IFS=: read`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    separators: Option<String>,
+    #[serde(skip_serializing_if = "Request::is_default")]
+    request: Request,
+}
+
+/// How much input to read, and what to do with it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Request {
+    target: Target,
+    /// The byte that ends a record, if it isn't a newline.
+    delimiter: Option<u8>,
+    /// The most characters to read, or for `mapfile`, the most records.
+    limit: Option<usize>,
+    /// Whether a backslash escapes the next character, as it does without `-r`.
+    #[serde(skip_serializing_if = "Not::not")]
+    escapes: bool,
+    #[serde(skip_serializing_if = "Not::not")]
+    is_piped: bool,
+    /// The input so far.
+    received: Bytes,
+    /// The number of complete records in `received`.
+    records: usize,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Target {
+    /// One field per variable, with the rest of the line in the last one.
+    #[default]
+    Fields,
+    /// One field per element, as with `read -a`.
+    Array,
+    /// An exact number of characters, with no delimiter or splitting, as with `read -N`.
+    Exact,
+    /// One record per element, as with `mapfile`.
+    Records {
+        skip: usize,
+        origin: Option<usize>,
+        trims: bool,
+    },
+}
+
+impl PendingRead {
+    pub fn waiting(&self) -> Waiting {
+        if self.request.is_piped {
+            Waiting::Input
+        } else if self.hidden {
+            Waiting::Line(Prompt::hidden(self.prompt.as_str()))
+        } else {
+            Waiting::Line(Prompt::answer(self.prompt.as_str()))
+        }
+    }
+}
+
+impl Request {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+
+    fn delimiter(&self) -> u8 {
+        self.delimiter.unwrap_or(b'\n')
+    }
+
+    /// Adds input. Returns the number of bytes that were used, or `None` if it needs more.
+    fn feed(&mut self, input: &[u8]) -> Option<usize> {
+        for (index, byte) in input.iter().enumerate() {
+            let is_escaped = self.escapes && *byte == self.delimiter() && {
+                let backslashes = self.received.0.iter().rev().take_while(|it| **it == b'\\');
+                backslashes.count() % 2 == 1
+            };
+            let ends_record = *byte == self.delimiter() && !is_escaped;
+            if ends_record && matches!(self.target, Target::Fields | Target::Array) {
+                return Some(index + 1);
+            }
+
+            self.received.0.push(*byte);
+            self.records += usize::from(ends_record);
+            let is_mid_character = input.get(index + 1).is_some_and(|next| next >> 6 == 0b10);
+            if self.received.0.len() > EXPANSION_BYTES_MAX || (!is_mid_character && self.is_full())
+            {
+                return Some(index + 1);
+            }
+        }
+        None
+    }
+
+    fn is_full(&self) -> bool {
+        self.limit.is_some_and(|limit| match self.target {
+            Target::Records { skip, .. } => self.records >= limit.saturating_add(skip),
+            _ => self.received.0.len() >= limit && self.characters().len() >= limit,
+        })
+    }
+
+    /// Decodes the input, processing backslashes unless the command was `read -r`.
+    fn characters(&self) -> Vec<Character> {
+        let text = String::from_utf8_lossy(&self.received.0);
+        let mut input = text.chars().filter(|c| *c != '\0');
+        let mut characters = Vec::new();
+        while let Some(character) = input.next() {
+            if character == '\\' && self.escapes {
+                characters.extend(input.next().filter(|c| *c != '\n').map(|c| (c, true)));
+            } else {
+                characters.push((character, false));
+            }
+        }
+        characters
+    }
+}
+
+impl Shell {
+    pub(super) fn run_read(
+        &mut self,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) -> Result<Flow, Halt> {
+        let letters = "ersa:d:i:n:N:p:t:u:";
+        let flags = match self.parse_flags(invocation.arguments, letters, READ_USAGE, context) {
+            Ok(flags) => flags,
+            Err(status) => return Ok(self.finish_with(status)),
+        };
+        let (target, names) = match flags.value('a') {
+            Some(name) => (Target::Array, vec![name.to_owned()]),
+            None if flags.has('N') => (Target::Exact, flags.operands.to_vec()),
+            None => (Target::Fields, flags.operands.to_vec()),
+        };
+        if let Some(name) = names.iter().find(|name| split_reference(name).is_none()) {
+            return Err(Halt::invalid_identifier(name));
+        }
+
+        let is_terminal = context.streams.input == Source::Terminal;
+        if let Some(letter) = flags.any_of("i").filter(|_| is_terminal) {
+            return Err(Halt::Unsupported(format!("read -{letter}")));
+        }
+        if is_terminal && flags.any_of("dnN").is_some() {
+            context.console.notice(
+                "A real shell reads each key as you press it. In this lab, press Enter afterward.",
+            );
+        }
+        if let Some(timeout) = flags.value('t') {
+            let seconds = timeout.parse().ok().filter(|seconds: &f64| *seconds >= 0.0);
+            match (seconds, context.streams.input) {
+                (None, _) => {
+                    return Err(Halt::Error(format!(
+                        "{timeout}: invalid timeout specification"
+                    )));
+                }
+                (Some(0.0), Source::Terminal) => return Ok(self.finish_with(1)),
+                (Some(0.0), Source::Pipe(_)) => return Ok(self.finish_with(0)),
+                _ => {}
+            }
+        }
+
+        let ifs = invocation.variables.iter().rfind(|(name, _)| name == "IFS");
+        let read = PendingRead {
+            prompt: flags.value('p').unwrap_or_default().to_owned(),
+            hidden: flags.has('s'),
+            names,
+            separators: ifs.map(|(_, value)| value.clone()),
+            request: Request {
+                target,
+                limit: number(&flags, 'N', "number")?.or(number(&flags, 'n', "number")?),
+                escapes: !flags.has('r'),
+                ..request(&flags)?
+            },
+        };
+        let flow = self.start_reading(read, context);
+        if flow == Flow::Wait && flags.has('t') {
+            context
+                .console
+                .notice("In this lab, read -t doesn't time out. It waits until there's input.");
+        }
+        Ok(flow)
+    }
+
+    pub(super) fn run_mapfile(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Flow, Halt> {
+        let letters = match Version::of(context) {
+            Version::V4_2 => "n:O:s:tu:C:c:",
+            Version::V5_2 => "d:n:O:s:tu:C:c:",
+        };
+        let flags = match self.parse_flags(arguments, letters, MAPFILE_USAGE, context) {
+            Ok(flags) => flags,
+            Err(status) => return Ok(self.finish_with(status)),
+        };
+        if flags.has('C') {
+            return Err(Halt::Unsupported("mapfile -C".to_owned()));
+        }
+        let name = flags.operands.first().map_or("MAPFILE", String::as_str);
+        if !is_identifier(name) {
+            return Err(Halt::invalid_identifier(name));
+        }
+
+        let read = PendingRead {
+            names: vec![name.to_owned()],
+            request: Request {
+                target: Target::Records {
+                    skip: number(&flags, 's', "line count")?.unwrap_or(0),
+                    origin: number(&flags, 'O', "array origin")?,
+                    trims: flags.has('t'),
+                },
+                limit: number(&flags, 'n', "line count")?.filter(|count| *count > 0),
+                ..request(&flags)?
+            },
+            ..PendingRead::default()
+        };
+        Ok(self.start_reading(read, context))
+    }
+
+    /// Finishes right away if standard input is a pipe that has enough data or is closed.
+    fn start_reading(&mut self, mut read: PendingRead, context: &mut ProgramContext) -> Flow {
+        let mut is_complete = read.request.is_full();
+        let mut is_closed = false;
+        if let Source::Pipe(pipe) = context.streams.input
+            && !is_complete
+        {
+            read.request.is_piped = true;
+            let unread = context.pipes.unread(pipe);
+            let used = read.request.feed(unread);
+            context.pipes.skip(pipe, used.unwrap_or(unread.len()));
+            is_complete = used.is_some();
+            is_closed = context.input_is_closed(pipe);
+        }
+
+        self.bash.pending_read = Some(read);
+        if !is_complete && !is_closed {
+            return Flow::Wait;
+        }
+        self.finish_read(is_complete, context);
+        Flow::Continue
+    }
+
+    /// Gives more input to the waiting command. Anything that it doesn't need stays in the pipe.
+    pub(in crate::shell::bash) fn continue_read(
+        &mut self,
+        input: &[u8],
+        context: &mut ProgramContext,
+    ) {
+        let Some(read) = &mut self.bash.pending_read else {
+            return;
+        };
+        // A continuation line has no prompt.
+        read.prompt.clear();
+        if let Some(used) = read.request.feed(input) {
+            if let Source::Pipe(pipe) = context.streams.input {
+                context.pipes.write(pipe, &input[used..]);
+            }
+            self.finish_read(true, context);
+        }
+    }
+
+    /// Assigns the input that the waiting command has received. If the input ended before it was
+    /// complete, `read` assigns what there is but fails.
+    pub(in crate::shell::bash) fn finish_read(
+        &mut self,
+        is_complete: bool,
+        context: &mut ProgramContext,
+    ) {
+        let Some(read) = self.bash.pending_read.take() else {
+            return;
+        };
+        let is_mapfile = matches!(read.request.target, Target::Records { .. });
+        context.report_invalid_utf_8("read", &read.request.received.0);
+        let result = Expander::for_built_in(self, context).assign_input(&read);
+        self.bash.undo_log.clear();
+
+        let status = match result {
+            Ok(()) => Ok(i32::from(!is_complete && !is_mapfile)),
+            Err(halt) => self.report_failure("", halt, context),
+        };
+        match status {
+            Ok(status) => self.status = status,
+            Err(halt) => self.handle_halt(halt, context),
+        }
+    }
+}
+
+impl Expander<'_, '_> {
+    fn assign_input(&mut self, read: &PendingRead) -> Result<(), Halt> {
+        let request = &read.request;
+        if request.received.0.len() > EXPANSION_BYTES_MAX {
+            return Err(Halt::out_of_memory(request.received.0.len()));
+        }
+        let separators = match &read.separators {
+            _ if request.target == Target::Exact => String::new(),
+            Some(separators) => separators.clone(),
+            None => self.shell.field_separators(self.context),
+        };
+        let characters = request.characters();
+        let Some((last_name, names)) = read.names.split_last() else {
+            return self.assign("REPLY", None, &to_text(&characters), false);
+        };
+
+        let ends_with_escaped_space = matches!(characters.last(), Some((' ', true)));
+        if ends_with_escaped_space && separators.contains(' ') && !separators.trim().is_empty() {
+            let feature = "read with this IFS on a line that ends with an escaped space";
+            return Err(Halt::Unsupported(feature.to_owned()));
+        }
+
+        let mut fields = Fields::new(&characters, &separators);
+        match request.target {
+            Target::Records {
+                skip,
+                origin,
+                trims,
+            } => {
+                let delimiter = char::from(request.delimiter());
+                let text = String::from_utf8_lossy(&request.received.0);
+                let records = text.split_inclusive(delimiter).skip(skip).map(|record| {
+                    let trimmed = record.strip_suffix(delimiter).filter(|_| trims);
+                    trimmed
+                        .unwrap_or(record)
+                        .split('\0')
+                        .next()
+                        .unwrap_or_default()
+                });
+                let mut subscript = origin.map(|origin| origin.to_string());
+                let elements = records.map(|record| (subscript.take(), record.to_owned()));
+                self.assign_array(last_name, elements.collect(), origin.is_some())
+            }
+            Target::Array => self.assign_array(
+                last_name,
+                fields.map(|field| (None, field)).collect(),
+                false,
+            ),
+            Target::Fields | Target::Exact => {
+                for name in names {
+                    self.assign_reference(name, &fields.next().unwrap_or_default())?;
+                }
+                self.assign_reference(last_name, &fields.remainder())
+            }
+        }
+    }
+}
+
+/// Handles the options that `read` and `mapfile` share.
+fn request(flags: &Flags) -> Result<Request, Halt> {
+    if flags.value('u').is_some_and(|descriptor| descriptor != "0") {
+        let feature = "file descriptors other than 0, 1, and 2";
+        return Err(Halt::Unsupported(feature.to_owned()));
+    }
+    Ok(Request {
+        delimiter: flags
+            .value('d')
+            .map(|text| text.bytes().next().unwrap_or(0)),
+        ..Request::default()
+    })
+}
+
+/// Parses an option's argument. `meaning` describes it in Bash's error message.
+fn number(flags: &Flags, letter: char, meaning: &str) -> Result<Option<usize>, Halt> {
+    let parse = |text: &str| {
+        let number: Result<u32, _> = text.trim().parse();
+        number
+            .map(|number| number as usize)
+            .map_err(|_| Halt::Error(format!("{text}: invalid {meaning}")))
+    };
+    flags.value(letter).map(parse).transpose()
+}

@@ -1,0 +1,110 @@
+//! The tests in `[[ ... ]]` and `case`.
+
+use super::{
+    Expander, Halt, Shell, Version,
+    variables::{Variable, split_reference},
+};
+use crate::{kernel::context::ProgramContext, programs::test, shell::arithmetic};
+
+const INVALID_REGEX: i32 = 2;
+
+impl Shell {
+    /// Returns the step index of the first `case` branch whose pattern matches `word`, or `None` if
+    /// no pattern matches.
+    pub(super) fn match_case(
+        &mut self,
+        word: &str,
+        patterns: &[(String, usize)],
+        context: &mut ProgramContext,
+    ) -> Result<Option<usize>, Halt> {
+        let mut expander = Expander::new(self, context);
+        let text = expander.expand_string(word)?;
+        for (pattern, target) in patterns {
+            if expander.expand_pattern(pattern)?.matches(&text) {
+                return Ok(Some(*target));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Evaluates one test in `[[ ... ]]` and returns its exit status.
+    pub(super) fn run_test(
+        &mut self,
+        words: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let mut expander = Expander::new(self, context);
+        let words: Vec<_> = words.iter().map(String::as_str).collect();
+        let arguments = match words[..] {
+            [left, operator @ ("=" | "==" | "!="), pattern] => {
+                let text = expander.expand_string(left)?;
+                let matches = expander.expand_extended_pattern(pattern)?.matches(&text);
+                return Ok(i32::from(matches == (operator == "!=")));
+            }
+            [left, "=~", regex] => return expander.match_regex(left, regex),
+            ["-v", word] => {
+                let reference = expander.expand_string(word)?;
+                return Ok(i32::from(!expander.is_set(&reference)?));
+            }
+            [
+                left,
+                operator @ ("-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge"),
+                right,
+            ] => {
+                let (left, right) = (
+                    expander.expand_string(left)?,
+                    expander.expand_string(right)?,
+                );
+                let numbers = arithmetic::evaluate(&left, &mut expander)
+                    .and_then(|left| Ok((left, arithmetic::evaluate(&right, &mut expander)?)));
+                match numbers {
+                    Ok((left, right)) => {
+                        vec![left.to_string(), operator.to_owned(), right.to_string()]
+                    }
+                    Err(halt) => return self.report_failure("[[", halt, context),
+                }
+            }
+            _ => words
+                .iter()
+                .map(|word| expander.expand_string(word))
+                .collect::<Result<_, _>>()?,
+        };
+        Ok(test::evaluate_condition("[[", &arguments, context))
+    }
+}
+
+impl Expander<'_, '_> {
+    /// Implements `-v`, which tests whether a variable or element has a value.
+    pub(super) fn is_set(&mut self, reference: &str) -> Result<bool, Halt> {
+        Ok(match split_reference(reference) {
+            Some((name, None)) => self.shell.variable(name, self.context).is_some(),
+            // Bash 4.2 doesn't recognize subscripts or positional parameters here.
+            _ if Version::of(self.context) == Version::V4_2 => false,
+            Some((name, Some("@" | "*"))) if !self.is_associative(name) => {
+                let variable = self.shell.copy_variable(name, self.context);
+                variable.to_array().size().0 > 0
+            }
+            Some((name, Some(subscript))) => self
+                .key_to_read(name, subscript)?
+                .is_some_and(|key| self.element(name, &key).is_some()),
+            None => reference
+                .parse()
+                .is_ok_and(|number: usize| number <= self.shell.bash.arguments.len()),
+        })
+    }
+
+    /// Implements `=~`, which also stores the match and its groups in `BASH_REMATCH`.
+    fn match_regex(&mut self, word: &str, regex: &str) -> Result<i32, Halt> {
+        let text = self.expand_string(word)?;
+        let Some(regex) = self.expand_regex(regex)? else {
+            return Ok(INVALID_REGEX);
+        };
+        let captures = regex.captures(&text);
+        let groups = captures.iter().flat_map(regex_lite::Captures::iter);
+        let groups = groups.map(|group| group.map_or("", |group| group.as_str()).to_owned());
+        let variable = Variable::new_array(groups);
+        self.shell
+            .store("BASH_REMATCH", Some(variable), self.context);
+        Ok(i32::from(captures.is_none()))
+    }
+}

@@ -1,0 +1,421 @@
+//! The `${...}` operators that derive a new value from a parameter, such as `${#name}` and
+//! `${name%pattern}`. Most of them apply to each item of an array.
+
+use brush_parser::word::{
+    Parameter, ParameterExpr, ParameterTransformOp, SpecialParameter, SubstringMatchKind,
+};
+
+use super::{EXPANSION_BYTES_MAX, Expander, Halt, Segment, parameter::Value};
+use crate::shell::{
+    bash::{Version, array::Key, quoting},
+    pattern::{
+        MatchLength::{self, Longest, Shortest},
+        Pattern,
+    },
+};
+
+/// The maximum size of the result of `${name/pattern/replacement}`, in bytes. The worst-case size
+/// is checked against this limit before anything is replaced.
+const REPLACEMENT_BYTES_MAX: usize = EXPANSION_BYTES_MAX * 16;
+
+/// A parameter, and whether it's indirect.
+type Subject = (Parameter, bool);
+
+impl Expander<'_, '_> {
+    pub(super) fn apply_operator(&mut self, expression: ParameterExpr) -> Result<Value, Halt> {
+        use ParameterExpr as Expr;
+        match expression {
+            Expr::Parameter {
+                parameter,
+                indirect,
+            } => Ok(self.require(parameter, indirect)?.1),
+            Expr::ParameterLength { parameter, .. } => self.length(parameter),
+            Expr::ReplaceSubstring {
+                parameter,
+                indirect,
+                pattern,
+                replacement,
+                match_kind,
+            } => self.replace((parameter, indirect), pattern, replacement, &match_kind),
+            Expr::Substring {
+                parameter,
+                indirect,
+                offset,
+                length,
+            } => {
+                let length = length.as_ref().map(|length| length.value.as_str());
+                self.slice((parameter, indirect), &offset.value, length)
+            }
+            Expr::Transform {
+                parameter,
+                indirect,
+                op,
+            } => self.transform((parameter, indirect), &op),
+            Expr::MemberKeys {
+                concatenate: true, ..
+            }
+            | Expr::VariableNames {
+                concatenate: true, ..
+            } if self.has_no_separators() => {
+                Err(Halt::Unsupported("${!…*} while IFS is empty".to_owned()))
+            }
+            Expr::MemberKeys {
+                variable_name,
+                concatenate,
+            } => {
+                let entries = self.entries(&variable_name);
+                Ok(Value::List {
+                    items: entries.iter().map(|(key, _)| key.to_string()).collect(),
+                    is_joined: concatenate,
+                })
+            }
+            Expr::VariableNames {
+                prefix,
+                concatenate,
+            } => {
+                let mut names = self.context.all_variables();
+                let own = self
+                    .shell
+                    .bash
+                    .variables
+                    .iter()
+                    .filter(|(_, it)| !it.is_unset);
+                names.extend(own.map(|(name, _)| (name.clone(), String::new())));
+                Ok(Value::List {
+                    items: names
+                        .into_keys()
+                        .filter(|name| name.starts_with(&prefix))
+                        .collect(),
+                    is_joined: concatenate,
+                })
+            }
+            expression => self.apply_pattern_operator(expression),
+        }
+    }
+
+    /// Applies an operator that trims a value or changes its case.
+    fn apply_pattern_operator(&mut self, expression: ParameterExpr) -> Result<Value, Halt> {
+        use ParameterExpr as Expr;
+        match expression {
+            Expr::RemoveSmallestSuffixPattern {
+                parameter,
+                indirect,
+                pattern,
+            } => self.trim(
+                (parameter, indirect),
+                pattern,
+                Pattern::remove_suffix,
+                Shortest,
+            ),
+            Expr::RemoveLargestSuffixPattern {
+                parameter,
+                indirect,
+                pattern,
+            } => self.trim(
+                (parameter, indirect),
+                pattern,
+                Pattern::remove_suffix,
+                Longest,
+            ),
+            Expr::RemoveSmallestPrefixPattern {
+                parameter,
+                indirect,
+                pattern,
+            } => self.trim(
+                (parameter, indirect),
+                pattern,
+                Pattern::remove_prefix,
+                Shortest,
+            ),
+            Expr::RemoveLargestPrefixPattern {
+                parameter,
+                indirect,
+                pattern,
+            } => self.trim(
+                (parameter, indirect),
+                pattern,
+                Pattern::remove_prefix,
+                Longest,
+            ),
+            Expr::UppercaseFirstChar {
+                parameter,
+                indirect,
+                pattern,
+            } => self.change_case((parameter, indirect), pattern, str::to_uppercase, 1),
+            Expr::UppercasePattern {
+                parameter,
+                indirect,
+                pattern,
+            } => self.change_case(
+                (parameter, indirect),
+                pattern,
+                str::to_uppercase,
+                usize::MAX,
+            ),
+            Expr::LowercaseFirstChar {
+                parameter,
+                indirect,
+                pattern,
+            } => self.change_case((parameter, indirect), pattern, str::to_lowercase, 1),
+            Expr::LowercasePattern {
+                parameter,
+                indirect,
+                pattern,
+            } => self.change_case(
+                (parameter, indirect),
+                pattern,
+                str::to_lowercase,
+                usize::MAX,
+            ),
+            _ => Err(unsupported()),
+        }
+    }
+
+    /// Fails if `value` isn't ASCII and the locale is C, where Bash works on bytes, not characters.
+    fn check_locale(&self, value: &Value) -> Result<(), Halt> {
+        if value.items().iter().all(|item| item.is_ascii()) {
+            return Ok(());
+        }
+        let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(|name| {
+            let value = self.shell.variable(name, self.context);
+            value.filter(|value| !value.is_empty())
+        });
+        match locale.as_deref() {
+            None | Some("C" | "POSIX") => Err(Halt::Unsupported(
+                "non-ASCII text in the C locale".to_owned(),
+            )),
+            Some(_) => Ok(()),
+        }
+    }
+
+    fn length(&mut self, parameter: Parameter) -> Result<Value, Halt> {
+        let (_, value) = if matches!(parameter, Parameter::Named(_) | Parameter::Positional(_)) {
+            self.require(parameter, false)?
+        } else {
+            self.resolve(parameter, false)?
+        };
+        self.check_locale(&value)?;
+        let length = match value {
+            Value::Unset => 0,
+            Value::Text(text) => text.chars().count(),
+            Value::List { items, .. } => items.len(),
+        };
+        Ok(Value::Text(length.to_string()))
+    }
+
+    fn trim(
+        &mut self,
+        (parameter, indirect): Subject,
+        pattern: Option<String>,
+        remove: fn(&Pattern, &str, MatchLength) -> String,
+        length: MatchLength,
+    ) -> Result<Value, Halt> {
+        let (_, value) = self.require(parameter, indirect)?;
+        self.check_locale(&value)?;
+        let pattern = self.expand_pattern(&pattern.unwrap_or_default())?;
+        Ok(value.map(|text| remove(&pattern, text, length)))
+    }
+
+    fn replace(
+        &mut self,
+        (parameter, indirect): Subject,
+        mut pattern: String,
+        mut replacement: Option<String>,
+        kind: &SubstringMatchKind,
+    ) -> Result<Value, Halt> {
+        // In `${name///}`, the third slash is the pattern.
+        if matches!(kind, SubstringMatchKind::Anywhere)
+            && pattern.is_empty()
+            && let Some(rest) = replacement.take()
+        {
+            let (after_slash, text) = rest.split_once('/').unwrap_or((&rest, ""));
+            pattern = format!("/{after_slash}");
+            replacement = Some(text.to_owned());
+        }
+
+        let (_, value) = self.require(parameter, indirect)?;
+        self.check_locale(&value)?;
+        let pattern = self.expand_pattern(&pattern)?;
+        let parts = self.replacement_parts(&replacement.unwrap_or_default())?;
+
+        let length: usize = value.items().iter().map(|item| item.len() + 1).sum();
+        let worst_case = length.saturating_mul(parts.concat().len() + parts.len() - 1);
+        if worst_case > REPLACEMENT_BYTES_MAX {
+            return Err(Halt::out_of_memory(worst_case));
+        }
+        Ok(value.map(|text| pattern.replace(text, kind, |matched| parts.join(matched))))
+    }
+
+    /// Expands a replacement and splits it wherever the matched text goes. In Bash 5.2, that's at
+    /// each unquoted `&`.
+    fn replacement_parts(&mut self, word: &str) -> Result<Vec<String>, Halt> {
+        let inserts_match = Version::of(self.context) == Version::V5_2;
+        let mut parts = Vec::new();
+        let mut current = String::new();
+        for segment in self.segments(word)? {
+            match segment {
+                Segment::Text {
+                    text,
+                    quoted: false,
+                    ..
+                } if inserts_match => {
+                    let mut characters = text.chars().peekable();
+                    while let Some(character) = characters.next() {
+                        match character {
+                            '&' => parts.push(std::mem::take(&mut current)),
+                            '\\' => {
+                                let escaped = characters.next_if(|next| "&\\".contains(*next));
+                                current.push(escaped.unwrap_or('\\'));
+                            }
+                            _ => current.push(character),
+                        }
+                    }
+                }
+                Segment::Text { text, .. } | Segment::FieldBreak { joiner: text, .. } => {
+                    current += &text;
+                }
+                Segment::EmptyList => {}
+            }
+        }
+        parts.push(current);
+        Ok(parts)
+    }
+
+    /// Converts those of the first `count` characters that match `pattern`.
+    fn change_case(
+        &mut self,
+        (parameter, indirect): Subject,
+        pattern: Option<String>,
+        convert: fn(&str) -> String,
+        count: usize,
+    ) -> Result<Value, Halt> {
+        let (_, value) = self.require(parameter, indirect)?;
+        self.check_locale(&value)?;
+        let pattern = pattern.filter(|pattern| !pattern.is_empty());
+        let pattern = pattern.map(|it| self.expand_pattern(&it)).transpose()?;
+        Ok(value.map(|text| {
+            let characters = text.chars().map(String::from).enumerate();
+            characters
+                .map(|(index, character)| {
+                    let converted = convert(&character);
+                    let applies = index < count
+                        && converted.chars().count() == 1
+                        && pattern.as_ref().is_none_or(|it| it.matches(&character));
+                    if applies { converted } else { character }
+                })
+                .collect()
+        }))
+    }
+
+    /// Implements `${name@operator}`, which Bash 4.2 doesn't have.
+    fn transform(&mut self, subject: Subject, op: &ParameterTransformOp) -> Result<Value, Halt> {
+        match op {
+            _ if Version::of(self.context) == Version::V4_2 => {
+                Err(Halt::bad_substitution(&subject.0.to_string()))
+            }
+            ParameterTransformOp::Quoted => Ok(self
+                .require(subject.0, subject.1)?
+                .1
+                .map(quoting::for_input)),
+            ParameterTransformOp::CapitalizeInitial => {
+                self.change_case(subject, None, str::to_uppercase, 1)
+            }
+            ParameterTransformOp::ToUpperCase => {
+                self.change_case(subject, None, str::to_uppercase, usize::MAX)
+            }
+            ParameterTransformOp::ToLowerCase => {
+                self.change_case(subject, None, str::to_lowercase, usize::MAX)
+            }
+            _ => Err(unsupported()),
+        }
+    }
+
+    /// Implements `${name:offset:length}`. A negative offset counts back from the end.
+    fn slice(
+        &mut self,
+        (parameter, indirect): Subject,
+        offset: &str,
+        length: Option<&str>,
+    ) -> Result<Value, Halt> {
+        if offset.is_empty() && length.is_none() {
+            return Err(Halt::bad_substitution(&parameter.to_string()));
+        }
+        let (parameter, value) = self.require(parameter, indirect)?;
+        self.check_locale(&value)?;
+        let offset = self.expand_arithmetic(offset)?;
+        let length = length.map(|it| self.expand_arithmetic(it)).transpose()?;
+        let too_short = || {
+            let length = length.unwrap_or_default();
+            Halt::Error(format!("{length}: substring expression < 0"))
+        };
+
+        let (items, is_joined) = match value {
+            Value::Unset => return Ok(Value::Unset),
+            Value::Text(text) => {
+                return substring(&text, offset, length)
+                    .map(Value::Text)
+                    .ok_or_else(too_short);
+            }
+            Value::List { items, is_joined } => (items, is_joined),
+        };
+        let numbered: Vec<(u64, String)> = match &parameter {
+            Parameter::NamedWithAllIndices { name, .. } if self.is_associative(name) => {
+                return Err(unsupported());
+            }
+            Parameter::NamedWithAllIndices { name, .. } => {
+                let entries = self.entries(name).into_iter();
+                entries
+                    .filter_map(|(key, item)| match key {
+                        Key::Index(index) => Some((index, item)),
+                        Key::Name(_) => None,
+                    })
+                    .collect()
+            }
+            Parameter::Special(SpecialParameter::AllPositionalParameters { .. }) => {
+                let name = self.shell.script_name().to_owned();
+                (0..).zip([name].into_iter().chain(items)).collect()
+            }
+            _ => (0..).zip(items).collect(),
+        };
+
+        let end = numbered
+            .last()
+            .map_or(0, |(last, _)| last.saturating_add(1));
+        let origin = if offset < 0 { end } else { 0 };
+        let start = origin.checked_add_signed(offset).unwrap_or(u64::MAX);
+        let count = match length {
+            Some(..0) if start < end => return Err(too_short()),
+            length => length
+                .and_then(|it| usize::try_from(it).ok())
+                .unwrap_or(usize::MAX),
+        };
+        let selected = numbered.into_iter().filter(|(index, _)| *index >= start);
+        Ok(Value::List {
+            items: selected.take(count).map(|(_, item)| item).collect(),
+            is_joined,
+        })
+    }
+}
+
+pub(super) fn unsupported() -> Halt {
+    Halt::Unsupported("this form of ${…} expansion".to_owned())
+}
+
+/// Slices `text` by characters. Returns `None` if a negative `length` ends before the offset.
+fn substring(text: &str, offset: i64, length: Option<i64>) -> Option<String> {
+    let characters: Vec<char> = text.chars().collect();
+    let count = i64::try_from(characters.len()).unwrap_or(i64::MAX);
+    let resolve = |distance: i64, origin: i64| {
+        let base = if distance < 0 { count } else { origin };
+        base.saturating_add(distance)
+    };
+
+    let start = resolve(offset, 0);
+    if !(0..=count).contains(&start) {
+        return Some(String::new());
+    }
+    let end = length
+        .map_or(count, |length| resolve(length, start))
+        .min(count);
+    (end >= start).then(|| characters[start as usize..end as usize].iter().collect())
+}

@@ -1,0 +1,132 @@
+//! Runs `for`, `while`, and `until` loops, along with `break` and `continue`.
+
+use std::collections::VecDeque;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Expander, Halt, Shell, interpreter::Frame, variables::is_identifier};
+use crate::kernel::context::ProgramContext;
+
+/// A running `for`, `while`, or `until` loop.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Loop {
+    /// The index of the step that starts each iteration.
+    start: usize,
+    /// The index of the loop's `Step::EndLoop`.
+    end: usize,
+    /// A `for` loop's variable name and remaining words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    words: Option<(String, VecDeque<String>)>,
+    /// The exit status of the most recent iteration.
+    pub status: i32,
+}
+
+impl Shell {
+    pub(super) fn push_loop(&mut self, end: usize, words: Option<(String, VecDeque<String>)>) {
+        let frame = self.current_frame();
+        frame.loops.push(Loop {
+            start: frame.next,
+            end,
+            words,
+            status: 0,
+        });
+    }
+
+    pub(super) fn start_for_loop(
+        &mut self,
+        variable: String,
+        words: Option<&[String]>,
+        end: usize,
+        context: &mut ProgramContext,
+    ) -> Result<(), Halt> {
+        if !is_identifier(&variable) {
+            return Err(Halt::invalid_identifier(&variable));
+        }
+
+        let mut values = VecDeque::new();
+        if let Some(words) = words {
+            let mut expander = Expander::new(self, context);
+            for word in words {
+                values.extend(expander.expand_fields(word)?);
+            }
+        } else {
+            values.extend(self.bash.arguments.iter().cloned());
+        }
+        self.push_loop(end, Some((variable, values)));
+        Ok(())
+    }
+
+    pub(super) fn advance_for_loop(&mut self, context: &mut ProgramContext) -> Result<(), Halt> {
+        let frame = self.current_frame();
+        let Some(Loop {
+            words: Some((variable, words)),
+            end,
+            ..
+        }) = frame.loops.last_mut()
+        else {
+            return Ok(());
+        };
+        let Some(word) = words.pop_front() else {
+            frame.next = *end;
+            return Ok(());
+        };
+        let variable = variable.clone();
+        Expander::new(self, context).assign(&variable, None, &word, false)
+    }
+
+    pub(super) fn repeat_loop(&mut self) {
+        let status = self.status;
+        let frame = self.current_frame();
+        if let Some(current) = frame.loops.last_mut() {
+            current.status = status;
+            frame.next = current.start;
+        }
+    }
+
+    /// Implements `break N` and `continue N`. `levels` is `N`, where 1 means the innermost loop.
+    pub(super) fn break_or_continue(
+        &mut self,
+        levels: usize,
+        is_continue: bool,
+        context: &mut ProgramContext,
+    ) {
+        self.status = 0;
+        if self.current_frame().loops.is_empty() && !self.has_outer_loop() {
+            let name = if is_continue { "continue" } else { "break" };
+            let message = format!("{name}: only meaningful in a `for', `while', or `until' loop");
+            self.print_error(&message, context);
+            return;
+        }
+
+        // A group with redirections, such as `{ break; } > file`, has its own frame, so the target
+        // loop may be in an outer frame.
+        let mut levels = levels.max(1);
+        while self.current_frame().loops.len() < levels && self.has_outer_loop() {
+            levels -= self.current_frame().loops.len();
+            self.pop_frame(context);
+        }
+
+        // If `levels` exceeds the number of enclosing loops, target the outermost one.
+        let frame = self.current_frame();
+        let remaining = frame.loops.len().saturating_sub(levels - 1).max(1);
+        frame.loops.truncate(remaining);
+        if let Some(target) = frame.loops.last_mut() {
+            target.status = 0;
+            frame.next = if is_continue {
+                target.start
+            } else {
+                target.end
+            };
+        }
+    }
+
+    /// Returns `true` if an enclosing frame within the current function is running a loop.
+    fn has_outer_loop(&self) -> bool {
+        let frames = &self.bash.frames;
+        let function_start = frames.iter().rposition(Frame::can_return).unwrap_or(0);
+        let innermost = frames.len().saturating_sub(1);
+        frames[function_start..innermost]
+            .iter()
+            .any(|frame| !frame.loops.is_empty())
+    }
+}

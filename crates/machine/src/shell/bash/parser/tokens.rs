@@ -1,0 +1,146 @@
+//! Corrects the tokens that `brush-parser` would interpret differently from Bash.
+
+use std::ops::Range;
+
+use brush_parser::{ParserOptions, Token, parse_tokens};
+
+use super::{super::variables::is_identifier, ParseError};
+
+const COMPOUND_COMMAND_WORDS: [&str; 6] = ["[[", "case", "for", "if", "until", "while"];
+
+/// Rewrites the tokens of `text` so that they parse as in Bash.
+///
+/// # Errors
+///
+/// Fails if the parser would accept something that Bash rejects.
+pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseError> {
+    let characters: Vec<char> = text.chars().collect();
+    let arithmetic = arithmetic_commands(tokens);
+    for range in &arithmetic {
+        if has_comment(&tokens[range.clone()], &characters) {
+            return Err(ParseError::Unsupported("a comment inside (( … ))"));
+        }
+    }
+    check_assignments(tokens, &arithmetic)?;
+
+    // The tokenizer takes the `;;` in `for ((;;))` for the end of a `case` branch.
+    for index in arithmetic.into_iter().flatten().rev() {
+        if tokens[index].to_str() == ";;" {
+            let semicolon = Token::Operator(";".to_owned(), tokens[index].location().clone());
+            tokens.splice(index..=index, [semicolon.clone(), semicolon]);
+        }
+    }
+    restore_spaces(tokens, &characters);
+    fill_empty_word_lists(tokens);
+    Ok(())
+}
+
+/// Returns `true` if a `[[ ... ]]` in `tokens` has a syntax error.
+pub(super) fn has_invalid_test(tokens: &[Token]) -> bool {
+    tokens
+        .split_inclusive(|token| token.to_str() == "]]")
+        .filter(|part| part.last().is_some_and(|last| last.to_str() == "]]"))
+        .filter_map(|part| Some(&part[part.iter().rposition(|token| token.to_str() == "[[")?..]))
+        .any(|test| parse_tokens(test, &ParserOptions::default()).is_err())
+}
+
+fn are_adjacent(first: &Token, second: &Token) -> bool {
+    first.location().end.index == second.location().start.index
+}
+
+/// Returns the token range of each `(( ... ))`. Nested subshells end differently, as in `((a); b)`.
+fn arithmetic_commands(tokens: &[Token]) -> Vec<Range<usize>> {
+    let is_double = |index: usize, parenthesis| {
+        tokens.get(index..index + 2).is_some_and(|pair| {
+            pair.iter().all(|token| token.to_str() == parenthesis)
+                && are_adjacent(&pair[0], &pair[1])
+        })
+    };
+    let mut ranges: Vec<Range<usize>> = Vec::new();
+    let mut open = Vec::new();
+    for (index, token) in tokens.iter().enumerate() {
+        if token.to_str() == "(" {
+            open.push(index);
+        } else if token.to_str() == ")"
+            && let Some(start) = open.pop().and_then(|inner| inner.checked_sub(1))
+            && is_double(start, "(")
+            && is_double(index, ")")
+        {
+            // An outer expression replaces the ones inside it.
+            ranges.truncate(ranges.partition_point(|range| range.start < start));
+            ranges.push(start..index + 2);
+        }
+    }
+    ranges
+}
+
+fn has_comment(tokens: &[Token], characters: &[char]) -> bool {
+    tokens.windows(2).any(|pair| {
+        // The newline that ends a comment is a token whose location includes the comment.
+        let next = pair[1].location();
+        let end = if pair[1].to_str() == "\n" {
+            next.end.index
+        } else {
+            next.start.index
+        };
+        let gap = characters.get(pair[0].location().end.index..end);
+        gap.is_some_and(|gap| gap.contains(&'#'))
+    })
+}
+
+/// Checks the token that follows an assignment at the start of a command.
+fn check_assignments(tokens: &[Token], arithmetic: &[Range<usize>]) -> Result<(), ParseError> {
+    for (index, pair) in tokens.windows(2).enumerate() {
+        let starts_command = index == 0 || matches!(tokens[index - 1].to_str(), "\n" | ";");
+        let Some((name, value)) = pair[0].to_str().split_once('=') else {
+            continue;
+        };
+        if !starts_command || !is_identifier(name) {
+            continue;
+        }
+
+        let next = pair[1].to_str();
+        let has_space_before_array =
+            value.is_empty() && next == "(" && !are_adjacent(&pair[0], &pair[1]);
+        if has_space_before_array && !arithmetic.iter().any(|range| range.contains(&index)) {
+            return Err(ParseError::Unexpected {
+                token: next.to_owned(),
+                line: pair[1].location().start.line,
+            });
+        }
+        if COMPOUND_COMMAND_WORDS.contains(&next) {
+            return Err(ParseError::Unsupported(
+                "a reserved word after a variable assignment",
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Undoes the tokenizer's collapsing of consecutive spaces in an expansion such as `${a//  /-}`.
+fn restore_spaces(tokens: &mut [Token], characters: &[char]) {
+    for token in tokens {
+        if let Token::Word(word, span) = token
+            && word.contains("${")
+            && let Some(source) = characters.get(span.start.index..span.end.index)
+        {
+            let source: String = source.iter().collect();
+            let is_same_word = source.split_whitespace().eq(word.split_whitespace());
+            if is_same_word && source.trim() == source {
+                *word = source;
+            }
+        }
+    }
+}
+
+/// Gives `for name in ;` a word that expands to nothing. The parser would treat it as `for name;`,
+/// which loops over the positional parameters.
+fn fill_empty_word_lists(tokens: &mut Vec<Token>) {
+    for index in (3..tokens.len()).rev() {
+        let words = [3, 1, 0].map(|offset| tokens[index - offset].to_str());
+        if matches!(words, ["for", "in", ";" | "\n"]) {
+            let span = tokens[index].location().clone();
+            tokens.insert(index, Token::Word("$()".to_owned(), span));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! The variables that Bash provides, such as `PWD` and `PIPESTATUS`. They're computed on demand.
+
+use super::{
+    Mode, Shell, Version,
+    variables::{DEFAULT_IFS, Variable},
+};
+use crate::kernel::context::ProgramContext;
+
+/// Variables that real Bash provides but the simulator doesn't. Reading one shows a notice.
+const UNSIMULATED: &str = "_ BASHOPTS BASHPID BASH_ALIASES BASH_ARGC BASH_ARGV BASH_CMDS \
+    BASH_COMMAND BASH_LINENO BASH_SUBSHELL DIRSTACK EPOCHREALTIME EPOCHSECONDS GROUPS HISTCMD \
+    SHELLOPTS SHLVL SRANDOM";
+
+pub fn is_unsimulated(name: &str) -> bool {
+    UNSIMULATED.split_ascii_whitespace().any(|it| it == name)
+}
+
+impl Shell {
+    pub(super) fn predefined_variable(
+        &self,
+        name: &str,
+        context: &ProgramContext,
+    ) -> Option<Variable> {
+        let display = |path| context.files().style().display(path);
+        let version = Version::of(context);
+        let value = match name {
+            "OLDPWD" => {
+                return Some(Variable::new_exported(display(
+                    self.last_directory.as_ref()?,
+                )));
+            }
+            "PWD" => return Some(Variable::new_exported(display(&self.directory))),
+            "BASH_VERSINFO" => return Some(Variable::new_array(version.parts().map(String::from))),
+            "BASH_SOURCE" => return Some(Variable::new_array(self.source_files())),
+            "FUNCNAME" => return self.function_names().map(Variable::new_array),
+            "PIPESTATUS" => {
+                let statuses = match self.bash.pipe_statuses.as_slice() {
+                    [] => &[self.status],
+                    statuses => statuses,
+                };
+                return Some(Variable::new_array(statuses.iter().map(i32::to_string)));
+            }
+            "UID" | "EUID" => {
+                return Some(Variable {
+                    attributes: "ir".to_owned(),
+                    ..Variable::new(context.uid_of(&context.user)?.to_string())
+                });
+            }
+            "BASH" => "/bin/bash".to_owned(),
+            "BASH_VERSION" => version.text(),
+            "HOSTNAME" => context.machine().host_name.clone(),
+            "HOSTTYPE" => "x86_64".to_owned(),
+            "IFS" => DEFAULT_IFS.to_owned(),
+            "LINENO" => self.bash.frames.last()?.line.to_string(),
+            "OPTERR" | "OPTIND" => "1".to_owned(),
+            "OSTYPE" => "linux-gnu".to_owned(),
+            "PPID" => "3186".to_owned(),
+            "PS4" => "+ ".to_owned(),
+            "SECONDS" => {
+                let seconds = clock_seconds(context).wrapping_sub(self.bash.seconds_origin);
+                seconds.to_string()
+            }
+            // Use `system_variable` instead of `variable`, which also searches the context's copy
+            // of the exported variables. That copy can still hold a variable that was just unset.
+            _ => return context.system_variable(name).map(Variable::new_exported),
+        };
+        Some(Variable::new(value))
+    }
+
+    /// Makes `SECONDS` count up from `seconds`.
+    pub(super) fn set_seconds(&mut self, seconds: i64, context: &ProgramContext) {
+        self.bash.seconds_origin = clock_seconds(context).wrapping_sub(seconds);
+    }
+
+    /// Returns the script that this shell runs, unless its commands came from `-c` or a pipe.
+    fn script_file(&self) -> Option<&str> {
+        match self.bash.mode.original() {
+            Mode::Script(name) if name != "bash" && name != "sh" => Some(name),
+            _ => None,
+        }
+    }
+
+    /// Returns the files that are being run, innermost first.
+    fn source_files(&self) -> impl Iterator<Item = String> {
+        let frames = self.bash.frames.iter().rev();
+        frames
+            .filter_map(|frame| frame.source.clone())
+            .chain(self.script_file().map(str::to_owned))
+    }
+
+    /// Returns the call stack, innermost first, or `None` outside of a function.
+    fn function_names(&self) -> Option<Vec<String>> {
+        let frames = &self.bash.frames;
+        frames.iter().find(|frame| frame.function.is_some())?;
+        let names = frames.iter().rev().filter_map(|frame| {
+            let source = frame.source.as_ref().map(|_| "source");
+            frame.function.as_deref().or(source)
+        });
+        let main = self.script_file().map(|_| "main");
+        Some(names.chain(main).map(str::to_owned).collect())
+    }
+}
+
+fn clock_seconds(context: &ProgramContext) -> i64 {
+    (context.now().micros() / 1_000_000).cast_signed()
+}

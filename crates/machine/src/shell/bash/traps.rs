@@ -1,0 +1,88 @@
+//! What happens when a command fails, Ctrl-C is pressed, or the shell exits: `set -e` and traps.
+
+use super::{
+    Shell,
+    interpreter::{Flow, Frame},
+    script::Step,
+};
+use crate::kernel::{context::ProgramContext, run::INTERRUPTED};
+
+const INTERACTIVE_ERREXIT: &str = "A real shell would exit here, because a command failed while \
+    set -e is on. This one stays open. Run set +e to turn the option off.";
+
+impl Shell {
+    /// Runs the `ERR` trap and applies `set -e` if the last command failed outside of a condition.
+    /// Returns `None` if there's nothing to do.
+    pub(super) fn handle_failure(&mut self, context: &mut ProgramContext) -> Option<Flow> {
+        let applies = std::mem::take(&mut self.bash.errexit_applies);
+        if !applies || self.status == 0 || self.is_status_tested() {
+            return None;
+        }
+
+        let exits = self.bash.has_option('e');
+        if let Some(command) = self.error_trap() {
+            let exit = (exits && !self.bash.is_interactive()).then_some(Step::Exit);
+            self.start_trap(&command, exit, context);
+            Some(Flow::Continue)
+        } else if exits && self.bash.is_interactive() {
+            context.console.notice(INTERACTIVE_ERREXIT);
+            self.abort(self.status, context);
+            Some(Flow::Continue)
+        } else {
+            exits.then_some(Flow::Exit)
+        }
+    }
+
+    /// Returns `true` if the current command is part of a condition (`if`, `while`, `&&`, `||`, or
+    /// `!`), where `set -e` and the `ERR` trap don't apply.
+    pub(super) fn is_status_tested(&self) -> bool {
+        let frames = &self.bash.frames;
+        self.bash.is_in_condition
+            || frames.iter().any(Frame::is_in_condition)
+            || frames.last().is_some_and(Frame::is_negated)
+    }
+
+    /// Returns the `ERR` trap, unless a trap is already running.
+    fn error_trap(&self) -> Option<String> {
+        let command = self.bash.traps.get("ERR")?;
+        let is_in_trap = self.bash.frames.iter().any(|frame| frame.is_trap);
+        (!is_in_trap).then(|| command.clone())
+    }
+
+    /// Starts the `EXIT` trap, if there is one. The shell exits once the trap has run.
+    pub(super) fn start_exit_trap(&mut self, context: &mut ProgramContext) -> bool {
+        let Some(command) = self.bash.traps.remove("EXIT") else {
+            return false;
+        };
+        self.start_trap(&command, Some(Step::Exit), context);
+        true
+    }
+
+    /// Handles Ctrl-C. A script that traps `INT` continues after running the trap.
+    pub(super) fn interrupt(&mut self, context: &mut ProgramContext) {
+        // A trap that ignores Ctrl-C would leave the learner with no way to stop a loop, so it
+        // applies only once.
+        let trap = (!self.bash.is_interactive()).then(|| self.bash.traps.remove("SIGINT"));
+        match trap.flatten() {
+            Some(command) if self.bash.substitutions.is_empty() => {
+                self.status = INTERRUPTED;
+                self.bash.pending_read = None;
+                self.bash.has_yielded = false;
+                self.start_trap(&command, None, context);
+            }
+            _ => self.abort(INTERRUPTED, context),
+        }
+    }
+
+    /// Runs `command`, then restores `$?` and runs the step `then`.
+    fn start_trap(&mut self, command: &str, then: Option<Step>, context: &mut ProgramContext) {
+        let line = self.bash.frames.last().map_or(1, |frame| frame.line);
+        let steps = [Step::SetStatus(self.status)].into_iter().chain(then);
+        let mut frame = Frame::new(steps.collect());
+        frame.is_trap = true;
+        frame.line = line;
+        self.bash.frames.push(frame);
+        self.bash.errexit_applies = false;
+        self.load_script_at_current_line(command, context);
+    }
+}

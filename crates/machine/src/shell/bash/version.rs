@@ -1,0 +1,36 @@
+//! The release of Bash that a machine has.
+
+use dojo_base::versions::AmazonLinux;
+
+use crate::kernel::context::ProgramContext;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Version {
+    /// Bash 4.2.46, from Amazon Linux 2.
+    V4_2,
+    /// Bash 5.2.15, from Amazon Linux 2023.
+    V5_2,
+}
+
+impl Version {
+    pub fn of(context: &ProgramContext) -> Self {
+        match context.machine().era.versions().linux {
+            AmazonLinux::V2 => Self::V4_2,
+            AmazonLinux::V2023 => Self::V5_2,
+        }
+    }
+
+    /// Returns the elements of `BASH_VERSINFO`.
+    pub const fn parts(self) -> [&'static str; 6] {
+        match self {
+            Self::V4_2 => ["4", "2", "46", "2", "release", "x86_64-koji-linux-gnu"],
+            Self::V5_2 => ["5", "2", "15", "1", "release", "x86_64-amazon-linux-gnu"],
+        }
+    }
+
+    /// Returns the value of `BASH_VERSION`.
+    pub fn text(self) -> String {
+        let [major, minor, patch, build, status, _] = self.parts();
+        format!("{major}.{minor}.{patch}({build})-{status}")
+    }
+}
