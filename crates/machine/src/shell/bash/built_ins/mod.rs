@@ -6,6 +6,7 @@
 mod declare;
 mod fields;
 mod flags;
+mod getopts;
 mod listing;
 mod lookup;
 mod options;
@@ -88,6 +89,7 @@ impl Shell {
             ("set", _) => self.run_set(arguments, context)?,
             ("shopt", _) => self.run_shopt(arguments, context)?,
             ("shift", _) => self.run_shift(arguments)?,
+            ("getopts", _) => self.run_getopts(arguments, context)?,
             ("trap", _) => self.run_trap(arguments, context)?,
             ("alias", _) => self.run_alias(arguments, context),
             ("unalias", _) => self.run_unalias(arguments, context),
