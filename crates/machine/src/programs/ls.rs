@@ -68,6 +68,12 @@ impl SimpleProgram for Ls {
             options.operands.clone()
         };
 
+        if (options.has('l') || options.has('F'))
+            && let Some(name) = operands.iter().find(|name| is_system_file(name, context))
+        {
+            return context.report_unsupported(&format!("the details of {name} in ls"));
+        }
+
         let mut listing = Listing {
             context,
             options,
@@ -81,6 +87,20 @@ impl SimpleProgram for Ls {
         context.print(&output);
         if errors.is_empty() { 0 } else { EXIT_ERROR }
     }
+}
+
+/// Returns `true` for a device or system program that works, but isn't in the file system.
+fn is_system_file(path: &str, context: &ProgramContext) -> bool {
+    let program = path
+        .strip_prefix("/usr/bin/")
+        .or(path.strip_prefix("/bin/"));
+    let is_program =
+        program.is_some_and(|name| context.program_path(name) == Some(format!("/usr/bin/{name}")));
+    (is_program || context.is_null_device(path) || context.is_random_device(path))
+        && context
+            .files()
+            .find(&context.resolve(path), "root")
+            .is_err()
 }
 
 struct Listing<'a, 'b> {
@@ -97,6 +117,10 @@ impl Listing<'_, '_> {
         let mut directories = Vec::new();
         for name in operands {
             let path = self.context.resolve(&name);
+            if is_system_file(&name, self.context) {
+                files.push(self.entry_named(&name, &path));
+                continue;
+            }
             let entry = if path.components().is_empty() {
                 Ok(self.entry_named(&name, &path))
             } else {
