@@ -10,6 +10,7 @@ mod jq_versions;
 mod openssl;
 mod random;
 mod real_shell;
+mod scripting;
 mod ssh;
 mod system_programs;
 mod unsupported;

@@ -78,7 +78,7 @@ macro_rules! recording_tests {
     };
 }
 
-recording_tests!(grammar jq lang openssl scripts system text);
+recording_tests!(grammar jq lang openssl scripting scripts system text);
 
 fn assert_matches_recording(name: &str) {
     let files = record::files();

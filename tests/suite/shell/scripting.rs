@@ -1,0 +1,188 @@
+//! Tests for the parts of Bash that the recordings can't cover: differences between its versions,
+//! notices, limits, and saving a script in the middle of a command.
+
+use hsm_dojo::{
+    host::{Flavour, Preset},
+    lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
+};
+use proptest::{prelude::*, sample::select, test_runner::TestRunner};
+
+use crate::support::load_lab;
+
+const BASH_4: Preset = Preset::Single;
+const BASH_5: Preset = Preset::ActiveCluster;
+
+/// Scripts that wait in the middle of each kind of command, and what they print.
+const WAITING_SCRIPTS: &[(&str, &str)] = &[
+    (
+        "a=(x $(sleep 1; echo y)); a+=(z); sleep 1; echo ${a[@]}",
+        "x y z\n",
+    ),
+    (
+        "declare -A m=([k]=1); sleep 1; ((m[k]++)); echo ${m[k]}",
+        "2\n",
+    ),
+    ("f() { local -i n=2; sleep 1; n+=1; echo $n; }; f", "3\n"),
+    (
+        "for ((i = 0; i < 2; i++)); do sleep 1; echo $i; done",
+        "0\n1\n",
+    ),
+    (
+        "OPTIND=1; while getopts ab o -ab; do sleep 1; echo $o; done",
+        "a\nb\n",
+    ),
+    ("cat <(sleep 1; echo a) <(sleep 1; echo b)", "a\nb\n"),
+    (
+        "{ sleep 1; echo a; false; } > >(sleep 1; cat); echo $?",
+        "a\n1\n",
+    ),
+    (
+        "(exit 3) 2> >(cat); (echo a; sleep 1; exit) > >(rev)",
+        "a\n",
+    ),
+    ("f() { sleep 1; cat $1; }; f <(echo kept)", "kept\n"),
+    (
+        "{ echo a; sleep 1; echo b; } | { mapfile -t l; echo ${l[@]}; }",
+        "a b\n",
+    ),
+    (
+        "{ printf a; sleep 1; echo b,c; } | { read -d , x; read y; echo $x $y; }",
+        "ab c\n",
+    ),
+    (
+        "(trap 'sleep 1; echo bye' EXIT; sleep 1; exit 3); echo $?",
+        "bye\n3\n",
+    ),
+    (
+        "(trap 'sleep 1; echo failed' ERR; false; echo $?)",
+        "failed\n1\n",
+    ),
+    (
+        "(set -e; if { false; sleep 1; false; true; }; then echo on; fi)",
+        "on\n",
+    ),
+    (
+        "(set -o pipefail; false | sleep 1; echo $? ${PIPESTATUS[@]})",
+        "1 1 0\n",
+    ),
+];
+
+/// Runs `line` and returns its output, with notices in brackets. If `reloads` is set, the lab is
+/// saved and reopened whenever the command waits.
+fn run(preset: Preset, line: &str, reloads: bool) -> String {
+    let mut lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
+    let mut next = Some((lab.world().clock, Input::Line(line.to_owned())));
+    let mut output = String::new();
+    while let Some((at, input)) = next.take() {
+        for effect in lab.apply(at, FIRST_TERMINAL, input) {
+            match effect {
+                Effect::Print(text) => output += &text.plain(),
+                Effect::NotSimulated(text) | Effect::Notice(text) => output += &format!("[{text}]"),
+                Effect::WakeAt(due) => next = Some((due, Input::Tick)),
+                _ => {}
+            }
+        }
+        if reloads {
+            lab = load_lab(&lab.save()).unwrap();
+        }
+    }
+    output
+}
+
+#[test]
+fn scripts_survive_a_reload_at_every_wait() {
+    for (script, expected) in WAITING_SCRIPTS {
+        assert_eq!(run(BASH_4, script, true), *expected, "{script}");
+    }
+
+    let combinations = prop::collection::vec(select(WAITING_SCRIPTS), 2..4);
+    let config = ProptestConfig::with_cases(12);
+    let rng = TestRunner::deterministic().new_rng();
+    TestRunner::new_with_rng(config, rng)
+        .run(&combinations, |parts| {
+            let (scripts, outputs): (Vec<_>, String) = parts.into_iter().unzip();
+            let line = format!("main() {{ {}; }}; main | cat", scripts.join("; "));
+            prop_assert_eq!(run(BASH_5, &line, true), outputs);
+            Ok(())
+        })
+        .unwrap();
+}
+
+#[test]
+fn each_machine_behaves_like_its_version_of_bash() {
+    for (line, old, new) in [
+        (
+            "echo $BASH_VERSION",
+            "4.2.46(2)-release\n",
+            "5.2.15(1)-release\n",
+        ),
+        (
+            "a=(1); a[-1]=2; echo $a",
+            "-bash: a[-1]: bad array subscript\n",
+            "2\n",
+        ),
+        (
+            "a=(); set -u; echo ${a[@]}",
+            "-bash: a[@]: unbound variable\n",
+            "\n",
+        ),
+        (
+            "a=(x); declare -p a",
+            "declare -a a='([0]=\"x\")'\n",
+            "declare -a a=([0]=\"x\")\n",
+        ),
+        (
+            "declare -A m=([a]=1 [b]=2 [c]=3); echo ${!m[@]}",
+            "a b c\n",
+            "c b a\n",
+        ),
+        ("s=ab; echo ${s/a/[&]}", "[&]b\n", "[a]b\n"),
+        ("(exit x) 2> /dev/null; echo $?", "255\n", "2\n"),
+    ] {
+        assert_eq!(run(BASH_4, line, false), old, "{line}");
+        assert_eq!(run(BASH_5, line, false), new, "{line}");
+    }
+}
+
+#[test]
+fn unsimulated_features_show_a_notice() {
+    for (line, expected) in [
+        ("compgen -c", "doesn't simulate the compgen command"),
+        ("declare -n a=b", "doesn't simulate declare -n"),
+        ("trap ls DEBUG", "doesn't simulate the DEBUG trap"),
+        ("exec > >(tee log)", "doesn't simulate exec with >(…)"),
+        ("[[ -z ]]", "an invalid [[ … ]] expression"),
+        ("a[1 + 2]=x", "a space or an equals sign in the subscript"),
+        ("echo ${!a[@]:1}", "this form of ${…} expansion"),
+        ("a=1 [[ a ]]", "a reserved word after"),
+        ("echo {a,{b}}", "literal braces"),
+        ("a=([1]=~)", "a tilde or braces"),
+        ("LC_ALL=C; s=é; echo ${#s}", "the C locale"),
+        ("cat < .", "reading input from a directory"),
+        ("ls -l /dev/null", "the details of /dev/null"),
+        ("echo $(case a in a) echo;; esac)", "case inside a command"),
+        ("echo $SHLVL", "doesn't simulate the $SHLVL variable"),
+        ("umask 077", "umask 077 has no effect"),
+        ("set -e; false", "A real shell would exit here"),
+    ] {
+        let output = run(BASH_5, line, false);
+        assert!(output.contains(expected), "{line}: {output}");
+    }
+}
+
+#[test]
+fn runaway_arrays_and_references_stop_with_an_error() {
+    for (line, expected) in [
+        ("a=({1..70000})", "arrays with more than 65536 elements"),
+        ("a=a; echo $((a))", "expression recursion level exceeded"),
+        (
+            "r='a[${!r}]'; echo ${!r}",
+            "expression recursion level exceeded",
+        ),
+        ("a[9223372036854775807]=x; a+=(y z); echo ${#a[@]}", "3"),
+        ("trap false ERR; false; echo done", "done"),
+    ] {
+        let output = run(BASH_5, line, false);
+        assert!(output.contains(expected), "{line}: {output}");
+    }
+}
