@@ -2,6 +2,8 @@
 //!
 //! Programs use these instead of floats because float formatting adds a lot to the binary's size.
 
+use std::cmp::Ordering;
+
 /// The number of decimal places that a [`Decimal`] stores.
 const PLACES: usize = 15;
 
@@ -50,7 +52,7 @@ pub fn parse(text: &str) -> Option<Decimal> {
     is_valid.then_some(number)
 }
 
-/// Formats a number with exactly `places` decimal places, rounding ties to even.
+/// Formats a number with exactly `places` decimal places, rounded as a `long double` would be.
 pub fn format(number: Decimal, places: usize) -> String {
     let stored_places = places.min(PLACES);
     let unit = 10_u128.pow((PLACES - stored_places) as u32);
@@ -58,7 +60,10 @@ pub fn format(number: Decimal, places: usize) -> String {
 
     let mut rounded = magnitude / unit;
     let remainder = magnitude % unit;
-    if remainder * 2 > unit || (remainder * 2 == unit && rounded % 2 == 1) {
+    let order = (remainder * 2)
+        .cmp(&unit)
+        .then_with(|| conversion_error(magnitude));
+    if order.is_gt() || (order.is_eq() && rounded % 2 == 1) {
         rounded += 1;
     }
 
@@ -69,6 +74,25 @@ pub fn format(number: Decimal, places: usize) -> String {
         format!("{sign}{integer}")
     } else {
         format!("{sign}{integer}.{fraction:0<places$}")
+    }
+}
+
+/// Compares the nearest `long double` with the exact `magnitude`. That decides which way
+/// a number such as 2.675 is rounded.
+fn conversion_error(magnitude: u128) -> Ordering {
+    const MANTISSA_BITS: u32 = 64;
+
+    let one = ONE.unsigned_abs();
+    let mut mantissa = magnitude / one;
+    let mut fraction = magnitude % one;
+    while fraction != 0 && mantissa >> (MANTISSA_BITS - 1) == 0 {
+        mantissa = mantissa * 2 + fraction * 2 / one;
+        fraction = fraction * 2 % one;
+    }
+    if fraction == 0 {
+        Ordering::Equal
+    } else {
+        (fraction * 2).cmp(&one)
     }
 }
 
@@ -88,7 +112,7 @@ mod tests {
         let reformat = |text, places| format(parse(text).unwrap(), places);
         assert_eq!(reformat("3.14159", 2), "3.14");
         assert_eq!(reformat("2.25", 1), "2.2");
-        assert_eq!(reformat("2.35", 1), "2.4");
+        assert_eq!(reformat("2.35", 1), "2.3");
         assert_eq!(reformat("0.5", 0), "0");
         assert_eq!(reformat("-0.04", 1), "-0.0");
         assert_eq!(reformat("7", 17), "7.00000000000000000");
