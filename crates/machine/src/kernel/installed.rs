@@ -135,18 +135,18 @@ const LINUX: Names = Names {
     missing: "amazon-linux-extras arch at atq bc bg bind bunzip2 bzcat bzip2 cal caller chage \
         chcon chgrp cksum cloud-init comm compgen complete compopt cpio crontab csplit dd diff3 \
         dig dir dircolors dirs disown dmesg du ec2-metadata ed enable ethtool expand factor \
-        fallocate fc fg fmt fold for fuser getent getfacl gpasswd gpg groupadd groupdel groups \
-        gunzip gzip halt hash help hexdump host hostnamectl iconv if ifconfig insmod install \
-        ionice ip iptables jobs join killall last lastlog ldd link ln localectl locate logger \
-        loginctl logname look losetup lsattr lsblk lscpu lsmod lsof lspci mkfifo mkfs mknod \
-        modprobe mount mountpoint namei netstat newgrp nice nproc nslookup numfmt passwd patch \
-        pathchk perl pgrep pidof ping pinky pkill popd poweroff pr pushd python python2 python2.7 \
-        reboot rename renice reset route rsync runcon scp screen script sdiff setfacl setsid sftp \
-        sha1sum sha224sum sha384sum sha512sum shred shuf shutdown split ss ssh-keygen strace \
-        strings stty sum suspend swapoff swapon sync sysctl tar tcpdump timedatectl times tload \
-        top traceroute truncate tsort tty ulimit umount unexpand unlink useradd userdel usermod \
-        users uuidgen vdir visudo vmstat w wall whatis whereis while xz xzcat zcat zdiff zgrep zip \
-        zless",
+        fallocate fc fg flock fmt fold for fuser getent getfacl getopt gpasswd gpg groupadd \
+        groupdel groups gunzip gzip halt hash help hexdump host hostnamectl iconv if ifconfig \
+        insmod install ionice ip iptables jobs join killall last lastlog ldd link ln localectl \
+        locate logger loginctl logname look losetup lsattr lsblk lscpu lsmod lsof lspci mkfifo \
+        mkfs mknod modprobe mount mountpoint namei netstat newgrp nice nproc nslookup numfmt \
+        passwd patch pathchk perl pgrep pidof ping pinky pkill popd poweroff pr pushd python \
+        python2 python2.7 reboot rename renice reset route rsync runcon scp screen script sdiff \
+        setfacl setsid sftp sha1sum sha224sum sha384sum sha512sum shred shuf shutdown split ss \
+        ssh-keygen strace strings stty sum suspend swapoff swapon sync sysctl tar tcpdump \
+        timedatectl times tload top traceroute truncate tsort tty ulimit umount unexpand unlink \
+        useradd userdel usermod users uuidgen vdir visudo vmstat w wall whatis whereis while xz \
+        xzcat zcat zdiff zgrep zip zless",
 };
 
 const WINDOWS: Names = Names {

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
+    shell::BASH_PROCESS_ID,
     system::running,
 };
 
@@ -39,6 +40,10 @@ fn kill_process(argument: &str, context: &mut ProgramContext) -> Result<(), Stri
     let Ok(pid) = argument.parse::<u32>() else {
         return Err(format!("{argument}: arguments must be process or job IDs"));
     };
+    if pid == BASH_PROCESS_ID {
+        context.report_unsupported("sending a signal to the shell itself");
+        return Ok(());
+    }
     let processes = running::process_table(context);
     let Some(process) = processes.iter().find(|process| process.pid == pid) else {
         return Err(format!("({argument}) - No such process"));

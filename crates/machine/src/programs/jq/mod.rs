@@ -385,6 +385,10 @@ impl Jq {
             }
             Unwind::OutOfMemory => {
                 context.print_error_line("error: cannot allocate memory");
+                context.console.notice(format!(
+                    "This exceeds the size and time limits for jq in {SIMULATOR}. The real program \
+                     might have finished."
+                ));
                 EXIT_ABORTED
             }
             Unwind::Break(_) | Unwind::Aborted => {

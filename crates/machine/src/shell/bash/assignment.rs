@@ -89,7 +89,7 @@ impl Expander<'_, '_> {
                     indexed_key(name, index, array.end())?
                 }
                 None if array.is_associative() => {
-                    let feature = "assigning an associative array without subscripts";
+                    let feature = "an associative array element with no key or an unquoted space";
                     return Err(Halt::Unsupported(feature.to_owned()));
                 }
                 None => Key::Index(next),

@@ -3,13 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use dojo_base::event::ToolEvent;
+use dojo_base::{SIMULATOR, event::ToolEvent};
 
 use super::{
     Expander, Halt, Mode, Shell,
     built_ins::{Invocation, is_declaration},
     interpreter::{FRAMES_MAX, Flow, Frame},
-    quoting,
     script::{Assignment, CommandStep, Script},
     variables::{is_identifier, split_reference},
 };
@@ -53,6 +52,11 @@ impl Shell {
         }
 
         check_subscripts(&raw_words)?;
+        if matches!(raw_words.as_slice(), [name, word] if name == "exec" && word.starts_with('{')) {
+            return Err(Halt::Unsupported(
+                "file descriptors other than 0, 1, and 2".to_owned(),
+            ));
+        }
         let mut expander = Expander::new(self, context);
         let words = expand_words(&mut expander, &raw_words)?;
         let mut arrays = BTreeMap::new();
@@ -63,7 +67,7 @@ impl Shell {
         let variables = expand_assignments(&mut expander, &command.assignments, words.is_empty())?;
         let substitutions_used = expander.substitutions_used;
         if self.bash.has_option('x') {
-            print_trace(&variables, &words, context);
+            self.trace(&variables, &words, context);
         }
 
         let Some(streams) =
@@ -98,6 +102,10 @@ impl Shell {
         };
         if let Some(body) = self.bash.functions.get(name).cloned() {
             if self.bash.frames.len() >= FRAMES_MAX {
+                context.console.notice(format!(
+                    "{SIMULATOR} limits how deeply functions can call each other. A real shell \
+                     allows much deeper recursion."
+                ));
                 return Err(Halt::Fatal(format!(
                     "{name}: maximum function nesting level exceeded ({FRAMES_MAX})"
                 )));
@@ -439,14 +447,4 @@ fn expand_assignments(
     }
     expander.shell.restore_variables(previous, expander.context);
     Ok(variables)
-}
-
-/// Prints an expanded command to standard error for `set -x`.
-fn print_trace(variables: &[(String, String)], words: &[String], context: &mut ProgramContext) {
-    let parts: Vec<String> = variables
-        .iter()
-        .map(|(name, value)| format!("{name}={}", quoting::for_trace(value)))
-        .chain(words.iter().map(|word| quoting::for_trace(word)))
-        .collect();
-    context.print_error_line(&format!("+ {}", parts.join(" ")));
 }

@@ -140,7 +140,7 @@ impl Compiler {
         }
 
         if !matches!(pipeline.seq.as_slice(), [Command::Simple(_)])
-            && let Some(span) = pipeline.seq.first().and_then(SourceLocation::location)
+            && let Some(span) = pipeline.seq.last().and_then(SourceLocation::location)
         {
             self.emit(Step::Line(span.start.line));
         }
@@ -399,17 +399,19 @@ impl Compiler {
         };
         for item in simple.prefix.iter().flat_map(|prefix| &prefix.0) {
             if let CommandPrefixOrSuffixItem::AssignmentWord(assignment, word) = item {
-                command.line = word
-                    .loc
-                    .as_ref()
-                    .map_or(command.line, |span| span.start.line);
+                command.line = word.loc.as_ref().map_or(command.line, |span| span.end.line);
                 command.assignments.push(convert_assignment(assignment));
             } else {
                 add_item(&mut command, item)?;
             }
         }
         if let Some(word) = &simple.word_or_name {
-            command.line = word.loc.as_ref().map_or(1, |span| span.start.line);
+            // Bash has read one word past the command's name by the time it notes the line.
+            let last_read = match simple.suffix.as_ref().and_then(|suffix| suffix.0.first()) {
+                Some(CommandPrefixOrSuffixItem::Word(argument)) => argument,
+                _ => word,
+            };
+            command.line = last_read.loc.as_ref().map_or(1, |span| span.end.line);
             command.words.push(source_text(word));
         }
         for item in simple.suffix.iter().flat_map(|suffix| &suffix.0) {

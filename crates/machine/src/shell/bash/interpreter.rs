@@ -199,6 +199,7 @@ impl Shell {
                 | Step::CheckStatus
                 | Step::Arithmetic(_)
         );
+        self.report_untraced(&step, context);
         let depth = self.bash.frames.len();
         let result = self.run_step(step, context);
         // A function or script has no exit status until it ends.
@@ -216,17 +217,14 @@ impl Shell {
         }
     }
 
-    /// Handles a step that couldn't finish. Either reports the error, or undoes the step's variable
-    /// assignments and starts the substitution that it needs.
+    /// Handles a step that couldn't finish. Either reports the error, or starts the substitution
+    /// that the step needs and undoes its variable assignments.
     pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
         let changes = std::mem::take(&mut self.bash.undo_log);
-        if matches!(
+        let restarts = matches!(
             halt,
             Halt::NeedsOutput(_) | Halt::NeedsFile(_) | Halt::NeedsReader(_)
-        ) {
-            self.restore_variables(changes, context);
-        }
-
+        );
         match halt {
             Halt::NeedsOutput(command) => self.start_substitution(&command, context),
             Halt::NeedsFile(command) => self.start_file_substitution(&command, context),
@@ -251,6 +249,10 @@ impl Shell {
                 context.report_rejection("", "not-yet");
                 self.abort(1, context);
             }
+        }
+        // The substitution's subshell has its own copy, so it still sees the step's assignments.
+        if restarts {
+            self.restore_variables(changes, context);
         }
     }
 
@@ -466,6 +468,7 @@ impl Shell {
             }
             Step::Boundary | Step::CheckStatus => {}
             Step::Exit => return Ok(Flow::Exit),
+            Step::ExitOnError => return Ok(self.exit_on_error(context)),
             Step::ForegroundNotice => context.console.notice(
                 "In a real shell, a trailing & runs the command in the background. In this lab, \
                  the command runs in the foreground, so the prompt returns when the command \

@@ -24,6 +24,7 @@ mod predefined;
 mod quoting;
 mod script;
 mod substitution;
+mod trace;
 mod traps;
 mod variables;
 mod version;
@@ -66,6 +67,9 @@ use crate::{
     },
     system::machine::{Machine, MachineId},
 };
+
+/// The value of `$$` in every shell.
+pub const PROCESS_ID: u32 = 3347;
 
 /// How many lines to search backward from a syntax error for the end of a complete command. The
 /// commands up to that point still run.
@@ -173,6 +177,9 @@ pub(super) struct Bash {
     readers: Vec<PendingReader>,
     #[serde(skip_serializing_if = "Not::not")]
     is_running_reader: bool,
+    /// Whether the learner has been told that `set -x` leaves out some commands.
+    #[serde(skip_serializing_if = "Not::not")]
+    has_reported_untraced: bool,
     /// Whether the script came from `bash -c`, which has its own exit status for a fatal error.
     #[serde(skip_serializing_if = "Not::not")]
     pub runs_command_string: bool,

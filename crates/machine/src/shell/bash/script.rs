@@ -96,6 +96,8 @@ pub enum Step {
     /// Exits the shell.
     #[serde(rename = "end")]
     Exit,
+    /// Exits the shell because of `set -e`.
+    ExitOnError,
     /// Marks the end of a top-level command. Execution resumes here after an expansion error.
     #[serde(rename = "border")]
     Boundary,

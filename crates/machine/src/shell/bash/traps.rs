@@ -1,7 +1,7 @@
 //! What happens when a command fails, Ctrl-C is pressed, or the shell exits: `set -e` and traps.
 
 use super::{
-    Shell,
+    Mode, Shell,
     interpreter::{Flow, Frame},
     script::Step,
 };
@@ -21,7 +21,7 @@ impl Shell {
 
         let exits = self.bash.has_option('e');
         if let Some(command) = self.error_trap() {
-            let exit = (exits && !self.bash.is_interactive()).then_some(Step::Exit);
+            let exit = (exits && !self.bash.is_interactive()).then_some(Step::ExitOnError);
             self.start_trap(&command, exit, context);
             Some(Flow::Continue)
         } else if exits && self.bash.is_interactive() {
@@ -29,8 +29,22 @@ impl Shell {
             self.abort(self.status, context);
             Some(Flow::Continue)
         } else {
-            exits.then_some(Flow::Exit)
+            exits.then(|| self.exit_on_error(context))
         }
+    }
+
+    /// Exits because of `set -e`. Unlike `exit`, this hides local variables from the `EXIT` trap,
+    /// except in a subshell.
+    pub(super) fn exit_on_error(&mut self, context: &ProgramContext) -> Flow {
+        if matches!(self.bash.mode, Mode::Subshell(_)) {
+            return Flow::Exit;
+        }
+        let frames = self.bash.frames.iter_mut();
+        let shadowed = frames
+            .flat_map(|frame| std::mem::take(&mut frame.saved_variables))
+            .collect();
+        self.restore_variables(shadowed, context);
+        Flow::Exit
     }
 
     /// Returns `true` if the current command is part of a condition (`if`, `while`, `&&`, `||`, or

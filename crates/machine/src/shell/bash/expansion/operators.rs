@@ -189,6 +189,14 @@ impl Expander<'_, '_> {
     }
 
     fn length(&mut self, parameter: Parameter) -> Result<Value, Halt> {
+        if let Parameter::NamedWithAllIndices { name, .. } = &parameter {
+            // In Bash 5.2, an array that has only been declared is still unset.
+            let is_unset = self.shell.copy_variable(name, self.context).is_unset
+                && (Version::of(self.context) == Version::V5_2 || !self.is_declared(name));
+            if is_unset && self.shell.bash.has_option('u') {
+                return Err(Halt::Error(format!("{name}: unbound variable")));
+            }
+        }
         let (_, value) = if matches!(parameter, Parameter::Named(_) | Parameter::Positional(_)) {
             self.require(parameter, false)?
         } else {

@@ -5,9 +5,10 @@ use brush_parser::{
     ParserOptions,
     word::{self, Parameter, ParameterExpr, ParameterTestType, SpecialParameter},
 };
+use dojo_base::SIMULATOR;
 
 use super::{Expander, Halt, Quoting, Segment, parse_word};
-use crate::shell::bash::{Mode, Version, array::Key, predefined, variables::Variable};
+use crate::shell::bash::{Mode, PROCESS_ID, Version, array::Key, predefined, variables::Variable};
 
 const RANDOM_MULTIPLIER: u64 = 0x5851_f42d_4c95_7f2d;
 
@@ -352,8 +353,13 @@ impl Expander<'_, '_> {
                     .filter(|letter| always_on.contains(*letter) || bash.has_option(*letter))
                     .collect()
             }
-            SpecialParameter::ProcessId => "3347".to_owned(),
-            SpecialParameter::LastBackgroundProcessId => return Value::Unset,
+            SpecialParameter::ProcessId => PROCESS_ID.to_string(),
+            SpecialParameter::LastBackgroundProcessId => {
+                self.context.console.not_simulated(format!(
+                    "{SIMULATOR} doesn't simulate background processes, so $! is always unset."
+                ));
+                return Value::Unset;
+            }
             SpecialParameter::ShellName => self.shell.script_name().to_owned(),
         })
     }

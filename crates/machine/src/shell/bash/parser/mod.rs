@@ -52,9 +52,18 @@ pub enum ParseError {
 pub fn parse(text: &str) -> Result<Script, ParseError> {
     parse_text(text).map_err(|error| {
         // The tokenizer takes the `)` after a `case` pattern for the end of the substitution.
-        let has_case = text.split("$(").skip(1).any(|it| it.contains("case "));
+        let has_case = ["$(", "<("]
+            .into_iter()
+            .any(|opening| text.split(opening).skip(1).any(|it| it.contains("case ")));
+        let is_closed = text
+            .split("esac")
+            .skip(1)
+            .any(|rest| rest.trim_start().starts_with(')'));
         match error {
             ParseError::Unexpected { .. } if has_case => {
+                ParseError::Unsupported("case inside a command substitution")
+            }
+            ParseError::Incomplete if has_case && is_closed => {
                 ParseError::Unsupported("case inside a command substitution")
             }
             error => error,

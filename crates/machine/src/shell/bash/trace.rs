@@ -1,0 +1,52 @@
+//! Prints commands to standard error for `set -x`.
+
+use dojo_base::SIMULATOR;
+
+use super::{Expander, Shell, quoting, script::Step};
+use crate::kernel::context::ProgramContext;
+
+impl Shell {
+    /// Prints a simple command whose assignments and words have been expanded.
+    pub(super) fn trace(
+        &mut self,
+        variables: &[(String, String)],
+        words: &[String],
+        context: &mut ProgramContext,
+    ) {
+        let parts: Vec<String> = variables
+            .iter()
+            .map(|(name, value)| format!("{name}={}", quoting::for_trace(value)))
+            .chain(words.iter().map(|word| quoting::for_trace(word)))
+            .collect();
+        if parts.is_empty() {
+            return;
+        }
+
+        // A prefix that can't be expanded here, such as one that runs a command, is printed as is.
+        let prefix = self.variable("PS4", context).unwrap_or_default();
+        let expanded = Expander::for_built_in(self, context).expand_here_document(&prefix);
+        context.print_error_line(&(expanded.unwrap_or(prefix) + &parts.join(" ")));
+    }
+
+    /// Shows a notice the first time that `set -x` would print `step` in Bash, but doesn't here.
+    pub(super) fn report_untraced(&mut self, step: &Step, context: &mut ProgramContext) {
+        if !self.bash.has_option('x') || self.bash.has_reported_untraced {
+            return;
+        }
+        self.bash.has_reported_untraced = match step {
+            Step::Command(command) => command.assignments.iter().any(|it| it.elements.is_some()),
+            Step::Arithmetic(_)
+            | Step::Case { .. }
+            | Step::Evaluate(_)
+            | Step::For { .. }
+            | Step::Test(_) => true,
+            _ => false,
+        };
+        if self.bash.has_reported_untraced {
+            context.console.not_simulated(format!(
+                "{SIMULATOR} doesn't simulate set -x for compound commands or array literals. They \
+                 still run, but they aren't printed."
+            ));
+        }
+    }
+}
