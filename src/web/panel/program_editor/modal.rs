@@ -162,7 +162,10 @@ impl Editor {
 
     fn show(&self, field: &HtmlTextAreaElement, buffer: &TextBuffer) {
         let has_changed = field.value() != buffer.text();
-        text_area::write(field, buffer, !self.keys.borrow().is_typing());
+        let is_typing = self.keys.borrow().is_typing();
+        text_area::write(field, buffer, !is_typing);
+        // The next key can arrive before the component is rendered again.
+        field.set_read_only(!is_typing);
         if has_changed {
             self.store_draft();
         }
