@@ -167,7 +167,8 @@ impl Page {
     #[track_caller]
     pub fn double_click_output(&self, text: &str) {
         let locate = "const [text] = arguments;
-            const nodes = document.createTreeWalker(document.querySelector('.log'), NodeFilter.SHOW_TEXT);
+            const log = document.querySelector('.log');
+            const nodes = document.createTreeWalker(log, NodeFilter.SHOW_TEXT);
             const range = new Range();
             while (nodes.nextNode()) {
                 const start = nodes.currentNode.data.lastIndexOf(text);

@@ -61,6 +61,11 @@ fn words_can_be_skipped_cut_and_yanked() {
     page.await_input("");
     page.press_with(Key::Control, "y");
     page.await_input("ls /opt/cloudhsm");
+
+    page.press_with(Key::Control, "a");
+    page.press_with(Key::Alt, "f");
+    page.press_with(Key::Control, "k");
+    page.await_input("ls");
     page.assert_no_errors();
 }
 
@@ -101,6 +106,17 @@ fn tab_leaves_the_terminal_only_from_an_empty_line() {
     page.set_input("");
     page.press(Key::Tab);
     assert!(!page.input().focused);
+}
+
+#[test]
+fn tab_completes_aws_operations_and_ids() {
+    let page = open_shell();
+    page.type_text("aws cloudhsmv" + Key::Tab + "delete-cl" + Key::Tab + "--cluster-i" + Key::Tab);
+    page.await_input("aws cloudhsmv2 delete-cluster --cluster-id ");
+    page.press(Key::Tab);
+    page.wait_until("the cluster's ID", || {
+        page.input().value.contains("--cluster-id cluster-")
+    });
 }
 
 #[test]
