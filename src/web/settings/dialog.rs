@@ -19,13 +19,13 @@ const SHORTCUTS: [(&str, &str); 14] = [
     ("↑ ↓", "Browse command history"),
     (
         "Ctrl-R",
-        "Search command history. Press Enter to run the match, or Esc to edit it.",
+        "Search command history. Enter runs the match, and Esc lets you edit it.",
     ),
     ("Alt-.", "Insert the previous command's last argument"),
     (
         "Tab",
-        "Complete a command, option, or path. To move keyboard focus out of the terminal input, press \
-         Shift-Tab, or press Tab on an empty line.",
+        "Complete a command, option, or path. To move keyboard focus out of the terminal input, \
+         press Shift-Tab, or press Tab on an empty line.",
     ),
     ("Ctrl-C", "Interrupt the command, or copy the selected text"),
     ("Ctrl-D", "Send end of input (EOF)"),

@@ -65,7 +65,10 @@ fn unchanged_passwords(start: &World, exempt: &[String]) -> impl Iterator<Item =
 
 /// Requires the user called `name` to be the original, with the same new password on every HSM.
 pub(super) fn new_password(start: &World, name: &str) -> Goal {
-    let is_for_user = |fact: &Fact| matches!(fact, Fact::PasswordUnchanged { name: other, .. } if other.eq_ignore_ascii_case(name));
+    let is_for_user = |fact: &Fact| match fact {
+        Fact::PasswordUnchanged { name: other, .. } => other.eq_ignore_ascii_case(name),
+        _ => false,
+    };
     let unchanged = unchanged_passwords(start, &[])
         .filter(is_for_user)
         .map(Goal::Fact);

@@ -71,7 +71,7 @@ impl Shell {
         self.bash.captures_file = self.bash.capture.is_some();
     }
 
-    /// Opens the pipe for a `>(...)`, and rewinds the script so that the current step gets its path.
+    /// Opens the pipe for a `>(...)`, and reruns the current step with its path.
     pub(super) fn add_reader(&mut self, command: &str, context: &mut ProgramContext) {
         let Ok(script) = parser::parse(command) else {
             let feature = "this command in a process substitution";
@@ -88,7 +88,7 @@ impl Shell {
         });
     }
 
-    /// Launches the command in a `>(...)` whose writer has finished. Returns `false` if there's none.
+    /// Launches a `>(...)` whose writer has finished. Returns `false` if there's none.
     pub(super) fn start_reader(&mut self, context: &mut ProgramContext) -> bool {
         let depth = self.bash.frames.len();
         let is_between_steps = self.bash.substitutions.is_empty();

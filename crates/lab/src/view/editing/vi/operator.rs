@@ -56,7 +56,7 @@ impl Register {
         match operator {
             'y' => buffer.move_to(buffer.cursor().min(target.offset)),
             'd' if is_lines => {
-                // Remove the newline after the lines, or the one before them at the end of the file.
+                // The last line has no newline of its own, so it takes the one before it.
                 if range.end < buffer.text().len() {
                     buffer.cut(range.start..range.end + 1);
                 } else {

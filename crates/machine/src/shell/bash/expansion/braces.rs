@@ -28,8 +28,10 @@ pub fn has_brace_expansion(word: &str) -> bool {
 
 /// Returns `true` for the `{b` in `{a,{b}}`, where the parser closes the outer braces too early.
 fn has_unclosed_brace(part: &BraceExpressionOrText) -> bool {
-    matches!(part, BraceExpressionOrText::Text(text)
-        if !text.contains(['\\', '\'', '"']) && text.matches('{').count() > text.matches('}').count())
+    let BraceExpressionOrText::Text(text) = part else {
+        return false;
+    };
+    !text.contains(['\\', '\'', '"']) && text.matches('{').count() > text.matches('}').count()
 }
 
 /// Expands each brace expression in `parts` and returns every combination. For example,
