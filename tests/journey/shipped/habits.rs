@@ -111,6 +111,8 @@ fn tab_leaves_the_terminal_only_from_an_empty_line() {
 #[test]
 fn tab_completes_aws_operations_and_ids() {
     let page = open_shell();
+    // Running the program waits for its chunk, which has the completion tables.
+    page.run("aws --version", PROMPT);
     page.type_text("aws cloudhsmv" + Key::Tab + "delete-cl" + Key::Tab + "--cluster-i" + Key::Tab);
     page.await_input("aws cloudhsmv2 delete-cluster --cluster-id ");
     page.press(Key::Tab);
