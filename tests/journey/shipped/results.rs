@@ -140,12 +140,13 @@ fn sample_class_has_the_same_grades_as_the_command_line() {
             "Learner C|Timed out|2 of 3|20:00|Verified|",
             "Learner D|Incomplete|2 of 3|6:40|Verified|Deleted key payroll",
             "Learner E|Complete|3 of 3|4:31|Verified|Practiced before the exam",
-            "Learner F|Complete|3 of 3|11:05|Verified|Possible copy",
-            "Learner G|Not counted|–|–|Verified|Possible copy",
+            "Learner F|On hold|–|–|Verified|Possible copy",
+            "Learner G|On hold|–|–|Verified|Possible copy",
             "Learner H|Not accepted|–|–|Edited|",
         ]
     );
-    page.await_text("3 of 6");
+    page.await_text("2 of 5");
+    page.await_text("2 results are on hold");
 
     page.click("Time");
     page.click("Time");

@@ -39,20 +39,12 @@ const EXPECTED: [[&str; 7]; 8] = [
         "submitted",
         "practiced-before",
     ],
-    [
-        "Learner F",
-        "complete",
-        "3",
-        "3",
-        "665",
-        "submitted",
-        "copy",
-    ],
+    ["Learner F", "copy", "", "", "", "", "copy"],
     ["Learner G", "copy", "", "", "", "", "copy"],
     ["Learner H", "not-accepted", "", "", "", "", "not-verified"],
 ];
 
-const POINTS: [&str; 8] = ["3", "1", "2", "2", "3", "3", "", ""];
+const POINTS: [&str; 8] = ["3", "1", "2", "2", "3", "", "", ""];
 
 const SHARED_GOAL: &str = "On every HSM, the original payroll key is shared with bob.";
 
@@ -133,10 +125,6 @@ fn csv_has_each_learners_grade_on_the_graded_attempt() {
     assert!(graded[5]["warning_details"].contains("Learner G."));
     let points: Vec<_> = graded.iter().map(|row| row["points"]).collect();
     assert_eq!(points, POINTS);
-    assert_eq!(
-        (graded[5]["complete"], graded[6]["complete"]),
-        ("yes", "no")
-    );
     assert_eq!(others.len(), 1);
     assert_eq!(others[0]["goals_met"], "");
 }
@@ -159,29 +147,19 @@ fn gradebook_has_one_row_per_learner() {
 }
 
 #[test]
-fn only_the_earliest_of_two_copies_is_counted() {
+fn copies_are_on_hold_until_only_one_is_left() {
     let mut learner = Learner::start("users", 1, Some(30));
     let original = learner.play(&["pwd"]).result("Ann");
     let mut copy = learner.result("Bob");
-    let points = |results: &[&ResultFile]| -> Vec<_> {
-        let results: Vec<_> = results
-            .iter()
-            .map(|result| check(&result.name, &result.write()))
-            .collect();
-        results::grades(&results)
-            .iter()
-            .map(|grade| grade.points)
-            .collect()
-    };
-    assert_eq!(
-        points(&[&original, &copy]),
-        [None, None],
-        "neither is earlier"
-    );
-
     copy.date = "2026-12-26T10:05:00.000Z".to_owned();
-    assert_eq!(points(&[&original, &copy]), [Some(0), None]);
-    assert_eq!(points(&[&copy]), [Some(0)]);
+    let results = [check("a", &original.write()), check("b", &copy.write())];
+
+    let grades: Vec<_> = results::grades(&results)
+        .iter()
+        .map(|grade| (grade.points, grade.warnings[0].message.contains("earliest")))
+        .collect();
+    assert_eq!(grades, [(None, true), (None, false)]);
+    assert_eq!(results::grades(&results[1..])[0].points, Some(0));
 }
 
 #[test]
@@ -216,7 +194,7 @@ fn text_report_has_grades_and_warnings_but_no_forged_claims() {
         format!("  result: Timed out, 2 of 3 goals in 20 min 0 s\n  missed: {SHARED_GOAL}\n"),
         "  warning: Deleted the original key payroll.\n".to_owned(),
         "  warning: Attempt 1 is a practice attempt made before the exam.\n".to_owned(),
-        "also submitted by Learner F. This file wasn't saved first".to_owned(),
+        "also submitted by Learner F. To grade this work".to_owned(),
     ] {
         assert!(text.contains(&expected), "{expected}\n{text}");
     }
@@ -236,7 +214,7 @@ fn summary_counts_only_verified_results_for_the_exercise() {
     let task = summaries.iter().find(|summary| summary.id != "users");
     let task = task.unwrap();
     assert_eq!(task.grades.len(), 8);
-    assert_eq!((task.completed(), task.verified()), (3, 6));
+    assert_eq!((task.completed(), task.verified()), (2, 5));
     assert_eq!(task.flagged(), 5);
     assert_eq!(task.most_missed_goal(), Some((SHARED_GOAL, 3)));
 }

@@ -42,7 +42,7 @@ pub enum GradeOutcome {
     Incomplete,
     /// This version of HSM Dojo couldn't replay the result.
     NotVerified,
-    /// Another learner submitted the same attempt, and their file isn't newer.
+    /// The same attempt was submitted under another name, and a file can't prove who did the work.
     Copy,
     /// The file was edited or failed verification.
     NotAccepted,
@@ -79,7 +79,7 @@ impl GradeOutcome {
             Self::TimedOut => "Timed out",
             Self::Incomplete => "Incomplete",
             Self::NotVerified => "Not verified",
-            Self::Copy => "Not counted",
+            Self::Copy => "On hold",
             Self::NotAccepted => "Not accepted",
         }
     }
@@ -118,7 +118,7 @@ pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
 }
 
 fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -> Grade {
-    let is_copy = classmates.iter().any(|other| is_copy_of(checked, other));
+    let is_copy = classmates.iter().any(|other| is_same_work(checked, other));
     let attempt = checked
         .result
         .graded()
@@ -173,14 +173,11 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
     }
 }
 
-/// Returns `true` if `other` is someone else's verified result for the same graded attempt, and it
-/// wasn't saved later than `checked`.
-fn is_copy_of(checked: &CheckedResult, other: &CheckedResult) -> bool {
+/// Returns `true` if `other` is someone else's verified result for the same graded attempt.
+fn is_same_work(checked: &CheckedResult, other: &CheckedResult) -> bool {
     let attempts = checked.result.graded().zip(other.result.graded());
     other.is_verified()
         && !other.is_from(&checked.result.name)
-        // ISO 8601 timestamps in UTC sort chronologically as strings.
-        && other.result.date <= checked.result.date
         && attempts.is_some_and(|(ours, theirs)| ours.is_same_attempt(theirs))
 }
 
@@ -234,13 +231,15 @@ fn compare(
             "Attempts from the same browser were also submitted by {}.",
             names.join(", ")
         );
-        let is_later_copy =
-            |other: &&CheckedResult| other.verdict.is_invalid() || is_copy_of(other, checked);
-        if outcome == GradeOutcome::Copy {
-            message += " This file wasn't saved first, so it isn't counted. If it's the original, \
-                        remove the other file from the class.";
-        } else if checked.is_verified() && same_browser.iter().all(is_later_copy) {
+        // ISO 8601 timestamps in UTC sort chronologically as strings.
+        let is_later_copy = |other: &&CheckedResult| {
+            other.verdict.is_invalid() || other.result.date > checked.result.date
+        };
+        if checked.is_verified() && same_browser.iter().all(is_later_copy) {
             message += " This is the earliest verified file.";
+        }
+        if outcome == GradeOutcome::Copy {
+            message += " To grade this work, find out who did it and remove the other files.";
         }
         warnings.push(Warning::new(WarningKind::Copy, &message));
     }

@@ -3,9 +3,7 @@
 use csv::{QuoteStyle, Terminator, WriterBuilder};
 use dojo_base::text::{escape_bidi, escape_control};
 
-use super::{
-    AttemptEntry, CheckedResult, ExamEnd, ExerciseSummary, Grade, GradeOutcome, grades, remarks,
-};
+use super::{AttemptEntry, CheckedResult, ExamEnd, ExerciseSummary, Grade, grades, remarks};
 
 /// The column names. Instructors' scripts and spreadsheets depend on these.
 const HEADERS: [&str; 23] = [
@@ -79,7 +77,7 @@ pub fn csv(results: &[CheckedResult]) -> String {
             } else {
                 Default::default()
             };
-            rows.push([&row(checked, index, entry, &grade)[..], &grade_cells].concat());
+            rows.push([&row(checked, index, entry)[..], &grade_cells].concat());
         }
     }
     write(&[&HEADERS[..], &GRADE_HEADERS].concat(), rows)
@@ -123,12 +121,7 @@ fn write(headers: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> Strin
     "\u{feff}".to_owned() + &String::from_utf8_lossy(&bytes)
 }
 
-fn row(
-    checked: &CheckedResult,
-    index: usize,
-    entry: &AttemptEntry,
-    grade: &Grade,
-) -> [String; HEADERS.len()] {
+fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; HEADERS.len()] {
     let CheckedResult {
         file,
         result,
@@ -156,9 +149,9 @@ fn row(
             .unwrap_or_default(),
         entry.began.clone(),
         entry.ended.clone(),
-        // A result that was edited, failed verification, or was copied never counts as complete,
-        // because instructors may total this column without looking at the others.
-        yes_or_no(claim.complete && !verdict.is_invalid() && grade.outcome != GradeOutcome::Copy),
+        // A result that was edited or failed verification never counts as complete, because
+        // instructors may total this column without looking at the verdict.
+        yes_or_no(claim.complete && !verdict.is_invalid()),
         claim.reached.to_string(),
         claim.steps.to_string(),
         claim.stopped_at.clone().unwrap_or_default(),

@@ -76,6 +76,11 @@ impl ExerciseSummary {
         self.count(|grade| grade.outcome == GradeOutcome::Complete)
     }
 
+    /// Returns the number of results that aren't graded because they have the same attempt.
+    pub fn on_hold(&self) -> usize {
+        self.count(|grade| grade.outcome == GradeOutcome::Copy)
+    }
+
     /// Returns the number of results that have a warning, including those that weren't verified.
     pub fn flagged(&self) -> usize {
         self.count(|grade| !grade.warnings.is_empty())

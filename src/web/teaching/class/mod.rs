@@ -210,6 +210,7 @@ fn Exercises(ExercisesProps { class }: &ExercisesProps) -> Html {
         <>
             { exercise_header(class, exercise, exercise_id.setter()) }
             { summary::statistics(&exercises[exercise]) }
+            { summary::on_hold_notice(&exercises[exercise]) }
             <GradeTable
                 class={Rc::clone(class)}
                 {exercise}

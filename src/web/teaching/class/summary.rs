@@ -8,12 +8,16 @@ use crate::{
     view,
     web::{
         elements::{group, text_element},
-        ui::{Card, ProgressBar},
+        ui::{Callout, Card, ProgressBar, Tone},
     },
 };
 
 /// How many common mistakes are shown initially. The rest are collapsed.
 const VISIBLE_MISTAKES: usize = 5;
+
+const ON_HOLD_HELP: &str = "The same attempt was submitted under more than one name. A learner may \
+    have copied it or corrected their name. Find out who did the work, then choose Details and \
+    remove each file that shouldn't count. The remaining file gets the grade.";
 
 pub fn statistics(exercise: &ExerciseSummary) -> Html {
     let verified = exercise.verified();
@@ -41,6 +45,18 @@ pub fn statistics(exercise: &ExerciseSummary) -> Html {
                 </Card>
             }
         </div>
+    }
+}
+
+/// Asks the instructor to resolve any copies, which have no grade until then.
+pub fn on_hold_notice(exercise: &ExerciseSummary) -> Html {
+    let count = exercise.on_hold();
+    html! {
+        if count > 0 {
+            <Callout tone={Tone::Warning} title={format!("{count} results are on hold")}>
+                <p>{ ON_HOLD_HELP }</p>
+            </Callout>
+        }
     }
 }
 
