@@ -157,6 +157,7 @@ fn unsimulated_features_show_a_notice() {
         ("set -x; ((1))", "set -x for compound commands"),
         ("wait $!", "background processes"),
         ("kill -0 $$", "a signal to the shell itself"),
+        ("kill $$; echo status $?", "status 127"),
         ("exec {fd}> lock", "file descriptors other than"),
         ("cat <(case a in a) echo;; esac)", "doesn't simulate"),
         ("a=1 [[ a ]]", "a reserved word after"),

@@ -24,6 +24,9 @@ impl SimpleProgram for Kill {
             context.print_error_line(USAGE);
             return 2;
         }
+        if pids.iter().any(|pid| pid.parse() == Ok(BASH_PROCESS_ID)) {
+            return context.report_unsupported("sending a signal to the shell itself");
+        }
 
         let mut status = 0;
         for pid in pids {
@@ -40,10 +43,6 @@ fn kill_process(argument: &str, context: &mut ProgramContext) -> Result<(), Stri
     let Ok(pid) = argument.parse::<u32>() else {
         return Err(format!("{argument}: arguments must be process or job IDs"));
     };
-    if pid == BASH_PROCESS_ID {
-        context.report_unsupported("sending a signal to the shell itself");
-        return Ok(());
-    }
     let processes = running::process_table(context);
     let Some(process) = processes.iter().find(|process| process.pid == pid) else {
         return Err(format!("({argument}) - No such process"));
