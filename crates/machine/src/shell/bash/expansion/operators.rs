@@ -289,7 +289,7 @@ impl Expander<'_, '_> {
         Ok(parts)
     }
 
-    /// Converts those of the first `count` characters that match `pattern`.
+    /// Changes the case of each character that matches `pattern`, up to position `count`.
     fn change_case(
         &mut self,
         (parameter, indirect): Subject,
