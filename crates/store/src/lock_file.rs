@@ -101,6 +101,14 @@ impl LockFile {
     }
 }
 
+impl Drop for LockFile {
+    fn drop(&mut self) {
+        // Closing the file isn't enough if the process has forked in the meantime, because the
+        // child's copy of the descriptor would keep the lock held.
+        let _ = self.file.unlock();
+    }
+}
+
 /// Returns `true` if a process holds the lock at `path`, or if the check fails.
 ///
 /// If the lock file exists but is unlocked, a killed process left it behind, so it's deleted.
@@ -141,6 +149,16 @@ mod tests {
         assert!(LockFile::acquire(&path).unwrap().already_existed);
         assert!(!is_locked(&path));
         assert!(!path.exists());
+    }
+
+    #[test]
+    fn lock_is_released_even_if_its_descriptor_was_copied() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("lock");
+        let lock = LockFile::acquire(&path).unwrap();
+        let _inherited = lock.file.try_clone().unwrap();
+        drop(lock);
+        assert!(LockFile::try_acquire(&path).unwrap().is_some());
     }
 
     #[test]
