@@ -67,6 +67,16 @@ pub fn run(job: &Job) -> JobOutput {
     }
 }
 
+/// Like [`run`], but continues a [`Job::Search`] until it finds a key.
+pub fn run_to_end(mut job: Job) -> JobOutput {
+    loop {
+        match run(&job) {
+            JobOutput::SearchProgress { next, .. } => job = Job::Search(next),
+            output => return output,
+        }
+    }
+}
+
 fn bytes_output(result: Result<Vec<u8>, JobError>) -> JobOutput {
     match result {
         Ok(bytes) => JobOutput::Data(Bytes(bytes)),

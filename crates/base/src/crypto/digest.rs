@@ -5,7 +5,7 @@ use sha2::digest::DynDigest;
 use super::keys::Hash;
 
 /// Computes a digest from data that arrives in pieces.
-pub struct Hasher(Box<dyn DynDigest>);
+pub struct Hasher(Box<dyn DynDigest + Send>);
 
 impl Hasher {
     /// Creates a hasher for the `hash` algorithm.
@@ -35,6 +35,17 @@ impl Hasher {
 }
 
 impl Hash {
+    /// Returns the size of a digest, in bytes.
+    pub const fn output_len(self) -> usize {
+        match self {
+            Self::Sha1 => 20,
+            Self::Sha224 => 28,
+            Self::Sha256 => 32,
+            Self::Sha384 => 48,
+            Self::Sha512 => 64,
+        }
+    }
+
     /// Hashes `bytes` in a single call.
     pub fn digest(self, bytes: &[u8]) -> Vec<u8> {
         let mut hasher = Hasher::new(self);
@@ -85,6 +96,7 @@ mod tests {
             let digest = hasher.finish();
             assert_eq!(to_hex(&digest[..4]), start);
             assert_eq!(digest.len(), length);
+            assert_eq!(hash.output_len(), length);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! HSM key operations: generating, signing, verifying, and wrapping.
+//! HSM key operations, such as generating, signing, encrypting, wrapping, and deriving.
 
 use serde::{Deserialize, Serialize};
 
@@ -113,6 +113,24 @@ pub enum Scheme {
     /// The ML-DSA signature scheme. Prehashed data must be the FIPS 204 message representative
     /// (`mu`).
     MlDsa,
+    /// ECDSA over a digest of any length. The signature is the concatenation of `r` and `s`.
+    RawEcdsa,
+    /// RSA with PKCS #1 v1.5 padding around the data as it is, with no `DigestInfo` added.
+    RawRsaPkcs,
+    /// RSA with no padding. The data is a big-endian number that's less than the modulus.
+    RawRsa,
+    /// A message authentication code, which uses a secret key both to sign and to verify.
+    Mac(Mac),
+}
+
+/// A message authentication code algorithm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Mac {
+    /// HMAC with the given hash function.
+    Hmac(Hash),
+    /// CMAC with an AES key.
+    Cmac,
 }
 
 impl Scheme {
@@ -125,7 +143,12 @@ impl Scheme {
             | Self::RsaPkcs(hash)
             | Self::RsaPss(hash, _) => Some(hash),
             Self::Ed25519ph => Some(Hash::Sha512),
-            Self::Ed25519 | Self::MlDsa => None,
+            Self::Ed25519
+            | Self::MlDsa
+            | Self::RawEcdsa
+            | Self::RawRsaPkcs
+            | Self::RawRsa
+            | Self::Mac(_) => None,
         }
     }
 }
@@ -186,6 +209,68 @@ pub enum Wrapping {
     RsaAes(Hash),
 }
 
+/// A way to encrypt data. The key determines whether ECB and CBC use AES or Triple DES.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Cipher {
+    /// ECB mode. The data must be a whole number of blocks.
+    Ecb,
+    /// CBC mode with the given IV. The data must be a whole number of blocks.
+    Cbc(Bytes),
+    /// AES in counter mode, with a big-endian counter that spans the whole block.
+    Ctr {
+        /// The counter block for the start of the stream.
+        first_block: [u8; 16],
+        /// How many bytes of the stream come before this data.
+        offset: u64,
+    },
+    /// RSA with no padding.
+    RawRsa,
+    /// A mechanism that can also wrap keys, such as AES-GCM or RSA-OAEP.
+    Wrapping(Wrapping),
+}
+
+/// A way to derive a secret key from another key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Derivation {
+    /// ECDH with the given peer's SEC 1 point and no key derivation function. A key that's shorter
+    /// than the shared secret takes its last bytes, as PKCS #11 specifies.
+    Ecdh(Bytes),
+    /// The counter mode KDF from NIST SP 800-108.
+    Counter {
+        /// The pseudorandom function.
+        prf: Mac,
+        /// The fixed input that precedes the counter.
+        prefix: Bytes,
+        /// The counter's width in bytes, from 1 to 4.
+        counter_bytes: usize,
+        /// The fixed input that follows the counter.
+        suffix: Bytes,
+    },
+}
+
+/// The numbers that make up a public or private key, each in big-endian order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Components {
+    /// An RSA key.
+    Rsa {
+        /// The modulus, `n`.
+        modulus: Bytes,
+        /// The public exponent, `e`.
+        exponent: Bytes,
+        /// The private exponent, or `None` for a public key.
+        private_exponent: Option<Bytes>,
+        /// The prime factors. If there are none, they're computed from the exponents.
+        primes: Vec<Bytes>,
+    },
+    /// An EC public key, given as a SEC 1 point.
+    EcPublic(Curve, Bytes),
+    /// An EC private key, given as its secret scalar.
+    EcPrivate(Curve, Bytes),
+}
+
 /// How to interpret the bytes of a key that's being imported or unwrapped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -242,15 +327,23 @@ pub enum Task {
     Wrap(KeyMaterial, Wrapping, Bytes, Bytes),
     /// Decrypts and parses a key, given `(unwrapping key, mechanism, wrapped bytes, format)`.
     Unwrap(KeyMaterial, Wrapping, Bytes, ImportFormat),
+    /// Builds a key from its numbers.
+    Import(Components),
+    /// Encrypts data, given `(key, cipher, plaintext, seed)`.
+    Encrypt(KeyMaterial, Cipher, Bytes, Bytes),
+    /// Decrypts data, given `(key, cipher, ciphertext)`.
+    Decrypt(KeyMaterial, Cipher, Bytes),
+    /// Derives a secret key, given `(base key, method, new key's algorithm, length in bytes)`.
+    Derive(KeyMaterial, Derivation, Algorithm, usize),
 }
 
 /// The result of a key [`Task`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TaskOutput {
-    /// The key that was generated, parsed, or unwrapped.
+    /// The key that was generated, parsed, unwrapped, or derived.
     Key(KeyMaterial),
-    /// The bytes that an operation produced: a signature, a wrapped key, or a key file's contents.
+    /// The bytes that an operation produced, such as a signature, a wrapped key, or plaintext.
     #[serde(rename = "made")]
     Data(Bytes),
     /// The outcome of a signature check: `true` if the signature is valid.

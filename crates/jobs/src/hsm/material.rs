@@ -3,12 +3,13 @@
 use aes::cipher::{BlockCipherEncrypt, KeyInit};
 use dojo_base::{
     bytes::Bytes,
-    crypto::keys::{Algorithm, Curve, ImportFormat, KeyMaterial},
+    crypto::keys::{Algorithm, Components, Curve, ImportFormat, KeyMaterial},
 };
 use ml_dsa::Keypair;
 use p256::elliptic_curve::{Generate, sec1::ToSec1Point};
 use rand_chacha::{ChaCha20Rng, rand_core::Rng};
 use rsa::{
+    BoxedUint,
     pkcs1::DecodeRsaPrivateKey,
     pkcs8::{
         DecodePrivateKey, DecodePublicKey, EncodePrivateKey, EncodePublicKey,
@@ -124,6 +125,60 @@ pub(super) fn read(reading: ImportFormat, bytes: &[u8]) -> Option<KeyMaterial> {
             .into_iter()
             .find_map(|curve| ec_private_key(curve, bytes)),
     }
+}
+
+/// Builds a key from its numbers. Returns `None` if they don't form a valid key.
+pub(super) fn import(components: &Components) -> Option<KeyMaterial> {
+    match components {
+        Components::Rsa {
+            modulus,
+            exponent,
+            private_exponent,
+            primes,
+        } => {
+            let modulus = number(modulus)?;
+            let exponent = number(exponent)?;
+            let Some(private_exponent) = private_exponent else {
+                return rsa_public_key(&rsa::PublicKey::new(modulus, exponent).ok()?);
+            };
+            let primes = primes.iter().map(number).collect::<Option<_>>()?;
+            let key = rsa::PrivateKey::from_components(
+                modulus,
+                exponent,
+                number(private_exponent)?,
+                primes,
+            );
+            read(
+                ImportFormat::RsaPrivate,
+                key.ok()?.to_pkcs8_der().ok()?.as_bytes(),
+            )
+        }
+        Components::EcPublic(curve, point) => with_curve!(*curve, ec => {
+            let der = ec::PublicKey::from_sec1_bytes(&point.0).ok()?.to_public_key_der().ok()?;
+            ec_public_key(*curve, der.as_bytes())
+        }),
+        Components::EcPrivate(curve, scalar) => with_curve!(*curve, ec => {
+            let digits = without_leading_zeros(&scalar.0);
+            let mut padded = ec::FieldBytes::default();
+            let start = padded.len().checked_sub(digits.len())?;
+            padded[start..].copy_from_slice(digits);
+            let der = ec::SecretKey::from_bytes(&padded).ok()?.to_pkcs8_der().ok()?;
+            ec_private_key(*curve, der.as_bytes())
+        }),
+    }
+}
+
+/// Parses a big-endian number. Returns `None` if it's zero or too large to be part of a key.
+fn number(bytes: &Bytes) -> Option<BoxedUint> {
+    let digits = without_leading_zeros(&bytes.0);
+    (1..=MAX_KEY_BYTES)
+        .contains(&digits.len())
+        .then(|| BoxedUint::from_be_slice_vartime(digits))
+}
+
+fn without_leading_zeros(bytes: &[u8]) -> &[u8] {
+    let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
+    &bytes[zeros..]
 }
 
 /// Decodes the first public key in a PEM file. Returns `None` if the key is missing or too large.

@@ -1,5 +1,5 @@
-//! The cryptographic operations that an HSM performs: generating, importing, exporting, and
-//! wrapping keys, and signing and verifying data.
+//! The cryptographic operations that an HSM performs: generating, importing, exporting,
+//! wrapping, and deriving keys, and signing and encrypting data.
 //!
 //! Functions in this module return `None` when a key or its input isn't valid for the operation.
 //! The cryptography crates select algorithms by type, so the `with_*` macros here turn a run-time
@@ -78,14 +78,17 @@ macro_rules! with_aes {
     };
 }
 
+mod ciphers;
+mod derivation;
 mod files;
+mod macs;
 mod material;
 mod signatures;
 mod wrapping;
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::keys::{Task, TaskOutput},
+    crypto::keys::{ImportFormat, Task, TaskOutput},
 };
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::sha2::{Digest, Sha256};
@@ -110,6 +113,18 @@ pub(super) fn run(task: &Task) -> TaskOutput {
         Task::Unwrap(key, mechanism, wrapped, reading) => {
             wrapping::unwrap(key, mechanism, &wrapped.0)
                 .and_then(|bytes| material::read(*reading, &bytes))
+                .map(TaskOutput::Key)
+        }
+        Task::Import(components) => material::import(components).map(TaskOutput::Key),
+        Task::Encrypt(key, cipher, plaintext, seed) => {
+            ciphers::encrypt(key, cipher, &plaintext.0, &mut seeded_rng(seed)).map(bytes_output)
+        }
+        Task::Decrypt(key, cipher, ciphertext) => {
+            ciphers::decrypt(key, cipher, &ciphertext.0).map(bytes_output)
+        }
+        Task::Derive(key, derivation, algorithm, length) => {
+            derivation::derive(key, derivation, *length)
+                .and_then(|bytes| material::read(ImportFormat::Secret(*algorithm), &bytes))
                 .map(TaskOutput::Key)
         }
     };

@@ -1,4 +1,4 @@
-//! Signing and verification with ECDSA, RSA, Ed25519, and ML-DSA keys.
+//! Signing and verification with ECDSA, RSA, Ed25519, ML-DSA, and secret keys.
 
 use dojo_base::crypto::keys::{Algorithm, Curve, Hash, KeyMaterial, Message, Scheme};
 use ed25519_dalek::Signer;
@@ -13,6 +13,8 @@ use rsa::{
     },
 };
 
+use super::{ciphers, macs};
+
 /// Signs a message. Returns `None` if the key, scheme, and data aren't compatible.
 pub(super) fn sign(key: &KeyMaterial, message: &Message, rng: &mut ChaCha20Rng) -> Option<Vec<u8>> {
     let secret = key.secret.0.as_slice();
@@ -21,10 +23,10 @@ pub(super) fn sign(key: &KeyMaterial, message: &Message, rng: &mut ChaCha20Rng) 
     let ed25519_key = || ed25519_dalek::SigningKey::from_pkcs8_der(secret).ok();
 
     match (message.scheme, key.algorithm) {
-        (Scheme::Ecdsa(hash) | Scheme::EcdsaDer(hash), Algorithm::Ec(curve)) => {
+        (Scheme::Ecdsa(_) | Scheme::EcdsaDer(_) | Scheme::RawEcdsa, Algorithm::Ec(curve)) => {
             with_curve!(curve, ec => {
                 let key = ec::ecdsa::SigningKey::from_pkcs8_der(secret).ok()?;
-                let digest = pad_digest(digest(hash, message)?, ec::FieldBytes::default().len());
+                let digest = pad_digest(ecdsa_digest(message)?, ec::FieldBytes::default().len());
                 let signature: ec::ecdsa::Signature =
                     key.sign_prehash_with_rng(rng, &digest).ok()?;
                 Some(match message.scheme {
@@ -62,6 +64,11 @@ pub(super) fn sign(key: &KeyMaterial, message: &Message, rng: &mut ChaCha20Rng) 
             };
             Some(signature.ok()?.encode().to_vec())
         }),
+        (Scheme::RawRsaPkcs, Algorithm::Rsa) => {
+            rsa_key()?.sign(Pkcs1v15Sign::new_unprefixed(), data).ok()
+        }
+        (Scheme::RawRsa, Algorithm::Rsa) => ciphers::raw_rsa_private(&rsa_key()?, data),
+        (Scheme::Mac(mac), _) => macs::compute(key, mac, data),
         _ => None,
     }
 }
@@ -74,10 +81,10 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
     let ed25519_key = || ed25519_dalek::VerifyingKey::from_public_key_der(public).ok();
 
     match (message.scheme, key.algorithm) {
-        (Scheme::Ecdsa(hash) | Scheme::EcdsaDer(hash), Algorithm::Ec(curve)) => {
+        (Scheme::Ecdsa(_) | Scheme::EcdsaDer(_) | Scheme::RawEcdsa, Algorithm::Ec(curve)) => {
             with_curve!(curve, ec => {
                 let key = ec::ecdsa::VerifyingKey::from_public_key_der(public).ok()?;
-                let digest = pad_digest(digest(hash, message)?, ec::FieldBytes::default().len());
+                let digest = pad_digest(ecdsa_digest(message)?, ec::FieldBytes::default().len());
                 let parsed = match message.scheme {
                     Scheme::EcdsaDer(_) => ec::ecdsa::Signature::from_der(signature),
                     _ => ec::ecdsa::Signature::from_slice(signature),
@@ -131,7 +138,24 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
                 Some(key.verify_with_context(data, &[], &signature))
             }
         }),
+        (Scheme::RawRsaPkcs, Algorithm::Rsa) => {
+            let padding = Pkcs1v15Sign::new_unprefixed();
+            Some(rsa_key()?.verify(padding, data, signature).is_ok())
+        }
+        (Scheme::RawRsa, Algorithm::Rsa) => {
+            let zeros = vec![0; key.public_value.0.len().checked_sub(data.len())?];
+            let recovered = ciphers::raw_rsa_public(&rsa_key()?, signature);
+            Some(recovered == Some([&zeros, data].concat()))
+        }
+        (Scheme::Mac(mac), _) => Some(macs::compute(key, mac, data)? == signature),
         _ => None,
+    }
+}
+
+fn ecdsa_digest(message: &Message) -> Option<Vec<u8>> {
+    match message.scheme.prehash() {
+        Some(hash) => digest(hash, message),
+        None => Some(message.data.0.clone()),
     }
 }
 

@@ -5,11 +5,12 @@ use aes_kw::{AesKw, AesKwp};
 use dojo_base::crypto::keys::{Algorithm, Hash, KeyMaterial, Wrapping};
 use rand_chacha::{ChaCha20Rng, rand_core::Rng};
 use rsa::{
-    BoxedUint, Oaep, Pkcs1v15Encrypt,
-    hazmat::rsa_decrypt_and_check,
+    Oaep, Pkcs1v15Encrypt,
     pkcs8::{DecodePrivateKey, DecodePublicKey},
     traits::PublicKeyParts,
 };
+
+use super::ciphers::raw_rsa_private;
 
 /// The AES key wrap block size, in bytes.
 const BLOCK: usize = 8;
@@ -96,7 +97,7 @@ pub(super) fn unwrap(key: &KeyMaterial, mechanism: &Wrapping, wrapped: &[u8]) ->
     }
 }
 
-fn aes_key(key: &KeyMaterial) -> Option<&[u8]> {
+pub(super) fn aes_key(key: &KeyMaterial) -> Option<&[u8]> {
     (key.algorithm == Algorithm::Aes).then_some(key.secret.0.as_slice())
 }
 
@@ -122,15 +123,10 @@ fn pkcs1_decrypt(key: &rsa::PrivateKey, wrapped: &[u8]) -> Option<Vec<u8>> {
     if wrapped.len() != key.size() {
         return None;
     }
-    let ciphertext = BoxedUint::from_be_slice(wrapped, key.n_bits_precision()).ok()?;
-    let bytes = rsa_decrypt_and_check(key, None::<&mut ChaCha20Rng>, &ciphertext)
-        .ok()?
-        .to_be_bytes();
+    let block = raw_rsa_private(key, wrapped)?;
 
     // The block is 0x00, 0x02, the nonzero padding bytes, 0x00, and then the payload.
-    let padded = bytes
-        .get(bytes.len().checked_sub(key.size())?..)?
-        .strip_prefix(&[0, 2])?;
+    let padded = block.strip_prefix(&[0, 2])?;
     let separator = padded.iter().position(|byte| *byte == 0)?;
     (separator >= MIN_PKCS1_PADDING).then(|| padded[separator + 1..].to_vec())
 }
