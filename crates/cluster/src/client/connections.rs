@@ -275,6 +275,26 @@ impl Connections {
         }
     }
 
+    pub(super) fn close_one(&mut self, index: usize, network: &mut Network) {
+        network.close(&mut self.servers[index], CloseReason::Quit);
+    }
+
+    /// Takes over the sessions in `old` that still work, and closes the others.
+    pub(super) fn take_live_sessions(&mut self, old: &mut Self, network: &mut Network) {
+        for server in &mut old.servers {
+            let is_live = server.is_connected(network.cluster)
+                && network.cluster.can_connect(&server.hostname, server.port);
+            match self
+                .servers
+                .iter_mut()
+                .find(|new| new.hostname == server.hostname)
+            {
+                Some(new) if is_live => new.clone_from(server),
+                _ => network.close(server, CloseReason::Lost),
+            }
+        }
+    }
+
     /// Closes the server's connection if `outcome` is a `SessionLost` error. Returns `outcome`
     /// unchanged.
     fn close_if_lost<T>(

@@ -131,14 +131,15 @@ impl ClusterClient<'_> {
         self.store_on(&self.connections.connected(), keys, source, &[])
     }
 
-    /// Stores a key whose material came from [`ClusterClient::unwrap`].
+    /// Stores a key whose material came from [`ClusterClient::unwrap`], after applying the
+    /// unwrapping key's template to it.
     ///
     /// # Errors
     /// Fails if the unwrapping key's quorum isn't met, or for the same reasons as
     /// [`ClusterClient::store`].
     pub fn store_unwrapped(
         &mut self,
-        key: Key,
+        mut key: Key,
         unwrapping_key: &FoundKey,
         approvals: Option<&Approvals>,
     ) -> Result<FoundKey, ClientError> {
@@ -149,8 +150,23 @@ impl ClusterClient<'_> {
         }];
         self.approve_keys(&guards)?;
 
+        key.apply_template(&unwrapping_key.key().unwrap_template);
         let source = Source::Unwrapped(unwrapping_key.key().handle);
         let mut stored = self.store_on(&unwrapping_key.servers(), vec![key], source, &guards)?;
+        Ok(stored.remove(0))
+    }
+
+    /// Stores a key that was derived from `base_key`.
+    ///
+    /// # Errors
+    /// Fails if `base_key` can't derive keys, or for the same reasons as [`ClusterClient::store`].
+    pub fn store_derived(
+        &mut self,
+        key: Key,
+        base_key: &FoundKey,
+    ) -> Result<FoundKey, ClientError> {
+        let source = Source::Derived(base_key.key().handle);
+        let mut stored = self.store_on(&base_key.servers(), vec![key], source, &[])?;
         Ok(stored.remove(0))
     }
 

@@ -48,13 +48,7 @@ impl ClusterClient<'_> {
     ) -> Result<Prepared<'k>, Stop<ClientError>> {
         self.require_available(found)?;
         let key = found.key();
-        let is_fips = self.connections.hsm_type(self.network.cluster) == HsmType::Hsm2m;
-        if is_fips
-            && !self.options.allow_weak_hashes
-            && is_weak_hash(message.scheme, key.material.algorithm)
-        {
-            return Err(ClientError::WeakHash.into());
-        }
+        self.check_hash(message.scheme, key)?;
 
         let operation = KeyOperation::Use(key.handle, Flag::Sign);
         let task = Task::Sign((*key.material).clone(), message, Bytes(seed.to_vec()));
@@ -125,10 +119,6 @@ impl ClusterClient<'_> {
         self.require_available(wrapping_key)?;
         self.check_mechanism(&mechanism)?;
 
-        let operation = KeyOperation::Wrap {
-            payload: payload.key().handle,
-            wrapping_key: wrapping_key.key().handle,
-        };
         let secret = payload.key().material.secret.clone();
         let task = Task::Wrap(
             (*wrapping_key.key().material).clone(),
@@ -137,18 +127,9 @@ impl ClusterClient<'_> {
             Bytes(seed.to_vec()),
         );
         let TaskOutput::Data(Bytes(output)) = replay.job((&task).into())?.into() else {
-            return Err(self.job_error(payload, operation));
+            return Err(self.job_error(payload, wrap_operation(payload, wrapping_key)));
         };
-
-        let mut servers = payload.servers();
-        servers.retain(|server| wrapping_key.servers().contains(server));
-        Ok(Prepared {
-            output,
-            operation,
-            servers,
-            keys: vec![payload.key(), wrapping_key.key()],
-            service: Service::KeyManagement,
-        })
+        Ok(prepare_wrap(output, payload, wrapping_key))
     }
 
     /// Decrypts `wrapped` and returns the key material for [`ClusterClient::store_unwrapped`].
@@ -203,7 +184,60 @@ impl ClusterClient<'_> {
             .map(drop)
     }
 
-    fn check_mechanism(&self, mechanism: &Wrapping) -> Result<(), ClientError> {
+    /// Has one HSM authorize an operation whose result the caller computes, such as encrypting with
+    /// `found`. Callers spread their load over the HSMs by passing consecutive values of `turn`.
+    ///
+    /// # Errors
+    /// Fails if the key is unavailable or the HSM rejects the operation.
+    pub fn use_key(
+        &mut self,
+        found: &FoundKey,
+        usage: Flag,
+        turn: usize,
+    ) -> Result<(), ClientError> {
+        self.require_available(found)?;
+        let mut servers = found.servers();
+        let first = turn % servers.len();
+        servers.rotate_left(first);
+        self.perform_once(&servers, KeyOperation::Use(found.key().handle, usage), &[])
+            .map(drop)
+    }
+
+    /// Has one HSM authorize wrapping `payload`, for a caller that computes the result itself.
+    ///
+    /// # Errors
+    /// Fails if either key is unavailable or the HSM rejects the operation.
+    pub fn authorize_wrap(
+        &mut self,
+        payload: &FoundKey,
+        wrapping_key: &FoundKey,
+    ) -> Result<(), ClientError> {
+        self.require_available(payload)?;
+        self.require_available(wrapping_key)?;
+        self.authorize(&prepare_wrap(Vec::new(), payload, wrapping_key), &[])
+    }
+
+    /// Checks that the hash function in `scheme` is strong enough to sign with `key`.
+    ///
+    /// # Errors
+    /// Returns [`ClientError::WeakHash`] if FIPS mode doesn't allow the combination.
+    pub fn check_hash(&self, scheme: Scheme, key: &Key) -> Result<(), ClientError> {
+        let is_fips = self.connections.hsm_type(self.network.cluster) == HsmType::Hsm2m;
+        if is_fips
+            && !self.options.allow_weak_hashes
+            && is_weak_hash(scheme, key.material.algorithm)
+        {
+            Err(ClientError::WeakHash)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Checks that every connected HSM allows a wrapping mechanism.
+    ///
+    /// # Errors
+    /// Returns [`ClientError::MechanismNotAllowed`] if FIPS mode rules it out.
+    pub fn check_mechanism(&self, mechanism: &Wrapping) -> Result<(), ClientError> {
         for index in self.connections.connected() {
             if let Some(hsm) = self.connections.hsm(index, self.network.cluster) {
                 hsm.check_wrapping_mechanism(*self.network.clock, mechanism)
@@ -229,6 +263,29 @@ impl ClusterClient<'_> {
             Err(error) => error,
         };
         ClientError::KeyOperation(error).into()
+    }
+}
+
+fn wrap_operation(payload: &FoundKey, wrapping_key: &FoundKey) -> KeyOperation<'static> {
+    KeyOperation::Wrap {
+        payload: payload.key().handle,
+        wrapping_key: wrapping_key.key().handle,
+    }
+}
+
+fn prepare_wrap<'k>(
+    output: Vec<u8>,
+    payload: &'k FoundKey,
+    wrapping_key: &'k FoundKey,
+) -> Prepared<'k> {
+    let mut servers = payload.servers();
+    servers.retain(|server| wrapping_key.servers().contains(server));
+    Prepared {
+        output,
+        operation: wrap_operation(payload, wrapping_key),
+        servers,
+        keys: vec![payload.key(), wrapping_key.key()],
+        service: Service::KeyManagement,
     }
 }
 

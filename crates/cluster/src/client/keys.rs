@@ -13,7 +13,7 @@ use dojo_base::{
     replay::{Need, RecordedResponse, Replay},
 };
 
-use super::{Connections, EventOrigin, Network};
+use super::{Connections, EventOrigin, Network, Server};
 use crate::{
     cloud::Cluster,
     hsm::{Change, Class, Flag, Hsm, HsmError, Key, KeyOperation, Operation, Reply, Source},
@@ -131,9 +131,17 @@ impl Connections {
 
     /// Returns the key with the given handle, if the logged-in user can see it.
     pub fn key(&self, handle: u32, cluster: &Cluster) -> Option<FoundKey> {
-        self.keys(cluster)
-            .into_iter()
-            .find(|found| found.key().handle == handle)
+        let copy_on = |(index, server): (usize, &Server)| {
+            let (hsm, session) = server.hsm_and_session(cluster).ok()?;
+            Some((index, Rc::clone(hsm.visible_key(session, handle)?)))
+        };
+        let copies: Vec<_> = self
+            .servers()
+            .iter()
+            .enumerate()
+            .filter_map(copy_on)
+            .collect();
+        (!copies.is_empty()).then_some(FoundKey(copies))
     }
 
     /// Returns `servers` sorted by descending node ID, the order in which key creation tries them.
@@ -228,7 +236,9 @@ type KeyChangeKind = fn(EventKey) -> HsmChange;
 pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Option<ToolEvent> {
     let stored = |handle| hsm.key(handle).map(|key| &**key);
     let (change, key): (KeyChangeKind, _) = match operation {
-        KeyOperation::Create(keys, Source::Generated) => (HsmChange::KeyGenerated, keys.last()),
+        KeyOperation::Create(keys, Source::Generated | Source::Derived(_)) => {
+            (HsmChange::KeyGenerated, keys.last())
+        }
         KeyOperation::Create(keys, Source::Imported) => (HsmChange::KeyImported, keys.last()),
         KeyOperation::Create(keys, Source::Unwrapped(_)) => (HsmChange::KeyUnwrapped, keys.last()),
         KeyOperation::Delete(key) => (HsmChange::KeyDeleted, stored(key)),

@@ -70,6 +70,17 @@ pub struct Login<'a> {
     pub factors: &'a SecondFactors,
 }
 
+impl Login<'_> {
+    fn operation(&self, server: usize) -> Operation<'_> {
+        Operation::Login {
+            user_type: self.user_type,
+            name: self.name,
+            password: self.password,
+            second_factor: self.factors.get(&server),
+        }
+    }
+}
+
 /// Why [`ClusterClient::log_in`] failed.
 ///
 /// The simulator identifies a missing second factor or a lockout so that lessons can react to it.
@@ -154,6 +165,33 @@ impl Connections {
                 .collect(),
         )
     }
+
+    /// Opens a session on the server at `index` and encrypts it. If only the encryption fails, the
+    /// session stays open.
+    fn open_encrypted(
+        &mut self,
+        index: usize,
+        trust_anchor: &[u8],
+        issuers: &[String],
+        network: &mut Network,
+    ) -> Result<(), ConnectError> {
+        self.open(index, SDK_PORT, network)
+            .map_err(|_| ConnectError::Unreachable)?;
+        for issuer in issuers {
+            // Ignore errors. An HSM that lacks this trust anchor treats the client as having no
+            // certificate, and `encrypt` fails below if that HSM requires one.
+            _ = self.perform(
+                index,
+                &Operation::Mtls(MtlsOperation::Present(issuer)),
+                network,
+            );
+        }
+        match self.encrypt(index, Some(trust_anchor), network) {
+            Ok(Encryption::Established) => Ok(()),
+            Ok(_) => Err(ConnectError::WrongTrustAnchor),
+            Err(_) => Err(ConnectError::ClientCertificateRejected),
+        }
+    }
 }
 
 impl ClusterClient<'_> {
@@ -185,22 +223,9 @@ impl ClusterClient<'_> {
 
         let mut failure = None;
         for index in 0..connections.len() {
-            if connections.open(index, SDK_PORT, network).is_err() {
-                continue;
-            }
-            for issuer in issuers {
-                // Ignore errors. An HSM that lacks this trust anchor treats the client as having no
-                // certificate, and `encrypt` fails below if that HSM requires one.
-                _ = connections.perform(
-                    index,
-                    &Operation::Mtls(MtlsOperation::Present(issuer)),
-                    network,
-                );
-            }
-            match connections.encrypt(index, Some(trust_anchor), network) {
-                Ok(Encryption::Established) => {}
-                Ok(_) => failure = Some(ConnectError::WrongTrustAnchor),
-                Err(_) => failure = Some(ConnectError::ClientCertificateRejected),
+            match connections.open_encrypted(index, trust_anchor, issuers, network) {
+                Ok(()) | Err(ConnectError::Unreachable) => {}
+                Err(error) => failure = Some(error),
             }
         }
         if failure.is_none() && connections.connected().is_empty() {
@@ -212,6 +237,49 @@ impl ClusterClient<'_> {
         };
         connections.close(CloseReason::Quit, network);
         Err(failure)
+    }
+
+    /// Catches up with changes to the cluster, as a long-running application does in the
+    /// background. It drops the HSMs that are gone or unreachable, and connects to those that are
+    /// new or reachable again, using `login` if there is one.
+    ///
+    /// The HSMs at the addresses in `skipped` are left alone. An HSM that rejects the client is
+    /// added to that list, because retrying a login would lock the user out.
+    pub fn reconnect(
+        &mut self,
+        trust_anchor: &[u8],
+        issuers: &[String],
+        login: Option<&Login>,
+        skipped: &mut Vec<String>,
+    ) {
+        let Self {
+            connections,
+            network,
+            ..
+        } = self;
+        let mut current = Connections::for_cluster(network.cluster);
+        current.take_live_sessions(connections, network);
+        **connections = current;
+
+        for index in 0..connections.len() {
+            let server = &connections.servers()[index];
+            if server.session().is_some() || skipped.contains(&server.hostname) {
+                continue;
+            }
+            let is_rejected =
+                match connections.open_encrypted(index, trust_anchor, issuers, network) {
+                    Err(ConnectError::Unreachable) => false,
+                    Err(_) => true,
+                    Ok(()) => login.is_some_and(|login| {
+                        let outcome = connections.perform(index, &login.operation(index), network);
+                        outcome.is_err_and(|error| error != HsmError::SessionLost)
+                    }),
+                };
+            if is_rejected {
+                connections.close_one(index, network);
+                skipped.push(connections.servers()[index].hostname.clone());
+            }
+        }
     }
 
     /// Logs a user in on every HSM.
@@ -250,12 +318,7 @@ impl ClusterClient<'_> {
         let first = others.remove(*attempts % others.len());
         *attempts = attempts.wrapping_add(1);
 
-        let operation = |index| Operation::Login {
-            user_type,
-            name,
-            password,
-            second_factor: factors.get(&index),
-        };
+        let operation = |index| login.operation(index);
         let mut outcome = all_succeeded(&self.perform_on(&[first], &operation(first)));
         let is_locked = outcome.is_err() && self.user_matches(first, login, Hsm::is_locked);
         if outcome.is_ok() && !others.is_empty() {

@@ -56,8 +56,8 @@ pub struct Trigger {
 /// The CMU and KMU command names that a [`Trigger`] can use to select operations.
 ///
 /// Some names cover more than one command. `createUser` includes rolling back a deletion,
-/// `genSymKey` includes creating any key, and `sign` includes verifying. `syncUser` and
-/// `syncKey` match on both the source and the destination HSM.
+/// `genSymKey` includes creating any key, and `sign` includes verifying, encrypting, and
+/// decrypting. `syncUser` and `syncKey` match on both the source and the destination HSM.
 pub const COMMANDS: &[&str] = &[
     "loginHSM",
     "logoutHSM",

@@ -79,6 +79,11 @@ impl Faults {
         self.0.is_empty()
     }
 
+    /// Returns `true` if a fault is waiting for an upcoming operation to set it off.
+    pub fn has_scheduled(&self) -> bool {
+        !self.0.iter().all(Fault::is_persistent)
+    }
+
     /// Describes the faults as a sentence about the HSM at `address`, without a final period.
     pub fn describe(&self, address: &str) -> String {
         let starts_with_state = self.0.first().is_none_or(Fault::is_persistent);

@@ -9,12 +9,14 @@
 //! when the precrypto officer's (PRECO's) password is changed (`docs/reference/hsm-model.md` §2.2).
 //! This module doesn't depend on any tool or lesson.
 
+mod certificate_store;
 mod fault;
 mod faults;
 mod keys;
 
 use std::{fmt, rc::Rc};
 
+pub use certificate_store::{CERTIFICATES_MAX, CertificateStore, StoredCertificate};
 use dojo_base::{clock::LabTime, saved};
 pub use fault::{COMMANDS, Fault, Trigger};
 pub use faults::Faults;
@@ -160,6 +162,9 @@ pub struct Cluster {
     /// The handles of keys that were deleted from only some HSMs. Synchronization skips them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     deleted_keys: Vec<u32>,
+    /// The certificates that applications have stored through the PKCS #11 library.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    pub certificate_store: CertificateStore,
 }
 
 impl Cluster {
@@ -192,6 +197,7 @@ impl Cluster {
             certificate: None,
             closed_ports: Vec::new(),
             deleted_keys: Vec::new(),
+            certificate_store: CertificateStore::default(),
         }
     }
 

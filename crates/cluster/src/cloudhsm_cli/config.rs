@@ -106,8 +106,12 @@ impl Config {
             .servers()
     }
 
-    /// Returns each cluster's enabled servers, or the tool's error message if the file is unusable.
-    pub(super) fn all_servers(self) -> Result<Vec<Vec<Server>>, String> {
+    /// Returns each cluster's enabled servers.
+    ///
+    /// # Errors
+    ///
+    /// Returns the tool's error message if there are no clusters or a hostname is invalid.
+    pub fn all_servers(self) -> Result<Vec<Vec<Server>>, String> {
         if self.clusters.is_empty() {
             return Err(invalid_value("clusters", "[]"));
         }

@@ -3,13 +3,8 @@
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
-    bytes::Bytes,
-    crypto::{
-        Job, JobOutput, KeyFormat, KeyKind,
-        x509::{Certificate, ChainError, Kind, Task, TaskOutput},
-    },
+    crypto::{KeyKind, x509::Certificate},
     diagnosis::{self, Expected},
-    replay::Need,
     saved::{self, Value},
 };
 use serde_json::json;
@@ -22,7 +17,10 @@ use super::{
     request::Request,
 };
 use crate::{
-    client::{all_succeeded, succeeded_or_already_applied},
+    client::{
+        all_succeeded, client_issuers, mutual_tls_anchors, parse_certificates,
+        succeeded_or_already_applied,
+    },
     hsm::{HsmError, HsmType, MtlsOperation, MutualTls, Operation, TrustAnchor},
     inferred,
 };
@@ -253,17 +251,6 @@ fn has_supported_key(certificate: &Certificate) -> bool {
     )
 }
 
-/// Runs a job to parse a PEM file's certificates. Returns an empty list if any of them is
-/// malformed.
-fn parse_certificates(file: &[u8], replay: &mut Replay) -> Result<Vec<Certificate>, Need> {
-    let task = Task::Read {
-        file: Bytes(file.to_vec()),
-        kind: Kind::Certificate,
-        is_pem: true,
-    };
-    Ok(TaskOutput::certificates(replay.job(task.into_job())?))
-}
-
 /// Encodes a certificate as canonical PEM, so that certificates can be compared as strings.
 fn to_pem(certificate: &Certificate) -> String {
     let lines: String = certificate
@@ -283,56 +270,15 @@ pub(super) fn issuers(
     replay: &mut Replay,
     context: &Context,
 ) -> Result<Vec<String>, Stop> {
-    let anchors_json = replay::once(replay, || {
-        let nodes = context.network.cluster.nodes().iter();
-        let mut anchors: Vec<_> = nodes
-            .flat_map(|node| &node.hsm().mutual_tls().anchors)
-            .map(|anchor| &anchor.pem)
-            .collect();
-        anchors.sort();
-        anchors.dedup();
-        Ok(saved::write(&anchors))
+    let anchors = replay::once(replay, || {
+        Ok(saved::write(&mutual_tls_anchors(context.network.cluster)))
     })?;
-
-    let mut chain = parse_certificates(certificate, replay)?;
-    let public_key = replay.job(Job::Write {
-        key: Bytes(key.to_vec()),
-        format: KeyFormat::Public { pem: false },
-    })?;
-    // `Job::Write` also succeeds on a public key, so confirm that the client has the private key.
-    let private_key = replay.job(Job::Read {
-        key: Bytes(key.to_vec()),
-        passphrase: None,
-        is_public: false,
-    })?;
-    let is_private = matches!(private_key, JobOutput::Read { .. });
-    let matches_certificate = chain
-        .first()
-        .is_some_and(|leaf| *public_key == JobOutput::Data(leaf.public_key.clone()));
-    if !is_private || !matches_certificate {
-        return Ok(Vec::new());
-    }
-
-    let leaf = chain.remove(0);
-    let now = context.network.clock.unix_micros() / 1_000_000;
-    let mut issuers = Vec::new();
-    for anchor in saved::read::<Vec<String>>(&anchors_json).unwrap_or_default() {
-        let trusted = parse_certificates(anchor.as_bytes(), replay)?;
-        let task = Task::Check {
-            certificate: Box::new(leaf.clone()),
-            trusted,
-            untrusted: chain.clone(),
-            now,
-        };
-        let errors = TaskOutput::chain(replay.job(task.into_job())?).errors;
-        // Accept certificates that aren't valid yet. A script may have just created them on a real
-        // machine, whose clock can be ahead of the simulated one.
-        if errors
-            .iter()
-            .all(|(_, error)| *error == ChainError::NotYetValid)
-        {
-            issuers.push(anchor);
-        }
-    }
-    Ok(issuers)
+    let anchors: Vec<String> = saved::read(&anchors).unwrap_or_default();
+    Ok(client_issuers(
+        certificate,
+        key,
+        &anchors,
+        *context.network.clock,
+        replay,
+    )?)
 }

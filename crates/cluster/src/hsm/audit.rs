@@ -59,7 +59,7 @@ pub enum Opcode {
     GenerateKey,
     /// A request to generate a key pair. The event records both key handles.
     GenerateKeyPair,
-    /// A request to import a public key.
+    /// A request to import a key without unwrapping it.
     CreateObject,
     /// A change to one of a key's attributes.
     ModifyObject,
@@ -71,11 +71,13 @@ pub enum Opcode {
     WrapKey,
     /// A request to unwrap a key into the HSM. The event records the new key's handle.
     UnwrapKey,
+    /// A request to derive a key from another key. The event records the new key's handle.
+    DeriveKey,
 }
 
 impl Opcode {
     /// Every opcode, in declaration order.
-    pub const ALL: [Self; 29] = [
+    pub const ALL: [Self; 30] = [
         Self::InitToken,
         Self::GenPswdEncKey,
         Self::CreateApplianceUser,
@@ -105,6 +107,7 @@ impl Opcode {
         Self::ShareObject,
         Self::WrapKey,
         Self::UnwrapKey,
+        Self::DeriveKey,
     ];
 
     /// Looks up an opcode by its exact name in the log, such as `CN_LOGIN`.
@@ -144,6 +147,7 @@ impl Opcode {
             Self::ShareObject => "CN_SHARE_OBJECT",
             Self::WrapKey => "CN_WRAP_KEY",
             Self::UnwrapKey => "CN_UNWRAP_KEY",
+            Self::DeriveKey => "CN_DERIVE_KEY",
         }
     }
 
@@ -169,6 +173,7 @@ impl Opcode {
             Self::WrapKey => Some(0x1a),
             Self::UnwrapKey => Some(0x1b),
             Self::CreateObject
+            | Self::DeriveKey
             | Self::ModifyObject
             | Self::RestoreBegin
             | Self::RestoreEnd

@@ -39,8 +39,8 @@ pub use certificate::{
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
 pub use keys::{
-    Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyCounts, KeyList, KeyOperation,
-    KeyQuorum, LABEL_MAX, Lifetime, MaskedKey, Source, key_pages,
+    Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyCounts, KeyFamily, KeyList,
+    KeyOperation, KeyQuorum, LABEL_MAX, Lifetime, MaskedKey, Requirement, Source, key_pages,
 };
 pub use mtls::{MtlsOperation, MutualTls, TrustAnchor};
 pub use operation::{CloseReason, MaskedUser, Operation, Reply};

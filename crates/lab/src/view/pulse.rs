@@ -119,7 +119,8 @@ fn event_label(event: &AuditEvent) -> &'static str {
         Opcode::GenerateKey
         | Opcode::GenerateKeyPair
         | Opcode::CreateObject
-        | Opcode::UnwrapKey => ("key created", DENIED),
+        | Opcode::UnwrapKey
+        | Opcode::DeriveKey => ("key created", DENIED),
         Opcode::ModifyObject | Opcode::ShareObject => ("key changed", DENIED),
         Opcode::DestroyObject => ("key deleted", DENIED),
         Opcode::WrapKey => ("key wrapped", DENIED),

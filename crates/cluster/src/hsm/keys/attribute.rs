@@ -9,7 +9,8 @@ use super::{Class, Key, Lifetime};
 /// A Boolean key attribute.
 ///
 /// A variant's position determines which bit stores it in saved keys, so add new ones at the end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Flag {
     /// The key can be used to encrypt data.
     Encrypt,

@@ -10,7 +10,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Flag, Flags, Source};
+use super::{Flag, Flags, Requirement, Source};
 use crate::hsm::{SessionHandle, User, UserType};
 
 /// A key's PKCS #11 object class.
@@ -82,6 +82,12 @@ pub struct Key {
     /// The number of approvals required to use or manage the key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub quorum: KeyQuorum,
+    /// What a key must be like for this key to wrap it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wrap_template: Vec<Requirement>,
+    /// What a key must be like for this key to unwrap it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unwrap_template: Vec<Requirement>,
     /// Whether this is a persistent token key or a temporary session key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub lifetime: Lifetime,
@@ -124,6 +130,8 @@ impl Key {
             owner: String::new(),
             shared_with: Vec::new(),
             quorum: KeyQuorum::default(),
+            wrap_template: Vec::new(),
+            unwrap_template: Vec::new(),
             lifetime: Lifetime::Token,
             created: LabTime::default(),
             material: Rc::new(material),
@@ -131,9 +139,9 @@ impl Key {
     }
 
     /// Sets the `local`, `always-sensitive`, and `never-extractable` attributes, which depend on
-    /// whether the key was generated on an HSM.
+    /// whether the key was generated or derived on an HSM.
     pub fn set_origin(&mut self, source: Source) {
-        let is_local = source == Source::Generated;
+        let is_local = matches!(source, Source::Generated | Source::Derived(_));
         self.flags.set(Flag::Local, is_local);
         self.flags
             .set(Flag::AlwaysSensitive, is_local && self.has(Flag::Sensitive));

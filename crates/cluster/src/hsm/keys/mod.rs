@@ -14,6 +14,7 @@ mod list;
 mod operation;
 mod perform;
 mod rules;
+mod template;
 
 use std::rc::Rc;
 
@@ -24,6 +25,7 @@ pub use list::{KeyCounts, KeyList};
 pub use operation::{KeyOperation, MaskedKey, Source};
 pub use rules::LABEL_MAX;
 use sha2::{Digest, Sha256};
+pub use template::{KeyFamily, Requirement};
 
 use super::{Hsm, HsmError, PAGE_SIZE, SessionHandle, User, UserType};
 
@@ -42,6 +44,10 @@ fn is_visible_in(key: &Key, session: SessionHandle) -> bool {
         Lifetime::Token => true,
         Lifetime::Session(owner) => owner == session,
     }
+}
+
+fn is_listed_for(key: &Key, user: &User, session: SessionHandle) -> bool {
+    is_visible_in(key, session) && (user.user_type().is_officer() || key.is_usable_by(user))
 }
 
 impl Hsm {
@@ -77,10 +83,15 @@ impl Hsm {
         session: SessionHandle,
     ) -> Result<impl Iterator<Item = &Rc<Key>>, HsmError> {
         let user = self.actor(session)?;
-        let is_officer = user.user_type().is_officer();
-        Ok(self.keys().iter().filter(move |key| {
-            is_visible_in(key, session) && (is_officer || key.is_usable_by(user))
-        }))
+        let keys = self.keys().iter();
+        Ok(keys.filter(move |key| is_listed_for(key, user, session)))
+    }
+
+    /// Looks up one of the [visible keys](Self::visible_keys) by its handle.
+    pub fn visible_key(&self, session: SessionHandle, handle: u32) -> Option<&Rc<Key>> {
+        let user = self.actor(session).ok()?;
+        self.key(handle)
+            .filter(|key| is_listed_for(key, user, session))
     }
 
     /// Looks up a key and checks that the logged-in crypto user can use it in this session.

@@ -32,8 +32,8 @@ pub enum KeyOperation<'a> {
     /// Changes one of a key's attributes. Holds `(key handle, change)`. Only an officer can change
     /// `trusted`, and only the key's owner can change other attributes.
     Change(u32, &'a Change),
-    /// Authorizes signing or verifying with a key. Holds the key's handle and either [`Flag::Sign`]
-    /// or [`Flag::Verify`]. This isn't recorded in the audit log.
+    /// Authorizes signing, verifying, encrypting, or decrypting with a key. Holds the key's handle
+    /// and the flag for that use, such as [`Flag::Sign`]. This isn't recorded in the audit log.
     Use(u32, Flag),
     /// Authorizes wrapping a key, which encrypts it with another key for export.
     Wrap {
@@ -55,10 +55,12 @@ pub enum KeyOperation<'a> {
 pub enum Source {
     /// The key was generated on the HSM.
     Generated,
-    /// The key is a public key that was imported from a file.
+    /// The key was imported in plaintext.
     Imported,
     /// The key was unwrapped into the HSM. Holds the unwrapping key's handle.
     Unwrapped(u32),
+    /// The key was derived from another key. Holds that key's handle.
+    Derived(u32),
 }
 
 /// A key in transit from one HSM to another. The contents are opaque to clients.

@@ -26,6 +26,7 @@ impl Hsm {
                     Source::Generated => Opcode::GenerateKey,
                     Source::Imported => Opcode::CreateObject,
                     Source::Unwrapped(_) => Opcode::UnwrapKey,
+                    Source::Derived(_) => Opcode::DeriveKey,
                 };
                 let key = keys.first()?;
                 let handles = if key.class == Class::Public {

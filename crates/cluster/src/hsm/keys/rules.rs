@@ -150,12 +150,15 @@ impl Hsm {
         self.check_room_for_keys(keys.len())?;
 
         match source {
-            Source::Unwrapped(unwrapping_key) => self.check_use(
-                session,
-                unwrapping_key,
-                Flag::Unwrap,
-                Service::KeyManagement,
-            ),
+            Source::Unwrapped(handle) => {
+                self.check_use(session, handle, Flag::Unwrap, Service::KeyManagement)?;
+                let template = &self.usable_key(session, handle)?.unwrap_template;
+                let is_allowed = keys.iter().all(|key| key.matches(template));
+                require(is_allowed, HsmError::KeyUseDenied)
+            }
+            Source::Derived(handle) => {
+                self.check_use(session, handle, Flag::Derive, Service::KeyUsage)
+            }
             Source::Generated => {
                 let is_deprecated = keys
                     .iter()
@@ -208,6 +211,10 @@ impl Hsm {
         if payload.has(Flag::WrapWithTrusted) {
             require(wrapping_key.has(Flag::Trusted), HsmError::KeyUseDenied)?;
         }
+        require(
+            payload.matches(&wrapping_key.wrap_template),
+            HsmError::KeyUseDenied,
+        )?;
 
         self.check_use(session, wrapping_handle, Flag::Wrap, Service::KeyManagement)?;
         self.check_key_quorum(session, payload, Service::KeyManagement)
