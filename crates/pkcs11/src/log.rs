@@ -1,0 +1,130 @@
+//! The lines in the library's log (§12).
+//!
+//! A line imitates the real library only if a public source shows its wording. HSM Dojo's own
+//! explanations are separate lines whose module is [`EXPLANATION_MODULE`].
+
+use dojo_base::{clock::LabTime, text};
+
+use crate::Error;
+
+/// Marks a line that the real library wouldn't write.
+pub const EXPLANATION_MODULE: &str = "hsm-dojo";
+
+/// How important a line is, from most to least.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Level {
+    /// A failed call.
+    Error,
+    /// A connection to an HSM.
+    Info,
+    /// The start of any call.
+    Debug,
+}
+
+/// A line of the log, without the time and the process that wrote it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// Determines whether the line is written.
+    pub level: Level,
+    /// The path of the real library's module, or [`EXPLANATION_MODULE`].
+    pub module: String,
+    /// The message.
+    pub text: String,
+}
+
+impl Entry {
+    /// Returns the line that marks the start of a call to `function`, such as `C_Sign`.
+    pub fn invoked(function: &str) -> Self {
+        Self {
+            level: Level::Debug,
+            module: module_of(function),
+            text: format!("{function} invoked"),
+        }
+    }
+
+    /// Returns the lines for a failed call: the real library's, followed by an explanation.
+    pub fn failure(function: &str, error: &Error) -> Vec<Self> {
+        let line = |module: String, text: String| Self {
+            level: Level::Error,
+            module,
+            text,
+        };
+        let mut lines = Vec::new();
+        if let Some(reason) = &error.reason {
+            let module = reason
+                .module
+                .map_or_else(|| module_of(function), str::to_owned);
+            lines.push(line(module, reason.text.clone()));
+        }
+        let Error {
+            code, explanation, ..
+        } = error;
+        lines.push(line(
+            module_of(function),
+            format!("{function} failed, returning {:#010x}", code.0),
+        ));
+        lines.push(line(
+            EXPLANATION_MODULE.to_owned(),
+            format!("{function} returned {code}. {explanation}"),
+        ));
+        lines
+    }
+
+    pub(crate) fn connecting(address: &str, port: u16) -> [Self; 2] {
+        let line = |module: &str, text: String| Self {
+            level: Level::Info,
+            module: format!("cloudhsm_provider::hsm1::hsm_connection::{module}"),
+            text,
+        };
+        [
+            line(
+                "hsm_connection_impl",
+                format!("HSM {address}:{port} is connecting"),
+            ),
+            line(
+                "server_connection::common",
+                format!("Initializing new connection: HSM {{ IP: \"{address}\", Port: {port} }}"),
+            ),
+        ]
+    }
+
+    /// Formats the complete line, including its newline.
+    pub fn format(&self, at: LabTime, process: u32, thread: u64) -> String {
+        let level = match self.level {
+            Level::Error => "ERROR",
+            Level::Info => "INFO ",
+            Level::Debug => "DEBUG",
+        };
+        format!(
+            "{}.{:03}Z {level} [{process}] ThreadId({thread}) [{}][][] {}\n",
+            at.format("%Y-%m-%dT%H:%M:%S"),
+            at.subsecond_micros() / 1_000,
+            self.module,
+            text::escape_control(&self.text)
+        )
+    }
+}
+
+/// Returns the module that logs for `function`. Sources confirm `session` and `sign`, and the other
+/// groups are inferred.
+fn module_of(function: &str) -> String {
+    const GROUPS: [(&str, &str); 14] = [
+        ("Session", "session"),
+        ("C_Log", "session"),
+        ("C_Sign", "sign"),
+        ("C_Verify", "verify"),
+        ("C_Encrypt", "encryption"),
+        ("C_Decrypt", "decryption"),
+        ("C_Digest", "digest"),
+        ("Key", "key_management"),
+        ("Object", "object"),
+        ("Attribute", "object"),
+        ("Slot", "slots"),
+        ("Token", "slots"),
+        ("Mechanism", "slots"),
+        ("Random", "random"),
+    ];
+    let group = GROUPS.iter().find(|(part, _)| function.contains(part));
+    let group = group.map_or("general", |(_, group)| group);
+    format!("cloudhsm_pkcs11::{group}::{function}")
+}
