@@ -47,7 +47,19 @@ macro_rules! constants {
 pub mod attribute;
 pub mod config;
 mod error;
+mod functions;
+mod host;
 pub mod log;
 pub mod mechanism;
+mod object;
+mod slot;
+mod token;
 
 pub use error::{Code, Error, Result};
+pub use functions::{
+    Capacity, Direction, GeneratedIv, LIBRARY_INFO, Library, LibraryInfo, Output, SessionInfo,
+    SessionRequest, SlotInfo, TokenInfo, UserKind,
+};
+pub use host::{Access, Context, Host};
+pub use slot::FIRST_SLOT;
+pub use token::{ObjectHandle, SESSIONS_MAX, SessionHandle, SlotId, Token};

@@ -1,0 +1,89 @@
+//! Connects to the configured clusters, and disconnects from them (§5).
+
+use dojo_cluster::{
+    client::{Connections, client_issuers, mutual_tls_anchors},
+    hsm::CloseReason,
+};
+
+use super::Library;
+use crate::{
+    Access, Code, Host, Result, Token,
+    config::{ClusterConfig, Config},
+    log::Entry,
+    slot::Slot,
+};
+
+impl<H: Host> Library<H> {
+    /// `C_Initialize`. `read` returns the contents of a file that the configuration refers to.
+    ///
+    /// The host's token must be new. If this fails, it's left with no slots.
+    pub fn initialize(
+        &mut self,
+        config: &Config,
+        read: impl Fn(&str) -> Option<Vec<u8>>,
+    ) -> Result<()> {
+        let read = |path: &str| {
+            read(path).ok_or_else(|| {
+                Code::GENERAL_ERROR.because(format!(
+                    "The configuration refers to {path}, which is missing or can't be read. Copy \
+                     the file there, or change the path with configure-pkcs11."
+                ))
+            })
+        };
+        let result = config
+            .clusters
+            .iter()
+            .try_for_each(|cluster| self.add_slot(cluster, &read));
+        if result.is_err() {
+            self.finalize()?;
+        }
+        result
+    }
+
+    fn add_slot(
+        &mut self,
+        config: &ClusterConfig,
+        read: &impl Fn(&str) -> Result<Vec<u8>>,
+    ) -> Result<()> {
+        let connections = Connections::new(config.servers.clone());
+        let trust_anchor = read(&config.trust_anchor_path)?;
+        let mut issuers = Vec::new();
+        if let Some([certificate_path, key_path]) = &config.client_paths {
+            let certificate = read(certificate_path)?;
+            let key = read(key_path)?;
+            let (anchors, now) = self.0.with_cluster(Access::Read, |_, mut context| {
+                context.network.select(&connections);
+                Ok((
+                    mutual_tls_anchors(context.network.cluster),
+                    *context.network.clock,
+                ))
+            })?;
+            issuers =
+                self.replay(|replay| client_issuers(&certificate, &key, &anchors, now, replay))?;
+        }
+
+        for server in &config.servers {
+            self.0
+                .log(&Entry::connecting(&server.hostname, server.port));
+        }
+        self.0.with_cluster(Access::Write, |token, context| {
+            let slot = Slot::connect(connections, config.options, trust_anchor, issuers, context)?;
+            token.slots.push(slot);
+            Ok(())
+        })
+    }
+
+    /// `C_Finalize`
+    pub fn finalize(&mut self) -> Result<()> {
+        self.0.with_cluster(Access::Write, |token, mut context| {
+            for slot in &mut token.slots {
+                let mut client = slot.client_as_is(context.reborrow());
+                client
+                    .connections
+                    .close(CloseReason::Quit, &mut client.network);
+            }
+            *token = Token::default();
+            Ok(())
+        })
+    }
+}
