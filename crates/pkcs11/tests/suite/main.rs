@@ -1,0 +1,10 @@
+//! Tests of the token on a cluster in memory. Tests that use the shared library and real PKCS #11
+//! clients are in the workspace's `tests/suite/pkcs11`.
+
+mod ciphers;
+mod cluster_changes;
+mod objects;
+mod sessions;
+mod signatures;
+mod support;
+mod wrapping;
