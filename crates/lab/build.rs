@@ -94,7 +94,7 @@ const SHARED_FILE: &str = "static/courses/shared.toml";
 /// The files and directories that can affect how an attempt replays. The front ends are omitted
 /// because they have no effect on replay. A test checks that the list covers every file embedded by
 /// these sources.
-const SOURCES: [&str; 13] = [
+const SOURCES: [&str; 14] = [
     "Cargo.lock",
     "Cargo.toml",
     "crates/base",
@@ -103,6 +103,7 @@ const SOURCES: [&str; 13] = [
     "crates/lab",
     "crates/lesson",
     "crates/machine",
+    "crates/pkcs11",
     "static/assets.pem",
     "static/courses",
     "static/lesson-template-cloudhsm-cli.toml",

@@ -7,6 +7,7 @@
 //! - `args` parses the command line and the environment variables, and builds the help.
 //! - `commands` has the subcommands that run once and exit.
 //! - `interactive` has the input loops for the shell and the standalone tools.
+//! - [`library`] connects the PKCS #11 library to a state file.
 //! - `serve` is the HTTP endpoint for real AWS clients.
 //! - `terminal` reads input and prints output.
 //! - `world` finds the simulated environment that a command works on and keeps it in sync with its
@@ -27,6 +28,7 @@ mod args;
 mod commands;
 mod failure;
 mod interactive;
+pub mod library;
 mod serve;
 mod terminal;
 mod world;
@@ -119,12 +121,7 @@ fn link_settings(path: &OsStr) -> Result<Settings, Failure> {
 fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
     let settings = link_settings(path)?;
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
-    handle.update(&mut lab, |lab| {
-        let mut world = lab.world().clone();
-        world.record_unsupported(&format!("HSM Dojo doesn't simulate {tool}."));
-        lab.set_world(world);
-        Ok(())
-    })
+    handle.record_unsupported(&mut lab, &format!("HSM Dojo doesn't simulate {tool}."))
 }
 
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {
@@ -142,7 +139,9 @@ fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Fa
     match tool {
         Tool::Aws => tool::run(tool, settings, &environment::aws_arguments(args)),
         Tool::Cmu | Tool::Cli | Tool::Kmu => tool::run(tool, settings, &args),
-        Tool::Configure | Tool::ConfigureCli => configure::run(tool, settings, &args),
+        Tool::Configure | Tool::ConfigureCli | Tool::ConfigurePkcs11 => {
+            configure::run(tool, settings, &args)
+        }
     }
 }
 

@@ -82,11 +82,16 @@ impl ToolEntry {
 }
 
 /// The simulated tools, in the order they appear in the help.
-pub(crate) const TOOLS: [ToolEntry; 6] = [
+pub(crate) const TOOLS: [ToolEntry; 7] = [
     ToolEntry::new(Tool::Cmu, "cmu", cmu::PROGRAM),
     ToolEntry::new(Tool::Configure, "configure", "configure"),
     ToolEntry::new(Tool::Cli, "cli", cloudhsm_cli::PROGRAM),
     ToolEntry::new(Tool::ConfigureCli, "configure-cli", "configure-cli"),
+    ToolEntry::new(
+        Tool::ConfigurePkcs11,
+        "configure-pkcs11",
+        "configure-pkcs11",
+    ),
     ToolEntry::new(Tool::Kmu, "kmu", kmu::PROGRAM),
     ToolEntry::new(Tool::Aws, "aws", aws_cli::PROGRAM),
 ];
@@ -97,17 +102,20 @@ pub(crate) fn tool_summary(tool: Tool) -> &'static str {
         Tool::Configure => "Configure CMU",
         Tool::Cli => "Run CloudHSM CLI",
         Tool::ConfigureCli => "Configure CloudHSM CLI",
+        Tool::ConfigurePkcs11 => "Configure the PKCS #11 library",
         Tool::Kmu => "Run key_mgmt_util (KMU)",
         Tool::Aws => "Run the AWS CLI against the simulated account",
     }
 }
 
-/// Returns the names of the links that `install` creates. The `aws` link is opt-in because it can
-/// shadow the real AWS CLI.
+/// Returns the names of the links that `install` must be able to create. The `aws` link is opt-in
+/// because it can shadow the real AWS CLI. `configure-pkcs11` is left out because `install` skips
+/// that link instead of failing if the real program is in the way.
 pub(crate) fn link_names(with_aws: bool) -> Vec<&'static str> {
     TOOLS
         .into_iter()
         .filter(|entry| with_aws || entry.tool != Tool::Aws)
+        .filter(|entry| entry.tool != Tool::ConfigurePkcs11)
         .map(|entry| entry.program)
         .collect()
 }

@@ -13,6 +13,7 @@ use crate::{
     args::options::{CommandArgs, Subcommand, link_names},
     failure::Failure,
     interactive::daemon,
+    library,
     terminal::screen,
     world::{
         client_directory::{ClientDirectory, TRUST_ANCHOR, etc_files},
@@ -125,7 +126,6 @@ pub(crate) const UNSIMULATED_PROGRAMS: &[&str] = &[
     "client_info",
     "configure-dyn",
     "configure-jce",
-    "configure-pkcs11",
     "dyn_info",
     "jce_info",
     "pkcs11_info",
@@ -159,13 +159,16 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
 
     let path = absolute(path);
     let mut names = link_names(aws);
-    let optional = [&[daemon::PROGRAM], UNSIMULATED_PROGRAMS].concat();
+    let optional_tools = [daemon::PROGRAM, "configure-pkcs11"];
+    let optional = [&optional_tools, UNSIMULATED_PROGRAMS].concat();
     let (installation, skipped) = settings
         .to_installation(path.clone())
         .link(&directory, &names, &optional)?;
-    if !skipped.contains(&daemon::PROGRAM) {
-        names.push(daemon::PROGRAM);
-    }
+    names.extend(
+        optional_tools
+            .into_iter()
+            .filter(|name| !skipped.contains(name)),
+    );
     let names = names.join(", ");
     screen::print_notice(&format!(
         "Installed {names} in {}. These tools use the state file {}.",
@@ -178,6 +181,20 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
              calls one will run that file, not the simulator.",
             skipped.join(", ")
         ));
+    }
+
+    // This isn't fatal, because most scripts don't use the library.
+    match library::link::create(&installation) {
+        Ok(Some(link)) => {
+            screen::print_notice(&format!("The PKCS #11 library is {}.", link.display()));
+        }
+        Ok(None) => screen::print_notice(&format!(
+            "The PKCS #11 library wasn't installed, because there's no {} next to hsm-dojo.",
+            library::FILE_NAME
+        )),
+        Err(failure) => {
+            screen::print_notice(&format!("{failure} The PKCS #11 library wasn't installed."));
+        }
     }
 
     match set_up_client_directory(installation, &settings, &file, state.as_ref()) {

@@ -1,4 +1,4 @@
-//! Runs `configure` or `configure-cli` as a standalone tool.
+//! Runs `configure`, `configure-cli`, or `configure-pkcs11` as a standalone tool.
 //!
 //! These tools write the client's configuration files inside the simulation. If the simulated
 //! environment has a configuration directory on the real disk, the changes are copied there too.
@@ -10,11 +10,13 @@ use dojo_lab::{
     host::{ClientPaths, Flavour, Tool},
     lab::{Effect, FIRST_TERMINAL},
 };
+use dojo_pkcs11::config as pkcs11_config;
 
 use super::local_file::locate;
 use crate::{
     commands::certificate,
     failure::Failure,
+    library,
     terminal::{
         screen,
         screen::{Screen, Waiting},
@@ -36,11 +38,17 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     let client = handle.client();
     let flavour = lab.world().instance.flavour;
-    let config_path = if tool == Tool::Configure {
-        flavour.cmu_config()
-    } else {
-        flavour.cli_config()
+    let config_path = match tool {
+        Tool::Configure => flavour.cmu_config(),
+        Tool::ConfigurePkcs11 => pkcs11_config::PATH,
+        _ => flavour.cli_config(),
     };
+    if tool == Tool::ConfigurePkcs11 && flavour != Flavour::Linux {
+        return Err(Failure::NotSimulated(
+            "HSM Dojo doesn't simulate configure-pkcs11 on Windows.".to_owned(),
+        ));
+    }
+    let origin = handle.origin.clone();
     // Without a configuration directory, this tool updates only the lab's copy of the file. If a
     // real file exists at the same path, the other tools would read it and never see the change.
     let shadowing_file = if handle.directory().is_none() {
@@ -53,6 +61,9 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         .any(|arg| ["-h", "--help", "help", "-V", "--version"].contains(&arg.as_str()));
 
     let (effects, elapsed) = handle.update(&mut lab, |lab| {
+        if tool == Tool::ConfigurePkcs11 && !is_help_or_version {
+            library::config::add_if_missing(lab, origin.as_ref());
+        }
         let before = lab.world().clock;
         let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, Environment::default());
         // These tools never prompt for input, so they finish once any simulated delay has passed.

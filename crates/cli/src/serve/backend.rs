@@ -87,12 +87,9 @@ impl Backend {
         if !error.is_not_simulated() {
             return error;
         }
-        let saved = self.handle.update(&mut self.lab, |lab| {
-            let mut world = lab.world().clone();
-            world.record_unsupported(&error.message);
-            lab.set_world(world);
-            Ok(())
-        });
+        let saved = self
+            .handle
+            .record_unsupported(&mut self.lab, &error.message);
         saved.map_or_else(Error::from, |()| error)
     }
 }

@@ -50,8 +50,9 @@ pub(crate) struct ClientDirectory {
 /// tools' configuration files and `.crt` files are synced, never private keys or other programs'
 /// files.
 pub(crate) fn is_synced(name: &str) -> bool {
-    const CONFIG_FILES: [&str; 3] = [
+    const CONFIG_FILES: [&str; 4] = [
         "cloudhsm-cli.cfg",
+        "cloudhsm-pkcs11.cfg",
         "cloudhsm_client.cfg",
         "cloudhsm_mgmt_util.cfg",
     ];
@@ -123,10 +124,9 @@ impl ClientDirectory {
     /// Creates an installation's configuration directory and writes `files` to it. Files from an
     /// earlier installation are replaced or deleted, but the user's own files are left alone.
     pub fn populate(mut installation: Installation, files: &Files) -> Result<Self, Failure> {
-        let is_in_bin = directory_of(&absolute(&installation.file)).ends_with("bin");
         let previous = installation.etc.take();
         let manifest = EtcManifest {
-            directory: PathBuf::from(if is_in_bin { "../etc" } else { "etc" }),
+            directory: installation.relative_root().join("etc"),
             ..EtcManifest::default()
         };
         let mut directory = Self {

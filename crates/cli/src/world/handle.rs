@@ -230,6 +230,25 @@ impl WorldHandle {
         Ok(output)
     }
 
+    /// Saves `notice` in the record of unsupported calls, which `hsm-dojo check` reports.
+    pub fn record_unsupported(&mut self, lab: &mut Lab, notice: &str) -> Result<(), Failure> {
+        self.update(lab, |lab| {
+            let mut world = lab.world().clone();
+            world.record_unsupported(notice);
+            lab.set_world(world);
+            Ok(())
+        })
+    }
+
+    /// Fails if damaged key data has been found since the last update. Keys are parsed on first
+    /// use, so call this after using them outside of an update.
+    pub fn ensure_intact(&self) -> Result<(), Failure> {
+        Ok(self
+            .file
+            .as_ref()
+            .map_or(Ok(()), StateFile::ensure_intact)?)
+    }
+
     /// Closes any HSM sessions that this process still has open. Call this before exiting.
     pub fn close_sessions(&mut self, lab: &mut Lab) -> Result<(), Failure> {
         let own_client = self.client();

@@ -107,6 +107,25 @@ impl Installation {
         Ok(None)
     }
 
+    /// Finds the installation whose `lib` directory the PKCS #11 library was loaded from.
+    pub fn of_library(library: &Path) -> Result<Option<Self>, Failure> {
+        let library = absolute(library);
+        let root = directory_of(directory_of(&library));
+        [root.join("bin"), root.to_owned()]
+            .map(|directory| directory.join(SETTINGS_FILE))
+            .into_iter()
+            .find(|file| file.is_file())
+            .map(|file| Self::read(&file))
+            .transpose()
+    }
+
+    /// Returns the directory that stands in for `/opt/cloudhsm`, relative to the links. It holds
+    /// `etc` and `lib`.
+    pub fn relative_root(&self) -> &'static Path {
+        let is_in_bin = directory_of(&absolute(&self.file)).ends_with("bin");
+        Path::new(if is_in_bin { ".." } else { "" })
+    }
+
     /// Reads a settings file and resolves its state file path. Fails if the format is too new.
     pub fn read(path: &Path) -> Result<Self, Failure> {
         let text =

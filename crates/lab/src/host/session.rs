@@ -52,7 +52,7 @@ impl Session {
     }
 
     /// Starts a session that runs one tool without a shell. The front end handles the tool's file
-    /// requests. `configure` and `configure-cli` run to completion before this returns.
+    /// requests. The configure tools run to completion before this returns.
     pub fn standalone(
         tool: Tool,
         client: Client,

@@ -227,6 +227,10 @@ pub(super) fn tool_description(tool: Tool) -> Page {
             "This tool generates the simulated CloudHSM CLI configuration file, \
              /opt/cloudhsm/etc/cloudhsm-cli.cfg.",
         ],
+        Tool::ConfigurePkcs11 => &[
+            "This tool generates the simulated PKCS #11 library's configuration file, \
+             /opt/cloudhsm/etc/cloudhsm-pkcs11.cfg. Applications read the file when they start.",
+        ],
         Tool::Kmu => &[
             "KMU is the key management tool that preceded CloudHSM CLI. It generates, imports, \
              exports, and wraps keys, and it signs and verifies files. To start with sample keys, \
@@ -266,6 +270,7 @@ pub(super) fn tool_example(tool: Tool) -> &'static str {
         Tool::Configure => "hsm-dojo configure --state state.json --cmu 10.0.1.12",
         Tool::Cli => "hsm-dojo cli --state state.json user list",
         Tool::ConfigureCli => "hsm-dojo configure-cli --state state.json -a 10.0.1.12",
+        Tool::ConfigurePkcs11 => "hsm-dojo configure-pkcs11 --state state.json -a 10.0.1.12",
         Tool::Kmu => "hsm-dojo kmu --preset keys",
         Tool::Aws => "hsm-dojo aws --preset active-cluster cloudhsmv2 describe-clusters",
     }

@@ -2,14 +2,16 @@
 //!
 //! The tools in `dojo-cluster` know nothing about machines. Each adapter takes the lab's [`World`]
 //! from the program context, gives its tool access to the clusters, and forwards the tool's output.
-//! `configure` and `configure-cli` mostly edit files on the machine, so they're implemented here.
+//! The configure tools mostly edit files on the machine, so they're implemented here.
 
 mod aws;
 mod cloudhsm_cli;
 mod cloudhsm_mgmt_util;
 mod configure;
 mod configure_cli;
-mod configure_cli_completion;
+mod configure_completion;
+mod configure_pkcs11;
+mod configure_sdk5;
 mod key_mgmt_util;
 
 use std::any::Any;
@@ -36,14 +38,24 @@ const CMU: InstalledProgram = InstalledProgram::file("cmu", cmu::PROGRAM);
 const CONFIGURE: InstalledProgram = InstalledProgram::file("configure", "configure");
 const CLI: InstalledProgram = InstalledProgram::file("cli", cli::PROGRAM);
 const CONFIGURE_CLI: InstalledProgram = InstalledProgram::file("configure-cli", "configure-cli");
+const CONFIGURE_PKCS11: InstalledProgram =
+    InstalledProgram::file("configure-pkcs11", "configure-pkcs11");
 const KMU: InstalledProgram = InstalledProgram::file("kmu", kmu::PROGRAM);
 const AWS: InstalledProgram = InstalledProgram::linux("aws", &[aws_cli::PROGRAM]);
 const AWS_ON_WINDOWS: InstalledProgram =
     InstalledProgram::windows("windows-aws", &[aws_cli::PROGRAM]);
 
 /// Maps each tool's shell command name to its program ID.
-pub const INSTALLED: &[InstalledProgram] =
-    &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, KMU, AWS, AWS_ON_WINDOWS];
+pub const INSTALLED: &[InstalledProgram] = &[
+    CMU,
+    CONFIGURE,
+    CLI,
+    CONFIGURE_CLI,
+    CONFIGURE_PKCS11,
+    KMU,
+    AWS,
+    AWS_ON_WINDOWS,
+];
 
 /// The code for CMU, CloudHSM CLI, and their configure tools, which the web app loads as a group.
 pub static TOOL_CODE: &[ProgramCode] = &[
@@ -53,10 +65,11 @@ pub static TOOL_CODE: &[ProgramCode] = &[
     ProgramCode::of::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
 ];
 
-/// The code for KMU and the AWS CLI, including the simulated AWS services. The web app loads this
-/// group last.
+/// The code for KMU, the PKCS #11 tools, and the AWS CLI, including the simulated AWS services. The
+/// web app loads this group last.
 pub static DEFERRED_TOOL_CODE: &[ProgramCode] = &[
     ProgramCode::of::<KeyMgmtUtil>(KMU.id),
+    ProgramCode::of::<configure_pkcs11::ConfigurePkcs11>(CONFIGURE_PKCS11.id),
     ProgramCode::of::<aws::Aws>(AWS.id),
     ProgramCode::of::<aws::Aws>(AWS_ON_WINDOWS.id),
 ];
@@ -76,6 +89,8 @@ pub enum Tool {
     Kmu,
     /// The AWS CLI, `aws`.
     Aws,
+    /// The configure tool for the PKCS #11 library, `configure-pkcs11`.
+    ConfigurePkcs11,
 }
 
 impl Tool {
@@ -87,6 +102,7 @@ impl Tool {
             Self::ConfigureCli => &CONFIGURE_CLI,
             Self::Kmu => &KMU,
             Self::Aws => &AWS,
+            Self::ConfigurePkcs11 => &CONFIGURE_PKCS11,
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Tab completion of `configure-cli` subcommands, options, and option values.
+//! Tab completion of the subcommands, options, and option values of the Client SDK 5 configure
+//! tools.
 
 use dojo_base::{
     arguments::{Opt, Value},
@@ -7,16 +8,13 @@ use dojo_base::{
 use dojo_cluster::service::network::REGION;
 use dojo_machine::PartialCommand;
 
-use super::{
-    configure_cli::{NOT_SIMULATED, TABLE},
-    lab_world,
-};
+use super::{configure_sdk5::Component, lab_world};
 use crate::host::World;
 
-pub(super) fn complete(typed: PartialCommand) -> Completions {
+pub(super) fn complete(component: &Component, typed: PartialCommand) -> Completions {
     let arguments = typed.arguments;
-    let subcommand = arguments.iter().find_map(|word| TABLE.find(word));
-    let command = subcommand.unwrap_or(&TABLE);
+    let subcommand = arguments.iter().find_map(|word| component.table.find(word));
+    let command = subcommand.unwrap_or(component.table);
 
     let last_option = command
         .options
@@ -36,11 +34,12 @@ pub(super) fn complete(typed: PartialCommand) -> Completions {
     let options = command
         .options
         .iter()
-        .filter(|option| !NOT_SIMULATED.contains(&option.name))
+        .filter(|option| !component.not_simulated.contains(&option.name))
         .map(Opt::flag)
         .chain(["--help".to_owned()])
         .filter(|flag| !is_used(flag));
-    let subcommands = TABLE
+    let subcommands = component
+        .table
         .subcommands
         .iter()
         .filter(|_| arguments.is_empty())

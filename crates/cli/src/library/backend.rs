@@ -1,0 +1,204 @@
+//! Keeps the token's copy of the simulated environment in sync with the state file.
+//!
+//! Most calls, such as signing, change nothing. They run on the copy in memory, after checking that
+//! the file hasn't changed. The rest lock, load, and save the file, as a standalone tool does.
+
+use std::{
+    env,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use dojo_base::console::Console;
+use dojo_cluster::{client::Network, hsm::Client};
+use dojo_lab::{
+    host::{Flavour, World},
+    lab::Lab,
+};
+use dojo_pkcs11::{
+    Access, Code, Context, Error, Result, Token,
+    config::{self, Config},
+};
+use dojo_store::paths::{absolute, directory_of};
+
+use super::{config::default_config, file_stamp::FileStamp};
+use crate::{
+    args::options::WorldOptions,
+    failure::Failure,
+    interactive::local_file::{LocalFile, locate},
+    world::{
+        handle::WorldHandle, installation::Installation, lab_clock::LabClock, settings::Settings,
+    },
+};
+
+const NO_STATE_FILE: &str = "The PKCS #11 library doesn't know which state file to use. Set \
+    HSM_DOJO_STATE, or load the library from the lib directory that 'hsm-dojo install' creates.";
+
+/// The token, together with the simulated environment that it works on.
+pub struct Backend {
+    pub(super) token: Token,
+    handle: WorldHandle,
+    lab: Lab,
+    path: PathBuf,
+    clock: LabClock,
+    /// The environment as it was when the file had `stamp`. Changes to it are never saved.
+    world: World,
+    /// `None` if `world` may be out of date.
+    stamp: Option<FileStamp>,
+    /// Caches [`Token::is_steady`] for `world`.
+    is_steady: bool,
+}
+
+impl Backend {
+    pub(super) fn open(library_path: Option<&Path>) -> Result<Self> {
+        let unusable = |failure: Failure| Code::GENERAL_ERROR.because(failure.message());
+        let installation = library_path
+            .map(Installation::of_library)
+            .transpose()
+            .map_err(unusable)?;
+        let mut settings =
+            Settings::new(WorldOptions::default(), installation.flatten()).map_err(unusable)?;
+        // The application may change its working directory later.
+        let path = absolute(
+            settings
+                .state
+                .as_deref()
+                .ok_or_else(|| Code::GENERAL_ERROR.because(NO_STATE_FILE))?,
+        );
+        settings.state = Some(path.clone());
+
+        let (mut handle, mut lab) =
+            WorldHandle::open(settings, Flavour::default()).map_err(unusable)?;
+        handle.update(&mut lab, |_| Ok(())).map_err(unusable)?;
+        let world = lab.world().clone();
+        Ok(Self {
+            token: Token::default(),
+            clock: LabClock::new(world.clock, handle.has_fixed_clock(), handle.pace()),
+            handle,
+            lab,
+            path,
+            world,
+            stamp: None,
+            is_steady: false,
+        })
+    }
+
+    /// Reads a real file, or the simulated instance's file if there's no real one.
+    pub(super) fn read_file(&self, path: &str) -> Option<Vec<u8>> {
+        let file = LocalFile::read(locate(path, self.handle.directory()).as_deref());
+        file.bytes_or_emulated(self.lab.world(), path).ok()
+    }
+
+    pub(super) fn config(&self) -> Result<Config> {
+        let custom_path = env::var(config::PATH_VARIABLE)
+            .ok()
+            .filter(|path| !path.is_empty());
+        let path = custom_path.as_deref().unwrap_or(config::PATH);
+        let text = match self.read_file(path) {
+            Some(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+            None if custom_path.is_none() && locate(path, self.handle.directory()).is_none() => {
+                default_config(self.lab.world(), self.handle.origin.as_ref())
+            }
+            None => {
+                return Err(Code::GENERAL_ERROR.because(format!(
+                    "The configuration file {path} is missing, unreadable, or too large."
+                )));
+            }
+        };
+        Config::parse(path, &text)
+    }
+
+    /// Returns the directory that stands in for `/opt/cloudhsm/run`.
+    pub(super) fn run_directory(&self) -> PathBuf {
+        match self.handle.directory() {
+            Some(directory) => directory.path().with_file_name("run"),
+            None => directory_of(&self.path).to_owned(),
+        }
+    }
+
+    /// Runs `action` on the current environment. Returns its result, and how long the application
+    /// should be kept waiting to simulate the HSMs' response time.
+    pub(super) fn run<T>(
+        &mut self,
+        access: Access,
+        action: impl FnOnce(&mut Token, Context) -> Result<T>,
+    ) -> Result<(Result<T>, Duration)> {
+        if access == Access::Read {
+            self.refresh()?;
+        }
+        let client = self.handle.client();
+        let now = self.clock.now();
+        let (result, micros) = if access == Access::Read && self.is_steady {
+            let start = self.world.clock.max(now);
+            self.world.clock = start;
+            let outcome = run_in(&mut self.world, client, |context| {
+                action(&mut self.token, context)
+            });
+            self.world.clock = start;
+            self.handle.ensure_intact().map_err(device_error)?;
+            outcome
+        } else {
+            self.stamp = None;
+            let update = self.handle.update(&mut self.lab, |lab| {
+                let mut world = lab.world().clone();
+                world.clock = world.clock.max(now);
+                world.settle();
+                let outcome = run_in(&mut world, client, |context| {
+                    action(&mut self.token, context)
+                });
+                lab.set_world(world);
+                Ok(outcome)
+            });
+            self.clock.set(self.lab.world().clock);
+            update.map_err(device_error)?
+        };
+        Ok((result, self.clock.pace().real_duration(micros)))
+    }
+
+    /// Reloads `world` if the state file has changed.
+    fn refresh(&mut self) -> Result<()> {
+        if self
+            .stamp
+            .as_ref()
+            .is_some_and(|stamp| stamp.is_current(&self.path))
+        {
+            return Ok(());
+        }
+        // Take the stamp first, so that a change during the reload causes another reload.
+        let stamp = FileStamp::new(&self.path);
+        self.stamp = None;
+        self.handle
+            .update(&mut self.lab, |_| Ok(()))
+            .map_err(device_error)?;
+        self.world = self.lab.world().clone();
+        self.is_steady = self.token.is_steady(&self.world.cluster);
+        self.stamp = stamp;
+        Ok(())
+    }
+
+    /// Records a call that isn't simulated, so that `hsm-dojo check` can report it.
+    pub(super) fn record_unsupported(&mut self, notice: &str) -> Result<()> {
+        self.handle
+            .record_unsupported(&mut self.lab, notice)
+            .map_err(device_error)
+    }
+}
+
+/// Runs `action` and returns its result, along with the simulated microseconds that it took.
+fn run_in<T>(world: &mut World, client: Client, action: impl FnOnce(Context) -> T) -> (T, u64) {
+    let start = world.clock;
+    let result = action(Context {
+        network: Network {
+            cluster: &mut world.cluster,
+            clock: &mut world.clock,
+            client,
+        },
+        salt: &world.salt,
+        console: &mut Console::default(),
+    });
+    (result, world.clock.micros() - start.micros())
+}
+
+fn device_error(failure: Failure) -> Error {
+    Code::DEVICE_ERROR.because(failure.message())
+}
