@@ -1,12 +1,17 @@
 //! Signing and verification with ECDSA, RSA, Ed25519, ML-DSA, and secret keys.
 
 use dojo_base::crypto::keys::{Algorithm, Curve, Hash, KeyMaterial, Message, Scheme};
+use ecdsa::{
+    DigestAlgorithm, EcdsaCurve, Signature,
+    elliptic_curve::{CurveArithmetic, FieldBytes, SecretKey},
+    hazmat::sign_prehashed_rfc6979,
+};
 use ed25519_dalek::Signer;
-use p256::ecdsa::signature::hazmat::{PrehashVerifier, RandomizedPrehashSigner};
-use rand_chacha::ChaCha20Rng;
+use p256::ecdsa::signature::hazmat::PrehashVerifier;
+use rand_chacha::{ChaCha20Rng, rand_core::Rng};
 use rsa::{
     Pkcs1v15Sign, Pss,
-    pkcs8::{DecodePrivateKey, DecodePublicKey},
+    pkcs8::{DecodePrivateKey, DecodePublicKey, PrivateKeyInfoRef},
     sha2::{
         Digest,
         digest::{FixedOutput, HashMarker, Output, OutputSizeUser, Update, consts::U64},
@@ -25,10 +30,9 @@ pub(super) fn sign(key: &KeyMaterial, message: &Message, rng: &mut ChaCha20Rng) 
     match (message.scheme, key.algorithm) {
         (Scheme::Ecdsa(_) | Scheme::EcdsaDer(_) | Scheme::RawEcdsa, Algorithm::Ec(curve)) => {
             with_curve!(curve, ec => {
-                let key = ec::ecdsa::SigningKey::from_pkcs8_der(secret).ok()?;
+                let key = ec::SecretKey::from_slice(ec_scalar(secret)?).ok()?;
                 let digest = pad_digest(ecdsa_digest(message)?, ec::FieldBytes::default().len());
-                let signature: ec::ecdsa::Signature =
-                    key.sign_prehash_with_rng(rng, &digest).ok()?;
+                let signature = sign_digest(&key, &digest, rng);
                 Some(match message.scheme {
                     Scheme::EcdsaDer(_) => signature.to_der().as_bytes().to_vec(),
                     _ => signature.to_vec(),
@@ -150,6 +154,23 @@ pub(super) fn verify(key: &KeyMaterial, message: &Message, signature: &[u8]) -> 
         (Scheme::Mac(mac), _) => Some(macs::compute(key, mac, data)? == signature),
         _ => None,
     }
+}
+
+/// Extracts the private scalar from a PKCS #8 key. Loading the whole key would recompute its public
+/// half, which takes longer than signing.
+fn ec_scalar(pkcs8: &[u8]) -> Option<&[u8]> {
+    let info = PrivateKeyInfoRef::try_from(pkcs8).ok()?;
+    let key = sec1::EcPrivateKey::try_from(info.private_key.as_bytes()).ok()?;
+    Some(key.private_key)
+}
+
+fn sign_digest<C>(key: &SecretKey<C>, digest: &[u8], rng: &mut ChaCha20Rng) -> Signature<C>
+where
+    C: EcdsaCurve + CurveArithmetic + DigestAlgorithm,
+{
+    let mut entropy = FieldBytes::<C>::default();
+    rng.fill_bytes(&mut entropy);
+    sign_prehashed_rfc6979::<C, C::Digest>(&key.to_nonzero_scalar(), digest, &entropy).0
 }
 
 fn ecdsa_digest(message: &Message) -> Option<Vec<u8>> {
