@@ -50,7 +50,7 @@ pub unsafe fn read(mechanism: *const CK_MECHANISM) -> Result<Mechanism> {
         unsafe { parameter(kind.parameter_shape(), raw.pParameter, raw.ulParameterLen) };
     let parameter = parameter.ok_or_else(|| {
         Code::MECHANISM_PARAM_INVALID.because(format!(
-            "The parameter for {kind} has the wrong size, a null pointer, or an oversized field. \
+            "{kind}'s parameter has the wrong size, a null pointer, or an oversized field. \
              Check that you passed the structure that this mechanism takes."
         ))
     })?;

@@ -5,7 +5,7 @@
 
 use dojo_base::{clock::LabTime, text};
 
-use crate::Error;
+use crate::{Code, Error};
 
 /// Marks a line that the real library wouldn't write.
 pub const EXPLANATION_MODULE: &str = "hsm-dojo";
@@ -17,7 +17,7 @@ pub enum Level {
     Error,
     /// A connection to an HSM.
     Info,
-    /// The start of any call.
+    /// The start of any call, or an attribute that couldn't be read.
     Debug,
 }
 
@@ -44,8 +44,12 @@ impl Entry {
 
     /// Returns the lines for a failed call: the real library's, followed by an explanation.
     pub fn failure(function: &str, error: &Error) -> Vec<Self> {
+        // Applications probe for optional attributes, and those errors would bury the real ones.
+        let is_probe = function == "C_GetAttributeValue"
+            && [Code::ATTRIBUTE_TYPE_INVALID, Code::ATTRIBUTE_SENSITIVE].contains(&error.code)
+            && !error.is_not_simulated;
         let line = |module: String, text: String| Self {
-            level: Level::Error,
+            level: if is_probe { Level::Debug } else { Level::Error },
             module,
             text,
         };

@@ -352,7 +352,7 @@ fn link_named_after_an_unsupported_tool_reports_it() {
         result.stderr,
         "hsm-dojo: pkpspeed is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so \
          nothing was run. Simulated tools: cloudhsm_mgmt_util, configure, cloudhsm-cli, \
-         configure-cli, key_mgmt_util, aws.\n"
+         configure-cli, configure-pkcs11, key_mgmt_util, aws.\n"
     );
 
     let copy = native.copy_program("renamed");

@@ -55,9 +55,11 @@ impl Backend {
         let installation = library_path
             .map(Installation::of_library)
             .transpose()
-            .map_err(unusable)?;
+            .map_err(unusable)?
+            .flatten();
+        let is_installed = installation.is_some();
         let mut settings =
-            Settings::new(WorldOptions::default(), installation.flatten()).map_err(unusable)?;
+            Settings::new(WorldOptions::default(), installation).map_err(unusable)?;
         // The application may change its working directory later.
         let path = absolute(
             settings
@@ -65,6 +67,14 @@ impl Backend {
                 .as_deref()
                 .ok_or_else(|| Code::GENERAL_ERROR.because(NO_STATE_FILE))?,
         );
+        // An installation's state file is created by whichever of its tools runs first.
+        if !is_installed && !path.exists() {
+            return Err(Code::GENERAL_ERROR.because(format!(
+                "The state file {} doesn't exist. Check HSM_DOJO_STATE, or create the file with \
+                 'hsm-dojo init'.",
+                path.display()
+            )));
+        }
         settings.state = Some(path.clone());
 
         let (mut handle, mut lab) =

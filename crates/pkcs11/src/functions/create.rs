@@ -233,7 +233,7 @@ fn pair_spec(mechanism: MechanismType, public_template: Template) -> Result<KeyS
             exponent: 0,
         }),
         MechanismType::CLOUDHSM_ML_DSA_KEY_PAIR_GEN => Err(Code::MECHANISM_INVALID.not_simulated(
-            "HSM Dojo doesn't simulate generating ML-DSA keys through PKCS #11. AWS hasn't \
+            "HSM Dojo doesn't simulate generating ML-DSA keys in this library. AWS hasn't \
              published the numbers of the attributes involved. Generate the key pair with CloudHSM \
              CLI, and then find it by its label.",
         )),

@@ -57,9 +57,9 @@ fn install_description() -> Page {
             link_names(false).join(", ")
         )),
         Block::text(format!(
-            "You also get a link for the client daemon, cloudhsm_client, and links that report \
-             that these programs aren't simulated: {}. If DIR already has its own copy of the \
-             daemon or one of these programs, that file is kept.",
+            "You also get links for configure-pkcs11 and the client daemon, cloudhsm_client, and \
+             links that report that these programs aren't simulated: {}. If DIR already has its \
+             own copy of any of these, that file is kept.",
             init::UNSIMULATED_PROGRAMS.join(", ")
         )),
         Block::text(
@@ -67,6 +67,10 @@ fn install_description() -> Page {
              /opt/cloudhsm/etc. If DIR is named 'bin', then 'etc' is created next to DIR. \
              Otherwise, 'etc' is created inside DIR. Your scripts can edit the configuration \
              files in 'etc'. The command never overwrites a file that it didn't create.",
+        ),
+        Block::text(
+            "On Linux, a 'lib' directory next to 'etc' gets a link to the PKCS #11 library, \
+             libcloudhsm_pkcs11.so, if the library was installed with hsm-dojo.",
         ),
     ]
 }
