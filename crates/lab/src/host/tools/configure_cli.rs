@@ -113,6 +113,9 @@ impl SimpleProgram for ConfigureCli {
     }
 
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        if super::try_print_version(TABLE.name, arguments, context) {
+            return 0;
+        }
         COMPONENT.run(arguments, context)
     }
 }

@@ -95,7 +95,7 @@ static TABLE: CommandSpec = CommandSpec {
         option("aes-key-wrap-mapping", "MAPPING"),
     ],
     subcommands: &[ADD_CLUSTER, REMOVE_CLUSTER],
-    version: "5.8.0",
+    version: "5.18.1",
     help: Some(HELP),
     ..CommandSpec::PLAIN
 };

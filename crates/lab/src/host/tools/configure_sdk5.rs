@@ -18,7 +18,7 @@ use dojo_cluster::{
 };
 use dojo_machine::{Flavour, ProgramContext};
 
-use super::{aws::has_role, lab_world_mut, try_print_version};
+use super::{aws::has_role, lab_world_mut};
 use crate::host::ClientPaths;
 
 /// A part of Client SDK 5 that has its own configuration file and configure tool.
@@ -105,9 +105,6 @@ const NO_CREDENTIALS: &str = "No credentials in the property bag";
 impl Component {
     /// Runs the component's configure tool and returns its exit status.
     pub fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        if try_print_version(self.table.name, arguments, context) {
-            return 0;
-        }
         let matches = match arguments::parse(self.table, arguments, BinName::Shown) {
             Ok(matches) => matches,
             Err(EarlyExit { text, status: 0 }) => {
