@@ -1,0 +1,16 @@
+//! Tests that call the C interface directly, including with arguments that a client library would
+//! never pass. `make test-valgrind` runs them under Valgrind.
+
+#![allow(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "tests may use files and environment variables, unlike the simulator"
+)]
+
+mod c_interface;
+#[allow(
+    dead_code,
+    reason = "other test suites share this file and use more of it"
+)]
+#[path = "../../../../tests/suite/support/effort.rs"]
+mod effort;
