@@ -21,10 +21,13 @@ SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 # The component tests and the page that journeys drive have the same dependencies, so the app is compiled once for both.
 COMPONENT_TESTS = --features component-tests
 
+# The PKCS #11 library is tested with real clients, and only on Linux.
+PKCS11_CLIENTS = $(if $(filter Linux,$(shell uname)),opensc libp11 python-pkcs11)
+
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help serve build single scorm dist test quick check check-docs test-native test-web test-plain test-shipped audit \
-	test-journey test-firefox test-webkit test-opentofu test-long oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools
+.PHONY: help serve build single scorm pkcs11 dist test quick check check-docs test-native test-web test-plain test-shipped audit \
+	test-journey test-firefox test-webkit test-opentofu test-java test-valgrind test-long oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -58,19 +61,28 @@ scorm: single ## Build SCORM 1.2, SCORM 2004 and cmi5 packages for learning plat
 	@scripts/setup python
 	scripts/scorm packages/hsm-dojo.html packages $(LESSON) <target/page/lessons.jsonl
 
-dist: single scorm ## Build and smoke-test the release archives, with checksums, in packages/
+# The library has its own profile because it must catch panics, and the release profile aborts.
+pkcs11: export CARGO_ENCODED_RUSTFLAGS := $(shell printf '%s\037%s' \
+	'--remap-path-prefix=$(or $(CARGO_HOME),$(HOME)/.cargo)/registry/src=' '--remap-path-prefix=$(CURDIR)=')
+pkcs11: ## Build the PKCS #11 library for Linux, target/release/libcloudhsm_pkcs11.so
+	@[ "$$(uname)" = Linux ] || { echo 'The PKCS #11 library can only be built on Linux.' >&2; exit 1; }
+	@scripts/setup rust zig
+	cargo rustc --locked --profile pkcs11 --package dojo-pkcs11-ffi --crate-type cdylib -- -C linker="$(CURDIR)/scripts/link-old-glibc"
+	install -D target/pkcs11/libcloudhsm_pkcs11.so target/release/libcloudhsm_pkcs11.so
+
+dist: single scorm $(if $(PKCS11_CLIENTS),pkcs11) ## Build and smoke-test the release archives, with checksums, in packages/
 	@scripts/setup rust static cargo-cyclonedx
 	@scripts/dist
 
 # Each stage compiles its code once, and would only pay for what makes a second time faster.
 test: export CARGO_INCREMENTAL ?= 0
 test: ## Run the full test suite: the targets from check through test-webkit below
-	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny shellcheck expect pexpect jq python aws-clients browser firefox $(WEBKIT) audits platforms
+	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny shellcheck expect pexpect jq python aws-clients $(PKCS11_CLIENTS) browser firefox $(WEBKIT) audits platforms
 	@scripts/test check test-native -- build single scorm test-web test-plain -- test-shipped audit test-firefox $(WEBKIT:%=test-%)
 
 quick: export HSM_DOJO_TEST_EFFORT := quick
 quick: ## Run the lints and native tests with fewer test cases, for fast feedback
-	@scripts/setup rust openssl expect pexpect jq python aws-clients
+	@scripts/setup rust openssl expect pexpect jq python aws-clients $(PKCS11_CLIENTS)
 	cargo fmt --all --check
 	$(LINTED) cargo test --locked --workspace
 
@@ -90,7 +102,7 @@ check-docs: ## Build the API docs, and fail on any warning
 	RUSTDOCFLAGS='-D warnings' cargo doc --locked --target $(WASM) --lib --no-deps
 
 test-native: ## Test the simulator and the hsm-dojo command (no browser needed)
-	@scripts/setup rust openssl expect pexpect jq python aws-clients
+	@scripts/setup rust openssl expect pexpect jq python aws-clients $(PKCS11_CLIENTS)
 	$(LINTED) scripts/slowest --locked --workspace --lib --bins --test suite
 	$(LINTED) cargo test --locked --workspace --doc
 
@@ -139,9 +151,18 @@ else
 	$(LINTED) cargo test --locked --workspace --test suite -- --ignored serve::clients::opentofu
 endif
 
+test-java: ## Sign with the PKCS #11 library through Java's SunPKCS11 provider
+	@scripts/setup rust java opensc
+	$(LINTED) cargo test --locked --workspace --test suite -- --ignored pkcs11::java::
+
+test-valgrind: ## Run random calls to the PKCS #11 library under Valgrind
+	@scripts/setup rust valgrind
+	$(LINTED) cargo --config "target.'cfg(all())'.runner = 'valgrind --quiet --error-exitcode=1 --leak-check=full --errors-for-leak-kinds=definite --show-leak-kinds=definite'" \
+		test --locked --workspace --test suite c_interface::
+
 test-long: export HSM_DOJO_TEST_EFFORT := full
 test-long: SLOW = 1
-test-long: check-docs test-native test-opentofu test-shipped audit ## Run every randomized case, end-to-end test, and theme audit (slow)
+test-long: check-docs test-native test-opentofu $(if $(PKCS11_CLIENTS),test-java test-valgrind) test-shipped audit ## Run every randomized case, end-to-end test, and theme audit (slow)
 	$(LINTED) cargo test --locked --workspace --test suite -- --ignored serve::protocol::
 
 # The suite compares the lab with a record of these programs, and starts none of them. RENEW=1 records new lines.
@@ -149,12 +170,12 @@ oracle: ## Compare the recorded output of bash, jq, openssl and others with this
 	@scripts/setup rust jq openssl unix
 	cargo test --locked --test oracle $(if $(RENEW),-- --renew)
 
-bench: build ## Benchmark the simulator, the hsm-dojo command and the web app
-	@scripts/setup browser audits aws-clients
+bench: build $(if $(PKCS11_CLIENTS),pkcs11) ## Benchmark the simulator, the hsm-dojo command, the PKCS #11 library, and the web app
+	@scripts/setup browser audits aws-clients $(if $(PKCS11_CLIENTS),opensc softhsm)
 	$(DRIVER) HSM_DOJO_DIST="$(CURDIR)/dist" cargo bench --locked
 
 # Findings are in fuzz/artifacts/. The suite runs the same entry points with other input. The stable toolchain has no
-# sanitizers, and the program has no unsafe code that would need them.
+# sanitizers, and these targets don't reach any unsafe code.
 FUZZ_SECONDS ?= 60
 fuzz: ## Fuzz command lines, saved state and key files for FUZZ_SECONDS per target
 	@scripts/setup rust cargo-fuzz

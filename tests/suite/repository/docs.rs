@@ -57,9 +57,10 @@ fn every_path_and_link_resolves() {
 
 fn has_anchor(page: &Path, anchor: &str) -> bool {
     let heading = format!("#-{anchor}");
-    read(page)
-        .lines()
-        .any(|line| line.to_lowercase().replace(' ', "-").ends_with(&heading))
+    read(page).lines().any(|line| {
+        let text = line.replace(" #", " ").replace(['.', '`'], "");
+        text.to_lowercase().replace(' ', "-").ends_with(&heading)
+    })
 }
 
 /// Returns `true` if the lesson loader accepts `fact` with every field set except `omitted`.
