@@ -20,6 +20,8 @@ mod lab;
 mod lessons;
 mod models;
 mod native;
+#[cfg(target_os = "linux")]
+mod pkcs11;
 mod repository;
 mod results;
 mod saving;

@@ -10,10 +10,13 @@ use std::{
 
 /// The real programs that tests depend on. Each entry pairs the program's name in `scripts/setup`
 /// with a command that succeeds if it's installed.
-const DEPENDENCIES: [(&str, &[&str]); 5] = [
+const DEPENDENCIES: [(&str, &[&str]); 8] = [
     ("expect", &["expect", "-nN", "-c", "exit"]),
+    ("java", &["java", "--version"]),
     ("jq", &["jq", "--version"]),
     ("openssl", &["openssl", "version"]),
+    ("opensc", &["opensc-tool", "--version"]),
+    ("libp11", &["openssl", "engine", "pkcs11"]),
     ("pexpect", &["python3", "-c", "import pexpect"]),
     ("python", &["python3", "-c", ""]),
 ];

@@ -1,0 +1,56 @@
+//! python-pkcs11. The scenarios that need a long-running application are in `scenarios.py`.
+
+use std::path::Path;
+
+use super::{Installation, ROOT};
+
+/// Returns the command that runs a Python script with python-pkcs11 and no other packages.
+fn python(script: &str) -> String {
+    let packages = format!("{ROOT}/.tools/python-pkcs11");
+    assert!(
+        Path::new(&packages).exists(),
+        "python-pkcs11 isn't installed. Run: scripts/setup python-pkcs11"
+    );
+    format!("PYTHONPATH={packages} python3 -S {ROOT}/{script}")
+}
+
+/// Returns the command that runs a function in `scenarios.py`.
+pub fn scenario(name: &str) -> String {
+    format!("{} {name}", python("tests/suite/pkcs11/scenarios.py"))
+}
+
+#[test]
+fn the_example_generates_a_key_and_signs() {
+    Installation::new().run(&format!(
+        "{} $MODULE invoices data
+         openssl rsa -RSAPublicKey_in -inform DER -in invoices.der -pubout -out public.pem
+         openssl dgst -sha256 -verify public.pem -signature data.sig data
+         hsm-dojo check w.json all-simulated 'key label=invoices,owner=alice'",
+        python("examples/pkcs11/sign.py")
+    ));
+}
+
+#[test]
+fn a_running_application_sees_faults_and_deleted_hsms() {
+    Installation::new().run(&scenario("lost_hsm"));
+}
+
+#[test]
+fn a_running_application_sees_keys_being_shared_and_unshared() {
+    Installation::new().run(&scenario("sharing"));
+}
+
+#[test]
+fn threads_and_other_processes_lose_no_keys() {
+    Installation::new().run(&scenario("threads"));
+}
+
+#[test]
+fn forked_children_start_over_and_get_their_own_random_values() {
+    Installation::new().run(&scenario("fork"));
+}
+
+#[test]
+fn reading_and_signing_leave_the_state_file_alone() {
+    Installation::new().run(&scenario("no_writes"));
+}
