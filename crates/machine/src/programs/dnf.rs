@@ -1,13 +1,15 @@
 //! `dnf`: installs and removes the simulator's packages on Amazon Linux 2023, where `yum` is an
 //! alias for it (`docs/reference/host.md` §8.6).
 
+use std::fmt::Write;
+
 use dojo_base::{
     console::Prompt,
     program::{Event, Outcome, Waiting},
 };
 use serde::{Deserialize, Serialize};
 
-use super::yum::{HORIZONTAL_RULE, UNSUPPORTED_PACKAGES, is_yes};
+use super::yum::{HORIZONTAL_RULE, PACKAGE_SIZE_TENTHS_MB, UNSUPPORTED_PACKAGES, is_yes};
 use crate::{
     kernel::{
         context::ProgramContext,
@@ -24,9 +26,13 @@ const UNSUPPORTED_OPTIONS: &str = "cCdeRvx allowerasing disablerepo enablerepo n
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dnf {
     removes: bool,
-    /// The name of the package to install or remove.
-    package: String,
+    /// The names of the packages to install or remove, separated by spaces.
+    #[serde(rename = "package")]
+    packages: String,
 }
+
+/// The download size reported for every package, in tenths of a megabyte.
+const DOWNLOAD_SIZE_TENTHS_MB: usize = 19;
 
 const NOTHING_TO_DO: &str = "Dependencies resolved.\nNothing to do.\nComplete!";
 
@@ -79,19 +85,19 @@ impl Dnf {
             return Err(fail(message, context));
         }
 
-        let packages = names
-            .iter()
-            .map(|name| self.resolve_package(name, context))
-            .collect::<Result<Vec<_>, _>>()?;
-        // The simulator offers only one package for Amazon Linux 2023, so all resolved names refer
-        // to the same package.
-        let Some(package) = packages.into_iter().flatten().next() else {
+        let mut packages = Vec::new();
+        for name in names {
+            let package = self.resolve_package(name, context)?;
+            packages.extend(package.filter(|package| !packages.contains(package)));
+        }
+        if packages.is_empty() {
             context.print_line(NOTHING_TO_DO);
             return Err(0);
-        };
+        }
 
-        context.print_line(&self.format_plan(package));
-        package.name.clone_into(&mut self.package);
+        context.print_line(&self.format_plan(&packages));
+        let names: Vec<_> = packages.iter().map(|package| package.name).collect();
+        self.packages = names.join(" ");
         if options.has('y') {
             self.run_transaction(context);
             return Err(0);
@@ -100,35 +106,64 @@ impl Dnf {
     }
 
     /// Formats the table and summary that precede the confirmation prompt.
-    fn format_plan(&self, package: Package) -> String {
-        let (action, verb, repository) = if self.removes {
-            ("Removing", "Remove ", "@@commandline")
+    fn format_plan(&self, packages: &[Package]) -> String {
+        let (action, verb) = if self.removes {
+            ("Removing", "Remove ")
         } else {
-            ("Installing", "Install", "@commandline")
+            ("Installing", "Install")
         };
+        let count = packages.len();
+        let total = |tenths: usize| format!("{}.{} M", count * tenths / 10, count * tenths % 10);
+        let (download, installed) = (
+            total(DOWNLOAD_SIZE_TENTHS_MB),
+            total(PACKAGE_SIZE_TENTHS_MB),
+        );
         let totals = if self.removes {
-            "Freed space: 5.9 M"
+            format!("Freed space: {installed}")
         } else {
-            "Total size: 1.9 M\nInstalled size: 5.9 M"
+            format!("Total size: {download}\nInstalled size: {installed}")
         };
 
         let format_row = |[name, arch, version, repository, size]: [&str; 5]| {
-            format!(" {name:<18}{arch:<12}{version:<24}{repository:<19}{size:>6}")
+            format!(" {name:<18}{arch:<12}{version:<24}{repository:<19}{size:>6}\n")
         };
         let header = format_row(["Package", "Arch", "Version", "Repository", "Size"]);
-        let row = format_row([package.name, "x86_64", package.version, repository, "1.9 M"]);
+        let rows: String = packages
+            .iter()
+            .map(|package| {
+                let repository = self.repository(*package);
+                format_row([
+                    package.name,
+                    "x86_64",
+                    package.version,
+                    &repository,
+                    "1.9 M",
+                ])
+            })
+            .collect();
+        let noun = if count == 1 { "Package" } else { "Packages" };
         format!(
             "Dependencies resolved.\n\
              {HORIZONTAL_RULE}\n\
-             {header}\n\
+             {header}\
              {HORIZONTAL_RULE}\n\
              {action}:\n\
-             {row}\n\n\
+             {rows}\n\
              Transaction Summary\n\
              {HORIZONTAL_RULE}\n\
-             {verb}  1 Package\n\n\
+             {verb}  {count} {noun}\n\n\
              {totals}"
         )
+    }
+
+    fn repository(&self, package: Package) -> String {
+        let installed_from = if self.removes { "@" } else { "" };
+        let name = if package.is_in_repository() {
+            "amazonlinux"
+        } else {
+            "@commandline"
+        };
+        format!("{installed_from}{name}")
     }
 
     /// Resolves a name, URL, or file path to a package. Returns `Ok(None)` if there's nothing to
@@ -150,15 +185,19 @@ impl Dnf {
             }
             return Ok(package);
         }
-        if UNSUPPORTED_PACKAGES
-            .split_ascii_whitespace()
-            .any(|unsupported| unsupported == name)
+        let from_repository =
+            Package::find_by_name(name, context).filter(|package| package.is_in_repository());
+        if from_repository.is_none()
+            && UNSUPPORTED_PACKAGES
+                .split_ascii_whitespace()
+                .any(|unsupported| unsupported == name)
         {
             return Err(context.report_unsupported(&format!("dnf install {name}")));
         }
 
         let entry = context.files().find(&context.resolve(name), "root").ok();
-        let package = Package::find_by_url(name, context)
+        let package = from_repository
+            .or_else(|| Package::find_by_url(name, context))
             .or_else(|| Package::find_in_file(&entry?.contents, context));
         let preinstalled = preinstalled_packages(context)
             .iter()
@@ -190,42 +229,48 @@ impl Dnf {
     }
 
     fn run_transaction(&self, context: &mut ProgramContext) {
-        let Some(package) = Package::find_by_name(&self.package, context) else {
-            return;
-        };
-        let full_name = package.full_name();
-        let now = context.now();
-
+        let packages: Vec<_> = self
+            .packages
+            .split(' ')
+            .filter_map(|name| Package::find_by_name(name, context))
+            .collect();
+        let full_names: Vec<_> = packages.iter().map(|package| package.full_name()).collect();
         let (download, action, result) = if self.removes {
             ("", "Erasing", "Removed")
         } else {
             ("Downloading Packages:\n", "Installing", "Installed")
         };
-        let steps = [
-            ("Preparing", ""),
-            (action, &full_name),
-            ("Verifying", &full_name),
-        ];
-        let progress: String = steps
-            .iter()
-            .map(|(step, name)| format!("  {step:<17}: {name:<55}1/1 \n"))
-            .collect();
-        context.print_line(&format!(
+
+        let mut text = format!(
             "{download}Running transaction check\n\
              Transaction check succeeded.\n\
              Running transaction test\n\
              Transaction test succeeded.\n\
-             Running transaction\n\
-             {progress}\n\
-             {result}:\n  {full_name:<78}\n\n\
-             Complete!"
-        ));
+             Running transaction\n"
+        );
+        for (step, names) in [
+            ("Preparing", &[String::new()][..]),
+            (action, &full_names),
+            ("Verifying", &full_names),
+        ] {
+            for (number, name) in (1..).zip(names) {
+                _ = writeln!(text, "  {step:<17}: {name:<55}{number}/{} ", names.len());
+            }
+        }
+        _ = writeln!(text, "\n{result}:");
+        for name in &full_names {
+            _ = writeln!(text, "  {name:<78}");
+        }
+        context.print_line(&format!("{text}\nComplete!"));
 
+        let now = context.now();
         let machine = context.world.machine_mut(context.machine);
-        if self.removes {
-            machine.uninstall(package);
-        } else {
-            machine.install(package, now);
+        for package in packages {
+            if self.removes {
+                machine.uninstall(package);
+            } else {
+                machine.install(package, now);
+            }
         }
     }
 }

@@ -46,14 +46,14 @@ pub(super) const HORIZONTAL_RULE: &str =
 /// Popular packages from the real Amazon Linux repositories, separated by spaces. Installing one
 /// shows a notice that it isn't simulated, instead of a misleading "not found" error.
 pub(super) const UNSUPPORTED_PACKAGES: &str = "\
-    docker gcc git htop httpd java-11-amazon-corretto make mariadb nginx nmap nmap-ncat openssl11 \
-    postgresql python3 python3-pip telnet tmux tree";
+    docker gcc git htop httpd java-11-amazon-corretto make mariadb nginx nmap nmap-ncat opensc \
+    openssl11 postgresql python3 python3-pip telnet tmux tree";
 
 const MIN_NAME_WIDTH: usize = 15;
 const MIN_REPOSITORY_WIDTH: usize = 34;
 
 /// The size reported for every package, in tenths of a megabyte.
-const PACKAGE_SIZE_TENTHS_MB: usize = 59;
+pub(super) const PACKAGE_SIZE_TENTHS_MB: usize = 59;
 
 impl Interactive for Yum {
     fn waiting(&self, _view: View) -> Waiting {

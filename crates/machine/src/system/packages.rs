@@ -30,12 +30,12 @@ pub struct Package {
     pub version: &'static str,
     /// The operating system and era in which the package is available.
     pub system: (Flavour, Era),
-    /// The package's download URL.
+    /// The package's download URL, or [`Self::IN_REPOSITORY`].
     pub url: &'static str,
     /// The install directory for the package's programs.
     pub directory: &'static str,
-    /// The package's programs, as `(name, size in bytes)` pairs. The package counts as installed if
-    /// the first program exists.
+    /// The package's programs, as `(path in the directory, size in bytes)` pairs. The package
+    /// counts as installed if the first program exists.
     pub programs: &'static [(&'static str, u64)],
     /// A larger package that includes the same programs. If the larger package is installed, this
     /// one is left out of the list of installed packages.
@@ -51,10 +51,17 @@ impl PartialEq for Package {
 }
 
 impl Package {
+    /// The `url` of a package that's installed by name, from the operating system's repository.
+    pub const IN_REPOSITORY: &str = "";
+
+    pub(crate) fn is_in_repository(self) -> bool {
+        self.url == Self::IN_REPOSITORY
+    }
+
     pub(crate) fn find_by_url(url: &str, context: &ProgramContext) -> Option<Self> {
         context
             .available_packages()
-            .find(|package| package.url == url)
+            .find(|package| package.url == url && !package.is_in_repository())
     }
 
     /// Finds an available package by name, whether or not it's installed.
@@ -89,7 +96,7 @@ impl Package {
     pub(crate) fn paths(self) -> impl Iterator<Item = Path> {
         self.programs
             .iter()
-            .map(move |(name, _)| PathStyle::Linux.path(self.directory).join(name))
+            .map(move |(path, _)| PathStyle::Linux.path(&format!("{}/{path}", self.directory)))
     }
 }
 
@@ -123,13 +130,13 @@ impl Machine {
     /// Installs a package's programs and then calls its `set_up` function. `at` becomes the files'
     /// modification time.
     pub fn install(&mut self, package: Package, at: LabTime) {
-        for (name, size) in package.programs {
+        for (path, size) in package.programs {
             let program = Contents::Program {
-                name: (*name).to_owned(),
+                name: path.rsplit('/').next().unwrap_or(path).to_owned(),
                 size: *size,
             };
             self.files.put(
-                &format!("{}/{name}", package.directory),
+                &format!("{}/{path}", package.directory),
                 program,
                 "root",
                 0o755,
