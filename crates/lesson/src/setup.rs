@@ -72,6 +72,12 @@ pub enum Milestone {
     BackupKept,
     /// A backup has been copied to another Region, or is being copied.
     BackupCopied,
+    /// The PKCS #11 library and `pkcs11-tool` are installed.
+    Pkcs11Installed,
+    /// The PKCS #11 library is configured with the trust anchor and one of the cluster's HSMs.
+    Pkcs11Configured,
+    /// The PKCS #11 library's key availability check is on.
+    Pkcs11AvailabilityChecked,
 }
 
 impl Milestone {
@@ -136,6 +142,13 @@ impl Milestone {
             Self::BackupReady => "Your AWS account doesn't have a `READY` backup.",
             Self::BackupKept => "Your newest backup isn't set to never expire.",
             Self::BackupCopied => "You haven't copied a backup to another Region.",
+            Self::Pkcs11Installed => "You need both the `cloudhsm-pkcs11` and `opensc` packages.",
+            Self::Pkcs11Configured => {
+                "The PKCS #11 library isn't configured to connect to the cluster."
+            }
+            Self::Pkcs11AvailabilityChecked => {
+                "The PKCS #11 library is configured to allow keys that exist on only one HSM."
+            }
         }
     }
 }
@@ -198,6 +211,9 @@ pub enum Stage {
     /// Calls `ConnectCustomKeyStore`. The connection can still fail, so the key store might not end
     /// up connected.
     KeyStoreConnected,
+    /// Installs the PKCS #11 library and `pkcs11-tool` on Amazon Linux 2023, and configures the
+    /// library with the first HSM's IP address.
+    Pkcs11,
 }
 
 /// A problem with the issuing certificate on the client instance. A correct copy is always

@@ -51,6 +51,7 @@ pub use kernel::{
     session::{SavedSession, Session},
 };
 pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
+pub use support::{options, wording::linux_error};
 pub use system::{
     archive::archive,
     flavour::Flavour,

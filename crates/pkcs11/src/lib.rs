@@ -6,8 +6,8 @@
 //! host can guard both with one lock and still sign on many threads at once.
 //!
 //! `docs/reference/pkcs11.md` describes the real library, and a bare section number such as §5
-//! refers to that page. Behavior that no public source confirms is tagged `[INF]` there. Its last
-//! section lists the choices that this crate makes where the sources are silent.
+//! refers to that page. Behavior that no public source confirms is tagged `[INF]` there. §17 lists
+//! the choices that this crate makes where the sources are silent.
 
 /// Defines a newtype for a set of PKCS #11 constants. Applications can pass any number, so these
 /// can't be enums. The value displays as its name if it has one.
@@ -61,5 +61,6 @@ pub use functions::{
     SessionRequest, SlotInfo, TokenInfo, UserKind,
 };
 pub use host::{Access, Context, Host};
+pub use object::ec::parameters as curve_parameters;
 pub use slot::FIRST_SLOT;
 pub use token::{ObjectHandle, SESSIONS_MAX, SessionHandle, SlotId, Token};

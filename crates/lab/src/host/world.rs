@@ -14,7 +14,7 @@ use dojo_cluster::{
 use dojo_machine::{Machine, MachineId, files::FileError};
 use serde::{Deserialize, Serialize};
 
-use super::{ClientFiles, ClientPaths, UnsupportedCalls};
+use super::{ClientFiles, ClientPaths, UnsupportedCalls, client::config};
 
 /// A lab's simulated environment: two machines, the AWS account with its clusters, and a clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -171,7 +171,12 @@ impl World {
     /// Returns `true` if CloudHSM CLI's configuration on the client instance lists at least one of
     /// the cluster's HSMs and points to the cluster's trust anchor.
     pub fn is_cli_configured(&self) -> bool {
-        let Some((servers, trust_anchor)) = self.instance.cli_configuration() else {
+        self.is_sdk_5_configured(self.instance.flavour.cli_config())
+    }
+
+    /// Like [`Self::is_cli_configured`], but for the Client SDK 5 configuration file at `path`.
+    pub(crate) fn is_sdk_5_configured(&self, path: &str) -> bool {
+        let Some((servers, trust_anchor)) = config::read_sdk_5(&self.instance, path) else {
             return false;
         };
         let is_listed = |node: &Node| {

@@ -179,7 +179,10 @@ impl ProgramContext<'_> {
     }
 
     /// Replaces the contents of a file, or writes to a device or pipe.
-    pub(crate) fn replace(&mut self, path: &str, bytes: Vec<u8>) -> Result<(), FileError> {
+    ///
+    /// # Errors
+    /// Fails for the same reasons as [`Files::write_as`].
+    pub fn replace(&mut self, path: &str, bytes: Vec<u8>) -> Result<(), FileError> {
         if let Some(sink) = self.device(path) {
             self.write_to(&sink, &bytes);
             return Ok(());

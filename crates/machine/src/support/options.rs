@@ -14,6 +14,7 @@ pub struct Opt {
     pub letter: char,
     /// The long option without its dashes, or an empty string if there's no long form.
     pub name: &'static str,
+    /// Whether a value follows the option.
     pub arity: Arity,
     /// Whether the option has no short form. If so, `letter` is only a lookup key and isn't
     /// accepted on the command line.
@@ -40,6 +41,7 @@ impl Opt {
 /// Whether an option takes a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Arity {
+    /// The option takes no value.
     Flag,
     /// The option requires a value, either attached (`-n3`) or as the next argument (`-n 3`).
     RequiredValue,

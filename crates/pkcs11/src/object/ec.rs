@@ -19,6 +19,7 @@ const OCTET_STRING: u8 = 0x04;
 /// In DER, this byte means that the length follows in one more byte.
 const ONE_BYTE_LENGTH: u8 = 0x81;
 
+/// Returns the value of `CKA_EC_PARAMS` for a curve.
 pub fn parameters(curve: Curve) -> &'static [u8] {
     CURVES
         .iter()

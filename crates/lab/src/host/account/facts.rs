@@ -1,6 +1,6 @@
 //! Checks which setup [`Milestone`]s the current cluster has reached.
 
-use dojo_base::saved::{self, Value};
+use dojo_base::saved;
 use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
@@ -10,7 +10,7 @@ use dojo_cluster::{
 use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
 
-use crate::host::{ClientPaths, World};
+use crate::host::{ClientPaths, World, client::install::PKCS11_LIBRARY};
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
 /// again, such as when the learner deletes a file.
@@ -76,9 +76,9 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
         }),
         Milestone::ClientInstalled => world.instance.files.has_program("cloudhsm-cli"),
         Milestone::PortsOpen => record.is_some() && cluster.allows_port(SDK_PORT),
-        Milestone::AvailabilityChecked => read_cli_config(world).is_none_or(|config| {
-            config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true
-        }),
+        Milestone::AvailabilityChecked => {
+            checks_availability(world, world.instance.flavour.cli_config())
+        }
         Milestone::KeyStore => key_store.is_some(),
         Milestone::KeyStoreConnected => key_store.is_some_and(KeyStore::is_connected),
         Milestone::KeyStoreFailed => key_store.is_some_and(KeyStore::has_failed),
@@ -96,6 +96,13 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
         Milestone::BackupCopied => world
             .backups()
             .any(|backup| backup.region != REGION && backup.deletion_time.is_none()),
+        Milestone::Pkcs11Installed => [PKCS11_LIBRARY, "pkcs11-tool"]
+            .iter()
+            .all(|name| world.instance.files.has_program(name)),
+        Milestone::Pkcs11Configured => world.is_sdk_5_configured(dojo_pkcs11::config::PATH),
+        Milestone::Pkcs11AvailabilityChecked => {
+            checks_availability(world, dojo_pkcs11::config::PATH)
+        }
     }
 }
 
@@ -108,12 +115,14 @@ pub fn is_signed(world: &World) -> bool {
         .is_some_and(|identity| home_files(world).any(|file| certifies_hsm_key(file, identity)))
 }
 
-/// Parses CloudHSM CLI's configuration file. Returns `None` if it's missing or isn't JSON.
-fn read_cli_config(world: &World) -> Option<Value> {
-    let bytes = world
-        .instance
-        .read_file(world.instance.flavour.cli_config())?;
-    saved::parse(str::from_utf8(bytes).ok()?).ok()
+/// Returns `true` unless the Client SDK 5 configuration file at `path` disables the key availability
+/// check.
+fn checks_availability(world: &World, path: &str) -> bool {
+    let text = world.instance.read_file(path).map(String::from_utf8_lossy);
+    let config = text.and_then(|text| saved::parse(&text).ok());
+    config.is_none_or(|config| {
+        config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true
+    })
 }
 
 /// Iterates over everything under the learner's home directory on the client instance.

@@ -8,7 +8,10 @@ use dojo_cluster::service::{
 use dojo_lesson::Stage;
 use serde_json::json;
 
-use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
+use crate::host::{
+    ClientFiles, ClientPaths, MachineId, World,
+    client::{config, install},
+};
 
 /// Performs one stage of cluster setup and waits for it to finish. Returns `None` if a prerequisite
 /// is missing.
@@ -103,20 +106,13 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             delete_hsm(world, &address)?;
             configure_client(world)
         }
-        Stage::KeyStore => {
-            let request = json!({
-                "CustomKeyStoreName": "payments",
-                "CloudHsmClusterId": id,
-                "TrustAnchorCertificate": world.cluster.trust_anchor(),
-                "KeyStorePassword": "password1",
-            });
-            call(world, Service::Kms, "CreateCustomKeyStore", &request)
-        }
+        Stage::KeyStore => create_key_store(world),
         Stage::KeyStoreConnected => {
             let store = &world.account()?.key_stores.first()?.id;
             let request = json!({ "CustomKeyStoreId": store });
             call(world, Service::Kms, "ConnectCustomKeyStore", &request)
         }
+        Stage::Pkcs11 => set_up_pkcs11(world),
     }
 }
 
@@ -141,6 +137,22 @@ fn configure_client(world: &mut World) -> Option<()> {
         write_file(world, path, &text)?;
     }
     Some(())
+}
+
+fn create_key_store(world: &mut World) -> Option<()> {
+    let request = json!({
+        "CustomKeyStoreName": "payments",
+        "CloudHsmClusterId": world.cluster.id(),
+        "TrustAnchorCertificate": world.cluster.trust_anchor(),
+        "KeyStorePassword": "password1",
+    });
+    call(world, Service::Kms, "CreateCustomKeyStore", &request)
+}
+
+fn set_up_pkcs11(world: &mut World) -> Option<()> {
+    install::install_pkcs11(&mut world.instance, world.clock)?;
+    let text = config::pkcs11(&[&world.cluster.nodes().first()?.eni_ip]);
+    write_file(world, dojo_pkcs11::config::PATH, &text)
 }
 
 fn write_file(world: &mut World, path: &str, text: &str) -> Option<()> {

@@ -2,8 +2,11 @@
 //! (`docs/reference/host.md` §3).
 
 use dojo_base::saved;
-use dojo_cluster::cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config};
-use dojo_machine::Flavour;
+use dojo_cluster::{
+    client::Server,
+    cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config},
+};
+use dojo_machine::{Flavour, Machine};
 
 use super::ClientPaths;
 
@@ -16,6 +19,19 @@ pub fn cli(flavour: Flavour, addresses: &[&str]) -> Config {
 /// an IP address (`docs/reference/cloudhsm-cli.md` §2.4).
 pub fn cli_as_installed(flavour: Flavour) -> String {
     cli(flavour, &[ADDRESS_PLACEHOLDER]).to_json()
+}
+
+/// Generates the PKCS #11 library's configuration file for the HSMs at these IP addresses.
+pub fn pkcs11(addresses: &[&str]) -> String {
+    let log = dojo_pkcs11::config::LOG_PATH;
+    Config::new(Flavour::Linux.customer_ca(), log, addresses).to_json()
+}
+
+/// Returns the servers and the trust anchor's path from a Client SDK 5 configuration file, or `None`
+/// if the file is missing or invalid.
+pub fn read_sdk_5(machine: &Machine, path: &str) -> Option<(Vec<Server>, String)> {
+    let text = str::from_utf8(machine.read_file(path)?).ok()?;
+    Config::parse(text).ok()?.servers().ok()
 }
 
 fn json(text: &str) -> String {

@@ -2,10 +2,7 @@
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{
-    assets,
-    client::Server,
-    cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config},
-    cmu::configured_hosts,
+    assets, client::Server, cloudhsm_cli::ADDRESS_PLACEHOLDER, cmu::configured_hosts,
 };
 use dojo_machine::{Flavour, Machine};
 
@@ -57,10 +54,7 @@ impl ClientFiles for Machine {
     }
 
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)> {
-        let text = self
-            .read_file(self.flavour.cli_config())
-            .and_then(|bytes| std::str::from_utf8(bytes).ok());
-        Config::parse(text?).ok()?.servers().ok()
+        config::read_sdk_5(self, self.flavour.cli_config())
     }
 
     fn daemon_config(&self) -> &'static str {

@@ -5,7 +5,7 @@ use dojo_base::{
     clock::{Era, LabTime},
     versions::ClientSdk,
 };
-use dojo_cluster::assets;
+use dojo_cluster::{assets, cloudhsm_cli::ADDRESS_PLACEHOLDER};
 use dojo_machine::{
     Flavour, Machine, MachineId, Package, archive,
     files::{Contents, Files, PathStyle},
@@ -87,8 +87,57 @@ const CLI_ON_WINDOWS: Package = Package {
     ..CLI_2026
 };
 
-/// Every package that a learner can download and install.
-pub const PACKAGES: &[Package] = &[CLIENT, CMU, CLI, CLI_2026, CLI_ON_WINDOWS];
+/// The file name of the PKCS #11 library, in `/opt/cloudhsm/lib`.
+pub const PKCS11_LIBRARY: &str = "libcloudhsm_pkcs11.so";
+
+/// The PKCS #11 library and its configure tool (`docs/reference/pkcs11.md` §2).
+const PKCS11: Package = Package {
+    name: "cloudhsm-pkcs11",
+    version: "5.18.1-1.amzn2023",
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/\
+             cloudhsm-pkcs11-latest.amzn2023.x86_64.rpm",
+    directory: "/opt/cloudhsm",
+    programs: &[
+        ("bin/configure-pkcs11", 11_423_112),
+        ("lib/libcloudhsm_pkcs11.so", 19_874_360),
+    ],
+    set_up: set_up_pkcs11,
+    ..CLI_2026
+};
+
+/// OpenSC, from the Amazon Linux 2023 repository. Only its `pkcs11-tool` is simulated.
+const OPENSC: Package = Package {
+    name: "opensc",
+    version: "0.23.0-3.amzn2023",
+    url: Package::IN_REPOSITORY,
+    directory: "/usr/bin",
+    programs: &[("pkcs11-tool", 187_216)],
+    set_up: |_, _| {},
+    ..CLI_2026
+};
+
+/// Every package that a learner can install.
+pub const PACKAGES: &[Package] = &[CLIENT, CMU, CLI, CLI_2026, CLI_ON_WINDOWS, PKCS11, OPENSC];
+
+/// Installs the PKCS #11 library and `pkcs11-tool`. Returns `None` if they aren't available for the
+/// machine's operating system.
+pub fn install_pkcs11(machine: &mut Machine, at: LabTime) -> Option<()> {
+    ((machine.flavour, machine.era) == PKCS11.system).then(|| {
+        machine.install(PKCS11, at);
+        machine.install(OPENSC, at);
+    })
+}
+
+fn set_up_pkcs11(machine: &mut Machine, at: LabTime) {
+    let text = config::pkcs11(&[ADDRESS_PLACEHOLDER]);
+    set_up_on_linux(machine, &[(dojo_pkcs11::config::PATH, text)], at);
+
+    // The library writes its log as whichever user runs the application.
+    let run = PathStyle::Linux.path("/opt/cloudhsm/run");
+    if let Some(directory) = machine.files.entry_mut(&run) {
+        directory.mode = 0o777;
+    }
+}
 
 /// Installs the 2026 release of CloudHSM CLI for the machine's operating system.
 pub fn install_cli_2026(machine: &mut Machine, at: LabTime) {

@@ -13,6 +13,7 @@ mod configure_completion;
 mod configure_pkcs11;
 mod configure_sdk5;
 mod key_mgmt_util;
+mod pkcs11_tool;
 
 use std::any::Any;
 
@@ -40,6 +41,7 @@ const CLI: InstalledProgram = InstalledProgram::file("cli", cli::PROGRAM);
 const CONFIGURE_CLI: InstalledProgram = InstalledProgram::file("configure-cli", "configure-cli");
 const CONFIGURE_PKCS11: InstalledProgram =
     InstalledProgram::file("configure-pkcs11", "configure-pkcs11");
+const PKCS11_TOOL: InstalledProgram = InstalledProgram::file("pkcs11-tool", pkcs11_tool::PROGRAM);
 const KMU: InstalledProgram = InstalledProgram::file("kmu", kmu::PROGRAM);
 const AWS: InstalledProgram = InstalledProgram::linux("aws", &[aws_cli::PROGRAM]);
 const AWS_ON_WINDOWS: InstalledProgram =
@@ -52,6 +54,7 @@ pub const INSTALLED: &[InstalledProgram] = &[
     CLI,
     CONFIGURE_CLI,
     CONFIGURE_PKCS11,
+    PKCS11_TOOL,
     KMU,
     AWS,
     AWS_ON_WINDOWS,
@@ -70,6 +73,7 @@ pub static TOOL_CODE: &[ProgramCode] = &[
 pub static DEFERRED_TOOL_CODE: &[ProgramCode] = &[
     ProgramCode::of::<KeyMgmtUtil>(KMU.id),
     ProgramCode::of::<configure_pkcs11::ConfigurePkcs11>(CONFIGURE_PKCS11.id),
+    ProgramCode::of::<pkcs11_tool::Pkcs11Tool>(PKCS11_TOOL.id),
     ProgramCode::of::<aws::Aws>(AWS.id),
     ProgramCode::of::<aws::Aws>(AWS_ON_WINDOWS.id),
 ];
