@@ -63,6 +63,7 @@ fn lessons_are_in_order_and_have_hints() {
         "key-on-one-hsm",
         "key-quorum",
         "key-store",
+        "connect-an-application",
     ];
     let practice = ["shell-basics", "drill", "drill-coverage", "drill-quorum"];
 

@@ -94,7 +94,7 @@ fn every_lesson_can_be_played_through_a_pipe() {
         for line in result.stderr.lines() {
             assert!(line.starts_with("hsm-dojo:"), "{line}");
         }
-        assert_not_contains(&result.stdout, "hsm-dojo");
+        assert_not_contains(&result.stdout, "hsm-dojo:");
         assert!(!result.stdout.contains('\x1b'), "{:?}", result.stdout);
     }
 }

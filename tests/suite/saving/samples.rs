@@ -349,6 +349,11 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["type C:\\Users\\Administrator\\notes.txt"],
         "line one^M\nline two^M\n",
     ),
+    (
+        "pkcs11-tool-pin",
+        &["alice:password1"],
+        "Key pair generated:\n",
+    ),
     ("trail", &["pwd"], "/home/learner\n"),
     (
         "trail-sandbox",
@@ -612,7 +617,7 @@ fn every_saved_lab_handles_end_of_input() {
         let mut terminal = open_lab(record);
         let before = terminal.lab.session(FIRST_TERMINAL).unwrap();
         let should_exit = before.input_kind() == Some(InputKind::Command)
-            || ["openssl", "ssh"].contains(&before.program());
+            || ["openssl", "pkcs11-tool", "ssh"].contains(&before.program());
 
         terminal.play(&["^D"]);
         let after = terminal.lab.session(FIRST_TERMINAL).unwrap();

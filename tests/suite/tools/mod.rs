@@ -16,6 +16,7 @@ pub mod helpers;
 mod multiple_clusters;
 pub mod mutual_tls;
 mod not_simulated;
+mod pkcs11_tool;
 mod published_sessions;
 pub mod quorum;
 mod signing;

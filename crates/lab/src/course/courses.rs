@@ -72,8 +72,8 @@ pub static COURSES: [Course; 4] = [
         id: "work-with-keys",
         title: "Work with keys",
         tool: "CloudHSM CLI",
-        summary: "Generate, share, and wrap keys, sign with them, and connect a custom key store \
-            to AWS KMS.",
+        summary: "Generate, share, and wrap keys, and then use them from AWS KMS and from an \
+            application.",
         audience: "Each lesson starts with an active cluster. It helps to know how users log in.",
         lesson_names: &[
             "first-key",
@@ -81,6 +81,7 @@ pub static COURSES: [Course; 4] = [
             "key-on-one-hsm",
             "key-quorum",
             "key-store",
+            "connect-an-application",
         ],
         runbook_end: None,
     },

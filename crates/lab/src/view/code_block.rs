@@ -9,7 +9,7 @@ const INDENT: &str = "  ";
 
 /// The programs whose command lines can be broken. They run only in a shell. The HSM tools have no
 /// continuation character, and the commands that start them must match AWS's documentation.
-const BREAKABLE_PROGRAMS: [&str; 2] = ["aws", "openssl"];
+const BREAKABLE_PROGRAMS: [&str; 3] = ["aws", "openssl", "pkcs11-tool"];
 
 /// Marks a line as input in a block that also shows the command's output.
 const TRANSCRIPT_PROMPT: &str = "$ ";
