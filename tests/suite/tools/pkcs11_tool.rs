@@ -1,6 +1,11 @@
 //! Tests the emulated `pkcs11-tool`. The expected output is what OpenSC 0.23.0 prints when it loads
 //! `libcloudhsm_pkcs11.so`.
 
+use hsm_dojo::{
+    clock::LabTime,
+    lab::{FIRST_TERMINAL, Input},
+};
+
 use crate::support::Terminal;
 
 const LESSON: &str = "connect-an-application";
@@ -114,6 +119,17 @@ fn prompted_pin_is_hidden_and_the_command_runs_once() {
     assert_eq!(terminal.screen.matches("Logging in to").count(), 1);
     let list = format!("{ALICE} -O --type privkey 2> /dev/null | grep -c once");
     assert_eq!(tool(terminal, &list), "1\n");
+}
+
+#[test]
+fn prompted_pin_is_not_saved_while_a_key_is_being_generated() {
+    let terminal = &mut configured();
+    tool(terminal, "-k --key-type rsa:2048 --private");
+    let pin = Input::Line("bob:password1".to_owned());
+    terminal.lab.apply(LabTime::default(), FIRST_TERMINAL, pin);
+    let saved = terminal.lab.save();
+    assert!(saved.contains("\"line\":\"bob:"));
+    assert!(!saved.contains("bob:password1"));
 }
 
 #[test]

@@ -131,7 +131,7 @@ fn log_in(request: &Request, slot: SlotId, session: SessionHandle, tool: &mut In
     } else {
         let token = tool.call("C_GetTokenInfo", |library| library.token_info(slot))?;
         tool.print(&format!("Logging in to \"{}\".", token.label));
-        tool.ask("Please enter User PIN: ")?
+        tool.ask_for_pin()?
     };
     tool.call("C_Login", |library| {
         library.login(session, UserKind::User, pin.as_bytes())

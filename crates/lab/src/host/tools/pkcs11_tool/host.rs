@@ -15,7 +15,7 @@ pub(super) struct LabHost<'a> {
     token: Token,
     pub clusters: Clusters,
     pub clock: LabTime,
-    salt: Salt,
+    pub salt: Salt,
     client: Client,
     pub console: Console,
     pub log: Vec<(LabTime, Entry)>,

@@ -89,8 +89,10 @@ impl<'a, 'w> Invocation<'a, 'w> {
         Stop::Ended(self.context.report_unsupported(&name))
     }
 
-    pub fn ask(&mut self, prompt: &str) -> Step<&'a str> {
-        Ok(self.library.0.replay.line(prompt)?)
+    /// Prompts for the PIN. Its password has already been replaced with a stand-in.
+    pub fn ask_for_pin(&mut self) -> Step<&'a str> {
+        self.library.0.salt.accepts_stand_ins = true;
+        Ok(self.library.0.replay.line("Please enter User PIN: ")?)
     }
 
     /// Loads the library at `path` and initializes it.

@@ -20,7 +20,7 @@ use dojo_base::{
     program::{Event, Outcome, Waiting},
     replay::{Need, RecordedResponse, Stop},
 };
-use dojo_cluster::secret;
+use dojo_cluster::secret::{self, Salt};
 use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
@@ -54,7 +54,8 @@ impl Run for Pkcs11Tool {
             }
             Event::Line(line) => {
                 context.console.print("\n");
-                self.responses.push(RecordedResponse::Line(line));
+                let pin = redact_pin(&lab_world(context.world).salt, &line);
+                self.responses.push(RecordedResponse::Line(pin));
             }
             Event::EndOfInput => {
                 context.print_error_line("error: util_getpass error\nAborting.");
@@ -102,15 +103,21 @@ impl Interactive for Pkcs11Tool {
         }
     }
 
-    /// The only line that the tool reads is a PIN, whose password follows the first colon.
     fn password_ranges(&self, line: &str, _view: View) -> Vec<Range<usize>> {
         let password = line.find(':').map_or(0, |colon| colon + 1)..line.len();
         vec![password]
     }
 
     fn line_to_record(&self, line: &str, view: View) -> Option<String> {
-        let salt = &lab_world(view.world).salt;
-        let passwords = self.password_ranges(line, view);
-        Some(secret::with_stand_ins(salt, line, passwords))
+        Some(redact_pin(&lab_world(view.world).salt, line))
+    }
+}
+
+/// Returns text that's safe to save, and that the library treats the same way as `pin`.
+fn redact_pin(salt: &Salt, pin: &str) -> String {
+    match pin.split_once(':') {
+        Some((user, password)) => format!("{user}:{}", secret::stand_in(salt, password)),
+        // The library rejects any PIN without a colon before it looks at the rest.
+        None => "********".to_owned(),
     }
 }
