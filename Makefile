@@ -157,7 +157,7 @@ test-java: ## Sign with the PKCS #11 library through Java's SunPKCS11 provider
 
 test-valgrind: ## Run random calls to the PKCS #11 library under Valgrind
 	@scripts/setup rust valgrind
-	$(LINTED) cargo --config "target.'cfg(all())'.runner = 'valgrind --quiet --error-exitcode=1 --leak-check=full --errors-for-leak-kinds=definite --show-leak-kinds=definite'" \
+	HSM_DOJO_TEST_EFFORT=quick $(LINTED) cargo --config "target.'cfg(all())'.runner = 'valgrind --quiet --error-exitcode=1 --leak-check=full --errors-for-leak-kinds=definite --show-leak-kinds=definite'" \
 		test --locked --workspace --test suite c_interface::
 
 test-long: export HSM_DOJO_TEST_EFFORT := full

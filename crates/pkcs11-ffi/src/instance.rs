@@ -14,8 +14,10 @@ use std::{
 };
 
 use dojo_cli::library::{Backend, BackendLock, Caller, Module};
-use dojo_pkcs11::{Code, Library, Result};
-use pkcs11_sys::{CK_RV, CKR_OK};
+use dojo_pkcs11::{Code, Library, Operation, Result, SessionHandle};
+use pkcs11_sys::{CK_RV, CK_SESSION_HANDLE, CKR_OK};
+
+use crate::fork;
 
 /// Lets threads take turns with a [`Backend`], which isn't `Send` because it contains `Rc`s.
 #[derive(Default)]
@@ -28,6 +30,7 @@ unsafe impl Sync for SharedBackend {}
 
 impl BackendLock for SharedBackend {
     fn with<T: Send>(&self, action: impl FnOnce(&mut Option<Backend>) -> T + Send) -> T {
+        let _fork = fork::postpone();
         action(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
@@ -89,6 +92,24 @@ pub fn call(
     function: impl FnOnce(&mut Library<Caller<SharedBackend>>) -> Result<()>,
 ) -> CK_RV {
     call_module(name, |module| function(&mut module.library()?))
+}
+
+/// Like [`call`], for a step of an operation. The token ends the operation if the step fails, but it
+/// never sees a call whose pointers are invalid, so that case is handled here.
+pub fn advance(
+    name: &str,
+    session: CK_SESSION_HANDLE,
+    operation: Operation,
+    function: impl FnOnce(&mut Library<Caller<SharedBackend>>) -> Result<()>,
+) -> CK_RV {
+    call(name, |library| {
+        function(library).inspect_err(|error| {
+            if error.code == Code::ARGUMENTS_BAD {
+                // This fails only if there's no such session, and then there's nothing to end.
+                _ = library.cancel(SessionHandle(session), operation);
+            }
+        })
+    })
 }
 
 fn catch_panic(function: impl FnOnce() -> Result<()>) -> Result<()> {

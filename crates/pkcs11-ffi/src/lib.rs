@@ -18,6 +18,7 @@
 compile_error!("a panic would abort the application, so build this crate with `make pkcs11`");
 
 mod exports;
+mod fork;
 mod instance;
 mod mechanisms;
 mod memory;

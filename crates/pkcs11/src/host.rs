@@ -56,6 +56,7 @@ pub trait Host {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Access {
     /// As long as [`Token::is_steady`] is `true`, the action changes nothing that has to be saved.
+    /// It may synchronize keys, but a later action does that again if it needs to.
     Read,
     /// The action may change users, keys, sessions, or audit logs.
     Write,

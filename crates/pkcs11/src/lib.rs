@@ -57,8 +57,8 @@ mod token;
 
 pub use error::{Code, Error, Result};
 pub use functions::{
-    Capacity, Direction, GeneratedIv, LIBRARY_INFO, Library, LibraryInfo, Output, SessionInfo,
-    SessionRequest, SlotInfo, TokenInfo, UserKind,
+    Capacity, Direction, GeneratedIv, LIBRARY_INFO, Library, LibraryInfo, Operation, Output,
+    SessionInfo, SessionRequest, SlotInfo, TokenInfo, UserKind,
 };
 pub use host::{Access, Context, Host};
 pub use object::ec::parameters as curve_parameters;

@@ -51,6 +51,12 @@ fn forked_children_start_over_and_get_their_own_random_values() {
 }
 
 #[test]
+fn a_daemon_does_not_inherit_the_lock_on_the_state_file() {
+    let output = Installation::new().run(&format!("{} | cat", scenario("daemonize")));
+    assert_eq!(output, "initialized\n");
+}
+
+#[test]
 fn reading_and_signing_leave_the_state_file_alone() {
     Installation::new().run(&scenario("no_writes"));
 }

@@ -3,9 +3,11 @@
 import ctypes
 import json
 import os
+import signal
 import subprocess
 import sys
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -139,6 +141,26 @@ def fork():
     assert len(values | {session.generate_random(128)}) == 5
     assert len({sign(each) for each in list(session.get_objects())}) == 5
     sign(key)
+
+
+def daemonize():
+    """Forks while another thread is writing, and exits without waiting for that thread."""
+    session = log_in()
+    has_started = threading.Event()
+
+    def keep_busy():
+        while True:
+            session.generate_key(KeyType.AES, 128).destroy()
+            has_started.set()
+
+    threading.Thread(target=keep_busy, daemon=True).start()
+    has_started.wait()
+    time.sleep(0.05)
+    if os.fork() == 0:
+        signal.alarm(120)
+        assert ctypes.CDLL(os.environ["MODULE"]).C_Initialize(None) == 0
+        print("initialized", flush=True)
+    os._exit(0)
 
 
 def no_writes():

@@ -2,7 +2,7 @@
 
 use dojo_pkcs11::{
     Direction::{Decrypt, Encrypt},
-    ObjectHandle, SessionHandle,
+    ObjectHandle, Operation, SessionHandle,
 };
 use pkcs11_sys::{
     CK_BYTE_PTR, CK_MECHANISM_PTR, CK_OBJECT_HANDLE, CK_RV, CK_SESSION_HANDLE, CK_ULONG,
@@ -10,7 +10,7 @@ use pkcs11_sys::{
 };
 
 use crate::{
-    instance::call,
+    instance::{advance, call},
     mechanisms,
     memory::{self, Buffer},
 };
@@ -39,7 +39,7 @@ pub unsafe extern "C" fn C_Encrypt(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_Encrypt", |library| {
+    advance("C_Encrypt", session, Operation::Encrypt, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         // SAFETY: See the calling convention.
@@ -56,7 +56,7 @@ pub unsafe extern "C" fn C_EncryptUpdate(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_EncryptUpdate", |library| {
+    advance("C_EncryptUpdate", session, Operation::Encrypt, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         // SAFETY: See the calling convention.
@@ -76,7 +76,7 @@ pub unsafe extern "C" fn C_EncryptFinal(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_EncryptFinal", |library| {
+    advance("C_EncryptFinal", session, Operation::Encrypt, |library| {
         // SAFETY: See the calling convention.
         let output = unsafe { Buffer::new(output, output_len)? };
         output.finish(library.cipher_final(SessionHandle(session), Encrypt, output.capacity())?)
@@ -111,7 +111,7 @@ pub unsafe extern "C" fn C_Decrypt(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_Decrypt", |library| {
+    advance("C_Decrypt", session, Operation::Decrypt, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         // SAFETY: See the calling convention.
@@ -128,7 +128,7 @@ pub unsafe extern "C" fn C_DecryptUpdate(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_DecryptUpdate", |library| {
+    advance("C_DecryptUpdate", session, Operation::Decrypt, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         // SAFETY: See the calling convention.
@@ -148,7 +148,7 @@ pub unsafe extern "C" fn C_DecryptFinal(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_DecryptFinal", |library| {
+    advance("C_DecryptFinal", session, Operation::Decrypt, |library| {
         // SAFETY: See the calling convention.
         let output = unsafe { Buffer::new(output, output_len)? };
         output.finish(library.cipher_final(SessionHandle(session), Decrypt, output.capacity())?)

@@ -1,13 +1,13 @@
 //! Digests, signing, and verification.
 
-use dojo_pkcs11::{ObjectHandle, SessionHandle};
+use dojo_pkcs11::{ObjectHandle, Operation, SessionHandle};
 use pkcs11_sys::{
     CK_BYTE_PTR, CK_MECHANISM_PTR, CK_OBJECT_HANDLE, CK_RV, CK_SESSION_HANDLE, CK_ULONG,
     CK_ULONG_PTR,
 };
 
 use crate::{
-    instance::call,
+    instance::{advance, call},
     mechanisms,
     memory::{self, Buffer},
 };
@@ -32,7 +32,7 @@ pub unsafe extern "C" fn C_Digest(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_Digest", |library| {
+    advance("C_Digest", session, Operation::Digest, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         // SAFETY: See the calling convention.
@@ -47,7 +47,7 @@ pub unsafe extern "C" fn C_DigestUpdate(
     data: CK_BYTE_PTR,
     data_len: CK_ULONG,
 ) -> CK_RV {
-    call("C_DigestUpdate", |library| {
+    advance("C_DigestUpdate", session, Operation::Digest, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         library.digest_update(SessionHandle(session), data)
@@ -60,7 +60,7 @@ pub unsafe extern "C" fn C_DigestFinal(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_DigestFinal", |library| {
+    advance("C_DigestFinal", session, Operation::Digest, |library| {
         // SAFETY: See the calling convention.
         let output = unsafe { Buffer::new(output, output_len)? };
         output.finish(library.digest(SessionHandle(session), &[], output.capacity())?)
@@ -88,7 +88,7 @@ pub unsafe extern "C" fn C_Sign(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_Sign", |library| {
+    advance("C_Sign", session, Operation::Sign, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         // SAFETY: See the calling convention.
@@ -103,7 +103,7 @@ pub unsafe extern "C" fn C_SignUpdate(
     data: CK_BYTE_PTR,
     data_len: CK_ULONG,
 ) -> CK_RV {
-    call("C_SignUpdate", |library| {
+    advance("C_SignUpdate", session, Operation::Sign, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         library.sign_update(SessionHandle(session), data)
@@ -116,7 +116,7 @@ pub unsafe extern "C" fn C_SignFinal(
     output: CK_BYTE_PTR,
     output_len: CK_ULONG_PTR,
 ) -> CK_RV {
-    call("C_SignFinal", |library| {
+    advance("C_SignFinal", session, Operation::Sign, |library| {
         // SAFETY: See the calling convention.
         let output = unsafe { Buffer::new(output, output_len)? };
         output.finish(library.sign(SessionHandle(session), &[], output.capacity())?)
@@ -144,7 +144,7 @@ pub unsafe extern "C" fn C_Verify(
     signature: CK_BYTE_PTR,
     signature_len: CK_ULONG,
 ) -> CK_RV {
-    call("C_Verify", |library| {
+    advance("C_Verify", session, Operation::Verify, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         // SAFETY: See the calling convention.
@@ -159,7 +159,7 @@ pub unsafe extern "C" fn C_VerifyUpdate(
     data: CK_BYTE_PTR,
     data_len: CK_ULONG,
 ) -> CK_RV {
-    call("C_VerifyUpdate", |library| {
+    advance("C_VerifyUpdate", session, Operation::Verify, |library| {
         // SAFETY: See the calling convention.
         let data = unsafe { memory::bytes(data, data_len)? };
         library.verify_update(SessionHandle(session), data)
@@ -172,7 +172,7 @@ pub unsafe extern "C" fn C_VerifyFinal(
     signature: CK_BYTE_PTR,
     signature_len: CK_ULONG,
 ) -> CK_RV {
-    call("C_VerifyFinal", |library| {
+    advance("C_VerifyFinal", session, Operation::Verify, |library| {
         // SAFETY: See the calling convention.
         let signature = unsafe { memory::bytes(signature, signature_len)? };
         library.verify(SessionHandle(session), &[], signature)

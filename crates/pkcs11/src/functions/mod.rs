@@ -64,7 +64,22 @@ fn fits(length: usize, capacity: Capacity) -> bool {
     capacity.is_some_and(|capacity| length <= capacity)
 }
 
-/// One of the operations that a session can have in progress.
+/// An operation that takes several calls. A session can have one of each in progress.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Operation {
+    /// Started by `C_DigestInit`.
+    Digest,
+    /// Started by `C_SignInit`.
+    Sign,
+    /// Started by `C_VerifyInit`.
+    Verify,
+    /// Started by `C_EncryptInit`.
+    Encrypt,
+    /// Started by `C_DecryptInit`.
+    Decrypt,
+}
+
+/// Locates an [`Operation`]'s state in a session.
 struct OperationKind<O> {
     /// The function that starts the operation, for error messages.
     init: &'static str,
@@ -95,9 +110,14 @@ impl Request<'_> {
     }
 
     /// Looks up a key and checks that it's available and allows `usage`.
-    fn usable_key(&self, handle: ObjectHandle, usage: Flag) -> Result<FoundKey> {
-        let found = self.key(handle)?;
-        self.require_available(&found)?;
+    fn usable_key(&mut self, handle: ObjectHandle, usage: Flag) -> Result<FoundKey> {
+        let mut found = self.key(handle)?;
+        if self.require_available(&found).is_err() {
+            // Synchronizing takes too long to do for every call, but it may be all that's missing.
+            self.synchronize_keys();
+            found = self.key(handle)?;
+            self.require_available(&found)?;
+        }
         if !found.key().has(usage) {
             return Err(Code::KEY_FUNCTION_NOT_PERMITTED.because(format!(
                 "The key's {} attribute is false, which is the default for most keys in CloudHSM. \
@@ -109,8 +129,13 @@ impl Request<'_> {
         Ok(found)
     }
 
+    fn synchronize_keys(&mut self) {
+        let network = &mut self.client.network;
+        network.cluster.synchronize_keys(*network.clock);
+    }
+
     /// Looks up the key for an `Init` function, checking it unless the configuration says not to.
-    fn key_at_init(&self, handle: ObjectHandle, usage: Flag) -> Result<FoundKey> {
+    fn key_at_init(&mut self, handle: ObjectHandle, usage: Flag) -> Result<FoundKey> {
         if self.options.validates_at_init {
             self.usable_key(handle, usage)
         } else {
@@ -171,22 +196,34 @@ impl<H: Host> Library<H> {
             let index = token.logged_in_slot(session)?;
             let slot = &mut token.slots[index];
             let options = slot.options;
-            let client = slot.client(context.reborrow())?;
-            if access == Access::Write {
-                // An earlier search may have done this in a copy of the cluster that wasn't saved.
-                client
-                    .network
-                    .cluster
-                    .synchronize_keys(*client.network.clock);
-            }
-            action(&mut Request {
+            let mut request = Request {
                 options,
                 turn: &mut token.turn,
-                client,
+                client: slot.client(context.reborrow())?,
                 handles: &mut token.handles,
                 session,
                 slot: index,
-            })
+            };
+            if access == Access::Write {
+                // An earlier read may have done this in a copy of the cluster that wasn't saved.
+                request.synchronize_keys();
+            }
+            action(&mut request)
+        })
+    }
+
+    /// Ends an operation that's in progress, as PKCS #11 requires when a call has bad arguments.
+    pub fn cancel(&mut self, session: SessionHandle, operation: Operation) -> Result<()> {
+        self.0.with_token(|token| {
+            let session = token.session(session)?;
+            match operation {
+                Operation::Digest => session.digest = None,
+                Operation::Sign => session.sign = None,
+                Operation::Verify => session.verify = None,
+                Operation::Encrypt => session.encrypt = None,
+                Operation::Decrypt => session.decrypt = None,
+            }
+            Ok(())
         })
     }
 

@@ -23,7 +23,7 @@ use crate::{
 impl Request<'_> {
     /// Looks up a wrapping or unwrapping key, and checks that it works with `mechanism`.
     fn envelope(
-        &self,
+        &mut self,
         mechanism: &Mechanism,
         handle: ObjectHandle,
         direction: Direction,
@@ -139,6 +139,9 @@ impl<H: Host> Library<H> {
         let (wrapping, ciphertext) = envelope.open(wrapped);
         let task = Task::Unwrap(material, wrapping, Bytes(ciphertext.to_vec()), format);
         let material = self.compute_key(task)?.ok_or_else(invalid)?;
+        if new_key.kind.class == Class::Secret {
+            new_key.check_secret_len(material.secret.0.len())?;
+        }
 
         self.request(Access::Write, session, |request| {
             let unwrapping_key = request.usable_key(unwrapping_key, Flag::Unwrap)?;
@@ -171,7 +174,10 @@ fn check_wrappable(payload: &Key, wrapping_key: &Key) -> Result<()> {
              mark the wrapping key as trusted in CloudHSM CLI.",
         )
     } else if !payload.matches(&wrapping_key.wrap_template) {
-        Code::KEY_HANDLE_INVALID.because("The key doesn't have the attributes that the wrapping key's CKA_WRAP_TEMPLATE requires.")
+        Code::KEY_HANDLE_INVALID.because(
+            "The key doesn't have the attributes that the wrapping key's CKA_WRAP_TEMPLATE \
+             requires.",
+        )
     } else {
         return Ok(());
     };

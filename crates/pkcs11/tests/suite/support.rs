@@ -39,7 +39,7 @@ const NOW: LabTime = LabTime::from_unix_seconds(1_790_000_000);
 pub struct MemoryHost {
     pub clusters: Clusters,
     token: Token,
-    clock: LabTime,
+    pub clock: LabTime,
     salt: Salt,
     draws: u64,
 }
@@ -60,6 +60,8 @@ impl Host for MemoryHost {
     ) -> Result<T> {
         let is_unsaved = access == Access::Read && self.token.is_steady(&self.clusters);
         let before = self.clusters.clone();
+        let mut synchronized = before.clone();
+        synchronized.synchronize_keys(self.clock);
         let context = Context {
             network: Network {
                 cluster: &mut self.clusters,
@@ -71,7 +73,7 @@ impl Host for MemoryHost {
         };
         let result = action(&mut self.token, context);
         assert!(
-            !is_unsaved || before == self.clusters,
+            !is_unsaved || [before, synchronized].contains(&self.clusters),
             "a read changed the cluster"
         );
         result

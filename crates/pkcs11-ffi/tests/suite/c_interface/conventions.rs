@@ -35,6 +35,18 @@ fn the_library_must_be_initialized_exactly_once() {
 }
 
 #[test]
+fn bad_arguments_end_the_operation() {
+    let app = Application::start();
+    let sha256 = &mut mechanism(CKM_SHA256, &());
+    assert_eq!(call!(C_DigestInit(app.session, sha256)), CKR_OK);
+    assert_eq!(
+        call!(C_DigestFinal(app.session, null_mut(), null_mut())),
+        CKR_ARGUMENTS_BAD
+    );
+    assert_eq!(call!(C_DigestInit(app.session, sha256)), CKR_OK);
+}
+
+#[test]
 fn one_bad_attribute_does_not_stop_the_others_from_being_read() {
     let app = Application::start();
     let key = app.generate_key(&[attribute(CKA_LABEL, "orders")]);
