@@ -138,8 +138,12 @@ impl Backend {
         }
         let client = self.handle.client();
         let now = self.clock.now();
-        let (result, micros) = if access == Access::Read && self.is_steady {
-            let start = self.world.clock.max(now);
+        let start = self.world.clock.max(now);
+        let is_due = self
+            .world
+            .account()
+            .is_some_and(|account| account.is_due(start));
+        let (result, micros) = if access == Access::Read && self.is_steady && !is_due {
             self.world.clock = start;
             let outcome = run_in(&mut self.world, client, |context| {
                 action(&mut self.token, context)

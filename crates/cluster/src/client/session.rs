@@ -244,7 +244,8 @@ impl ClusterClient<'_> {
     /// new or reachable again, using `login` if there is one.
     ///
     /// The HSMs at the addresses in `skipped` are left alone. An HSM that rejects the client is
-    /// added to that list, because retrying a login would lock the user out.
+    /// added to that list, because retrying a login would lock the user out. An HSM that fails only
+    /// because of an injected fault is tried again next time.
     pub fn reconnect(
         &mut self,
         trust_anchor: &[u8],
@@ -266,17 +267,21 @@ impl ClusterClient<'_> {
             if server.session().is_some() || skipped.contains(&server.hostname) {
                 continue;
             }
-            let is_rejected =
-                match connections.open_encrypted(index, trust_anchor, issuers, network) {
-                    Err(ConnectError::Unreachable) => false,
-                    Err(_) => true,
-                    Ok(()) => login.is_some_and(|login| {
-                        let outcome = connections.perform(index, &login.operation(index), network);
-                        outcome.is_err_and(|error| error != HsmError::SessionLost)
-                    }),
-                };
+            let has_planned_fault = network.cluster.nodes()[index].faults().has_scheduled();
+            let opened = connections.open_encrypted(index, trust_anchor, issuers, network);
+            let is_rejected = match (opened, login) {
+                (Err(error), _) => error != ConnectError::Unreachable,
+                (Ok(()), None) => continue,
+                (Ok(()), Some(login)) => {
+                    match connections.perform(index, &login.operation(index), network) {
+                        Ok(_) => continue,
+                        Err(HsmError::SessionLost) => false,
+                        Err(error) => error == HsmError::LoginFailure || !has_planned_fault,
+                    }
+                }
+            };
+            connections.close_one(index, network);
             if is_rejected {
-                connections.close_one(index, network);
                 skipped.push(connections.servers()[index].hostname.clone());
             }
         }

@@ -64,7 +64,10 @@ impl NewKey {
                 (AttributeType::WRAP_TEMPLATE, Value::Template(entries)) => {
                     new_key.wrap_template = requirements(entries)?;
                 }
-                (_, Value::Template(entries)) => new_key.unwrap_template = requirements(entries)?,
+                (_, Value::Template(entries)) => {
+                    new_key.unwrap_template = requirements(entries)?;
+                    new_key.unwrap_template.iter().try_for_each(check_flag)?;
+                }
                 _ => new_key.settings.extend(requirement(attribute)?),
             }
         }
@@ -171,20 +174,26 @@ fn check_supported(kind: Kind, origin: Origin, attribute: AttributeType) -> Resu
 
 fn check_value(kind: Kind, attribute: &Attribute) -> Result<()> {
     match requirement(attribute)? {
-        Some(Requirement::Flag(Flag::Private, false)) => Err(invalid(
+        Some(Requirement::Class(class)) if class != kind.class => Err(mismatch(attribute.kind)),
+        Some(Requirement::Family(family)) if family != kind.family => Err(mismatch(attribute.kind)),
+        other => other.as_ref().map_or(Ok(()), check_flag),
+    }
+}
+
+fn check_flag(requirement: &Requirement) -> Result<()> {
+    match requirement {
+        Requirement::Flag(Flag::Private, false) => Err(invalid(
             "CKA_PRIVATE can't be false, because every CloudHSM key is a private object, even a \
              public key. Set it to true or leave it out. With pkcs11-tool, add --private.",
         )),
-        Some(Requirement::Flag(Flag::Sensitive, false)) => Err(invalid(
+        Requirement::Flag(Flag::Sensitive, false) => Err(invalid(
             "CKA_SENSITIVE can't be false, because an HSM never reveals a key's value. Set it to \
              true or leave it out. With pkcs11-tool, add --sensitive.",
         )),
-        Some(Requirement::Flag(Flag::Trusted, true)) => Err(Code::ATTRIBUTE_READ_ONLY.because(
+        Requirement::Flag(Flag::Trusted, true) => Err(Code::ATTRIBUTE_READ_ONLY.because(
             "Only an admin can set CKA_TRUSTED. Create the key without it, and then have an admin \
              run 'key set-attribute' in CloudHSM CLI.",
         )),
-        Some(Requirement::Class(class)) if class != kind.class => Err(mismatch(attribute.kind)),
-        Some(Requirement::Family(family)) if family != kind.family => Err(mismatch(attribute.kind)),
         _ => Ok(()),
     }
 }

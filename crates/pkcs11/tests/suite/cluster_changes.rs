@@ -127,3 +127,28 @@ fn reconnecting_with_an_old_password_does_not_lock_the_user_out() {
     let hsm = app.cluster().hsm_at(ADDRESSES[2]).unwrap();
     assert_eq!(hsm.user(UserType::Cu, "alice").unwrap().login_failures(), 1);
 }
+
+#[test]
+fn a_fault_during_a_reconnection_does_not_exclude_the_hsm() {
+    let (mut app, key) = with_token_key(2, &[]);
+    app.set_fault(1, "unreachable");
+    assert!(sign(&mut app, key).is_err());
+    app.set_fault(1, "healthy");
+    app.set_fault(1, "fails 1 invalid-input");
+    assert!(sign(&mut app, key).is_err());
+    sign(&mut app, key).unwrap();
+}
+
+#[test]
+fn a_key_becomes_usable_once_the_cluster_has_synchronized_it() {
+    let mut app = App::with(HsmType::Hsm2m, 3, &[]);
+    app.set_fault(2, "unreachable");
+    let key = app.generate_aes(&allow(&[A::TOKEN])).unwrap();
+    app.set_fault(2, "healthy");
+    app.set_fault(1, "unreachable");
+    assert!(sign(&mut app, key).is_err());
+
+    let clock = &mut app.library.0.clock;
+    *clock = clock.plus_micros(3_600_000_000);
+    sign(&mut app, key).unwrap();
+}

@@ -149,6 +149,32 @@ fn attributes_and_templates_limit_what_can_be_wrapped_and_unwrapped() {
     assert_eq!(app.get(copy, A::EXTRACTABLE), Ok(false.into()));
 }
 
+#[test]
+fn unwrapping_cannot_create_a_key_that_generating_could_not() {
+    let mut app = App::fips();
+    for kind in [A::SENSITIVE, A::PRIVATE] {
+        let template = Value::Template(vec![Attribute::new(kind, false)]);
+        assert_fails(
+            app.generate_aes(&[Attribute::new(A::UNWRAP_TEMPLATE, template)]),
+            Code::ATTRIBUTE_VALUE_INVALID,
+            "can't be false",
+        );
+    }
+
+    // A wrapped RSA private key is longer than any generic secret.
+    let mechanism = M::CLOUDHSM_AES_KEY_WRAP_ZERO_PAD.into();
+    let guard = app.generate_aes(&allow(&[A::WRAP, A::UNWRAP])).unwrap();
+    let [_, private] = app.generate_rsa(2048).unwrap();
+    let wrapped = app.wrap(&mechanism, guard, private).unwrap();
+    let template = secret_key(KeyType::GENERIC_SECRET);
+    assert_fails(
+        app.library
+            .unwrap_key(app.session, &mechanism, guard, &wrapped, &template),
+        Code::ATTRIBUTE_VALUE_INVALID,
+        "1 to 800",
+    );
+}
+
 fn derive(
     app: &mut App,
     mechanism: &Mechanism,
