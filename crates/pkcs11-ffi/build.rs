@@ -1,7 +1,4 @@
-//! Makes the library's function list point to its own functions.
-//!
-//! Every PKCS #11 module exports the same names. Without this option, the dynamic linker could fill
-//! the list with the functions of another module in the process, such as a logging proxy.
+//! Sets the shared library's linker options.
 
 #![allow(
     clippy::disallowed_macros,
@@ -11,7 +8,11 @@
 
 fn main() {
     if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "linux") {
+        // Every PKCS #11 module exports the same names. Without this option, the function list
+        // could point to another module in the process, such as a logging proxy.
         println!("cargo::rustc-cdylib-link-arg=-Wl,-Bsymbolic");
+        // Old versions of `pthread_atfork` keep calling a library's handlers after `dlclose`.
+        println!("cargo::rustc-cdylib-link-arg=-Wl,-z,nodelete");
     }
     println!("cargo::rerun-if-changed=build.rs");
 }

@@ -19,8 +19,7 @@ thread_local! {
 pub fn postpone() -> MutexGuard<'static, ()> {
     static REGISTRATION: Once = Once::new();
     REGISTRATION.call_once(|| {
-        // SAFETY: The handlers never unwind, and the C library forgets them if this library is
-        // unloaded.
+        // SAFETY: The handlers never unwind, and `build.rs` keeps the library from being unloaded.
         unsafe { libc::pthread_atfork(Some(before), Some(after), Some(after)) };
     });
     lock_gate()

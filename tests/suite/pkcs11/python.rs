@@ -60,3 +60,12 @@ fn a_daemon_does_not_inherit_the_lock_on_the_state_file() {
 fn reading_and_signing_leave_the_state_file_alone() {
     Installation::new().run(&scenario("no_writes"));
 }
+
+/// Unloading the library would leave its fork handlers dangling.
+#[test]
+fn the_library_stays_loaded_after_dlclose() {
+    let script = "import _ctypes, os; _ctypes.dlclose(_ctypes.dlopen(os.environ['MODULE'])); \
+                  print(open('/proc/self/maps').read())";
+    let maps = Installation::new().run(&format!("python3 -c \"{script}\""));
+    assert!(maps.contains("libcloudhsm_pkcs11.so"));
+}
