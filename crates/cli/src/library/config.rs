@@ -1,11 +1,11 @@
 //! The library's configuration in an environment where `configure-pkcs11` hasn't been run.
 
-use dojo_cluster::cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config};
+use dojo_cluster::cloudhsm_cli::ADDRESS_PLACEHOLDER;
 use dojo_lab::{
-    host::{ClientPaths, Preset, World},
+    host::{ClientFiles, Preset, World},
     lab::Lab,
 };
-use dojo_pkcs11::config::{LOG_PATH, PATH};
+use dojo_pkcs11::config::PATH;
 use dojo_store::Origin;
 
 /// Returns the contents that `cloudhsm-pkcs11.cfg` starts out with.
@@ -28,7 +28,7 @@ pub(super) fn default_config(world: &World, origin: Option<&Origin>) -> String {
     if starts_unconfigured {
         addresses = vec![ADDRESS_PLACEHOLDER];
     }
-    Config::new(world.instance.flavour.customer_ca(), LOG_PATH, &addresses).to_json()
+    world.instance.pkcs11_config_for(&addresses)
 }
 
 /// Writes the default configuration to the simulated instance, unless it already has the file.

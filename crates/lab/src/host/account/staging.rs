@@ -8,10 +8,7 @@ use dojo_cluster::service::{
 use dojo_lesson::Stage;
 use serde_json::json;
 
-use crate::host::{
-    ClientFiles, ClientPaths, MachineId, World,
-    client::{config, install},
-};
+use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 
 /// Performs one stage of cluster setup and waits for it to finish. Returns `None` if a prerequisite
 /// is missing.
@@ -151,7 +148,9 @@ fn create_key_store(world: &mut World) -> Option<()> {
 
 fn set_up_pkcs11(world: &mut World) -> Option<()> {
     install::install_pkcs11(&mut world.instance, world.clock)?;
-    let text = config::pkcs11(&[&world.cluster.nodes().first()?.eni_ip]);
+    let text = world
+        .instance
+        .pkcs11_config_for(&[&world.cluster.nodes().first()?.eni_ip]);
     write_file(world, dojo_pkcs11::config::PATH, &text)
 }
 

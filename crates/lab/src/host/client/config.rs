@@ -22,9 +22,9 @@ pub fn cli_as_installed(flavour: Flavour) -> String {
 }
 
 /// Generates the PKCS #11 library's configuration file for the HSMs at these IP addresses.
-pub fn pkcs11(addresses: &[&str]) -> String {
+pub fn pkcs11(flavour: Flavour, addresses: &[&str]) -> String {
     let log = dojo_pkcs11::config::LOG_PATH;
-    Config::new(Flavour::Linux.customer_ca(), log, addresses).to_json()
+    Config::new(flavour.customer_ca(), log, addresses).to_json()
 }
 
 /// Returns the servers and the trust anchor's path from a Client SDK 5 configuration file, or `None`

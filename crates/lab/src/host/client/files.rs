@@ -43,6 +43,9 @@ pub trait ClientFiles {
 
     /// Generates CMU's configuration file as `configure` would write it for these IP addresses.
     fn cmu_config_for(&self, addresses: &[&str]) -> String;
+
+    /// Generates the PKCS #11 library's configuration file for the HSMs at these IP addresses.
+    fn pkcs11_config_for(&self, addresses: &[&str]) -> String;
 }
 
 impl ClientFiles for Machine {
@@ -55,6 +58,10 @@ impl ClientFiles for Machine {
 
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)> {
         config::read_sdk_5(self, self.flavour.cli_config())
+    }
+
+    fn pkcs11_config_for(&self, addresses: &[&str]) -> String {
+        config::pkcs11(self.flavour, addresses)
     }
 
     fn daemon_config(&self) -> &'static str {

@@ -129,7 +129,7 @@ pub fn install_pkcs11(machine: &mut Machine, at: LabTime) -> Option<()> {
 }
 
 fn set_up_pkcs11(machine: &mut Machine, at: LabTime) {
-    let text = config::pkcs11(&[ADDRESS_PLACEHOLDER]);
+    let text = config::pkcs11(Flavour::Linux, &[ADDRESS_PLACEHOLDER]);
     set_up_on_linux(machine, &[(dojo_pkcs11::config::PATH, text)], at);
 
     // The library writes its log as whichever user runs the application.
