@@ -2,8 +2,9 @@
 //! `libcloudhsm_pkcs11.so`.
 
 use hsm_dojo::{
-    clock::LabTime,
+    clock::{Era, LabTime},
     lab::{FIRST_TERMINAL, Input},
+    view,
 };
 
 use crate::support::Terminal;
@@ -192,4 +193,77 @@ fn dnf_installs_and_removes_several_packages_at_once() {
 
     output(terminal, "sudo dnf install -y opensc ./*.rpm");
     assert!(tool(terminal, "-L").starts_with("Available slots:"));
+}
+
+#[test]
+fn commands_work_as_the_reference_lists_them() {
+    let terminal = &mut configured();
+    assert!(view::reference_tools(terminal.lab.world()).contains(&"pkcs11-tool"));
+    let rows = view::commands("pkcs11-tool", Era::Y2026, "");
+    assert_eq!(rows[0].name, "pkcs11-tool --show-info");
+
+    terminal.play(&["echo text > FILE"]);
+    for row in rows {
+        let id = if row.name.ends_with("--keygen") {
+            "03"
+        } else {
+            "01"
+        };
+        let line = row
+            .syntax
+            .replace("--login", ALICE)
+            .replace("<KEY_TYPE>", "EC:prime256v1")
+            .replace("<MECHANISM>", "ECDSA-SHA256")
+            .replace("<TYPE>", "privkey")
+            .replace("<ID>", id)
+            .replace(['<', '>', '[', ']'], "");
+        let printed = output(terminal, &format!("{line}; echo status $?"));
+        assert!(printed.ends_with("status 0\n"), "{line}: {printed}");
+    }
+}
+
+#[test]
+fn completes_options_and_their_values() {
+    let terminal = configured();
+    for (arguments, expected) in [
+        ("--list-o", &["--list-objects"][..]),
+        ("-l --lo", &[]),
+        ("--label --type --lo", &["--login"]),
+        ("-y p", &["privkey", "pubkey"]),
+        ("--key-type EC:p", &["EC:prime256v1"]),
+        ("--mechanism ECDSA-SHA3", &["ECDSA-SHA384"]),
+        ("--mechanism mech", &[]),
+        ("--pin ", &[]),
+        (
+            "--module /opt/cloudhsm/lib/libcloudhsm_p",
+            &["/opt/cloudhsm/lib/libcloudhsm_pkcs11.so"],
+        ),
+    ] {
+        let line = format!("pkcs11-tool {arguments}");
+        assert_eq!(
+            terminal.lab.complete(FIRST_TERMINAL, &line),
+            expected,
+            "{line}"
+        );
+    }
+}
+
+#[test]
+fn reads_numbers_as_the_real_tool_does() {
+    let terminal = &mut configured();
+    for (text, index) in [
+        ("1x", 1),
+        ("010", 8),
+        ("0X1f", 31),
+        ("-2", u64::MAX - 1),
+        ("99999999999999999999", u64::MAX),
+    ] {
+        let printed = tool(terminal, &format!("--slot-index {text} --list-objects"));
+        let expected = format!("Slot with index {index} (counting from 0) is not available.");
+        assert!(printed.starts_with(&expected), "{text}: {printed}");
+    }
+
+    let generate = "--keygen --key-type AES:0x20 --private --sensitive; echo status $?";
+    let printed = tool(terminal, &format!("{ALICE} {generate}"));
+    assert!(printed.ends_with("status 127\n"), "{printed}");
 }

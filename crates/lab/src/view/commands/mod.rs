@@ -1,7 +1,8 @@
-//! The command reference for the HSM tools, the AWS CLI, and OpenSSL.
+//! The command reference for the HSM tools, the AWS CLI, OpenSSL, and `pkcs11-tool`.
 
 mod aws;
 mod openssl;
+mod pkcs11_tool;
 
 use dojo_base::{arguments::CommandSpec, clock::Era};
 use dojo_cluster::{
@@ -13,6 +14,7 @@ use dojo_cluster::{
 use crate::host::{Flavour, World};
 
 const OPENSSL: &str = "openssl";
+const PKCS11_TOOL: &str = "pkcs11-tool";
 
 /// The executable names of the HSM tools.
 const HSM_TOOLS: [&str; 3] = [cloudhsm_cli::PROGRAM, cmu::PROGRAM, kmu::PROGRAM];
@@ -50,6 +52,9 @@ pub fn reference_tools(world: &World) -> Vec<&'static str> {
     if instance.flavour == Flavour::Linux || instance.files.has_program(OPENSSL) {
         tools.push(OPENSSL);
     }
+    if instance.files.has_program(PKCS11_TOOL) {
+        tools.push(PKCS11_TOOL);
+    }
     tools
 }
 
@@ -81,6 +86,7 @@ pub fn commands(program: &str, era: Era, query: &str) -> Vec<CommandRow> {
         })),
         aws_cli::PROGRAM => rows.extend(aws::rows(era)),
         OPENSSL => rows.extend(openssl::rows()),
+        PKCS11_TOOL => rows.extend(pkcs11_tool::rows()),
         _ => rows.extend(cmu::COMMANDS.iter().map(|command| cmu_row(command))),
     }
 

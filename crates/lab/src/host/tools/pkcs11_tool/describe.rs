@@ -116,14 +116,19 @@ pub(super) fn slots(slots: &[SlotId], tool: &mut Invocation) -> Step {
     Ok(())
 }
 
-pub(super) fn mechanism_name(kind: MechanismType) -> String {
+pub(super) fn mechanism_label(kind: MechanismType) -> String {
+    mechanism_name(kind).unwrap_or_else(|| format!("mechtype-0x{:X}", kind.0))
+}
+
+/// Returns the name that `--mechanism` accepts, or `None` if the tool knows only the number.
+pub(super) fn mechanism_name(kind: MechanismType) -> Option<String> {
     let constant = kind.to_string();
     match (kind, constant.strip_prefix("CKM_")) {
-        (MechanismType::EC_KEY_PAIR_GEN, _) => "ECDSA-KEY-PAIR-GEN".to_owned(),
+        (MechanismType::EC_KEY_PAIR_GEN, _) => Some("ECDSA-KEY-PAIR-GEN".to_owned()),
         (_, Some(name)) if !name.starts_with("CLOUDHSM") && !is_unnamed(kind) => {
-            name.replace('_', "-")
+            Some(name.replace('_', "-"))
         }
-        _ => format!("mechtype-0x{:X}", kind.0),
+        _ => None,
     }
 }
 
@@ -143,7 +148,7 @@ pub(super) fn mechanisms(slot: SlotId, tool: &mut Invocation) -> Step {
         let info = tool.call("C_GetMechanismInfo", |library| {
             library.mechanism_info(slot, kind)
         })?;
-        let mut parts = vec![mechanism_name(kind)];
+        let mut parts = vec![mechanism_label(kind)];
         let [smallest, largest] = info.key_sizes;
         if largest > 0 {
             parts.push(format!("keySize={{{smallest},{largest}}}"));

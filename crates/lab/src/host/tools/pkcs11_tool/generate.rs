@@ -14,10 +14,10 @@ use dojo_pkcs11::{
 use super::{
     describe,
     invocation::{Invocation, Step},
-    request::{Request, Usage, number},
+    request::{Request, Usage},
 };
 
-const CURVES: [(&str, Curve); 10] = [
+pub(super) const CURVES: [(&str, Curve); 10] = [
     ("secp224r1", Curve::P224),
     ("nistp224", Curve::P224),
     ("prime256v1", Curve::P256),
@@ -71,8 +71,14 @@ fn key_type<'r>(request: &'r Request, tool: &mut Invocation) -> Step<(String, &'
     Ok((algorithm.to_ascii_lowercase(), size))
 }
 
-fn size(kind: A, text: &str) -> Attribute {
-    Attribute::new(kind, usize::try_from(number(text)).unwrap_or(usize::MAX))
+fn size(kind: A, text: &str, tool: &mut Invocation) -> Step<Attribute> {
+    match text.parse::<u64>() {
+        Ok(size @ 1..) => Ok(Attribute::new(
+            kind,
+            usize::try_from(size).unwrap_or(usize::MAX),
+        )),
+        _ => Err(tool.unsupported(&format!("with the key size '{text}'"))),
+    }
 }
 
 pub(super) fn pair(request: &Request, session: SessionHandle, tool: &mut Invocation) -> Step {
@@ -83,7 +89,7 @@ pub(super) fn pair(request: &Request, session: SessionHandle, tool: &mut Invocat
             KeyType::RSA,
             &[Usage::Sign, Usage::Decrypt, Usage::Wrap][..],
             vec![
-                size(A::MODULUS_BITS, parameter),
+                size(A::MODULUS_BITS, parameter, tool)?,
                 Attribute::new(A::PUBLIC_EXPONENT, PUBLIC_EXPONENT),
             ],
         ),
@@ -133,7 +139,7 @@ pub(super) fn secret(request: &Request, session: SessionHandle, tool: &mut Invoc
     }
     let mut template = template(ObjectClass::SECRET_KEY, KeyType::AES, request);
     template.extend([
-        size(A::VALUE_LEN, length),
+        size(A::VALUE_LEN, length, tool)?,
         Attribute::new(A::PRIVATE, request.is_private),
         Attribute::new(A::SENSITIVE, request.is_sensitive),
         Attribute::new(A::EXTRACTABLE, request.is_extractable),

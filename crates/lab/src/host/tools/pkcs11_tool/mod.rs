@@ -5,6 +5,7 @@
 //! run works on a copy of the clusters, and only the last run's copy is kept.
 
 mod actions;
+mod completion;
 mod describe;
 mod generate;
 mod host;
@@ -15,13 +16,14 @@ mod signature;
 use std::ops::Range;
 
 use dojo_base::{
+    completion::Completions,
     console::Prompt,
     crypto::{Job, JobOutput},
     program::{Event, Outcome, Waiting},
     replay::{Need, RecordedResponse, Stop},
 };
 use dojo_cluster::secret::{self, Salt};
-use dojo_machine::{Interactive, ProgramContext, Run, View};
+use dojo_machine::{Interactive, PartialCommand, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
 use self::{invocation::Invocation, request::Request};
@@ -110,6 +112,10 @@ impl Interactive for Pkcs11Tool {
 
     fn line_to_record(&self, line: &str, view: View) -> Option<String> {
         Some(redact_pin(&lab_world(view.world).salt, line))
+    }
+
+    fn complete_argument(&self, command: PartialCommand) -> Completions {
+        completion::complete(command.arguments)
     }
 }
 

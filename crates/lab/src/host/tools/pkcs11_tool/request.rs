@@ -10,7 +10,7 @@ use dojo_pkcs11::{attribute::ObjectClass, mechanism::MechanismType};
 use super::{PROGRAM, describe::mechanism_name};
 
 /// The options that have no short form use an arbitrary letter.
-const SUPPORTED: &[Opt] = &[
+pub(super) const SUPPORTED: &[Opt] = &[
     value('0', "module").long_only(),
     flag('I', "show-info"),
     flag('L', "list-slots"),
@@ -102,6 +102,15 @@ const USAGES: [(&str, Usage); 4] = [
     ("4", Usage::Wrap),
 ];
 
+/// The values of `--type`.
+pub(super) const CLASSES: [(&str, ObjectClass); 5] = [
+    ("cert", ObjectClass::CERTIFICATE),
+    ("privkey", ObjectClass::PRIVATE_KEY),
+    ("pubkey", ObjectClass::PUBLIC_KEY),
+    ("secrkey", ObjectClass::SECRET_KEY),
+    ("data", ObjectClass::DATA),
+];
+
 pub(super) enum SlotChoice {
     First,
     Id(u64),
@@ -188,13 +197,27 @@ fn selected<T: Copy>(table: &[(&str, T)], options: &Options) -> Vec<T> {
         .collect()
 }
 
-/// Parses a decimal or `0x` number. As in the real tool, anything else counts as 0.
-pub(super) fn number(text: &str) -> u64 {
-    match text.strip_prefix("0x") {
-        Some(digits) => u64::from_str_radix(digits, 16),
-        None => text.parse(),
+/// Parses a number as the real tool does, with C's `strtoul`. A prefix selects the base, anything
+/// after the digits is ignored, and a negative number wraps around.
+fn number(text: &str) -> u64 {
+    let text = text.trim_ascii_start().to_ascii_lowercase();
+    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(&text);
+    let (digits, radix) = match unsigned.strip_prefix("0x") {
+        Some(digits) => (digits, 16),
+        None if unsigned.starts_with('0') => (unsigned, 8),
+        None => (unsigned, 10),
+    };
+    let magnitude = digits
+        .chars()
+        .map_while(|digit| digit.to_digit(radix))
+        .try_fold(0_u64, |value, digit| {
+            value.checked_mul(radix.into())?.checked_add(digit.into())
+        });
+    match magnitude {
+        Some(magnitude) if text.starts_with('-') => magnitude.wrapping_neg(),
+        Some(magnitude) => magnitude,
+        None => u64::MAX,
     }
-    .unwrap_or_default()
 }
 
 fn mechanism(name: &str) -> Result<MechanismType, (String, i32)> {
@@ -202,7 +225,7 @@ fn mechanism(name: &str) -> Result<MechanismType, (String, i32)> {
         return Ok(MechanismType(number(name)));
     }
     let mut all = MechanismType::ALL.iter().copied();
-    all.find(|kind| mechanism_name(*kind).eq_ignore_ascii_case(name))
+    all.find(|kind| mechanism_name(*kind).is_some_and(|known| known.eq_ignore_ascii_case(name)))
         .ok_or_else(|| {
             let message = format!("error: Unknown PKCS11 mechanism \"{name}\"\nAborting.");
             (message, 1)
@@ -210,14 +233,10 @@ fn mechanism(name: &str) -> Result<MechanismType, (String, i32)> {
 }
 
 fn class(name: &str) -> Result<ObjectClass, (String, i32)> {
-    match name {
-        "cert" => Ok(ObjectClass::CERTIFICATE),
-        "privkey" => Ok(ObjectClass::PRIVATE_KEY),
-        "pubkey" => Ok(ObjectClass::PUBLIC_KEY),
-        "secrkey" => Ok(ObjectClass::SECRET_KEY),
-        "data" => Ok(ObjectClass::DATA),
-        _ => Err((format!("Unsupported object type \"{name}\""), USAGE)),
-    }
+    CLASSES
+        .into_iter()
+        .find_map(|(known, class)| (known == name).then_some(class))
+        .ok_or_else(|| (format!("Unsupported object type \"{name}\""), USAGE))
 }
 
 fn id(text: &str) -> Result<Vec<u8>, (String, i32)> {

@@ -45,7 +45,7 @@ fn signature_key(
 fn signature_mechanism(request: &Request, tool: &mut Invocation) -> Step<Mechanism> {
     // The default is the first mechanism in the library's list that can sign.
     let kind = request.mechanism.unwrap_or(MechanismType::RSA_PKCS);
-    let name = describe::mechanism_name(kind);
+    let name = describe::mechanism_label(kind);
     if kind.parameter_shape() == ParameterShape::Pss {
         return Err(tool.unsupported(&format!("--mechanism {name}")));
     }
