@@ -4,6 +4,9 @@
 //! By default, it prints each difference and fails on any that isn't explained by a `#!` note on
 //! the test case. With `--renew`, it also updates the recordings with this computer's output and
 //! program versions. Cases with a `#!` note are never updated.
+//!
+//! `bash_4.txt` needs Bash 4.2, so it's skipped unless `HSM_DOJO_BASH_4` is the absolute path of a
+//! directory that has that version's `bash`.
 
 #![allow(
     clippy::disallowed_macros,
@@ -22,6 +25,9 @@ use record::{Case, Entry, Outcome, Program};
 
 #[path = "../suite/shell/real_shell/record.rs"]
 mod record;
+
+const SYSTEM_PATH: &str = "/usr/bin:/bin";
+const BASH_4_VARIABLE: &str = "HSM_DOJO_BASH_4";
 
 fn main() -> ExitCode {
     let args: Vec<String> = env::args().skip(1).collect();
@@ -58,19 +64,27 @@ fn main() -> ExitCode {
 /// updated.
 fn check_file(file: &Path, renew: bool) -> usize {
     println!("{}", file.file_name().unwrap_or_default().display());
+    let path = match env::var(BASH_4_VARIABLE) {
+        _ if !file.ends_with("bash_4.txt") => SYSTEM_PATH.to_owned(),
+        Ok(directory) => format!("{directory}:{SYSTEM_PATH}"),
+        Err(_) => {
+            println!("  skipping this file because {BASH_4_VARIABLE} isn't set");
+            return 0;
+        }
+    };
     let mut entries = record::parse(&fs::read_to_string(file).unwrap());
     let mut failures = 0;
     let mut is_program_missing = false;
     for entry in &mut entries {
         match entry {
             Entry::Program(program) => {
-                if !check_program(program, renew) {
+                if !check_program(program, &path, renew) {
                     failures += 1;
                     is_program_missing = true;
                 }
             }
             Entry::Case(case) => {
-                if !is_program_missing && !check_case(case, renew) {
+                if !is_program_missing && !check_case(case, &path, renew) {
                     failures += 1;
                 }
             }
@@ -86,8 +100,8 @@ fn check_file(file: &Path, renew: bool) -> usize {
 
 /// Returns `true` if the program is installed. Also reports any mismatch between the installed and
 /// recorded versions, and updates the recorded version if `renew` is set.
-fn check_program(Program { name, version }: &mut Program, renew: bool) -> bool {
-    if run_in_bash(&format!("type {name}")).status != "0" {
+fn check_program(Program { name, version }: &mut Program, path: &str, renew: bool) -> bool {
+    if run_in_bash(&format!("type {name}"), path).status != "0" {
         println!("  skipping this file because {name} isn't installed");
         return false;
     }
@@ -97,7 +111,7 @@ fn check_program(Program { name, version }: &mut Program, renew: bool) -> bool {
         "openssl" => "version",
         _ => "--version",
     };
-    let installed = run_in_bash(&format!("{name} {option}"))
+    let installed = run_in_bash(&format!("{name} {option}"), path)
         .output
         .lines()
         .next()
@@ -114,8 +128,8 @@ fn check_program(Program { name, version }: &mut Program, renew: bool) -> bool {
 
 /// Runs a case and reports any difference from the recording. Returns `true` if the result matches,
 /// the case gives a reason for the difference, or the recording was updated.
-fn check_case(case: &mut Case, renew: bool) -> bool {
-    let actual = run_in_bash(&case.command);
+fn check_case(case: &mut Case, path: &str, renew: bool) -> bool {
+    let actual = run_in_bash(&case.command, path);
     let is_match = case
         .expected
         .as_ref()
@@ -156,7 +170,7 @@ fn format_outcome(Outcome { output, status }: &Outcome) -> String {
 }
 
 /// Runs `command` in the real Bash, in an empty directory and with a fixed environment.
-fn run_in_bash(command: &str) -> Outcome {
+fn run_in_bash(command: &str, path: &str) -> Outcome {
     // Use `/tmp`, because `$TMPDIR` might contain a space, which could change a case's output.
     let directory = tempfile::tempdir_in("/tmp").unwrap();
     // Some errors terminate a script but not an interactive shell. Run the command in a subshell so
@@ -170,11 +184,7 @@ fn run_in_bash(command: &str) -> Outcome {
         .args(["--norc", "--noprofile", "-c", script])
         .current_dir(directory.path())
         .env_clear()
-        .envs([
-            ("PATH", "/usr/bin:/bin"),
-            ("LC_ALL", "C.UTF-8"),
-            ("TZ", "UTC"),
-        ])
+        .envs([("PATH", path), ("LC_ALL", "C.UTF-8"), ("TZ", "UTC")])
         .env("HOME", directory.path())
         .env("LINE", command)
         .stdin(Stdio::null())

@@ -44,7 +44,7 @@ fn output_matches_real_bash() {
             "-bash: cd: /opt/cloudhsm/etc/client.crt: Not a directory\n",
         ),
         ("cd /root", "-bash: cd: /root: Permission denied\n"),
-        ("cd a b", "-bash: cd: too many arguments\n"),
+        ("cd a b", "-bash: cd: a: No such file or directory\n"),
         ("cd -", "-bash: cd: OLDPWD not set\n"),
         ("foo", "-bash: foo: command not found\n"),
         ("sudo foo", "sudo: foo: command not found\n"),

@@ -20,9 +20,12 @@ pub mod record;
 /// The maximum number of ticks to wait for a command to finish.
 const MAX_TICKS: usize = 200;
 
+const AMAZON_LINUX_2: Preset = Preset::Activation;
+const AMAZON_LINUX_2023: Preset = Preset::ActiveCluster;
+
 /// Runs `command`, which may span several lines, on a new Linux instance.
-fn run_in_lab(command: &str) -> Outcome {
-    let mut lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
+fn run_in_lab(command: &str, preset: Preset) -> Outcome {
+    let mut lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
     lab.run_jobs_with(Some(support::run_job));
     let output = command
         .split('\n')
@@ -78,7 +81,7 @@ macro_rules! recording_tests {
     };
 }
 
-recording_tests!(grammar jq lang openssl scripting scripts system text);
+recording_tests!(bash_4 bash_5 grammar jq lang openssl scripting scripts system text);
 
 fn assert_matches_recording(name: &str) {
     let files = record::files();
@@ -102,10 +105,17 @@ fn assert_matches_recording(name: &str) {
         file.display()
     );
 
+    let presets: &[Preset] = match name {
+        "bash_5" => &[AMAZON_LINUX_2023],
+        "scripting" => &[AMAZON_LINUX_2, AMAZON_LINUX_2023],
+        _ => &[AMAZON_LINUX_2],
+    };
     let failures: Vec<String> = entries
         .iter()
         .filter_map(|entry| match entry {
-            Entry::Case(case) => describe_mismatch(case),
+            Entry::Case(case) => presets
+                .iter()
+                .find_map(|preset| describe_mismatch(case, *preset)),
             Entry::Program(_) | Entry::Heading(_) => None,
         })
         .collect();
@@ -119,7 +129,7 @@ fn assert_matches_recording(name: &str) {
 
 /// Runs `case` in the lab and describes how the result differs from the recording. Returns `None`
 /// if they match.
-fn describe_mismatch(case: &Case) -> Option<String> {
+fn describe_mismatch(case: &Case, preset: Preset) -> Option<String> {
     let command = &case.command;
     let Some(expected) = &case.expected else {
         return Some(format!(
@@ -127,12 +137,12 @@ fn describe_mismatch(case: &Case) -> Option<String> {
         ));
     };
 
-    let actual = run_in_lab(command);
+    let actual = run_in_lab(command, preset);
     if actual.normalized() == expected.normalized() {
         return None;
     }
     Some(format!(
-        "{command}\n  actual (status {}):\n{}  expected (status {}):\n{}",
+        "{command}\n  actual in {preset:?} (status {}):\n{}  expected (status {}):\n{}",
         actual.status, actual.output, expected.status, expected.output
     ))
 }

@@ -41,6 +41,10 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
         "a\n",
     ),
     ("(exec > >(rev); echo ab; sleep 1; echo cd)", "ba\ndc\n"),
+    (
+        "for i in 1; do echo a$(sleep 1; break; echo b); done",
+        "a\n",
+    ),
     ("f() { sleep 1; cat $1; }; f <(echo kept)", "kept\n"),
     (
         "{ echo a; sleep 1; echo b; } | { mapfile -t l; echo ${l[@]}; }",
@@ -146,6 +150,42 @@ fn each_machine_behaves_like_its_version_of_bash() {
 }
 
 #[test]
+fn bugs_in_bash_4_show_a_notice_only_there() {
+    for line in [
+        "declare list+=(a)",
+        "f() { declare -gA ips=([a]=1); }; f",
+        "declare -A ips; declare -a ips=(1)",
+        "PATH+=:. true",
+        "a=(1); echo ${a[0]@Q}",
+        "a=(1); echo ${a[0][1]}",
+        "a=(1); echo ${#a[-1]}",
+        "a=(1); echo ${a[~+]}",
+        "a=(1); a+=([-1]=2)",
+        "a=(1); printf -v 'a[-1]' x",
+        "a=(1); ((a[-1] = 2))",
+        "a=(1); ((a[0]++, a[1] = 2))",
+        "a=(1); unset 'a[\"0\"]'",
+        "a=(1 2); IFS=,; s=${a[*]}",
+        "declare -A m; k=\\\\; ((m[$k] = 1))",
+        "set '' ''; IFS=; echo $*",
+        "name=n; echo ${!name:=1}",
+        "echo ${n:-$({ pwd; })}",
+        "echo ${HOME/}",
+        "echo $((10#$n))",
+        "read -n 0 <<< a",
+        "printf 'a\\0b' | read",
+        "cat <(< /etc/hosts)",
+        "echo $'\\u00e9'",
+        "echo -e '\\u00e9'",
+        "printf %b '\\u00e9'",
+    ] {
+        let has_notice = |preset| run(preset, line, false).contains("doesn't simulate that bug");
+        assert!(has_notice(BASH_4), "{line}");
+        assert!(!has_notice(BASH_5), "{line}");
+    }
+}
+
+#[test]
 fn unsimulated_features_show_a_notice() {
     for (line, expected) in [
         ("compgen -c", "doesn't simulate the compgen command"),
@@ -160,6 +200,9 @@ fn unsimulated_features_show_a_notice() {
         ("a[1 + 2]=x", "a space or an equals sign in the subscript"),
         ("echo ${!a[@]:1}", "this form of ${…} expansion"),
         ("set -x; ((1))", "set -x for compound commands"),
+        ("wait -n", "background processes"),
+        ("f() { local -; }; f", "doesn't simulate local -"),
+        ("set a b; IFS=,; s=${@:1}", "joining a list"),
         ("wait $!", "background processes"),
         ("kill -0 $$", "a signal to the shell itself"),
         ("kill $$; echo status $?", "status 127"),
@@ -196,4 +239,12 @@ fn runaway_arrays_and_references_stop_with_an_error() {
         let output = run(BASH_5, line, false);
         assert!(output.contains(expected), "{line}: {output}");
     }
+}
+
+#[test]
+fn notice_for_an_option_does_not_list_other_commands() {
+    assert_eq!(
+        run(BASH_5, "printf '%(%F)T'", false),
+        "[HSM Dojo doesn't simulate printf %(. Nothing was run.]"
+    );
 }

@@ -395,23 +395,21 @@ impl ProgramContext<'_> {
     /// Shows a notice that the command or feature `name` isn't simulated. Returns 127, which the
     /// caller should use as its exit status.
     pub fn report_unsupported(&mut self, name: &str) -> i32 {
-        let available = installed::available_names(self.world.extension(), self.flavour())
-            .into_iter()
-            .filter(|name| !self.is_on_other_machine(name))
-            .collect::<Vec<_>>()
-            .join(", ");
-
-        // A one-word name such as `help` or `tree` would read as an ordinary word in the notice, so
-        // label it as a command. A name with spaces is already a descriptive phrase.
-        let subject = if name.contains(' ') {
-            name.to_owned()
+        // A name with spaces describes an option or feature, so other commands wouldn't help.
+        let notice = if name.contains(' ') {
+            format!("{SIMULATOR} doesn't simulate {name}. Nothing was run.")
         } else {
-            format!("the {name} command")
+            let available = installed::available_names(self.world.extension(), self.flavour())
+                .into_iter()
+                .filter(|name| !self.is_on_other_machine(name))
+                .collect::<Vec<_>>()
+                .join(", ");
+            format!(
+                "{SIMULATOR} doesn't simulate the {name} command. Nothing was run. Available \
+                 commands: {available}. You can also run a program by entering its path."
+            )
         };
-        self.console.not_simulated(format!(
-            "{SIMULATOR} doesn't simulate {subject}. Nothing was run. Available commands: \
-             {available}. You can also run a program by entering its path."
-        ));
+        self.console.not_simulated(notice);
         self.report_rejection(name, "not-yet");
         STATUS_NOT_FOUND
     }

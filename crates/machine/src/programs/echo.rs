@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
-    support::escapes::{EscapeDialect, unescape},
+    support::escapes::{EscapeDialect, report_latin_1_bug, unescape},
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -22,6 +22,7 @@ impl SimpleProgram for Echo {
         // Whichever of `-e` and `-E` comes last wins. A `\c` escape ends the output early.
         let expands_escapes = letters.rfind('e') > letters.rfind('E');
         let (output, continues) = if expands_escapes {
+            report_latin_1_bug(&text, context);
             unescape(&text, EscapeDialect::Echo)
         } else {
             (text.into_bytes(), true)

@@ -8,7 +8,7 @@ use crate::{
     support::{
         conversion::{Conversion, TOO_WIDE},
         decimal,
-        escapes::{EscapeDialect, unescape},
+        escapes::{EscapeDialect, report_latin_1_bug, unescape},
     },
 };
 
@@ -46,6 +46,11 @@ pub fn format(arguments: &[String], context: &mut ProgramContext) -> (Vec<u8>, i
             return (Vec::new(), 2);
         }
     };
+
+    report_latin_1_bug(format, context);
+    if format.contains("%b") {
+        report_latin_1_bug(&arguments.join(" "), context);
+    }
 
     let mut printer = Printer {
         arguments,

@@ -41,7 +41,10 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
         ));
     }
 
-    let Ok(expression) = brush_parser::arithmetic::parse(&source) else {
+    let Ok(expression) = brush_parser::arithmetic::parse(&separate_signs(&source)) else {
+        if expander.shell.flavour == Flavour::Linux && has_empty_base(text) {
+            expander.version().reject_if_4_2("a base with no digits")?;
+        }
         // Dates and times make it easy to write `08`, which is invalid in octal.
         let mut words = text.split(|c: char| !is_identifier_char(c) && c != '#');
         let is_bad_octal = |word: &&str| {
@@ -59,6 +62,7 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     Evaluator {
         text,
         keys,
+        has_read_element: false,
         expander,
     }
     .evaluate(&expression)
@@ -89,6 +93,28 @@ fn extract_keys(text: &str, expander: &Expander) -> (String, Vec<String>) {
     ((source + rest).replace(" ]", "]"), keys)
 }
 
+/// Returns `true` for the result of `10#$n` when `n` is empty.
+fn has_empty_base(text: &str) -> bool {
+    text.split(|c: char| !is_identifier_char(c) && c != '#')
+        .any(|word| {
+            word.strip_suffix('#')
+                .is_some_and(|base| base.parse::<u8>().is_ok())
+        })
+}
+
+/// Rewrites `--5` as `- -5`, which the parser would otherwise take for a decrement. It comes up when
+/// a script negates a negative number with `-$n`.
+fn separate_signs(text: &str) -> String {
+    let mut separated = String::with_capacity(text.len());
+    for character in text.chars() {
+        if character.is_ascii_digit() && (separated.ends_with("--") || separated.ends_with("++")) {
+            separated.insert(separated.len() - 1, ' ');
+        }
+        separated.push(character);
+    }
+    separated
+}
+
 /// A variable, or one of its elements.
 type Place<'a> = (&'a str, Option<Key>);
 
@@ -97,6 +123,7 @@ struct Evaluator<'e, 'a, 'b> {
     text: &'e str,
     /// The subscripts that [`extract_keys`] removed.
     keys: Vec<String>,
+    has_read_element: bool,
     expander: &'e mut Expander<'a, 'b>,
 }
 
@@ -137,6 +164,7 @@ impl Evaluator<'_, '_, '_> {
                 self.evaluate(if is_true { if_true } else { if_false })?
             }
             ArithmeticExpr::Assignment(target, operand) => {
+                self.check_assignment(target)?;
                 let number = self.evaluate(operand)?;
                 let place = self.place(target)?;
                 self.write(&place, number)?
@@ -162,6 +190,23 @@ impl Evaluator<'_, '_, '_> {
         })
     }
 
+    /// Rejects the assignments for which Bash 4.2 changes the wrong element, or none.
+    fn check_assignment(&self, target: &ArithmeticTarget) -> Result<(), Halt> {
+        let ArithmeticTarget::ArrayElement(name, subscript) = target else {
+            return Ok(());
+        };
+        let feature = match **subscript {
+            ArithmeticExpr::UnaryOp(UnaryOperator::UnaryMinus, _) => {
+                "assigning to a negative index"
+            }
+            _ if self.has_read_element && !self.expander.is_associative(name) => {
+                "arithmetic that reads one array element and then assigns another"
+            }
+            _ => return Ok(()),
+        };
+        self.expander.version().reject_if_4_2(feature)
+    }
+
     fn place<'t>(&mut self, target: &'t ArithmeticTarget) -> Result<Place<'t>, Halt> {
         let (name, subscript) = match target {
             ArithmeticTarget::Variable(name) => return Ok((name, None)),
@@ -180,6 +225,7 @@ impl Evaluator<'_, '_, '_> {
 
     /// Evaluates a variable. In Bash, its value can be another expression.
     fn read(&mut self, (name, key): &Place) -> Result<i64, Halt> {
+        self.has_read_element |= matches!(key, Some(Key::Index(_)));
         let text = match key {
             Some(key) => self.expander.element(name, key).or_else(|| {
                 // With `set -u`, a missing element is an error only if the array is unset.

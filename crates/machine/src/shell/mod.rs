@@ -23,6 +23,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::bash::Version as BashVersion;
 use self::{bash::Bash, cmd::Cmd};
 pub use self::{bash::PROCESS_ID as BASH_PROCESS_ID, pattern::Pattern};
 use crate::{

@@ -1,5 +1,9 @@
 //! Backslash escapes, as used by `echo -e`, `printf`, and `$'…'`.
 
+use dojo_base::SIMULATOR;
+
+use crate::{kernel::context::ProgramContext, shell::BashVersion};
+
 /// A variant of backslash escape syntax. Dialects differ in how they treat `\101`, `\c`, and `\"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EscapeDialect {
@@ -60,6 +64,22 @@ pub fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
 
     output.extend(rest.bytes());
     (output, true)
+}
+
+/// Shows a notice if `text` has a Unicode escape that the machine's Bash wouldn't encode as UTF-8.
+pub fn report_latin_1_bug(text: &str, context: &mut ProgramContext) {
+    let has_latin_1 = |(prefix, width): (&str, usize)| {
+        let mut escapes = text.split(prefix).skip(1);
+        escapes.any(|digits| matches!(parse_digits(digits, 16, width), Some((0x80..=0xff, _))))
+    };
+    if BashVersion::of(context) == BashVersion::V4_2
+        && [("\\u", 4), ("\\U", 8)].into_iter().any(has_latin_1)
+    {
+        context.console.not_simulated(format!(
+            "This machine has Bash 4.2, which turns \\u0080 through \\u00ff into invalid UTF-8. \
+             {SIMULATOR} doesn't simulate that bug, so you get the intended character."
+        ));
+    }
 }
 
 /// Returns the byte for a single-character escape such as `\n`, where `kind` is the character after

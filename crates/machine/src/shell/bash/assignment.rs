@@ -60,7 +60,7 @@ impl Expander<'_, '_> {
         let (name, subscript) =
             split_reference(reference).ok_or_else(|| Halt::invalid_identifier(reference))?;
         let key = subscript
-            .map(|subscript| self.expand_key(name, subscript))
+            .map(|subscript| self.expand_key_to_change(name, subscript))
             .transpose()?;
         self.assign(name, key.as_ref(), value, false)
     }
@@ -86,6 +86,10 @@ impl Expander<'_, '_> {
                 Some(subscript) if array.is_associative() => named_key(name, subscript)?,
                 Some(subscript) => {
                     let index = arithmetic::evaluate(&subscript, self)?;
+                    if index < 0 {
+                        self.version()
+                            .reject_if_4_2("a negative index in an array literal")?;
+                    }
                     indexed_key(name, index, array.end())?
                 }
                 None if array.is_associative() => {
@@ -132,6 +136,9 @@ impl Expander<'_, '_> {
         if self.is_associative(name) {
             return named_key(name, self.expand_string(subscript)?);
         }
+        if subscript.starts_with("~+") {
+            self.version().reject_if_4_2("a tilde in a subscript")?;
+        }
         let index = self.expand_arithmetic(subscript)?;
         self.index_key(name, index)
     }
@@ -150,7 +157,7 @@ impl Expander<'_, '_> {
         name: &str,
         subscript: &str,
     ) -> Result<Key, Halt> {
-        if self.is_associative(name) || Version::of(self.context) == Version::V5_2 {
+        if self.is_associative(name) || self.version() == Version::V5_2 {
             return self.expand_key(name, subscript);
         }
         let index = self.expand_arithmetic(subscript)?;

@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use dojo_base::{SIMULATOR, event::ToolEvent};
 
 use super::{
-    Expander, Halt, Mode, Shell,
+    Expander, Halt, Mode, Shell, Version,
     built_ins::{Invocation, is_declaration},
     interpreter::{FRAMES_MAX, Flow, Frame},
     script::{Assignment, CommandStep, Script},
-    variables::{is_identifier, split_reference},
+    variables::{Variable, is_identifier, split_reference},
 };
 use crate::{
     files::FileError,
@@ -45,6 +45,9 @@ impl Shell {
                         .frames
                         .push(Frame::restoring(Script::default(), outer));
                     self.load_script(&text, context);
+                } else if text.ends_with('}') && Version::of(context) == Version::V4_2 {
+                    // As for any other group, the failure doesn't trigger `set -e`.
+                    self.bash.errexit_applies = false;
                 }
                 return Ok(Flow::Continue);
             }
@@ -70,9 +73,10 @@ impl Shell {
             self.trace(&variables, &words, context);
         }
 
-        let Some(streams) =
-            self.open_redirections(&command.redirections, substitutions_used, context)?
-        else {
+        let shadowed = self.bind_separators(&words, &variables, context);
+        let opened = self.open_redirections(&command.redirections, substitutions_used, context);
+        self.restore_variables(shadowed, context);
+        let Some(streams) = opened? else {
             return Ok(Flow::Continue);
         };
         // The terminal displays prompts itself, so they can't be sent through the reader.
@@ -121,6 +125,26 @@ impl Shell {
         }
         self.bash.pipe_statuses.clear();
         self.run_with_streams(&invocation, streams, context)
+    }
+
+    /// In Bash 4.2, an `IFS` that's set for one built-in or function also affects its redirections,
+    /// as in `IFS=: read a b <<< $line`. Returns the variables to restore afterward.
+    fn bind_separators(
+        &mut self,
+        words: &[String],
+        variables: &[(String, String)],
+        context: &ProgramContext,
+    ) -> Vec<(String, Option<Variable>)> {
+        if Version::of(context) == Version::V4_2
+            && let Some((name, value)) = variables.iter().rfind(|(name, _)| name == "IFS")
+            && let Some(command) = words.first()
+            && (self.bash.functions.contains_key(command)
+                || Self::is_shell_built_in(command, context))
+        {
+            let previous = self.store(name, Some(Variable::new(value.clone())), context);
+            return vec![(name.clone(), previous)];
+        }
+        Vec::new()
     }
 
     pub(super) fn alias(&self, name: &str) -> Option<&str> {
@@ -310,7 +334,7 @@ impl Shell {
                     streams.input = Source::Pipe(expander.context.pipes.open(text.into_bytes()));
                 }
                 Redirection::HereString(word) => {
-                    let text = expander.expand_string(word)? + "\n";
+                    let text = expander.expand_here_string(word)? + "\n";
                     streams.input = Source::Pipe(expander.context.pipes.open(text.into_bytes()));
                 }
             }
@@ -422,6 +446,16 @@ fn expand_assignments(
                 return Err(Halt::Unsupported(
                     "assigning an array for one command".to_owned(),
                 ));
+            }
+            // The command still runs, without this assignment.
+            if let Err(halt) = expander.writable(name) {
+                expander.shell.report_failure("", halt, expander.context)?;
+                continue;
+            }
+            if *appends {
+                expander
+                    .version()
+                    .reject_if_4_2("+= before a command's name")?;
             }
             previous.push((
                 name.clone(),

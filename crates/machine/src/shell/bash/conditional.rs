@@ -77,9 +77,13 @@ impl Expander<'_, '_> {
     /// Implements `-v`, which tests whether a variable or element has a value.
     pub(super) fn is_set(&mut self, reference: &str) -> Result<bool, Halt> {
         Ok(match split_reference(reference) {
+            Some((name, None)) if self.version() == Version::V4_2 => {
+                let variable = self.shell.find_variable(name, self.context);
+                variable.is_some_and(|variable| !variable.is_unset || variable.array.is_some())
+            }
             Some((name, None)) => self.shell.variable(name, self.context).is_some(),
             // Bash 4.2 doesn't recognize subscripts or positional parameters here.
-            _ if Version::of(self.context) == Version::V4_2 => false,
+            _ if self.version() == Version::V4_2 => false,
             Some((name, Some("@" | "*"))) if !self.is_associative(name) => {
                 let variable = self.shell.copy_variable(name, self.context);
                 variable.to_array().size().0 > 0

@@ -7,17 +7,16 @@ use dojo_base::{SIMULATOR, program::Outcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Expander, Halt, Shell,
+    Expander, Halt, Shell, Version,
     loops::Loop,
     parser,
     script::{Script, Step},
     variables::Variable,
 };
 use crate::kernel::{
-    context::{Launch, PipelineStage, ProgramContext},
-    program::Program,
+    context::ProgramContext,
     run::INTERRUPTED,
-    streams::{PipeId, Sink, Source, Streams},
+    streams::{PipeId, Streams},
 };
 
 /// The number of steps that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
@@ -244,17 +243,28 @@ impl Shell {
                 self.abort(status, context);
             }
             Halt::Unsupported(feature) => {
-                context.console.not_simulated(format!(
-                    "{SIMULATOR} doesn't simulate {feature} in Bash. The command wasn't run."
-                ));
-                context.report_rejection("", "not-yet");
-                self.abort(1, context);
+                let reason = format!("{SIMULATOR} doesn't simulate {feature} in Bash.");
+                self.abort_with_notice(&reason, context);
+            }
+            Halt::Bug(feature) => {
+                let reason = format!(
+                    "This machine has Bash 4.2, which mishandles {feature}. {SIMULATOR} doesn't \
+                     simulate that bug."
+                );
+                self.abort_with_notice(&reason, context);
             }
         }
         // The substitution's subshell has its own copy, so it still sees the step's assignments.
         if restarts {
             self.restore_variables(changes, context);
         }
+    }
+
+    fn abort_with_notice(&mut self, reason: &str, context: &mut ProgramContext) {
+        let notice = format!("{reason} The command wasn't run.");
+        context.console.not_simulated(notice);
+        context.report_rejection("", "not-yet");
+        self.abort(1, context);
     }
 
     /// Prints an error that makes only `command` fail, and returns the exit status. Any other kind
@@ -312,6 +322,13 @@ impl Shell {
         let Some(frame) = self.bash.frames.pop() else {
             return;
         };
+        // When a function fails, Bash 4.2's `ERR` trap sees the last line that the function ran.
+        if frame.is_function()
+            && Version::of(context) == Version::V4_2
+            && let Some(caller) = self.bash.frames.last_mut()
+        {
+            caller.line = frame.line;
+        }
         if let Some(streams) = frame.saved_streams {
             context.streams = streams;
         }
@@ -385,7 +402,7 @@ impl Shell {
             }
             Step::Subshell(script, redirections) => {
                 if let Some(streams) = self.open_redirections(&redirections, 0, context)? {
-                    context.launch = Some(Launch::Programs(vec![self.subshell(script, streams)]));
+                    self.start_subshell(script, streams, context);
                     return Ok(Flow::Wait);
                 }
             }
@@ -393,6 +410,8 @@ impl Shell {
                 if let Some(streams) = self.open_redirections(&redirections, 0, context)? {
                     let outer = std::mem::replace(&mut context.streams, streams);
                     self.bash.frames.push(Frame::restoring(script, outer));
+                } else if Version::of(context) == Version::V4_2 {
+                    self.bash.errexit_applies = false;
                 }
             }
             Step::Line(line) => self.current_frame().set_line(line),
@@ -442,7 +461,7 @@ impl Shell {
             }
             Step::Test(words) => self.status = self.run_test(&words, context)?,
             Step::Arithmetic(expression) => {
-                self.status = match Expander::new(self, context).expand_arithmetic(&expression) {
+                self.status = match Expander::new(self, context).arithmetic_command(&expression) {
                     Ok(result) => i32::from(result == 0),
                     Err(halt) => self.report_failure("((", halt, context)?,
                 };
@@ -459,11 +478,7 @@ impl Shell {
             Step::StartTimer => self.bash.timers.push(context.now()),
             Step::PrintTime => self.print_elapsed_time(context),
             Step::Unsupported(feature) => return Err(Halt::Unsupported(feature)),
-            Step::SyntaxError(text) => {
-                if let Err(error) = parser::parse(&text) {
-                    self.report_parse_error(&error, &text, context);
-                }
-            }
+            Step::SyntaxError(text) => self.report_syntax_error(&text, context),
             Step::Boundary | Step::CheckStatus => {}
             Step::Exit => return Ok(Flow::Exit),
             Step::ExitOnError => return Ok(self.exit_on_error(context)),
@@ -476,6 +491,16 @@ impl Shell {
         Ok(Flow::Continue)
     }
 
+    /// Reports the error that ends the current script, now that the commands before it have run.
+    fn report_syntax_error(&mut self, text: &str, context: &mut ProgramContext) {
+        // The exit status depends on what ran the script, so set its own frame aside.
+        let frame = self.bash.frames.pop();
+        if let Err(error) = parser::parse(text) {
+            self.report_parse_error(&error, text, context);
+        }
+        self.bash.frames.extend(frame);
+    }
+
     fn print_elapsed_time(&mut self, context: &mut ProgramContext) {
         let start = self.bash.timers.pop().unwrap_or_default();
         let total_millis = context.now().micros().saturating_sub(start.micros()) / 1000;
@@ -485,59 +510,5 @@ impl Shell {
         context.print_error_line(&format!(
             "\nreal\t{minutes}m{seconds}.{millis:03}s\nuser\t0m0.000s\nsys\t0m0.000s"
         ));
-    }
-
-    /// Creates a pipeline stage that runs `script` in a subshell (a copy of this shell).
-    pub(super) fn subshell(&self, script: Script, streams: Streams) -> PipelineStage {
-        let mut shell = self.clone();
-        shell.bash.is_in_condition = self.is_status_tested();
-        if self.bash.capture.is_some() && !self.bash.has_named_option("inherit_errexit") {
-            shell.bash.options.retain(|letter| letter != 'e');
-        }
-        shell.bash.become_subshell(script);
-        PipelineStage {
-            program: Program::Shell(shell),
-            arguments: Vec::new(),
-            user: None,
-            streams,
-            variables: Vec::new(),
-        }
-    }
-
-    fn start_pipeline(&self, scripts: Vec<Script>, context: &mut ProgramContext) {
-        let ends_with_subshell = scripts
-            .last()
-            .is_some_and(|last| matches!(**last, [Step::Subshell(..)]));
-        if ends_with_subshell && self.bash.traps.contains_key("ERR") {
-            context.console.not_simulated(format!(
-                "{SIMULATOR} doesn't simulate how Bash repeats the ERR trap for a pipeline that \
-                 ends with a subshell. The trap runs once."
-            ));
-        }
-
-        let count = scripts.len();
-        let mut input = context.streams.input;
-        let mut stages = Vec::with_capacity(count);
-        for (index, script) in scripts.into_iter().enumerate() {
-            let mut streams = Streams {
-                input,
-                ..context.streams.clone()
-            };
-            if index + 1 < count {
-                let pipe = context.pipes.open(Vec::new());
-                streams.output = Sink::Pipe(pipe);
-                input = Source::Pipe(pipe);
-            }
-            let is_simple = matches!(*script, [Step::Command(_)]);
-            let mut stage = self.subshell(script, streams);
-            // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
-            if let Program::Shell(shell) = &mut stage.program
-                && is_simple
-            {
-                shell.bash.traps.clear();
-            }
-            stages.push(stage);
-        }
-        context.launch = Some(Launch::Programs(stages));
     }
 }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Expander, Halt, Shell, interpreter::Frame, variables::is_identifier};
+use super::{Expander, Halt, Shell, Version, interpreter::Frame, variables::is_identifier};
 use crate::kernel::context::ProgramContext;
 
 /// A running `for`, `while`, or `until` loop.
@@ -91,7 +91,8 @@ impl Shell {
         context: &mut ProgramContext,
     ) {
         self.status = 0;
-        if self.current_frame().loops.is_empty() && !self.has_outer_loop() {
+        let version = Version::of(context);
+        if !self.is_in_loop(version) {
             let name = if is_continue { "continue" } else { "break" };
             let message = format!("{name}: only meaningful in a `for', `while', or `until' loop");
             self.print_error(&message, context);
@@ -101,9 +102,13 @@ impl Shell {
         // A group with redirections, such as `{ break; } > file`, has its own frame, so the target
         // loop may be in an outer frame.
         let mut levels = levels.max(1);
-        while self.current_frame().loops.len() < levels && self.has_outer_loop() {
+        while self.current_frame().loops.len() < levels && self.has_outer_loop(version) {
             levels -= self.current_frame().loops.len();
             self.pop_frame(context);
+        }
+
+        if self.current_frame().loops.len() < levels && self.sees_parent_loop(version) {
+            return self.abort(0, context);
         }
 
         // If `levels` exceeds the number of enclosing loops, target the outermost one.
@@ -120,13 +125,27 @@ impl Shell {
         }
     }
 
-    /// Returns `true` if an enclosing frame within the current function is running a loop.
-    fn has_outer_loop(&self) -> bool {
+    /// Returns `true` if there's a loop for `break` to end.
+    pub(super) fn is_in_loop(&self, version: Version) -> bool {
+        let mut frames = self.frames_in_reach(version).iter();
+        frames.any(|frame| !frame.loops.is_empty()) || self.sees_parent_loop(version)
+    }
+
+    fn has_outer_loop(&self, version: Version) -> bool {
+        let mut outer = self.frames_in_reach(version).iter().rev().skip(1);
+        outer.any(|frame| !frame.loops.is_empty())
+    }
+
+    fn sees_parent_loop(&self, version: Version) -> bool {
+        self.bash.is_in_parent_loop && self.frames_in_reach(version).len() == self.bash.frames.len()
+    }
+
+    /// Returns the frames whose loops `break` can end. In Bash 4.2, a function can end its caller's.
+    fn frames_in_reach(&self, version: Version) -> &[Frame] {
         let frames = &self.bash.frames;
-        let function_start = frames.iter().rposition(Frame::can_return).unwrap_or(0);
-        let innermost = frames.len().saturating_sub(1);
-        frames[function_start..innermost]
-            .iter()
-            .any(|frame| !frame.loops.is_empty())
+        match version {
+            Version::V4_2 => frames,
+            Version::V5_2 => &frames[frames.iter().rposition(Frame::is_function).unwrap_or(0)..],
+        }
     }
 }

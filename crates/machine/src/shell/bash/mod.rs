@@ -23,6 +23,7 @@ mod parser;
 mod predefined;
 mod quoting;
 mod script;
+mod subshells;
 mod substitution;
 mod trace;
 mod traps;
@@ -43,6 +44,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::version::Version;
 pub(super) use self::{
     array::Key,
     assignment::named_key,
@@ -56,7 +58,6 @@ use self::{
     script::{Script, Step},
     substitution::PendingReader,
     variables::Variable,
-    version::Version,
 };
 use super::Shell;
 use crate::{
@@ -186,6 +187,9 @@ pub(super) struct Bash {
     /// Whether this is a subshell that was started as part of a condition.
     #[serde(skip_serializing_if = "Not::not")]
     is_in_condition: bool,
+    /// Whether this is a subshell that exits on a `break` or `continue` for its parent's loop.
+    #[serde(skip_serializing_if = "Not::not")]
+    is_in_parent_loop: bool,
     /// Whether `capture` is for a process substitution instead of a command substitution.
     #[serde(skip_serializing_if = "Not::not")]
     captures_file: bool,
@@ -477,7 +481,7 @@ impl Shell {
 
     /// Prints Bash's message for a syntax error in `text`, or a notice for unsupported syntax.
     fn report_parse_error(&mut self, error: &ParseError, text: &str, context: &mut ProgramContext) {
-        self.status = 2;
+        self.status = self.syntax_error_status(context);
         match error {
             ParseError::Incomplete | ParseError::UnterminatedHereDocument { .. } => {
                 let line = text.lines().count() + 1;
@@ -494,11 +498,22 @@ impl Shell {
                 context.report_rejection("", "syntax");
             }
             ParseError::Unsupported(feature) => {
+                self.status = 2;
                 context.console.not_simulated(format!(
                     "{SIMULATOR} doesn't simulate {feature} in Bash. Nothing was run."
                 ));
                 context.report_rejection("", "not-yet");
             }
+        }
+    }
+
+    /// Returns 2, except that Bash 4.2 uses 1 for `eval`, `source`, and `bash -c`.
+    fn syntax_error_status(&self, context: &ProgramContext) -> i32 {
+        let is_from_string = self.bash.runs_command_string || !self.bash.frames.is_empty();
+        if is_from_string && Version::of(context) == Version::V4_2 {
+            1
+        } else {
+            2
         }
     }
 

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Halt, Shell,
+    Halt, Shell, Version,
     interpreter::Frame,
     parser::{self, ParseError},
     script::{Script, Step},
@@ -32,14 +32,11 @@ impl Shell {
     /// Launches a command substitution and rewinds the script, so that the current step runs again
     /// once the substitution's output is available.
     pub(super) fn start_substitution(&mut self, command: &str, context: &mut ProgramContext) {
-        // `$(< file)` is short for `$(cat < file)`.
-        let file = command
-            .trim()
-            .strip_prefix('<')
-            .filter(|file| !file.starts_with(['<', '(']));
-        let is_file =
-            file.is_some_and(|file| !file.trim().contains([' ', ';', '\n']) || file.contains('"'));
-        let prefix = if is_file { "command cat " } else { "" };
+        let prefix = if is_bare_input(command) {
+            "command cat "
+        } else {
+            ""
+        };
         let script = match parser::parse(&format!("{prefix}{}", command.trim_start())) {
             Ok(script) => script,
             Err(ParseError::Unsupported(feature)) => {
@@ -59,7 +56,8 @@ impl Shell {
             output: Sink::Pipe(pipe),
             ..context.streams.clone()
         };
-        context.launch = Some(Launch::Programs(vec![self.subshell(script, streams)]));
+        let stage = self.subshell(script, streams, Version::of(context));
+        context.launch = Some(Launch::Programs(vec![stage]));
         self.rewind_for_substitution();
     }
 
@@ -68,7 +66,13 @@ impl Shell {
         let inner = command
             .strip_prefix('(')
             .and_then(|rest| rest.strip_suffix(')'));
-        self.start_substitution(inner.unwrap_or(command), context);
+        let inner = inner.unwrap_or(command);
+        if is_bare_input(inner)
+            && let Err(halt) = Version::of(context).reject_if_4_2("<(< file)")
+        {
+            return self.handle_halt(halt, context);
+        }
+        self.start_substitution(inner, context);
         self.bash.captures_file = self.bash.capture.is_some();
     }
 
@@ -111,9 +115,8 @@ impl Shell {
                     input: Source::Pipe(reader.pipe),
                     ..reader.streams.clone()
                 };
-                context
-                    .background
-                    .push((reader.pipe, self.subshell(script, streams)));
+                let stage = self.subshell(script, streams, Version::of(context));
+                context.background.push((reader.pipe, stage));
             }
         }
         self.bash.readers = readers;
@@ -171,4 +174,13 @@ impl Shell {
             .truncate(bash.substitutions.len());
         bash.statuses_before_substitution.push(self.status);
     }
+}
+
+/// Returns `true` for the command in `$(< file)`, which is short for `$(cat < file)`.
+fn is_bare_input(command: &str) -> bool {
+    command
+        .trim()
+        .strip_prefix('<')
+        .filter(|file| !file.starts_with(['<', '(']))
+        .is_some_and(|file| !file.trim().contains([' ', ';', '\n']) || file.contains('"'))
 }

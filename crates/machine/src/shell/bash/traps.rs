@@ -1,7 +1,7 @@
 //! What happens when a command fails, Ctrl-C is pressed, or the shell exits: `set -e` and traps.
 
 use super::{
-    Mode, Shell,
+    Mode, Shell, Version,
     interpreter::{Flow, Frame},
     script::Step,
 };
@@ -34,9 +34,11 @@ impl Shell {
     }
 
     /// Exits because of `set -e`. Unlike `exit`, this hides local variables from the `EXIT` trap,
-    /// except in a subshell.
+    /// except in a subshell or in a script file that Bash 4.2 runs.
     pub(super) fn exit_on_error(&mut self, context: &ProgramContext) -> Flow {
-        if matches!(self.bash.mode, Mode::Subshell(_)) {
+        let is_bash_4_file =
+            Version::of(context) == Version::V4_2 && !self.bash.runs_command_string;
+        if matches!(self.bash.mode, Mode::Subshell(_)) || is_bash_4_file {
             return Flow::Exit;
         }
         let frames = self.bash.frames.iter_mut();
@@ -68,6 +70,10 @@ impl Shell {
         let Some(command) = self.bash.traps.remove("EXIT") else {
             return false;
         };
+        // Unlike the other traps, this one counts `LINENO` from its own first line.
+        if let Some(frame) = self.bash.frames.last_mut() {
+            frame.line = 1;
+        }
         self.start_trap(&command, Some(Step::Exit), context);
         true
     }

@@ -2,6 +2,7 @@
 
 use dojo_base::versions::AmazonLinux;
 
+use super::Halt;
 use crate::kernel::context::ProgramContext;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,6 +18,15 @@ impl Version {
         match context.machine().era.versions().linux {
             AmazonLinux::V2 => Self::V4_2,
             AmazonLinux::V2023 => Self::V5_2,
+        }
+    }
+
+    /// Fails with a notice in Bash 4.2. Call this for a `feature` that's broken in that version in a
+    /// way that no script would rely on, so the bug isn't worth reproducing.
+    pub(in crate::shell) fn reject_if_4_2(self, feature: &str) -> Result<(), Halt> {
+        match self {
+            Self::V4_2 => Err(Halt::Bug(feature.to_owned())),
+            Self::V5_2 => Ok(()),
         }
     }
 

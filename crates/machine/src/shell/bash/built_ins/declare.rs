@@ -71,7 +71,8 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
         let command = invocation.name;
-        let (letters, usage) = syntax(command, Version::of(context));
+        let version = Version::of(context);
+        let (letters, usage) = syntax(command, version);
         let (mut changes, operands) = match parse_changes(invocation.arguments, letters) {
             Ok(parsed) => parsed,
             Err(problem) => return Ok(self.usage_error(&problem, &usage, context)),
@@ -85,6 +86,10 @@ impl Shell {
             "export" if changes.on.contains('n') => changes.off.push('x'),
             "export" => changes.on.push('x'),
             "readonly" => changes.on.push('r'),
+            "local" if version == Version::V4_2 => changes.on.retain(|letter| letter != 'p'),
+            "local" if operands.iter().any(|operand| operand == "-") => {
+                return Err(Halt::Unsupported("local -".to_owned()));
+            }
             _ => {}
         }
         let unsupported = if command == "export" { "ft" } else { "fInt" };
@@ -99,7 +104,6 @@ impl Shell {
             return listing::variables(self, command, &changes.on, operands, context);
         }
 
-        let is_local = is_in_function && !sets_attribute && !changes.on.contains('g');
         let mut status = 0;
         for operand in operands {
             let declaration = Declaration::parse(operand)
@@ -111,6 +115,10 @@ impl Shell {
                 continue;
             };
             let literal = invocation.arrays.get(declaration.name);
+            // In Bash 4.2, even `readonly` and `export` make an array literal local.
+            let is_local = is_in_function
+                && !changes.on.contains('g')
+                && (!sets_attribute || (literal.is_some() && version == Version::V4_2));
             // `readonly -a name` doesn't create an array unless it assigns a value.
             let mut changes = changes.clone();
             if sets_attribute && declaration.value.is_none() {
@@ -136,7 +144,9 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
         let usage = "unset [-f] [-v] [name ...]";
-        let flags = match self.parse_flags(invocation.arguments, "fnv", usage, context) {
+        let is_bash_4 = Version::of(context) == Version::V4_2;
+        let letters = if is_bash_4 { "fv" } else { "fnv" };
+        let flags = match self.parse_flags(invocation.arguments, letters, usage, context) {
             Ok(flags) => flags,
             Err(status) => return Ok(status),
         };
@@ -150,11 +160,14 @@ impl Shell {
             let reference = split_reference(operand).filter(|_| !flags.has('f'));
             let variable =
                 reference.filter(|(name, _)| self.find_variable(name, context).is_some());
+            let needs_variable_name = flags.has('v') || (is_bash_4 && !flags.has('f'));
             let result = match variable {
+                // This option removes only name references, which can't be created here.
+                Some(_) if flags.has('n') => Ok(()),
                 Some((name, subscript)) => {
                     Expander::for_built_in(self, context).unset(name, subscript)
                 }
-                None if flags.has('v') && reference.is_none() => {
+                None if needs_variable_name && reference.is_none() => {
                     Err(Halt::invalid_identifier(operand))
                 }
                 None if flags.has('v') => Ok(()),
@@ -181,6 +194,9 @@ impl Expander<'_, '_> {
         is_local: bool,
     ) -> Result<(), Halt> {
         let Declaration { name, appends, .. } = *declaration;
+        if literal.is_some() {
+            self.check_array_declaration(declaration, changes)?;
+        }
         if declaration.value.is_some() || is_local || changes.off.contains('r') {
             self.writable(name)?;
         }
@@ -228,6 +244,25 @@ impl Expander<'_, '_> {
         Ok(())
     }
 
+    /// Rejects the declarations with an array literal that Bash 4.2 gets wrong.
+    fn check_array_declaration(
+        &mut self,
+        declaration: &Declaration,
+        Changes { on, .. }: &Changes,
+    ) -> Result<(), Halt> {
+        let is_in_function = self.shell.bash.function_frame().is_some();
+        let feature = if declaration.appends {
+            "+=(…) in a declaration"
+        } else if is_in_function && on.contains('g') && on.contains('A') {
+            "declare -gA with an initial value"
+        } else if !is_in_function && on.contains('a') && self.is_associative(declaration.name) {
+            "declare -a for an associative array"
+        } else {
+            return Ok(());
+        };
+        self.version().reject_if_4_2(feature)
+    }
+
     /// Expands the array literal in `declare -a name='(a b)'`. Returns `None` for any other value.
     fn quoted_literal(&mut self, value: &str) -> Result<Option<Elements>, Halt> {
         if !value.starts_with('(') || !value.ends_with(')') {
@@ -247,21 +282,24 @@ impl Expander<'_, '_> {
         let mut variable = self
             .writable(name)
             .map_err(|_| Halt::Error(format!("{name}: cannot unset: readonly variable")))?;
-        let is_bash_5 = Version::of(self.context) == Version::V5_2;
+        let Some(subscript) = subscript else {
+            self.shell.unset(name, self.context);
+            return Ok(());
+        };
+        if subscript.contains(['"', '\'']) {
+            self.version()
+                .reject_if_4_2("quotes in the subscript for unset")?;
+        }
         match (subscript, &mut variable.array) {
-            (Some("@" | "*"), Some(Array::Indexed(elements))) if is_bash_5 => elements.clear(),
-            (None, _) | (Some("@" | "*"), Some(Array::Indexed(_))) => {
-                self.shell.unset(name, self.context);
-                return Ok(());
+            ("@" | "*", Some(_)) if self.version() == Version::V4_2 => {
+                return self.unset(name, None);
             }
-            (Some(subscript), None) if self.expand_arithmetic(subscript) == Ok(0) => {
-                self.shell.unset(name, self.context);
-                return Ok(());
+            ("@" | "*", Some(Array::Indexed(elements))) => elements.clear(),
+            (_, None) if self.expand_arithmetic(subscript) == Ok(0) => {
+                return self.unset(name, None);
             }
-            (Some(_), None) => return Err(Halt::Error(format!("{name}: not an array variable"))),
-            (Some(subscript), Some(array)) => {
-                array.remove(&self.expand_key_to_change(name, subscript)?);
-            }
+            (_, None) => return Err(Halt::Error(format!("{name}: not an array variable"))),
+            (_, Some(array)) => array.remove(&self.expand_key_to_change(name, subscript)?),
         }
         self.shell.store(name, Some(variable), self.context);
         Ok(())

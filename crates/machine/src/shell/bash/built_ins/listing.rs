@@ -39,7 +39,16 @@ pub fn variables(
 
     let mut status = 0;
     for name in names {
-        if let Some(variable) = shell.find_variable(name, context) {
+        // Bash 4.2 can't find a global scalar that has no value.
+        let is_visible = |variable: &Variable| {
+            Version::of(context) == Version::V5_2
+                || !variable.is_unset
+                || variable.array.is_some()
+                || shell.bash.frames.iter().any(|frame| frame.shadows(name))
+        };
+        if let Some(variable) = shell.find_variable(name, context)
+            && is_visible(&variable)
+        {
             context.print_line(&declaration(name, &variable, Version::of(context)));
         } else {
             shell.print_error(&format!("{command}: {name}: not found"), context);

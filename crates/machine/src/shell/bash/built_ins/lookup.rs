@@ -22,7 +22,7 @@ enum Meaning {
 }
 
 impl Shell {
-    pub(super) fn is_shell_built_in(name: &str, context: &ProgramContext) -> bool {
+    pub(in crate::shell::bash) fn is_shell_built_in(name: &str, context: &ProgramContext) -> bool {
         context.is_built_in(name) || BUILT_IN_PROGRAMS.contains(&name)
     }
 

@@ -73,6 +73,11 @@ impl Shell {
         } = *invocation;
         let words: Vec<_> = arguments.iter().map(String::as_str).collect();
         let status = match (name, words.as_slice()) {
+            ("wait", [first, ..]) if !first.is_empty() => {
+                return Err(Halt::Unsupported(
+                    "waiting for background processes".to_owned(),
+                ));
+            }
             (":" | "wait", _) | ("command" | "builtin", []) => 0,
             ("cd", _) => self.run_cd(arguments, context),
             _ if is_declaration(name) => self.run_declare(invocation, context)?,
@@ -110,6 +115,9 @@ impl Shell {
             ("exec", _) => return Ok(self.run_exec(arguments, variables, context)),
             ("type", _) => self.run_type(arguments, context)?,
             ("printf", ["-v", reference, ..]) => {
+                if reference.contains("[-") {
+                    Version::of(context).reject_if_4_2("a negative index after printf -v")?;
+                }
                 let (output, status) = printf::format(&arguments[2..], context);
                 let text = String::from_utf8_lossy(&output);
                 Expander::for_built_in(self, context).assign_reference(reference, &text)?;
@@ -183,6 +191,7 @@ impl Shell {
         let target = match &arguments[arguments.iter().take_while(is_option).count()..] {
             [] => home.as_str(),
             [path] => path,
+            [path, ..] if Version::of(context) == Version::V4_2 => path,
             _ => {
                 self.print_error("cd: too many arguments", context);
                 return 1;
@@ -311,6 +320,12 @@ impl Shell {
     }
 
     fn run_return(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        // Bash 4.2 mistakes a negative status for an option.
+        if Version::of(context) == Version::V4_2
+            && let Err(status) = self.parse_flags(arguments, "", "return [n]", context)
+        {
+            return status;
+        }
         if !self.bash.frames.iter().any(Frame::can_return) {
             let message = "return: can only `return' from a function or sourced script";
             self.print_error(message, context);
@@ -346,7 +361,7 @@ impl Shell {
         }
 
         self.print_exit_message(context);
-        let Some((argument, extra)) = arguments.split_first() else {
+        let Some((argument, extra)) = operands(arguments).split_first() else {
             return Flow::Exit;
         };
         let Ok(status) = argument.trim().parse::<i64>() else {
@@ -427,9 +442,17 @@ impl Shell {
     }
 }
 
+/// Skips the `--` that even a built-in with no options accepts.
+fn operands(arguments: &[String]) -> &[String] {
+    match arguments {
+        [first, rest @ ..] if first == "--" => rest,
+        _ => arguments,
+    }
+}
+
 /// Parses the optional number that a built-in such as `shift` takes.
 fn number_argument(arguments: &[String]) -> Result<Option<i64>, Halt> {
-    match arguments {
+    match operands(arguments) {
         [] => Ok(None),
         [text] => text
             .trim()

@@ -206,6 +206,9 @@ impl Shell {
                 ..request(&flags)?
             },
         };
+        if read.request.limit == Some(0) {
+            Version::of(context).reject_if_4_2("reading zero characters")?;
+        }
         let flow = self.start_reading(read, context);
         if flow == Flow::Wait && flags.has('t') {
             context
@@ -326,15 +329,31 @@ impl Expander<'_, '_> {
         if request.received.0.len() > EXPANSION_BYTES_MAX {
             return Err(Halt::out_of_memory(request.received.0.len()));
         }
-        let separators = match &read.separators {
-            _ if request.target == Target::Exact => String::new(),
+        if request.received.0.contains(&0) && !matches!(request.target, Target::Records { .. }) {
+            self.version()
+                .reject_if_4_2("a null byte in the input to read")?;
+        }
+        let mut separators = match &read.separators {
             Some(separators) => separators.clone(),
             None => self.shell.field_separators(self.context),
         };
-        let characters = request.characters();
+        let mut characters = request.characters();
         let Some((last_name, names)) = read.names.split_last() else {
             return self.assign("REPLY", None, &to_text(&characters), false);
         };
+
+        // `read -N` doesn't split its input, although Bash 4.2 still drops leading whitespace.
+        if request.target == Target::Exact {
+            if self.version() == Version::V4_2 {
+                let is_padding = |(character, is_escaped): &Character| {
+                    !is_escaped
+                        && character.is_ascii_whitespace()
+                        && separators.contains(*character)
+                };
+                characters = characters.into_iter().skip_while(is_padding).collect();
+            }
+            separators.clear();
+        }
 
         let ends_with_escaped_space = matches!(characters.last(), Some((' ', true)));
         if ends_with_escaped_space && separators.contains(' ') && !separators.trim().is_empty() {

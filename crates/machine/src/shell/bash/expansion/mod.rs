@@ -5,11 +5,13 @@
 //! Instead, expansion stops with [`Halt::NeedsOutput`]. The interpreter runs the command, stores
 //! its output, and restarts the step. This repeats until every substitution in the step has run.
 
+mod arithmetic;
 mod braces;
 mod fields;
 mod here_documents;
 mod operators;
 mod parameter;
+mod replacement;
 
 use brush_parser::{
     ParserOptions,
@@ -22,7 +24,7 @@ pub(super) use self::braces::has_brace_expansion;
 use self::fields::{Segment, join};
 use crate::{
     kernel::context::ProgramContext,
-    shell::{Shell, arithmetic, pattern::Pattern},
+    shell::{Shell, bash::Version, pattern::Pattern},
     support::{
         escapes,
         expression::{self, Syntax},
@@ -38,6 +40,9 @@ const REFERENCE_DEPTH_MAX: usize = 16;
 
 /// How many such references one step can follow. Depth alone allows exponentially many.
 const REFERENCES_MAX: usize = 10_000;
+
+/// Bash 4.2 ignores this text instead of reporting a bad substitution.
+const TEXT_AFTER_SUBSCRIPT: &str = "unexpected text after a subscript in ${…}";
 
 /// Why the interpreter couldn't finish a script step.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,6 +64,8 @@ pub enum Halt {
     Fatal(String),
     /// The step uses a feature that isn't simulated. Contains the feature's user-facing name.
     Unsupported(String),
+    /// Like [`Self::Unsupported`], for a feature that works in Bash 5.2 but has a bug in 4.2.
+    Bug(String),
 }
 
 impl Halt {
@@ -104,6 +111,8 @@ pub struct Expander<'a, 'b> {
     pub substitutions_used: usize,
     /// Whether the step can still be restarted. It can't once a built-in has begun to run.
     can_restart: bool,
+    /// Whether the current word is the value in an assignment.
+    is_assigning: bool,
     reference_depth: usize,
     reference_count: usize,
 }
@@ -115,6 +124,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             context,
             substitutions_used: 0,
             can_restart: true,
+            is_assigning: false,
             reference_depth: 0,
             reference_count: 0,
         }
@@ -126,6 +136,10 @@ impl<'a, 'b> Expander<'a, 'b> {
             can_restart: false,
             ..Self::new(shell, context)
         }
+    }
+
+    pub fn version(&self) -> Version {
+        Version::of(self.context)
     }
 
     /// Calls `expand` to follow a reference from one variable to another.
@@ -190,18 +204,22 @@ impl<'a, 'b> Expander<'a, 'b> {
     /// Expands a word into a single string, without brace expansion, field splitting, or globbing.
     /// This is how assignment values and redirection targets are expanded.
     pub fn expand_string(&mut self, word: &str) -> Result<String, Halt> {
-        let text = join(self.segments(word)?).text;
-        if text.len() > EXPANSION_BYTES_MAX {
-            return Err(Halt::out_of_memory(text.len()));
-        }
-        Ok(text)
+        within_limit(join(self.segments(word)?).text)
     }
 
     /// Expands the value in an assignment, where a tilde can also follow a colon.
     pub fn expand_assigned_value(&mut self, word: &str) -> Result<String, Halt> {
-        if !word.contains(":~") {
-            return self.expand_string(word);
-        }
+        let was_assigning = std::mem::replace(&mut self.is_assigning, true);
+        let value = if word.contains(":~") {
+            self.expand_path_list(word)
+        } else {
+            self.expand_string(word)
+        };
+        self.is_assigning = was_assigning;
+        value
+    }
+
+    fn expand_path_list(&mut self, word: &str) -> Result<String, Halt> {
         let options = ParserOptions {
             tilde_expansion_after_colon: true,
             ..ParserOptions::default()
@@ -209,7 +227,7 @@ impl<'a, 'b> Expander<'a, 'b> {
         let pieces = word::parse(word, &options).map_err(|_| Halt::bad_substitution(word))?;
         let mut segments = Vec::new();
         self.push_pieces(pieces, Quoting::None, &mut segments)?;
-        Ok(join(segments).text)
+        within_limit(join(segments).text)
     }
 
     /// Expands a word into a glob pattern in which the quoted parts match literally.
@@ -259,20 +277,24 @@ impl<'a, 'b> Expander<'a, 'b> {
         Ok(join(segments).text)
     }
 
-    /// Expands an arithmetic expression as if it were in double quotes, then evaluates it.
-    pub fn expand_arithmetic(&mut self, expression: &str) -> Result<i64, Halt> {
-        if expression.contains("$'") || expression.contains("$\"") {
-            return Err(Halt::Unsupported(
-                "$'…' and $\"…\" in arithmetic".to_owned(),
-            ));
+    /// Expands the word after `<<<`. Bash 4.2 splits it into fields and rejoins them with spaces.
+    pub fn expand_here_string(&mut self, word: &str) -> Result<String, Halt> {
+        if self.version() == Version::V5_2 {
+            return self.expand_assigned_value(word);
         }
-        let text = self.expand_string(&format!("\"{expression}\""))?;
-        arithmetic::evaluate(&text, self)
+        let segments = self.segments(word)?;
+        let fields = fields::split(segments, &self.shell.field_separators(self.context));
+        let texts: Vec<_> = fields.into_iter().map(|field| field.text).collect();
+        within_limit(texts.join(" "))
     }
 
     fn segments(&mut self, word: &str) -> Result<Vec<Segment>, Halt> {
+        let pieces = parse_word(word);
+        if pieces.is_err() && word.contains(']') {
+            self.version().reject_if_4_2(TEXT_AFTER_SUBSCRIPT)?;
+        }
         let mut segments = Vec::new();
-        self.push_pieces(parse_word(word)?, Quoting::None, &mut segments)?;
+        self.push_pieces(pieces?, Quoting::None, &mut segments)?;
         Ok(segments)
     }
 
@@ -298,6 +320,7 @@ impl<'a, 'b> Expander<'a, 'b> {
                 WordPiece::SingleQuotedText(text) => segments.push(Segment::literal(text)),
                 WordPiece::AnsiCQuotedText(text) => {
                     let (bytes, _) = escapes::unescape(&text, escapes::EscapeDialect::Format);
+                    escapes::report_latin_1_bug(&text, self.context);
                     let unescaped = String::from_utf8_lossy(&bytes).into_owned();
                     segments.push(Segment::literal(unescaped));
                 }
@@ -350,7 +373,7 @@ impl<'a, 'b> Expander<'a, 'b> {
                     segments.push(Segment::substituted(output, quoted));
                 }
                 WordPiece::ArithmeticExpression(expression) => {
-                    let number = self.expand_arithmetic(&expression.value)?;
+                    let number = self.arithmetic_in_word(&expression.value)?;
                     segments.push(Segment::substituted(number.to_string(), quoted));
                 }
             }
@@ -414,6 +437,13 @@ impl<'a, 'b> Expander<'a, 'b> {
             | TildeExpr::NthDirFromBottomOfDirStack { n } => format!("~{n}"),
         }
     }
+}
+
+fn within_limit(text: String) -> Result<String, Halt> {
+    if text.len() > EXPANSION_BYTES_MAX {
+        return Err(Halt::out_of_memory(text.len()));
+    }
+    Ok(text)
 }
 
 fn parse_word(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {

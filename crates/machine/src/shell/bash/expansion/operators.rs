@@ -1,11 +1,9 @@
 //! The `${...}` operators that derive a new value from a parameter, such as `${#name}` and
 //! `${name%pattern}`. Most of them apply to each item of an array.
 
-use brush_parser::word::{
-    Parameter, ParameterExpr, ParameterTransformOp, SpecialParameter, SubstringMatchKind,
-};
+use brush_parser::word::{Parameter, ParameterExpr, ParameterTransformOp, SpecialParameter};
 
-use super::{EXPANSION_BYTES_MAX, Expander, Halt, Segment, parameter::Value};
+use super::{Expander, Halt, TEXT_AFTER_SUBSCRIPT, parameter::Value};
 use crate::shell::{
     bash::{Version, array::Key, quoting},
     pattern::{
@@ -14,21 +12,17 @@ use crate::shell::{
     },
 };
 
-/// The maximum size of the result of `${name/pattern/replacement}`, in bytes. The worst-case size
-/// is checked against this limit before anything is replaced.
-const REPLACEMENT_BYTES_MAX: usize = EXPANSION_BYTES_MAX * 16;
-
 /// A parameter, and whether it's indirect.
-type Subject = (Parameter, bool);
+pub(super) type Subject = (Parameter, bool);
 
 impl Expander<'_, '_> {
-    pub(super) fn apply_operator(&mut self, expression: ParameterExpr) -> Result<Value, Halt> {
+    pub(super) fn apply_operator(
+        &mut self,
+        expression: ParameterExpr,
+        quoted: bool,
+    ) -> Result<Value, Halt> {
         use ParameterExpr as Expr;
         match expression {
-            Expr::Parameter {
-                parameter,
-                indirect,
-            } => Ok(self.require(parameter, indirect)?.1),
             Expr::ParameterLength { parameter, .. } => self.length(parameter),
             Expr::ReplaceSubstring {
                 parameter,
@@ -36,7 +30,13 @@ impl Expander<'_, '_> {
                 pattern,
                 replacement,
                 match_kind,
-            } => self.replace((parameter, indirect), pattern, replacement, &match_kind),
+            } => self.replace(
+                (parameter, indirect),
+                pattern,
+                replacement,
+                &match_kind,
+                quoted,
+            ),
             Expr::Substring {
                 parameter,
                 indirect,
@@ -172,7 +172,7 @@ impl Expander<'_, '_> {
     }
 
     /// Fails if `value` isn't ASCII and the locale is C, where Bash works on bytes, not characters.
-    fn check_locale(&self, value: &Value) -> Result<(), Halt> {
+    pub(super) fn check_locale(&self, value: &Value) -> Result<(), Halt> {
         if value.items().iter().all(|item| item.is_ascii()) {
             return Ok(());
         }
@@ -192,10 +192,17 @@ impl Expander<'_, '_> {
         if let Parameter::NamedWithAllIndices { name, .. } = &parameter {
             // In Bash 5.2, an array that has only been declared is still unset.
             let is_unset = self.shell.copy_variable(name, self.context).is_unset
-                && (Version::of(self.context) == Version::V5_2 || !self.is_declared(name));
+                && (self.version() == Version::V5_2 || !self.is_declared(name));
             if is_unset && self.shell.bash.has_option('u') {
                 return Err(Halt::Error(format!("{name}: unbound variable")));
             }
+        }
+        if let Parameter::NamedWithIndex { name, index } = &parameter
+            && index.starts_with('-')
+            && !self.is_associative(name)
+        {
+            self.version()
+                .reject_if_4_2("the length of an element with a negative index")?;
         }
         let (_, value) = if matches!(parameter, Parameter::Named(_) | Parameter::Positional(_)) {
             self.require(parameter, false)?
@@ -222,71 +229,6 @@ impl Expander<'_, '_> {
         self.check_locale(&value)?;
         let pattern = self.expand_pattern(&pattern.unwrap_or_default())?;
         Ok(value.map(|text| remove(&pattern, text, length)))
-    }
-
-    fn replace(
-        &mut self,
-        (parameter, indirect): Subject,
-        mut pattern: String,
-        mut replacement: Option<String>,
-        kind: &SubstringMatchKind,
-    ) -> Result<Value, Halt> {
-        // In `${name///}`, the third slash is the pattern.
-        if matches!(kind, SubstringMatchKind::Anywhere)
-            && pattern.is_empty()
-            && let Some(rest) = replacement.take()
-        {
-            let (after_slash, text) = rest.split_once('/').unwrap_or((&rest, ""));
-            pattern = format!("/{after_slash}");
-            replacement = Some(text.to_owned());
-        }
-
-        let (_, value) = self.require(parameter, indirect)?;
-        self.check_locale(&value)?;
-        let pattern = self.expand_pattern(&pattern)?;
-        let parts = self.replacement_parts(&replacement.unwrap_or_default())?;
-
-        let length: usize = value.items().iter().map(|item| item.len() + 1).sum();
-        let worst_case = length.saturating_mul(parts.concat().len() + parts.len() - 1);
-        if worst_case > REPLACEMENT_BYTES_MAX {
-            return Err(Halt::out_of_memory(worst_case));
-        }
-        Ok(value.map(|text| pattern.replace(text, kind, |matched| parts.join(matched))))
-    }
-
-    /// Expands a replacement and splits it wherever the matched text goes. In Bash 5.2, that's at
-    /// each unquoted `&`.
-    fn replacement_parts(&mut self, word: &str) -> Result<Vec<String>, Halt> {
-        let inserts_match = Version::of(self.context) == Version::V5_2;
-        let mut parts = Vec::new();
-        let mut current = String::new();
-        for segment in self.segments(word)? {
-            match segment {
-                Segment::Text {
-                    text,
-                    quoted: false,
-                    ..
-                } if inserts_match => {
-                    let mut characters = text.chars().peekable();
-                    while let Some(character) = characters.next() {
-                        match character {
-                            '&' => parts.push(std::mem::take(&mut current)),
-                            '\\' => {
-                                let escaped = characters.next_if(|next| "&\\".contains(*next));
-                                current.push(escaped.unwrap_or('\\'));
-                            }
-                            _ => current.push(character),
-                        }
-                    }
-                }
-                Segment::Text { text, .. } | Segment::FieldBreak { joiner: text, .. } => {
-                    current += &text;
-                }
-                Segment::EmptyList => {}
-            }
-        }
-        parts.push(current);
-        Ok(parts)
     }
 
     /// Changes the case of each character that matches `pattern`, up to position `count`.
@@ -317,8 +259,14 @@ impl Expander<'_, '_> {
 
     /// Implements `${name@operator}`, which Bash 4.2 doesn't have.
     fn transform(&mut self, subject: Subject, op: &ParameterTransformOp) -> Result<Value, Halt> {
+        if matches!(
+            subject.0,
+            Parameter::NamedWithIndex { .. } | Parameter::NamedWithAllIndices { .. }
+        ) {
+            self.version().reject_if_4_2(TEXT_AFTER_SUBSCRIPT)?;
+        }
         match op {
-            _ if Version::of(self.context) == Version::V4_2 => {
+            _ if self.version() == Version::V4_2 => {
                 Err(Halt::bad_substitution(&subject.0.to_string()))
             }
             ParameterTransformOp::Quoted => Ok(self
@@ -350,8 +298,8 @@ impl Expander<'_, '_> {
         }
         let (parameter, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let offset = self.expand_arithmetic(offset)?;
-        let length = length.map(|it| self.expand_arithmetic(it)).transpose()?;
+        let offset = self.arithmetic_in_word(offset)?;
+        let length = length.map(|it| self.arithmetic_in_word(it)).transpose()?;
         let too_short = || {
             let length = length.unwrap_or_default();
             Halt::Error(format!("{length}: substring expression < 0"))

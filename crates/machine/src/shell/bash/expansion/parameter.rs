@@ -98,6 +98,14 @@ impl Expander<'_, '_> {
                 (parameter, value) if self.is_missing(&value, &test_type, quoted, indirect) => {
                     let mut operand = Vec::new();
                     self.push_operand(default_value, quoted, &mut operand)?;
+                    if indirect
+                        || operand
+                            .iter()
+                            .any(|it| matches!(it, Segment::FieldBreak { .. }))
+                    {
+                        self.version()
+                            .reject_if_4_2("${…=…} with a list or an indirect name")?;
+                    }
                     self.assign_default(&parameter, &super::join(operand).text)?
                 }
                 (_, value) => value,
@@ -121,10 +129,63 @@ impl Expander<'_, '_> {
                 }
                 value
             }
-            expression => self.apply_operator(expression)?,
+            ParameterExpr::Parameter {
+                parameter,
+                indirect,
+            } => {
+                let (parameter, value) = self.require(parameter, indirect)?;
+                let is_joined_array = matches!(
+                    parameter,
+                    Parameter::NamedWithAllIndices {
+                        concatenate: true,
+                        ..
+                    }
+                );
+                if is_joined_array && !quoted && self.assigns_list_with_custom_ifs(&value) {
+                    self.version()
+                        .reject_if_4_2("assigning an unquoted ${name[*]} after changing IFS")?;
+                }
+                value
+            }
+            expression => self.derive_value(expression, quoted)?,
         };
+        if let Value::List {
+            items,
+            is_joined: true,
+        } = &value
+            && !quoted
+            && items.iter().any(String::is_empty)
+            && self.has_no_separators()
+        {
+            self.version()
+                .reject_if_4_2("empty items in an unquoted $* while IFS is empty")?;
+        }
         self.push_value(value, quoted, segments);
         Ok(())
+    }
+
+    fn derive_value(&mut self, expression: ParameterExpr, quoted: bool) -> Result<Value, Halt> {
+        let value = self.apply_operator(expression, quoted)?;
+        // The separator that Bash uses here depends on its version, the operator, and the command.
+        let is_well_defined = quoted
+            && matches!(
+                value,
+                Value::List {
+                    is_joined: true,
+                    ..
+                }
+            );
+        if !is_well_defined && self.assigns_list_with_custom_ifs(&value) {
+            let feature = "this way of joining a list into one string after changing IFS";
+            return Err(Halt::Unsupported(feature.to_owned()));
+        }
+        Ok(value)
+    }
+
+    fn assigns_list_with_custom_ifs(&self, value: &Value) -> bool {
+        self.is_assigning
+            && value.items().len() > 1
+            && !self.shell.field_separators(self.context).starts_with(' ')
     }
 
     /// Returns `true` if an operator such as `-` should use its operand. The operators with a colon
@@ -136,8 +197,12 @@ impl Expander<'_, '_> {
         quoted: bool,
         indirect: bool,
     ) -> bool {
+        let counts_empty_items = match self.version() {
+            Version::V4_2 => quoted,
+            Version::V5_2 => self.is_assigning && !quoted,
+        };
         let is_empty = match value {
-            Value::List { .. } if indirect => false,
+            Value::List { .. } if indirect || counts_empty_items => false,
             Value::List {
                 items,
                 is_joined: true,
@@ -191,7 +256,12 @@ impl Expander<'_, '_> {
         } else {
             Quoting::Operand
         };
-        self.push_pieces(parse_word(&word.unwrap_or_default())?, quoting, segments)
+        let word = word.unwrap_or_default();
+        if word.contains("$({") {
+            self.version()
+                .reject_if_4_2("a command group inside ${…}")?;
+        }
+        self.push_pieces(parse_word(&word)?, quoting, segments)
     }
 
     /// Performs the assignment in `${name:=word}` and returns the new value.
@@ -232,7 +302,7 @@ impl Expander<'_, '_> {
         let problem = match word::parse_parameter(&reference, &ParserOptions::default()) {
             // A subscript could refer back to this same parameter.
             Ok(target) => return self.nested(|it| Ok((target.clone(), it.value(&target)?))),
-            Err(_) if Version::of(self.context) == Version::V4_2 => None,
+            Err(_) if self.version() == Version::V4_2 => None,
             Err(_) if !value.items().is_empty() => {
                 Some(format!("{reference}: invalid variable name"))
             }
@@ -252,7 +322,7 @@ impl Expander<'_, '_> {
         // Bash 4.2 treats an empty array as unset.
         let is_unset = match (&value, &parameter) {
             (Value::List { items, .. }, Parameter::NamedWithAllIndices { .. }) => {
-                items.is_empty() && Version::of(self.context) == Version::V4_2
+                items.is_empty() && self.version() == Version::V4_2
             }
             (value, _) => matches!(value, Value::Unset),
         };
@@ -298,7 +368,7 @@ impl Expander<'_, '_> {
 
     pub(super) fn entries(&self, name: &str) -> Vec<(Key, String)> {
         let variable = self.shell.find_variable(name, self.context);
-        let entries = |variable: &Variable| variable.to_array().entries(Version::of(self.context));
+        let entries = |variable: &Variable| variable.to_array().entries(self.version());
         variable.as_deref().map(entries).unwrap_or_default()
     }
 

@@ -1,0 +1,110 @@
+//! `${name/pattern/replacement}` and its variants.
+
+use brush_parser::word::{SubstringMatchKind, WordPiece};
+
+use super::{
+    EXPANSION_BYTES_MAX, Expander, Halt, Quoting, Segment, operators::Subject, parameter::Value,
+    parse_word,
+};
+use crate::shell::bash::Version;
+
+/// The maximum size of the result of `${name/pattern/replacement}`, in bytes. The worst-case size
+/// is checked against this limit before anything is replaced.
+const REPLACEMENT_BYTES_MAX: usize = EXPANSION_BYTES_MAX * 16;
+
+impl Expander<'_, '_> {
+    pub(super) fn replace(
+        &mut self,
+        (parameter, indirect): Subject,
+        mut pattern: String,
+        mut replacement: Option<String>,
+        kind: &SubstringMatchKind,
+        quoted: bool,
+    ) -> Result<Value, Halt> {
+        if matches!(kind, SubstringMatchKind::FirstOccurrence) && pattern.is_empty() {
+            self.version().reject_if_4_2("${name/} with no pattern")?;
+        }
+        // In `${name///}`, the third slash is the pattern.
+        if matches!(kind, SubstringMatchKind::Anywhere)
+            && pattern.is_empty()
+            && let Some(rest) = replacement.take()
+        {
+            let (after_slash, text) = rest.split_once('/').unwrap_or((&rest, ""));
+            pattern = format!("/{after_slash}");
+            replacement = Some(text.to_owned());
+        }
+
+        let (_, value) = self.require(parameter, indirect)?;
+        self.check_locale(&value)?;
+        let pattern = self.expand_pattern(&pattern)?;
+        let parts = self.replacement_parts(&replacement.unwrap_or_default(), quoted)?;
+
+        let length: usize = value.items().iter().map(|item| item.len() + 1).sum();
+        let worst_case = length.saturating_mul(parts.concat().len() + parts.len() - 1);
+        if worst_case > REPLACEMENT_BYTES_MAX {
+            return Err(Halt::out_of_memory(worst_case));
+        }
+        // In Bash 4.2, not even `*` matches an empty value.
+        let skips_empty = self.version() == Version::V4_2 && pattern.has_wildcards();
+        Ok(value.map(|text| {
+            if skips_empty && text.is_empty() {
+                return String::new();
+            }
+            pattern.replace(text, kind, |matched| parts.join(matched))
+        }))
+    }
+
+    /// Expands a replacement and splits it wherever the matched text goes. In Bash 5.2, that's at
+    /// each unquoted `&`.
+    fn replacement_parts(&mut self, word: &str, quoted: bool) -> Result<Vec<String>, Halt> {
+        let inserts_match = self.version() == Version::V5_2;
+        let mut parts = Vec::new();
+        let mut current = String::new();
+        for segment in self.replacement_segments(word, quoted)? {
+            match segment {
+                Segment::Text {
+                    text,
+                    quoted: false,
+                    ..
+                } if inserts_match => {
+                    let mut characters = text.chars().peekable();
+                    while let Some(character) = characters.next() {
+                        match character {
+                            '&' => parts.push(std::mem::take(&mut current)),
+                            '\\' => {
+                                let escaped = characters.next_if(|next| "&\\".contains(*next));
+                                current.push(escaped.unwrap_or('\\'));
+                            }
+                            _ => current.push(character),
+                        }
+                    }
+                }
+                Segment::Text { text, .. } | Segment::FieldBreak { joiner: text, .. } => {
+                    current += &text;
+                }
+                Segment::EmptyList => {}
+            }
+        }
+        parts.push(current);
+        Ok(parts)
+    }
+
+    /// Inside double quotes, Bash 4.2 keeps a replacement's own quotes and most of its backslashes.
+    fn replacement_segments(&mut self, word: &str, quoted: bool) -> Result<Vec<Segment>, Halt> {
+        if !quoted || self.version() == Version::V5_2 {
+            return self.segments(word);
+        }
+        let mut segments = Vec::new();
+        for piece in parse_word(word)? {
+            let (before, after) = match &piece.piece {
+                WordPiece::DoubleQuotedSequence(_) => ("\"", "\""),
+                WordPiece::EscapeSequence(text) if text == "\\}" => ("\\", ""),
+                _ => ("", ""),
+            };
+            segments.push(Segment::literal(before.to_owned()));
+            self.push_pieces(vec![piece], Quoting::QuotedOperand, &mut segments)?;
+            segments.push(Segment::literal(after.to_owned()));
+        }
+        Ok(segments)
+    }
+}

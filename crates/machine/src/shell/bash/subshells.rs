@@ -1,0 +1,92 @@
+//! Starts the copies of the shell that run `(...)` and the stages of a pipeline.
+
+use dojo_base::SIMULATOR;
+
+use super::{
+    Shell, Version,
+    script::{Script, Step},
+};
+use crate::kernel::{
+    context::{Launch, PipelineStage, ProgramContext},
+    program::Program,
+    streams::{Sink, Source, Streams},
+};
+
+impl Shell {
+    /// Creates a pipeline stage that runs `script` in a subshell (a copy of this shell).
+    pub(super) fn subshell(
+        &self,
+        script: Script,
+        streams: Streams,
+        version: Version,
+    ) -> PipelineStage {
+        let mut shell = self.clone();
+        shell.bash.is_in_condition = self.is_status_tested();
+        shell.bash.is_in_parent_loop =
+            (version == Version::V4_2 || self.bash.capture.is_some()) && self.is_in_loop(version);
+        if self.bash.capture.is_some() && !self.bash.has_named_option("inherit_errexit") {
+            shell.bash.options.retain(|letter| letter != 'e');
+        }
+        shell.bash.become_subshell(script);
+        PipelineStage {
+            program: Program::Shell(shell),
+            arguments: Vec::new(),
+            user: None,
+            streams,
+            variables: Vec::new(),
+        }
+    }
+
+    pub(super) fn start_subshell(
+        &self,
+        script: Script,
+        streams: Streams,
+        context: &mut ProgramContext,
+    ) {
+        let version = Version::of(context);
+        let mut stage = self.subshell(script, streams, version);
+        if let Program::Shell(shell) = &mut stage.program
+            && version == Version::V4_2
+        {
+            shell.bash.parent_traps.remove("EXIT");
+        }
+        context.launch = Some(Launch::Programs(vec![stage]));
+    }
+
+    pub(super) fn start_pipeline(&self, scripts: Vec<Script>, context: &mut ProgramContext) {
+        let ends_with_subshell = scripts
+            .last()
+            .is_some_and(|last| matches!(**last, [Step::Subshell(..)]));
+        if ends_with_subshell && self.bash.traps.contains_key("ERR") {
+            context.console.not_simulated(format!(
+                "{SIMULATOR} doesn't simulate how Bash repeats the ERR trap for a pipeline that \
+                 ends with a subshell. The trap runs once."
+            ));
+        }
+
+        let count = scripts.len();
+        let mut input = context.streams.input;
+        let mut stages = Vec::with_capacity(count);
+        for (index, script) in scripts.into_iter().enumerate() {
+            let mut streams = Streams {
+                input,
+                ..context.streams.clone()
+            };
+            if index + 1 < count {
+                let pipe = context.pipes.open(Vec::new());
+                streams.output = Sink::Pipe(pipe);
+                input = Source::Pipe(pipe);
+            }
+            let is_simple = matches!(*script, [Step::Command(_)]);
+            let mut stage = self.subshell(script, streams, Version::of(context));
+            // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
+            if let Program::Shell(shell) = &mut stage.program
+                && is_simple
+            {
+                shell.bash.traps.clear();
+            }
+            stages.push(stage);
+        }
+        context.launch = Some(Launch::Programs(stages));
+    }
+}
