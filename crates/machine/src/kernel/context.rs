@@ -16,7 +16,7 @@ use super::{
     installed::{self, InstalledProgram},
     launch::{self, STATUS_NOT_FOUND},
     program::Program,
-    streams::{PIPE_MAX, PipeId, Pipes, Sink, Source, Streams},
+    streams::{PIPE_MAX, PipeId, PipeRole, Pipes, Sink, Source, Streams},
 };
 use crate::{
     World,
@@ -215,7 +215,9 @@ impl ProgramContext<'_> {
             return Ok(Source::Pipe(pipe));
         }
         let bytes = self.read(path)?.to_vec();
-        Ok(Source::Pipe(self.pipes.open(bytes)))
+        let pipe = self.pipes.open(bytes);
+        self.pipes.set_role(pipe, PipeRole::File);
+        Ok(Source::Pipe(pipe))
     }
 
     /// Returns `true` for `/dev/urandom` and `/dev/random`. They never reach end-of-file, so they

@@ -165,9 +165,17 @@ fn find_at_path(path: &str, user: &str, context: &ProgramContext) -> Result<Prog
 /// interpreter that isn't a shell.
 fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, LaunchError> {
     let text = std::str::from_utf8(bytes).map_err(|_| LaunchError::InvalidFormat)?;
-    let interpreter = text.strip_prefix("#!").and_then(|rest| rest.lines().next());
-    if interpreter.is_some_and(|interpreter| !interpreter.trim_end().ends_with("sh")) {
+    let first_line = text.strip_prefix("#!").and_then(|rest| rest.lines().next());
+    let command = first_line.unwrap_or("sh").trim();
+    // The kernel passes everything after the interpreter as one argument, so `env` can't take options.
+    let (interpreter, options) = command
+        .split_once(" -")
+        .filter(|(interpreter, _)| !interpreter.contains(' '))
+        .unwrap_or((command, ""));
+    if !interpreter.ends_with("sh") || !options.chars().all(|letter| "aeEfux".contains(letter)) {
         return Err(LaunchError::Unsupported);
     }
-    Ok(Program::Shell(Shell::for_script(path, text, context)))
+    let mut shell = Shell::for_script(path, text, context);
+    shell.set_options(options.to_owned());
+    Ok(Program::Shell(shell))
 }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use dojo_base::bytes::Bytes;
+use dojo_base::{bytes::Bytes, console::Console};
 use serde::{Deserialize, Serialize};
 
 use crate::files::Path;
@@ -114,6 +114,16 @@ pub(super) const PIPE_MAX: usize = 8 << 20;
 /// The number of 32-byte blocks that each refill adds to a pipe that emulates `/dev/urandom`.
 const RANDOM_BLOCKS: usize = 64;
 
+/// What a pipe stands in for, in the cases where a reader could tell the difference.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum PipeRole {
+    /// A file, so a reader that takes too much can seek backward.
+    File,
+    /// The input that a running shell has read its script from.
+    Script,
+}
+
 /// A session's open pipes. A pipe stays open as long as it has a reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pipes {
@@ -126,6 +136,8 @@ pub struct Pipes {
     /// The pipes that can be opened as files, by path.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     paths: BTreeMap<String, PipeId>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    roles: BTreeMap<PipeId, PipeRole>,
 }
 
 impl Pipes {
@@ -138,6 +150,26 @@ impl Pipes {
         };
         self.open.insert(self.last_id, buffer);
         self.last_id
+    }
+
+    pub(crate) fn role(&self, pipe: PipeId) -> Option<PipeRole> {
+        self.roles.get(&pipe).copied()
+    }
+
+    pub(crate) fn set_role(&mut self, pipe: PipeId, role: PipeRole) {
+        self.roles.insert(pipe, role);
+    }
+
+    /// Shows a notice the first time that a command reads from a [`PipeRole::Script`] pipe.
+    pub(crate) fn report_script_read(&mut self, pipe: PipeId, console: &mut Console) {
+        if self.role(pipe) == Some(PipeRole::Script) {
+            self.roles.remove(&pipe);
+            console.notice(
+                "Bash is reading this script from standard input. On a real machine, a command \
+                 that also reads standard input consumes the script's next lines. In this lab, it \
+                 gets no input.",
+            );
+        }
     }
 
     /// Opens a pipe that supplies endless random bytes, like `/dev/urandom`.
@@ -246,6 +278,7 @@ impl Pipes {
     pub fn retain(&mut self, keep_open: impl Fn(PipeId) -> bool) {
         self.open.retain(|pipe, _| keep_open(*pipe));
         self.random.retain(|pipe, _| self.open.contains_key(pipe));
+        self.roles.retain(|pipe, _| self.open.contains_key(pipe));
         self.paths.retain(|_, pipe| self.open.contains_key(pipe));
     }
 

@@ -11,7 +11,7 @@ use crate::{
         context::ProgramContext,
         launch::LaunchError,
         run::{INTERRUPTED, Interactive, Run},
-        streams::Source,
+        streams::{PipeRole, Source},
     },
     shell::Shell,
     support::wording,
@@ -24,10 +24,26 @@ pub struct Bash {
     script: Bytes,
     /// The positional parameters for a script read from standard input.
     arguments: Vec<String>,
+    /// The letters of the `set` options that the shell starts with.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    options: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pipefail: bool,
 }
 
 /// Options that are accepted but make no difference in the simulator.
 const IGNORED_OPTIONS: &[&str] = &["--norc", "--noprofile", "--posix"];
+
+const UNSIMULATED_LETTERS: &str = "bhkmnprtvBCDHOPT";
+const UNSIMULATED_OPTIONS: &[&str] = &[
+    "--help",
+    "--init-file",
+    "--noediting",
+    "--rcfile",
+    "--restricted",
+    "--verbose",
+    "--version",
+];
 
 const MAX_SCRIPT_BYTES: usize = 1 << 24;
 
@@ -51,7 +67,12 @@ impl Run for Bash {
             Event::EndOfInput => {
                 let script = std::mem::take(&mut self.script.0);
                 let shell = Shell::for_script("bash", &String::from_utf8_lossy(&script), context);
-                context.start_shell(shell, self.arguments.clone(), None);
+                if let Source::Pipe(pipe) = context.streams.input
+                    && script.trim_ascii().contains(&b'\n')
+                {
+                    context.pipes.set_role(pipe, PipeRole::Script);
+                }
+                self.launch(shell, &self.arguments, context);
                 Outcome::Running
             }
             Event::ChildrenExited(status) => Outcome::Exited(status),
@@ -63,69 +84,85 @@ impl Run for Bash {
 impl Bash {
     /// Parses the arguments and starts a shell, unless the script must first be read from standard
     /// input. On failure, prints an error and returns the exit status.
-    fn start(&mut self, mut arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let mut is_login = false;
-        let mut reads_stdin = false;
-        let mut set_options = String::new();
-
-        let script_shell = loop {
-            let Some((argument, rest)) = arguments.split_first() else {
-                break None;
-            };
-
-            // These options can be combined, so `-ec` means `-e -c`.
-            let letters = argument
-                .strip_prefix('-')
-                .filter(|letters| letters.chars().all(|c| "ceux".contains(c)))
-                .unwrap_or_default();
-            set_options.extend(letters.chars().filter(|letter| *letter != 'c'));
-            if letters.contains('c') {
-                let Some((command, rest)) = rest.split_first() else {
-                    context.print_error_line("bash: -c: option requires an argument");
-                    return Err(2);
-                };
+    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
+        let (modes, operands) = self.parse_options(arguments, context)?;
+        match operands {
+            _ if modes.contains('c') && modes.contains('i') => {
+                return Err(context.report_unsupported("bash -i -c"));
+            }
+            [] if modes.contains('c') => {
+                context.print_error_line("bash: -c: option requires an argument");
+                return Err(2);
+            }
+            [command, rest @ ..] if modes.contains('c') => {
                 // The first argument after the command becomes `$0`.
                 let name = rest.first().map_or("bash", |name| name);
-                arguments = rest.get(1..).unwrap_or_default();
-                break Some(Shell::for_command_string(name, command, context));
+                let shell = Shell::for_command_string(name, command, context);
+                self.launch(shell, rest.get(1..).unwrap_or_default(), context);
             }
-
-            match argument.as_str() {
-                "-l" | "--login" => is_login = true,
-                "-i" if rest.first().is_some_and(|next| next == "-c") => {
-                    return Err(context.report_unsupported("bash -i -c"));
-                }
-                "-i" | "-s" => reads_stdin = true,
-                "-n" | "-v" => return Err(context.report_unsupported(&format!("bash {argument}"))),
-                option if !letters.is_empty() || IGNORED_OPTIONS.contains(&option) => {}
-                option if option.starts_with(['-', '+']) => {
-                    context.print_error_line(&format!("bash: {option}: invalid option"));
-                    return Err(2);
-                }
-                _ if reads_stdin => break None,
-                file => {
-                    let shell = load_script(file, context)?;
-                    arguments = rest;
-                    break Some(shell);
-                }
+            [file, rest @ ..] if !modes.contains('s') => {
+                let shell = load_script(file, context)?;
+                self.launch(shell, rest, context);
             }
-            arguments = rest;
-        };
-
-        let shell = match script_shell {
-            Some(mut shell) => {
-                shell.set_options(set_options);
-                shell
-            }
-            None if context.streams.input != Source::Terminal => {
-                self.arguments = arguments.to_vec();
-                return Ok(());
-            }
-            None if is_login => Shell::user_login(context),
-            None => Shell::interactive(context),
-        };
-        context.start_shell(shell, arguments.to_vec(), None);
+            _ if context.streams.input != Source::Terminal => self.arguments = operands.to_vec(),
+            _ if modes.contains('l') => self.launch(Shell::user_login(context), operands, context),
+            _ => self.launch(Shell::interactive(context), operands, context),
+        }
         Ok(())
+    }
+
+    /// Stores the `set` options. Returns the letters of the other options, and the operands.
+    fn parse_options<'a>(
+        &mut self,
+        arguments: &'a [String],
+        context: &mut ProgramContext,
+    ) -> Result<(String, &'a [String]), i32> {
+        let mut modes = String::new();
+        let mut rest = arguments.iter();
+        while let [option, ..] = rest.as_slice()
+            && option.starts_with(['-', '+'])
+        {
+            rest.next();
+            let letters = match option.as_str() {
+                "-" | "--" => break,
+                "--login" => "l",
+                option if IGNORED_OPTIONS.contains(&option) => "",
+                option if option.starts_with('+') || UNSIMULATED_OPTIONS.contains(&option) => {
+                    return Err(context.report_unsupported(&format!("bash {option}")));
+                }
+                option => &option[1..],
+            };
+            for letter in letters.chars() {
+                match letter {
+                    'c' | 'i' | 'l' | 's' => modes.push(letter),
+                    'a' | 'e' | 'E' | 'f' | 'u' | 'x' => self.options.push(letter),
+                    'o' => match rest.next().map_or("", String::as_str) {
+                        "pipefail" => self.pipefail = true,
+                        name => {
+                            return Err(
+                                context.report_unsupported(format!("bash -o {name}").trim_end())
+                            );
+                        }
+                    },
+                    _ if UNSIMULATED_LETTERS.contains(letter) => {
+                        return Err(context.report_unsupported(&format!("bash -{letter}")));
+                    }
+                    _ => {
+                        context.print_error_line(&format!("bash: {option}: invalid option"));
+                        return Err(2);
+                    }
+                }
+            }
+        }
+        Ok((modes, rest.as_slice()))
+    }
+
+    fn launch(&self, mut shell: Shell, arguments: &[String], context: &mut ProgramContext) {
+        shell.set_options(self.options.clone());
+        if self.pipefail {
+            shell.enable_pipefail();
+        }
+        context.start_shell(shell, arguments.to_vec(), None);
     }
 }
 

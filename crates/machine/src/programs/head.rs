@@ -4,7 +4,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     files::FileError,
-    kernel::context::ProgramContext,
+    kernel::{
+        context::ProgramContext,
+        streams::{PipeRole, Source},
+    },
     support::{
         filter::{BufferedInput, Filter, Wants},
         head_tail::HeadTailRange,
@@ -22,6 +25,8 @@ pub struct Head {
     /// The input read so far. It's buffered only for a negative count ("all but the last N").
     #[serde(rename = "kept")]
     buffer: BufferedInput,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_reading_stdin: bool,
 }
 
 impl Filter for Head {
@@ -43,6 +48,7 @@ impl Filter for Head {
     fn start_input(&mut self, file: Option<&str>, context: &mut ProgramContext) {
         self.range.print_header(file, context);
         self.remaining = self.range.count;
+        self.is_reading_stdin = file.is_none();
     }
 
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
@@ -50,8 +56,15 @@ impl Filter for Head {
             return self.buffer.add(bytes, Self::NAME, context);
         }
 
-        let part = &bytes[..self.range.head_end(self.remaining, bytes)];
+        let (part, rest) = bytes.split_at(self.range.head_end(self.remaining, bytes));
         context.write(part);
+        // The next command gets the rest, unless `head` had to read past it in a real pipe.
+        if let Source::Pipe(pipe) = context.streams.input
+            && self.is_reading_stdin
+            && (self.range.is_bytes || context.pipes.role(pipe) == Some(PipeRole::File))
+        {
+            context.pipes.write(pipe, rest);
+        }
         self.remaining -= if self.range.is_bytes {
             part.len()
         } else {

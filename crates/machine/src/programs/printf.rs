@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
+    shell::{BashVersion, quoting},
     support::{
         conversion::{Conversion, TOO_WIDE},
         decimal,
@@ -53,6 +54,7 @@ pub fn format(arguments: &[String], context: &mut ProgramContext) -> (Vec<u8>, i
     }
 
     let mut printer = Printer {
+        version: BashVersion::of(context),
         arguments,
         output: Vec::new(),
         messages: Vec::new(),
@@ -89,6 +91,7 @@ enum Stop {
 }
 
 struct Printer<'a> {
+    version: BashVersion,
     /// The arguments that haven't been consumed yet.
     arguments: &'a [String],
     output: Vec<u8>,
@@ -134,22 +137,27 @@ impl Printer<'_> {
             rest = after;
 
             let formatted = match conversion.specifier {
-                's' => conversion.format_str(self.next_argument().unwrap_or_default()),
+                's' => conversion.format_bytes(self.next_argument().unwrap_or_default().as_bytes()),
                 'c' => {
-                    let argument = self.next_argument().unwrap_or_default();
-                    conversion.format_str(&argument.chars().take(1).collect::<String>())
+                    let first = self.next_argument().unwrap_or_default().bytes().next();
+                    conversion.format_bytes(&[first.unwrap_or(0)])
                 }
                 'q' => {
-                    conversion.format_str(&shell_quote(self.next_argument().unwrap_or_default()))
+                    let version = self.version;
+                    let quoted =
+                        quoting::for_printf(self.next_argument().unwrap_or_default(), version);
+                    conversion.format_bytes(quoted.as_bytes())
                 }
-                'd' | 'i' | 'u' | 'x' | 'X' | 'o' => conversion.format_integer(self.next_integer()),
-                'f' | 'F' => conversion.format_decimal(self.next_decimal()),
+                'd' | 'i' | 'u' | 'x' | 'X' | 'o' => {
+                    conversion.format_integer(self.next_integer()).into_bytes()
+                }
+                'f' | 'F' => conversion.format_decimal(self.next_decimal()).into_bytes(),
                 'b' => {
                     let (bytes, continues) = unescape(
                         self.next_argument().unwrap_or_default(),
                         EscapeDialect::Argument,
                     );
-                    self.output.extend(bytes);
+                    self.output.extend(conversion.format_bytes(&bytes));
                     if continues {
                         continue;
                     }
@@ -169,7 +177,7 @@ impl Printer<'_> {
                     return Err(Stop::InvalidFormat);
                 }
             };
-            self.output.extend(formatted.bytes());
+            self.output.extend(formatted);
         }
         self.output.extend(unescape(rest, EscapeDialect::Format).0);
         Ok(())
@@ -235,20 +243,4 @@ fn split_sign(text: &str) -> (bool, &str) {
         text.starts_with('-'),
         rest.strip_prefix('+').unwrap_or(rest),
     )
-}
-
-/// Escapes `text` so that Bash would read it as a single word, as `%q` does.
-fn shell_quote(text: &str) -> String {
-    if text.is_empty() {
-        return "''".to_owned();
-    }
-
-    let mut quoted = String::new();
-    for character in text.chars() {
-        if !character.is_alphanumeric() && !"_-./:=@%+".contains(character) {
-            quoted.push('\\');
-        }
-        quoted.push(character);
-    }
-    quoted
 }

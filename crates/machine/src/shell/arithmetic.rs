@@ -4,7 +4,7 @@ use brush_parser::ast::{
     ArithmeticExpr, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
 };
 
-use super::bash::{Expander, Halt, Key, is_identifier_char, named_key};
+use super::bash::{Expander, Halt, Key, Version, is_identifier_char, named_key};
 use crate::system::flavour::Flavour;
 
 /// The maximum number of opening parentheses in an expression.
@@ -29,7 +29,10 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     if text.is_empty() {
         return Ok(0);
     }
-    let (source, keys) = extract_keys(text, expander);
+    let (mut source, keys) = extract_keys(text, expander);
+    if expander.shell.flavour == Flavour::Linux && expander.version() == Version::V4_2 {
+        source = fill_empty_bases(&source);
+    }
     if source.matches(['(', '[']).count() > PARENTHESES_MAX {
         return Err(Halt::Unsupported(format!(
             "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses or brackets"
@@ -42,9 +45,6 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     }
 
     let Ok(expression) = brush_parser::arithmetic::parse(&separate_signs(&source)) else {
-        if expander.shell.flavour == Flavour::Linux && has_empty_base(text) {
-            expander.version().reject_if_4_2("a base with no digits")?;
-        }
         // Dates and times make it easy to write `08`, which is invalid in octal.
         let mut words = text.split(|c: char| !is_identifier_char(c) && c != '#');
         let is_bad_octal = |word: &&str| {
@@ -62,7 +62,7 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     Evaluator {
         text,
         keys,
-        has_read_element: false,
+        last_index: None,
         expander,
     }
     .evaluate(&expression)
@@ -93,13 +93,16 @@ fn extract_keys(text: &str, expander: &Expander) -> (String, Vec<String>) {
     ((source + rest).replace(" ]", "]"), keys)
 }
 
-/// Returns `true` for the result of `10#$n` when `n` is empty.
-fn has_empty_base(text: &str) -> bool {
-    text.split(|c: char| !is_identifier_char(c) && c != '#')
-        .any(|word| {
-            word.strip_suffix('#')
-                .is_some_and(|base| base.parse::<u8>().is_ok())
-        })
+/// Adds a 0 to the result of `10#$n` when `n` is empty, which Bash 4.2 accepts.
+fn fill_empty_bases(text: &str) -> String {
+    let mut filled = String::with_capacity(text.len());
+    for part in text.split_inclusive('#').chain([""]) {
+        if filled.ends_with('#') && !part.starts_with(|c| is_identifier_char(c) || c == '@') {
+            filled.push('0');
+        }
+        filled += part;
+    }
+    filled
 }
 
 /// Rewrites `--5` as `- -5`, which the parser would otherwise take for a decrement. It comes up when
@@ -107,7 +110,12 @@ fn has_empty_base(text: &str) -> bool {
 fn separate_signs(text: &str) -> String {
     let mut separated = String::with_capacity(text.len());
     for character in text.chars() {
-        if character.is_ascii_digit() && (separated.ends_with("--") || separated.ends_with("++")) {
+        if character.is_ascii_digit()
+            && let Some(before) = separated
+                .strip_suffix("--")
+                .or(separated.strip_suffix("++"))
+            && !before.trim_end().ends_with(is_identifier_char)
+        {
             separated.insert(separated.len() - 1, ' ');
         }
         separated.push(character);
@@ -123,7 +131,8 @@ struct Evaluator<'e, 'a, 'b> {
     text: &'e str,
     /// The subscripts that [`extract_keys`] removed.
     keys: Vec<String>,
-    has_read_element: bool,
+    /// The index of the array element that was read most recently.
+    last_index: Option<u64>,
     expander: &'e mut Expander<'a, 'b>,
 }
 
@@ -163,12 +172,7 @@ impl Evaluator<'_, '_, '_> {
                 let is_true = self.evaluate(condition)? != 0;
                 self.evaluate(if is_true { if_true } else { if_false })?
             }
-            ArithmeticExpr::Assignment(target, operand) => {
-                self.check_assignment(target)?;
-                let number = self.evaluate(operand)?;
-                let place = self.place(target)?;
-                self.write(&place, number)?
-            }
+            ArithmeticExpr::Assignment(target, operand) => self.assign(target, operand)?,
             ArithmeticExpr::BinaryAssignment(operator, target, operand) => {
                 let place = self.place(target)?;
                 let left = self.read(&place)?;
@@ -190,21 +194,26 @@ impl Evaluator<'_, '_, '_> {
         })
     }
 
-    /// Rejects the assignments for which Bash 4.2 changes the wrong element, or none.
-    fn check_assignment(&self, target: &ArithmeticTarget) -> Result<(), Halt> {
-        let ArithmeticTarget::ArrayElement(name, subscript) = target else {
-            return Ok(());
-        };
-        let feature = match **subscript {
-            ArithmeticExpr::UnaryOp(UnaryOperator::UnaryMinus, _) => {
-                "assigning to a negative index"
-            }
-            _ if self.has_read_element && !self.expander.is_associative(name) => {
-                "arithmetic that reads one array element and then assigns another"
-            }
-            _ => return Ok(()),
-        };
-        self.expander.version().reject_if_4_2(feature)
+    fn assign(&mut self, target: &ArithmeticTarget, operand: &ArithmeticExpr) -> Result<i64, Halt> {
+        let earlier_index = self.last_index;
+        let number = self.evaluate(operand)?;
+        let place = self.place(target)?;
+
+        let version = self.expander.version();
+        if let ArithmeticTarget::ArrayElement(_, subscript) = target
+            && matches!(
+                **subscript,
+                ArithmeticExpr::UnaryOp(UnaryOperator::UnaryMinus, _)
+            )
+        {
+            version.reject_if_4_2("assigning to a negative index")?;
+        }
+        if let (_, Some(Key::Index(index))) = place
+            && earlier_index.is_some_and(|earlier| earlier != index)
+        {
+            version.reject_if_4_2("arithmetic that reads one element and then assigns another")?;
+        }
+        self.write(&place, number)
     }
 
     fn place<'t>(&mut self, target: &'t ArithmeticTarget) -> Result<Place<'t>, Halt> {
@@ -225,7 +234,9 @@ impl Evaluator<'_, '_, '_> {
 
     /// Evaluates a variable. In Bash, its value can be another expression.
     fn read(&mut self, (name, key): &Place) -> Result<i64, Halt> {
-        self.has_read_element |= matches!(key, Some(Key::Index(_)));
+        if let Some(Key::Index(index)) = key {
+            self.last_index = Some(*index);
+        }
         let text = match key {
             Some(key) => self.expander.element(name, key).or_else(|| {
                 // With `set -u`, a missing element is an error only if the array is unset.

@@ -23,7 +23,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::bash::Version as BashVersion;
+pub(crate) use self::bash::{Version as BashVersion, quoting};
 use self::{bash::Bash, cmd::Cmd};
 pub use self::{bash::PROCESS_ID as BASH_PROCESS_ID, pattern::Pattern};
 use crate::{
@@ -151,6 +151,10 @@ impl Shell {
     /// Replaces Bash's `set` options. Each letter enables one option, as in `"ex"` for `bash -ex`.
     pub fn set_options(&mut self, letters: String) {
         self.bash.options = letters;
+    }
+
+    pub(crate) fn enable_pipefail(&mut self) {
+        self.bash.named_options.insert("pipefail".to_owned());
     }
 
     /// Creates an interactive Bash shell that isn't a login shell.

@@ -73,6 +73,17 @@ impl Conversion {
         self.pad("", &text[..end], false)
     }
 
+    /// Like [`Self::format_str`], but the width and precision count bytes, as they do in Bash.
+    pub fn format_bytes(&self, bytes: &[u8]) -> Vec<u8> {
+        let bytes = &bytes[..bytes.len().min(self.precision.unwrap_or(usize::MAX))];
+        let padding = vec![b' '; self.width.saturating_sub(bytes.len())];
+        if self.flags.contains('-') {
+            [bytes, &padding].concat()
+        } else {
+            [&padding, bytes].concat()
+        }
+    }
+
     /// Formats an integer for a `%d`, `%i`, `%u`, `%x`, `%X`, or `%o` conversion.
     pub fn format_integer(&self, number: i64) -> String {
         // Unsigned conversions show a negative number in two's complement.

@@ -223,7 +223,10 @@ impl Session {
                 return None;
             }
             Action::ReadBytes => Event::Bytes(self.pipes.take(pipe)),
-            Action::EndInput => Event::EndOfInput,
+            Action::EndInput => {
+                self.pipes.report_script_read(pipe, console);
+                Event::EndOfInput
+            }
             Action::ReadLine => {
                 // Print the prompt even though the input is piped. The input isn't echoed, so the
                 // program's next output appears on the same line as the prompt.

@@ -123,7 +123,7 @@ impl Expander<'_, '_> {
                 let feature = "this kind of subscript in an array literal";
                 return Err(Halt::Unsupported(feature.to_owned()));
             } else {
-                let fields = self.expand_fields(word)?;
+                let fields = self.expand_element_fields(word)?;
                 elements.extend(fields.into_iter().map(|field| (None, field)));
             }
             check_count(elements.len(), false)?;

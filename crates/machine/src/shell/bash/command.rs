@@ -17,7 +17,7 @@ use crate::{
     kernel::{
         context::{Launch, PipelineStage, ProgramContext},
         launch::{self, LaunchError},
-        streams::{Sink, Source, Streams},
+        streams::{PipeRole, Sink, Source, Streams},
     },
     shell::redirection::{Redirection, sink_mut},
     support::wording,
@@ -75,7 +75,10 @@ impl Shell {
 
         let shadowed = self.bind_separators(&words, &variables, context);
         let opened = self.open_redirections(&command.redirections, substitutions_used, context);
-        self.restore_variables(shadowed, context);
+        // A substitution inherits the value too, and restarting the step restores it afterward.
+        if !opened.as_ref().is_err_and(Halt::restarts_step) {
+            self.restore_variables(shadowed, context);
+        }
         let Some(streams) = opened? else {
             return Ok(Flow::Continue);
         };
@@ -331,11 +334,11 @@ impl Shell {
                         text.clone()
                     };
                     expander.context.console.report(ToolEvent::HereDocument);
-                    streams.input = Source::Pipe(expander.context.pipes.open(text.into_bytes()));
+                    streams.input = open_text(text, expander.context);
                 }
                 Redirection::HereString(word) => {
                     let text = expander.expand_here_string(word)? + "\n";
-                    streams.input = Source::Pipe(expander.context.pipes.open(text.into_bytes()));
+                    streams.input = open_text(text, expander.context);
                 }
             }
         }
@@ -352,6 +355,15 @@ impl Shell {
         self.print_error(&format!("{path}: {}", wording::linux_error(error)), context);
         self.reject(path, "redirection", 1, context);
     }
+}
+
+/// Opens a here-document or here-string. Bash 4.2 stores it in a file, and 5.2 uses a pipe.
+fn open_text(text: String, context: &mut ProgramContext) -> Source {
+    let pipe = context.pipes.open(text.into_bytes());
+    if Version::of(context) == Version::V4_2 {
+        context.pipes.set_role(pipe, PipeRole::File);
+    }
+    Source::Pipe(pipe)
 }
 
 /// Joins `words` into a command line, replacing the first word with the alias `definition`.
@@ -415,7 +427,7 @@ fn expand_words(expander: &mut Expander, raw_words: &[String]) -> Result<Vec<Str
             let target = expander.expand_string(target)?;
             words.push(format!(
                 "{target}={}",
-                expander.expand_assigned_value(value)?
+                expander.expand_declared_value(value)?
             ));
         } else {
             words.extend(expander.expand_fields(word)?);
@@ -447,8 +459,10 @@ fn expand_assignments(
                     "assigning an array for one command".to_owned(),
                 ));
             }
-            // The command still runs, without this assignment.
-            if let Err(halt) = expander.writable(name) {
+            // Unless `set -e` is on, the command still runs, without this assignment.
+            if !expander.shell.bash.has_option('e')
+                && let Err(halt) = expander.writable(name)
+            {
                 expander.shell.report_failure("", halt, expander.context)?;
                 continue;
             }

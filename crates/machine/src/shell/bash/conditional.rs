@@ -106,7 +106,10 @@ impl Expander<'_, '_> {
         let captures = regex.captures(&text);
         let groups = captures.iter().flat_map(regex_lite::Captures::iter);
         let groups = groups.map(|group| group.map_or("", |group| group.as_str()).to_owned());
-        let variable = Variable::new_array(groups);
+        let mut variable = Variable::new_array(groups);
+        if self.version() == Version::V4_2 {
+            variable.attributes.push('r');
+        }
         self.shell
             .store("BASH_REMATCH", Some(variable), self.context);
         Ok(i32::from(captures.is_none()))

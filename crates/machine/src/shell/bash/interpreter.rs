@@ -221,10 +221,7 @@ impl Shell {
     /// that the step needs and undoes its variable assignments.
     pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
         let changes = std::mem::take(&mut self.bash.undo_log);
-        let restarts = matches!(
-            halt,
-            Halt::NeedsOutput(_) | Halt::NeedsFile(_) | Halt::NeedsReader(_)
-        );
+        let restarts = halt.restarts_step();
         match halt {
             Halt::NeedsOutput(command) => self.start_substitution(&command, context),
             Halt::NeedsFile(command) => self.start_file_substitution(&command, context),

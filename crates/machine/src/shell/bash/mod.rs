@@ -21,7 +21,7 @@ mod interpreter;
 mod loops;
 mod parser;
 mod predefined;
-mod quoting;
+pub mod quoting;
 mod script;
 mod subshells;
 mod substitution;
@@ -166,7 +166,7 @@ pub(super) struct Bash {
     has_yielded: bool,
     /// The enabled options that have no letter, such as `pipefail` and `nullglob`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    named_options: BTreeSet<String>,
+    pub named_options: BTreeSet<String>,
     /// The command for each trapped condition, such as `EXIT` or `SIGINT`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     traps: BTreeMap<String, String>,
@@ -256,6 +256,10 @@ impl Bash {
         };
         // A subshell can use `local` and `return` if it's inside a function.
         let mut frame = Frame::new(script);
+        // A substitution is parsed separately, so its line numbers start over.
+        if self.capture.is_some() {
+            frame.line_offset = self.frames.last().map(|outer| outer.line.saturating_sub(1));
+        }
         if let Some(function) = self.function_frame() {
             frame.function = function.function.clone();
             frame.saved_arguments = Some(Vec::new());

@@ -4,6 +4,9 @@ use std::fmt::Write;
 
 use super::Version;
 
+/// The characters that need quoting anywhere in a word.
+const SPECIAL: &str = " \t\n'\"\\|&;()<>!{}*[?]^$`";
+
 pub fn single(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\\''"))
 }
@@ -11,10 +14,33 @@ pub fn single(text: &str) -> String {
 /// Quotes text as `${name@Q}` does.
 pub fn for_input(text: &str) -> String {
     if text.contains(char::is_control) {
-        ansi_c(text)
+        ansi_c(text, Version::V5_2)
     } else {
         single(text)
     }
+}
+
+/// Quotes text as `printf %q` does.
+pub fn for_printf(text: &str, version: Version) -> String {
+    if text.is_empty() {
+        return single(text);
+    }
+    if text.contains(|character| is_unprintable(character, version)) {
+        return ansi_c(text, version);
+    }
+    let mut quoted = String::new();
+    for character in text.chars() {
+        let needs_backslash = match character {
+            '#' => quoted.is_empty(),
+            '~' => version == Version::V5_2 && (quoted.is_empty() || quoted.ends_with([':', '='])),
+            _ => character == ',' || SPECIAL.contains(character),
+        };
+        if needs_backslash {
+            quoted.push('\\');
+        }
+        quoted.push(character);
+    }
+    quoted
 }
 
 /// Quotes a word for `set -x`, if it needs quotes.
@@ -29,7 +55,7 @@ pub fn for_trace(word: &str) -> String {
 /// Quotes a value for `declare -p`.
 pub fn for_listing(text: &str, version: Version) -> String {
     if version == Version::V5_2 && text.contains(char::is_control) {
-        return ansi_c(text);
+        return ansi_c(text, version);
     }
     let mut quoted = String::from('"');
     for character in text.chars() {
@@ -51,10 +77,15 @@ pub fn subscript(key: &str, version: Version) -> String {
 }
 
 fn has_special_characters(text: &str) -> bool {
-    text.starts_with(['~', '#']) || text.contains(|c| " \t\n'\"\\|&;()<>!{}*[?]^$`".contains(c))
+    text.starts_with(['~', '#']) || text.contains(|c| SPECIAL.contains(c))
 }
 
-fn ansi_c(text: &str) -> String {
+/// Bash 4.2 looks at one byte at a time, so it treats all non-ASCII text as unprintable.
+fn is_unprintable(character: char, version: Version) -> bool {
+    character.is_control() || (version == Version::V4_2 && !character.is_ascii())
+}
+
+fn ansi_c(text: &str, version: Version) -> String {
     let mut quoted = String::from("$'");
     for character in text.chars() {
         match character {
@@ -67,8 +98,10 @@ fn ansi_c(text: &str) -> String {
             '\r' => quoted += "\\r",
             '\x1b' => quoted += "\\E",
             '\\' | '\'' => quoted.extend(['\\', character]),
-            _ if character.is_ascii_control() => {
-                _ = write!(quoted, "\\{:03o}", u32::from(character));
+            _ if is_unprintable(character, version) => {
+                for byte in character.encode_utf8(&mut [0; 4]).bytes() {
+                    _ = write!(quoted, "\\{byte:03o}");
+                }
             }
             _ => quoted.push(character),
         }

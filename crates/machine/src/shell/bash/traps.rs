@@ -70,9 +70,10 @@ impl Shell {
         let Some(command) = self.bash.traps.remove("EXIT") else {
             return false;
         };
-        // Unlike the other traps, this one counts `LINENO` from its own first line.
-        if let Some(frame) = self.bash.frames.last_mut() {
+        // This trap counts `LINENO` from its own first line, and `break` can't get out of it.
+        for frame in &mut self.bash.frames {
             frame.line = 1;
+            frame.loops.clear();
         }
         self.start_trap(&command, Some(Step::Exit), context);
         true

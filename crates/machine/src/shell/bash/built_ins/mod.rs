@@ -22,6 +22,7 @@ use super::{
     command::LL_ALIAS,
     interpreter::{Flow, Frame},
     script::Step,
+    variables::split_reference,
 };
 use crate::{
     kernel::context::ProgramContext, programs::printf, shell::arithmetic, support::wording,
@@ -73,6 +74,7 @@ impl Shell {
         } = *invocation;
         let words: Vec<_> = arguments.iter().map(String::as_str).collect();
         let status = match (name, words.as_slice()) {
+            // An empty operand comes from `"$!"`, which has its own notice.
             ("wait", [first, ..]) if !first.is_empty() => {
                 return Err(Halt::Unsupported(
                     "waiting for background processes".to_owned(),
@@ -115,7 +117,9 @@ impl Shell {
             ("exec", _) => return Ok(self.run_exec(arguments, variables, context)),
             ("type", _) => self.run_type(arguments, context)?,
             ("printf", ["-v", reference, ..]) => {
-                if reference.contains("[-") {
+                if let Some((_, Some(index))) = split_reference(reference)
+                    && index.parse().is_ok_and(|index: i64| index < 0)
+                {
                     Version::of(context).reject_if_4_2("a negative index after printf -v")?;
                 }
                 let (output, status) = printf::format(&arguments[2..], context);

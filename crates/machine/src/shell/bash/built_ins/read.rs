@@ -263,6 +263,7 @@ impl Shell {
             && !is_complete
         {
             read.request.is_piped = true;
+            context.pipes.report_script_read(pipe, context.console);
             let unread = context.pipes.unread(pipe);
             let used = read.request.feed(unread);
             context.pipes.skip(pipe, used.unwrap_or(unread.len()));

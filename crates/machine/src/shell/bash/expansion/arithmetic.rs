@@ -1,7 +1,9 @@
 //! Expands an arithmetic expression before it's evaluated. In Bash 4.2, what quotes mean depends on
 //! where the expression appears.
 
-use super::{Expander, Halt};
+use brush_parser::word::WordPiece;
+
+use super::{Expander, Halt, parse_word};
 use crate::shell::{arithmetic, bash::Version};
 
 impl Expander<'_, '_> {
@@ -42,13 +44,26 @@ impl Expander<'_, '_> {
     }
 
     fn arithmetic_text(&mut self, expression: &str) -> Result<String, Halt> {
-        if expression.contains("$'") || expression.contains("$\"") {
+        if has_dollar_quotes(expression) {
             return Err(Halt::Unsupported(
                 "$'…' and $\"…\" in arithmetic".to_owned(),
             ));
         }
         self.expand_string(&format!("\"{expression}\""))
     }
+}
+
+/// Returns `true` if there's a `$'...'` or `$"..."` that isn't inside a command substitution.
+fn has_dollar_quotes(expression: &str) -> bool {
+    if !expression.contains("$'") && !expression.contains("$\"") {
+        return false;
+    }
+    parse_word(expression).iter().flatten().any(|piece| {
+        matches!(
+            piece.piece,
+            WordPiece::AnsiCQuotedText(_) | WordPiece::GettextDoubleQuotedSequence(_)
+        )
+    })
 }
 
 fn find_quote_outside_subscripts(text: &str) -> Option<usize> {

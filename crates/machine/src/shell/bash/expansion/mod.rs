@@ -9,6 +9,7 @@ mod arithmetic;
 mod braces;
 mod fields;
 mod here_documents;
+mod lists;
 mod operators;
 mod parameter;
 mod replacement;
@@ -21,10 +22,17 @@ use dojo_base::event::ToolEvent;
 use regex_lite::Regex;
 
 pub(super) use self::braces::has_brace_expansion;
-use self::fields::{Segment, join};
+use self::{
+    fields::{Segment, join},
+    lists::Position,
+};
 use crate::{
     kernel::context::ProgramContext,
-    shell::{Shell, bash::Version, pattern::Pattern},
+    shell::{
+        Shell,
+        bash::{Version, variables::is_identifier},
+        pattern::Pattern,
+    },
     support::{
         escapes,
         expression::{self, Syntax},
@@ -69,6 +77,14 @@ pub enum Halt {
 }
 
 impl Halt {
+    /// Returns `true` if the step runs again once a substitution is ready.
+    pub fn restarts_step(&self) -> bool {
+        matches!(
+            self,
+            Self::NeedsOutput(_) | Self::NeedsFile(_) | Self::NeedsReader(_)
+        )
+    }
+
     /// Returns the error for a value that exceeds a size limit. It imitates Bash's message for
     /// running out of memory.
     pub fn out_of_memory(bytes: usize) -> Self {
@@ -111,8 +127,7 @@ pub struct Expander<'a, 'b> {
     pub substitutions_used: usize,
     /// Whether the step can still be restarted. It can't once a built-in has begun to run.
     can_restart: bool,
-    /// Whether the current word is the value in an assignment.
-    is_assigning: bool,
+    position: Position,
     reference_depth: usize,
     reference_count: usize,
 }
@@ -124,7 +139,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             context,
             substitutions_used: 0,
             can_restart: true,
-            is_assigning: false,
+            position: Position::Argument,
             reference_depth: 0,
             reference_count: 0,
         }
@@ -161,6 +176,15 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     /// Applies every expansion to a command argument. The result can have any number of fields.
     pub fn expand_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
+        self.fields(word, true)
+    }
+
+    /// Like [`Self::expand_fields`], for a word in an array literal.
+    pub fn expand_element_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
+        self.fields(word, self.version() == Version::V4_2)
+    }
+
+    fn fields(&mut self, word: &str, is_argument: bool) -> Result<Vec<String>, Halt> {
         if let Some(command) = word.strip_prefix('<').filter(|rest| rest.starts_with('(')) {
             return Ok(vec![self.substitute(Halt::NeedsFile(command.to_owned()))?]);
         }
@@ -175,7 +199,11 @@ impl<'a, 'b> Expander<'a, 'b> {
         let mut total_bytes = 0;
         for alternative in braces::expand(word)? {
             let first_new = fields.len();
-            let segments = self.segments(&alternative)?;
+            let segments = if is_argument && alternative == word {
+                self.argument_segments(word)?
+            } else {
+                self.segments(&alternative)?
+            };
             let separators = self.shell.field_separators(self.context);
             for field in fields::split(segments, &separators) {
                 let bash = &self.shell.bash;
@@ -209,17 +237,45 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     /// Expands the value in an assignment, where a tilde can also follow a colon.
     pub fn expand_assigned_value(&mut self, word: &str) -> Result<String, Halt> {
-        let was_assigning = std::mem::replace(&mut self.is_assigning, true);
-        let value = if word.contains(":~") {
-            self.expand_path_list(word)
-        } else {
-            self.expand_string(word)
-        };
-        self.is_assigning = was_assigning;
-        value
+        self.at(Position::Assignment, |it| it.expand_value(word))
     }
 
-    fn expand_path_list(&mut self, word: &str) -> Result<String, Halt> {
+    /// Like [`Self::expand_assigned_value`], for an argument of a command such as `local`.
+    pub fn expand_declared_value(&mut self, word: &str) -> Result<String, Halt> {
+        let position = match self.version() {
+            Version::V4_2 => Position::Bash4Declaration,
+            Version::V5_2 => Position::Assignment,
+        };
+        self.at(position, |it| it.expand_value(word))
+    }
+
+    fn at<T>(&mut self, position: Position, expand: impl FnOnce(&mut Self) -> T) -> T {
+        let outer = std::mem::replace(&mut self.position, position);
+        let result = expand(self);
+        self.position = outer;
+        result
+    }
+
+    fn expand_value(&mut self, word: &str) -> Result<String, Halt> {
+        within_limit(join(self.value_segments(word)?).text)
+    }
+
+    /// An argument that looks like an assignment, such as `of=~/key`, has its tildes expanded too.
+    fn argument_segments(&mut self, word: &str) -> Result<Vec<Segment>, Halt> {
+        match word.split_once('=') {
+            Some((name, value)) if is_identifier(name) && value.contains('~') => {
+                let mut segments = vec![Segment::literal(format!("{name}="))];
+                segments.extend(self.value_segments(value)?);
+                Ok(segments)
+            }
+            _ => self.segments(word),
+        }
+    }
+
+    fn value_segments(&mut self, word: &str) -> Result<Vec<Segment>, Halt> {
+        if !word.contains(":~") {
+            return self.segments(word);
+        }
         let options = ParserOptions {
             tilde_expansion_after_colon: true,
             ..ParserOptions::default()
@@ -227,7 +283,7 @@ impl<'a, 'b> Expander<'a, 'b> {
         let pieces = word::parse(word, &options).map_err(|_| Halt::bad_substitution(word))?;
         let mut segments = Vec::new();
         self.push_pieces(pieces, Quoting::None, &mut segments)?;
-        within_limit(join(segments).text)
+        Ok(segments)
     }
 
     /// Expands a word into a glob pattern in which the quoted parts match literally.
@@ -273,7 +329,9 @@ impl<'a, 'b> Expander<'a, 'b> {
         let pieces = word::parse_heredoc(&body, &ParserOptions::default())
             .map_err(|_| Halt::bad_substitution(&body))?;
         let mut segments = Vec::new();
-        self.push_pieces(pieces, Quoting::Double, &mut segments)?;
+        self.at(Position::HereDocument, |it| {
+            it.push_pieces(pieces, Quoting::Double, &mut segments)
+        })?;
         Ok(join(segments).text)
     }
 

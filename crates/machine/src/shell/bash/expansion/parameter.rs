@@ -7,7 +7,11 @@ use brush_parser::{
 };
 use dojo_base::SIMULATOR;
 
-use super::{Expander, Halt, Quoting, Segment, parse_word};
+use super::{
+    Expander, Halt, Quoting, Segment,
+    lists::{List, Origin, Position},
+    parse_word,
+};
 use crate::shell::bash::{Mode, PROCESS_ID, Version, array::Key, predefined, variables::Variable};
 
 const RANDOM_MULTIPLIER: u64 = 0x5851_f42d_4c95_7f2d;
@@ -64,6 +68,7 @@ impl Expander<'_, '_> {
         quoted: bool,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
+        let origin = Origin::of(&expression);
         let value = match expression {
             ParameterExpr::UseDefaultValues {
                 parameter,
@@ -96,16 +101,15 @@ impl Expander<'_, '_> {
                 default_value,
             } => match self.resolve(parameter, indirect)? {
                 (parameter, value) if self.is_missing(&value, &test_type, quoted, indirect) => {
+                    let has_quoted_list = default_value
+                        .as_ref()
+                        .is_some_and(|word| word.contains("\"$@\"") || word.contains("[@]}\""));
+                    if indirect || has_quoted_list {
+                        self.version()
+                            .reject_if_4_2("${…=…} with a quoted list or an indirect name")?;
+                    }
                     let mut operand = Vec::new();
                     self.push_operand(default_value, quoted, &mut operand)?;
-                    if indirect
-                        || operand
-                            .iter()
-                            .any(|it| matches!(it, Segment::FieldBreak { .. }))
-                    {
-                        self.version()
-                            .reject_if_4_2("${…=…} with a list or an indirect name")?;
-                    }
                     self.assign_default(&parameter, &super::join(operand).text)?
                 }
                 (_, value) => value,
@@ -132,60 +136,25 @@ impl Expander<'_, '_> {
             ParameterExpr::Parameter {
                 parameter,
                 indirect,
-            } => {
-                let (parameter, value) = self.require(parameter, indirect)?;
-                let is_joined_array = matches!(
-                    parameter,
-                    Parameter::NamedWithAllIndices {
-                        concatenate: true,
-                        ..
-                    }
-                );
-                if is_joined_array && !quoted && self.assigns_list_with_custom_ifs(&value) {
-                    self.version()
-                        .reject_if_4_2("assigning an unquoted ${name[*]} after changing IFS")?;
-                }
-                value
-            }
-            expression => self.derive_value(expression, quoted)?,
+            } => self.require(parameter, indirect)?.1,
+            expression => self.apply_operator(expression, quoted)?,
         };
-        if let Value::List {
-            items,
-            is_joined: true,
-        } = &value
-            && !quoted
-            && items.iter().any(String::is_empty)
-            && self.has_no_separators()
-        {
-            self.version()
-                .reject_if_4_2("empty items in an unquoted $* while IFS is empty")?;
+        match value {
+            Value::Unset => {}
+            Value::Text(text) => segments.push(Segment::substituted(text, quoted)),
+            Value::List { items, is_joined } => {
+                self.push_list(
+                    List {
+                        items,
+                        is_joined,
+                        quoted,
+                        origin,
+                    },
+                    segments,
+                )?;
+            }
         }
-        self.push_value(value, quoted, segments);
         Ok(())
-    }
-
-    fn derive_value(&mut self, expression: ParameterExpr, quoted: bool) -> Result<Value, Halt> {
-        let value = self.apply_operator(expression, quoted)?;
-        // The separator that Bash uses here depends on its version, the operator, and the command.
-        let is_well_defined = quoted
-            && matches!(
-                value,
-                Value::List {
-                    is_joined: true,
-                    ..
-                }
-            );
-        if !is_well_defined && self.assigns_list_with_custom_ifs(&value) {
-            let feature = "this way of joining a list into one string after changing IFS";
-            return Err(Halt::Unsupported(feature.to_owned()));
-        }
-        Ok(value)
-    }
-
-    fn assigns_list_with_custom_ifs(&self, value: &Value) -> bool {
-        self.is_assigning
-            && value.items().len() > 1
-            && !self.shell.field_separators(self.context).starts_with(' ')
     }
 
     /// Returns `true` if an operator such as `-` should use its operand. The operators with a colon
@@ -199,7 +168,7 @@ impl Expander<'_, '_> {
     ) -> bool {
         let counts_empty_items = match self.version() {
             Version::V4_2 => quoted,
-            Version::V5_2 => self.is_assigning && !quoted,
+            Version::V5_2 => self.position == Position::Assignment && !quoted,
         };
         let is_empty = match value {
             Value::List { .. } if indirect || counts_empty_items => false,
@@ -214,34 +183,6 @@ impl Expander<'_, '_> {
 
     pub(super) fn has_no_separators(&self) -> bool {
         self.shell.field_separators(self.context).is_empty()
-    }
-
-    fn push_value(&self, value: Value, quoted: bool, segments: &mut Vec<Segment>) {
-        let (items, is_joined) = match value {
-            Value::Unset => return,
-            Value::Text(text) => return segments.push(Segment::substituted(text, quoted)),
-            Value::List { items, is_joined } => (items, is_joined),
-        };
-        let joiner: String = if is_joined {
-            let separators = self.shell.field_separators(self.context);
-            separators.chars().take(1).collect()
-        } else {
-            " ".to_owned()
-        };
-        if is_joined && quoted {
-            return segments.push(Segment::literal(items.join(&joiner)));
-        }
-
-        if items.is_empty() {
-            segments.push(Segment::EmptyList);
-        }
-        for (index, item) in items.into_iter().enumerate() {
-            if index > 0 {
-                let joiner = joiner.clone();
-                segments.push(Segment::FieldBreak { quoted, joiner });
-            }
-            segments.push(Segment::substituted(item, quoted));
-        }
     }
 
     /// Expands the word after an operator such as `:-`.
@@ -421,6 +362,7 @@ impl Expander<'_, '_> {
                 "aefhimuxBEH"
                     .chars()
                     .filter(|letter| always_on.contains(*letter) || bash.has_option(*letter))
+                    .chain(bash.runs_command_string.then_some('c'))
                     .collect()
             }
             SpecialParameter::ProcessId => PROCESS_ID.to_string(),
