@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::{FILE_NAME, Installation, built_library};
-use crate::support::native::NativeEnv;
+use crate::support::{native::NativeEnv, samples::named_sample};
 
 #[test]
 fn install_links_the_library_from_a_release_but_never_replaces_another() {
@@ -112,4 +112,24 @@ fn each_configured_cluster_has_its_own_slot() {
         slots.contains("Slot 1 (0x2000000000000002): hsm1"),
         "{slots}"
     );
+}
+
+#[test]
+fn saved_templates_and_certificates_survive_an_update() {
+    let installation = Installation::new();
+    let sample = named_sample("world", "pkcs11-templates-and-certificate");
+    fs::write(installation.0.path("w.json"), sample).unwrap();
+    let output = installation.run(
+        "configure-pkcs11 --enable-certificate-storage
+         cloudhsm-cli key set-attribute --filter attr.label=guard --name label --value renamed
+         p11 --list-objects --type cert
+         cat w.json",
+    );
+    for expected in [
+        "DN: CN=invoices",
+        r#""wrap_template":[{"flag":["encrypt",true]}]"#,
+        r#""unwrap_template":[{"flag":["extractable",false]}]"#,
+    ] {
+        assert!(output.contains(expected), "{expected}: {output}");
+    }
 }

@@ -36,6 +36,17 @@ fn a_running_application_sees_faults_and_deleted_hsms() {
 }
 
 #[test]
+fn a_running_application_sees_an_aws_operation_finish() {
+    // A seed would stop the clock.
+    Installation::new().run(&format!(
+        "unset HSM_DOJO_SEED
+         hsm-dojo init w.json --force --preset active-cluster
+         HSM_DOJO_SPEED=50 {}",
+        scenario("finished_deletion")
+    ));
+}
+
+#[test]
 fn a_running_application_sees_keys_being_shared_and_unshared() {
     Installation::new().run(&scenario("sharing"));
 }

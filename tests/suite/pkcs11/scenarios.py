@@ -71,6 +71,21 @@ def lost_hsm():
     assert sign(key) == expected
 
 
+def finished_deletion():
+    """Only signs, with no other process to bring the state file up to date."""
+    key = generate(log_in(), "orders")
+    aws = "env -u HSM_DOJO_SPEED hsm-dojo aws --state w.json cloudhsmv2"
+    cluster = json.loads(run(f"{aws} describe-clusters"))["Clusters"][0]["ClusterId"]
+    run(f"{aws} delete-hsm --cluster-id {cluster} --eni-ip 10.0.1.10")
+
+    def keep_signing():
+        for _ in range(600):
+            sign(key)
+            time.sleep(0.05)
+
+    assert_raises(pkcs11.FunctionFailed, keep_signing)
+
+
 def sharing():
     session = log_in()
     as_bob = "CLOUDHSM_PIN=bob:password1 cloudhsm-cli key"
