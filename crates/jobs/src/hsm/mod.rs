@@ -80,6 +80,8 @@ macro_rules! with_aes {
 
 mod ciphers;
 mod derivation;
+#[cfg(all(target_arch = "x86_64", target_os = "linux"))]
+mod fast_p256;
 mod files;
 mod macs;
 mod material;

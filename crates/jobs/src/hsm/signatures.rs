@@ -170,6 +170,13 @@ where
 {
     let mut entropy = FieldBytes::<C>::default();
     rng.fill_bytes(&mut entropy);
+    #[cfg(all(target_arch = "x86_64", target_os = "linux"))]
+    if std::any::TypeId::of::<C>() == std::any::TypeId::of::<p256::NistP256>()
+        && let Some(bytes) = super::fast_p256::sign(&key.to_bytes(), digest, &entropy)
+        && let Ok(signature) = Signature::from_slice(&bytes)
+    {
+        return signature;
+    }
     sign_prehashed_rfc6979::<C, C::Digest>(&key.to_nonzero_scalar(), digest, &entropy).0
 }
 
