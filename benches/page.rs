@@ -179,12 +179,31 @@ fn lighthouse_scores() {
         let site = site::Site::start();
         let _lock = driver::lock_machine();
         let url = format!("{}{route}", site.app_url());
-        let mut scores: Vec<_> = (0..LIGHTHOUSE_RUNS)
-            .map(|_| lighthouse::audit(&url, &["performance"]).scores[0].1)
-            .collect();
-        let score = median(&mut scores);
-        println!("Lighthouse performance, {route:24} {score:6.0}  (all runs: {scores:.0?})");
+        let index = report_lighthouse(&url, route, lighthouse::DEFAULT_SLOWDOWN);
+        // The default assumes a fast desktop. These factors, from Lighthouse's throttling guide,
+        // simulate the same mid-tier phone on a slower computer.
+        let calibrated = match index {
+            ..800.0 => 1,
+            800.0..1500.0 => 2,
+            _ => continue,
+        };
+        report_lighthouse(&url, route, calibrated);
     }
+}
+
+/// Prints the median performance score, and returns the computer's median benchmark index.
+fn report_lighthouse(url: &str, route: &str, slowdown: u32) -> f64 {
+    let (mut scores, mut indexes): (Vec<_>, Vec<_>) = (0..LIGHTHOUSE_RUNS)
+        .map(|_| lighthouse::audit(url, &["performance"], slowdown))
+        .map(|report| (report.scores[0].1, report.benchmark_index))
+        .unzip();
+    let score = median(&mut scores);
+    let index = median(&mut indexes);
+    println!(
+        "Lighthouse performance, {route:24} {score:6.0}  ({slowdown}x slowdown, benchmark index \
+         {index:.0}, all runs: {scores:.0?})"
+    );
+    index
 }
 
 /// Measures the time to open the app and run one command on a slow connection, using a new browser

@@ -9,16 +9,25 @@ use serde_json::Value;
 
 use crate::driver::isolate;
 
+/// The factor that Lighthouse slows the processor by unless it's told otherwise.
+pub const DEFAULT_SLOWDOWN: u32 = 4;
+
 /// A summary of one Lighthouse run.
 pub struct Report {
     /// A `(category, score)` pair for each requested category. Scores range from 0 to 100.
     pub scores: Vec<(String, f64)>,
     /// A description of each audit that didn't get a perfect score.
     pub failed_audits: Vec<String>,
+    /// Lighthouse's measure of this computer's speed.
+    #[allow(
+        dead_code,
+        reason = "only the benchmark, which also includes this file, uses it"
+    )]
+    pub benchmark_index: f64,
 }
 
 /// Audits the page at `url` in the given Lighthouse categories, such as `accessibility`.
-pub fn audit(url: &str, categories: &[&str]) -> Report {
+pub fn audit(url: &str, categories: &[&str], slowdown: u32) -> Report {
     let program = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/.bin/lighthouse");
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let mut command = Command::new(&program);
@@ -28,6 +37,7 @@ pub fn audit(url: &str, categories: &[&str]) -> Report {
         .args([url, "--quiet", "--output=json"])
         .arg(format!("--only-categories={}", categories.join(",")))
         .arg(format!("--chrome-flags={}", chrome_flags()))
+        .arg(format!("--throttling.cpuSlowdownMultiplier={slowdown}"))
         .stdin(Stdio::null())
         .stderr(Stdio::inherit())
         .output()
@@ -47,6 +57,9 @@ pub fn audit(url: &str, categories: &[&str]) -> Report {
     Report {
         scores,
         failed_audits: failed_audits(&report),
+        benchmark_index: report["environment"]["benchmarkIndex"]
+            .as_f64()
+            .expect("the report should have a benchmark index"),
     }
 }
 
