@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
+    browser,
     deferred::{self, Chunk},
     storage,
     ui::Button,
@@ -108,12 +109,16 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
 /// Decides when to download the next chunk. `has_lesson` is `false` while a lesson is loading.
 ///
 /// A page that needs no chunk waits until someone uses it, so that starting the chunks doesn't keep
-/// the browser busy while the page first appears.
+/// the browser busy while the page first appears. On a phone, a lesson opens with its terminal
+/// hidden, so it waits the same way once it has the shell.
 #[hook]
 pub fn use_urgency(route: &Route, needs_rest: bool, has_lesson: bool) -> Urgency {
     let is_active = use_is_active();
+    let is_idle_on_phone =
+        !is_active && next_chunk(route, needs_rest) == Some(Chunk::Tools) && !browser::is_wide();
     match route {
         _ if needs_rest => Urgency::Now,
+        Route::Lab(LabAddress::Lesson { .. }) if is_idle_on_phone => Urgency::Later,
         Route::Lab(_) if has_lesson => Urgency::Now,
         Route::Lab(_) => Urgency::Soon,
         // The reminder that an exam is in progress is in a later chunk.

@@ -186,9 +186,11 @@ fn update_wrapped_line(event: &Event) {
     // Hide the copy first so that the input is measured at its normal width. The result can be
     // ignored, because `set_attribute` fails only for an invalid attribute name.
     _ = wrapped.set_attribute("hidden", "");
-    let has_bidi_controls = matches!(escape_bidi(&input.value()), Cow::Owned(_));
-    let needs_copy = (has_bidi_controls || input.scroll_width() > input.client_width())
-        && input.type_() != "password";
+    let text = input.value();
+    let has_bidi_controls = matches!(escape_bidi(&text), Cow::Owned(_));
+    // Measuring forces a layout, which isn't needed when Enter has just cleared the line.
+    let overflows = !text.is_empty() && input.scroll_width() > input.client_width();
+    let needs_copy = (has_bidi_controls || overflows) && input.type_() != "password";
 
     let segments = if needs_copy {
         editing::split_at_selection(&input)

@@ -100,6 +100,32 @@ fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
 }
 
 #[test]
+fn lesson_on_a_phone_loads_its_tools_once_the_learner_acts() {
+    let page = Page::start_nonblocking();
+    page.resize(360, 740);
+    // Disable the timer that would load the tools anyway.
+    page.add_init_script(
+        "const start = setTimeout;
+         window.setTimeout = (callback, delay) => delay === 3000 ? 0 : start(callback, delay);",
+    );
+    page.goto_nonblocking(LINUX.route);
+    let has_downloaded = |file: &str| {
+        page.eval::<bool>(&format!(
+            "performance.getEntriesByType('resource').some(({{ name }}) => name.includes('{file}'))"
+        ))
+    };
+    // The certificates are requested after the shell has loaded.
+    page.wait_for("the certificates", || {
+        has_downloaded("assets.pem").then_some(())
+    });
+    assert!(!has_downloaded(TOOLS_CHUNK));
+
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+}
+
+#[test]
 fn activation_works_without_rest_chunk() {
     let page = Page::start_nonblocking();
     page.site().set_fault(REST_CHUNK, Fault::Status(503));
