@@ -1,9 +1,9 @@
 //! Faster ECDSA P-256 signing on x86-64 Linux, for the PKCS #11 library.
 //!
-//! Most of the time goes into multiplying the base point by the nonce, so this module has Graviola's
-//! assembly code do that step. Graviola's own ECDSA can't sign a precomputed digest or use seeded
-//! randomness. The signatures are identical to the `ecdsa` crate's, so results don't depend on the
-//! processor.
+//! Most of the time goes into multiplying the base point by the nonce, so this module has
+//! Graviola's assembly code do that step. Graviola's own ECDSA can't sign a precomputed digest or
+//! use seeded randomness. The signatures are identical to the `ecdsa` crate's, so results don't
+//! depend on the processor.
 
 use graviola::key_agreement::p256::StaticPrivateKey;
 use p256::{

@@ -167,7 +167,8 @@ fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Pro
     let text = std::str::from_utf8(bytes).map_err(|_| LaunchError::InvalidFormat)?;
     let first_line = text.strip_prefix("#!").and_then(|rest| rest.lines().next());
     let command = first_line.unwrap_or("sh").trim();
-    // The kernel passes everything after the interpreter as one argument, so `env` can't take options.
+    // The kernel passes everything after the interpreter as one argument, so `env` can't take
+    // options.
     let (interpreter, options) = command
         .split_once(" -")
         .filter(|(interpreter, _)| !interpreter.contains(' '))

@@ -105,8 +105,8 @@ fn fill_empty_bases(text: &str) -> String {
     filled
 }
 
-/// Rewrites `--5` as `- -5`, which the parser would otherwise take for a decrement. It comes up when
-/// a script negates a negative number with `-$n`.
+/// Rewrites `--5` as `- -5`, which the parser would otherwise take for a decrement. It comes up
+/// when a script negates a negative number with `-$n`.
 fn separate_signs(text: &str) -> String {
     let mut separated = String::with_capacity(text.len());
     for character in text.chars() {

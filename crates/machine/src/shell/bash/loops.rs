@@ -140,7 +140,8 @@ impl Shell {
         self.bash.is_in_parent_loop && self.frames_in_reach(version).len() == self.bash.frames.len()
     }
 
-    /// Returns the frames whose loops `break` can end. In Bash 4.2, a function can end its caller's.
+    /// Returns the frames whose loops `break` can end. In Bash 4.2, a function can end its
+    /// caller's.
     fn frames_in_reach(&self, version: Version) -> &[Frame] {
         let frames = &self.bash.frames;
         match version {

@@ -21,8 +21,8 @@ impl Version {
         }
     }
 
-    /// Fails with a notice in Bash 4.2. Call this for a `feature` that's broken in that version in a
-    /// way that no script would rely on, so the bug isn't worth reproducing.
+    /// Fails with a notice in Bash 4.2. Call this for a `feature` that's broken in that version in
+    /// a way that no script would rely on, so the bug isn't worth reproducing.
     pub(in crate::shell) fn reject_if_4_2(self, feature: &str) -> Result<(), Halt> {
         match self {
             Self::V4_2 => Err(Halt::Bug(feature.to_owned())),

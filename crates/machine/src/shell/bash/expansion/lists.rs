@@ -100,8 +100,8 @@ impl Expander<'_, '_> {
         Ok(())
     }
 
-    /// Returns `true` if the first character of `IFS` goes between the items, and `false` if a space
-    /// does. Fails where Bash 4.2 would also split or merge the items incorrectly.
+    /// Returns `true` if the first character of `IFS` goes between the items, and `false` if a
+    /// space does. Fails where Bash 4.2 would also split or merge the items incorrectly.
     fn joins_with_ifs(&self, list: &List) -> Result<bool, Halt> {
         let version = self.version();
         let List {
