@@ -179,9 +179,16 @@ impl Page {
             const { x, y, width, height } = range.getBoundingClientRect();
             return [x + width / 2, y + height / 2].map(Math.round);";
         let (x, y) = serde_json::from_value(self.execute(locate, vec![json!(text)])).unwrap();
-        self.browser.with_session(async |session| {
-            let actions = session.action_chain().move_to(x, y).double_click();
-            actions.perform().await
+        // On a busy machine, WebKit's driver can send the clicks too far apart to count as a pair.
+        self.wait_until("a double-click to select text", || {
+            // Pause so that an earlier click can't turn this into a triple click.
+            let pause = "return new Promise(resolve => setTimeout(resolve, 600))";
+            self.execute(pause, Vec::new());
+            self.browser.with_session(async |session| {
+                let actions = session.action_chain().move_to(x, y).double_click();
+                actions.perform().await
+            });
+            self.eval("getSelection().toString() !== ''")
         });
     }
 
