@@ -50,6 +50,8 @@ fn missing_features_get_a_notice() {
         "$__loc__",
         "if false then fabs else 1 end",
         ". as [$a] ?// $a | $a",
+        r#"import "keys" as keys; keys::labels"#,
+        r#"include "keys"; ."#,
     ] {
         let output = run(JQ_1_7, &format!("jq -n '{filter}'"));
         assert!(output.contains("simulate"), "{filter}: {output}");

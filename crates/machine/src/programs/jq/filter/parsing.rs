@@ -56,6 +56,13 @@ pub fn with_parsed<T>(
     let term = Parser::new(&tokens)
         .parse(|parser| parser.term())
         .map_err(|errors| match errors.first() {
+            _ if matches!(
+                tokens.first(),
+                Some(Token("import" | "include" | "module", _))
+            ) =>
+            {
+                Unwind::Unsupported("modules in jq".to_owned())
+            }
             _ if version == Version::V1_7 && source.contains("?//") => {
                 Unwind::Unsupported("the ?// operator in jq".to_owned())
             }
