@@ -296,7 +296,8 @@ impl Files {
                 return Err(FileError::Denied);
             }
             Ok(_) => {}
-            Err(FileError::Missing) if !self.is_root(path) => self.check_can_modify(path, user)?,
+            Err(FileError::Missing) if self.is_root(path) => return Err(FileError::IsADirectory),
+            Err(FileError::Missing) => self.check_can_modify(path, user)?,
             Err(error) => return Err(error),
         }
         self.write(path, bytes, user, at)

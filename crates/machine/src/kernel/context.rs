@@ -14,7 +14,7 @@ use dojo_base::{
 
 use super::{
     installed::{self, InstalledProgram},
-    launch::{self, STATUS_NOT_FOUND},
+    launch::STATUS_NOT_FOUND,
     program::Program,
     streams::{PIPE_MAX, PipeId, PipeRole, Pipes, Sink, Source, Streams},
 };
@@ -269,23 +269,7 @@ impl ProgramContext<'_> {
         Ok(Sink::File(path))
     }
 
-    /// Returns the path that `which` reports for a Linux command, or `None` if there's no such
-    /// program.
-    pub fn program_path(&self, name: &str) -> Option<String> {
-        let is_system_program = self.is_installed_on(self.machine, name)
-            || (installed::is_unsupported(self.flavour(), name) && !self.is_built_in(name));
-        if is_system_program {
-            return Some(format!("/usr/bin/{name}"));
-        }
-
-        let search_path = self.variable("PATH").unwrap_or_default();
-        search_path
-            .split(':')
-            .map(|directory| format!("{directory}/{name}"))
-            .find(|path| launch::find(path, &self.user, self).is_ok())
-    }
-
-    fn is_installed_on(&self, machine: MachineId, name: &str) -> bool {
+    pub(super) fn is_installed_on(&self, machine: MachineId, name: &str) -> bool {
         installed::find(self.world.extension(), name, self.flavour(), machine, false).is_some()
     }
 

@@ -4,6 +4,7 @@ use super::{
     context::{Launch, PipelineStage, ProgramContext},
     installed,
     program::Program,
+    search_path,
 };
 use crate::{
     files::{Contents, EXECUTE, FileError},
@@ -106,10 +107,7 @@ pub fn start(
 pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
     // Standard programs have no files in the emulated file system, so look up a path such as
     // `/usr/bin/ls` by its name, `ls`.
-    let command = ["/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/"]
-        .iter()
-        .find_map(|directory| command.strip_prefix(directory))
-        .unwrap_or(command);
+    let command = search_path::system_name(command).unwrap_or(command);
     if command.contains('/') {
         return find_at_path(command, user, context);
     }
@@ -120,12 +118,8 @@ pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Progr
         return Ok(Program::new(program));
     }
 
-    let search_path = context.variable("PATH").unwrap_or_default();
-    for directory in search_path
-        .split(':')
-        .filter(|directory| !directory.is_empty())
-    {
-        if let Ok(program) = find_at_path(&format!("{directory}/{command}"), user, context) {
+    for path in context.candidates(command) {
+        if let Ok(program) = find_at_path(&path, user, context) {
             return Ok(program);
         }
     }

@@ -15,5 +15,6 @@ pub mod launch;
 pub mod process;
 pub mod program;
 pub mod run;
+pub(crate) mod search_path;
 pub mod session;
 pub mod streams;

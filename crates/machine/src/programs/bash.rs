@@ -169,7 +169,11 @@ impl Bash {
 /// Creates a shell that will run the script in `file`. If the file is unreadable or binary, prints
 /// an error and returns the exit status.
 fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
-    let (message, status) = match context.consume(file).map(String::from_utf8) {
+    let found = context
+        .find_script(file)
+        .filter(|_| context.read(file).is_err());
+    let contents = context.consume(found.as_deref().unwrap_or(file));
+    let (message, status) = match contents.map(String::from_utf8) {
         // Detect ELF executables by their leading 0x7F byte. The UTF-8 check alone would miss them,
         // because an emulated executable's placeholder contents are valid UTF-8.
         Ok(Ok(text)) if !text.starts_with('\u{7f}') => {

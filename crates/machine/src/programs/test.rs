@@ -14,7 +14,7 @@ use crate::{
     kernel::{
         context::ProgramContext,
         run::SimpleProgram,
-        streams::{Sink, Source},
+        streams::{PipeRole, Sink, Source},
     },
 };
 
@@ -122,6 +122,21 @@ fn unary_test(
         Unary::StringHasZeroLength => operand.is_empty(),
         Unary::StringHasNonZeroLength => !operand.is_empty(),
         Unary::FileExists => exists(operand, context),
+        Unary::FileExistsAndIsRegularFile
+        | Unary::FileExistsAndIsReadable
+        | Unary::FileExistsAndIsExecutable
+        | Unary::FileExistsAndIsNotZeroLength
+            if context.is_standard_path(operand) =>
+        {
+            true
+        }
+        Unary::FileExistsAndIsCharSpecialFile => {
+            context.is_null_device(operand) || context.is_random_device(operand)
+        }
+        Unary::FileExistsAndIsFifo if operand == "/dev/stdin" => match context.streams.input {
+            Source::Pipe(pipe) => context.pipes.role(pipe) != Some(PipeRole::File),
+            _ => false,
+        },
         Unary::FileExistsAndIsFifo => context.pipes.find_path(operand).is_some(),
         Unary::FileExistsAndIsReadable | Unary::FileExistsAndIsWritable
             if context.device(operand).is_some() =>
@@ -154,7 +169,6 @@ fn unary_test(
         },
         // The emulated file system has only ordinary files and directories.
         Unary::FileExistsAndIsBlockSpecialFile
-        | Unary::FileExistsAndIsCharSpecialFile
         | Unary::FileExistsAndIsSocket
         | Unary::FileExistsAndIsSymlink
         | Unary::FileExistsAndIsSetgid
@@ -214,14 +228,16 @@ fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> 
         .files()
         .find(&context.resolve(path), &context.user)
         .ok()
+        .filter(|entry| entry.is_directory() || !path.ends_with('/'))
 }
 
-/// Returns `true` if `path` exists. `/` and devices such as `/dev/null` count as existing, even
+/// Returns `true` if `path` exists. `/`, standard programs, and devices count as existing, even
 /// though they have no entry in the file system.
 fn exists(path: &str, context: &ProgramContext) -> bool {
     find_entry(path, context).is_some()
         || context.device(path).is_some()
         || context.is_random_device(path)
+        || context.is_standard_path(path)
         || is_root(path, context)
 }
 

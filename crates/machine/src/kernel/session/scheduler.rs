@@ -18,7 +18,7 @@ use crate::{
         program::Program,
         streams::{PipeId, Source, Streams},
     },
-    shell::Shell,
+    shell::{BashVersion, Shell},
     system::{
         greeting,
         machine::{Machine, MachineId},
@@ -356,6 +356,7 @@ impl Session {
         let index = self.processes.index(id)?;
         let location = self.location(id, world);
         let (variables, derived) = self.variables(id, world);
+        let version = BashVersion::on(world.machine(location.machine));
 
         // Move the streams and pipes into the context. They're moved back after `f` returns.
         let mut context = ProgramContext {
@@ -368,7 +369,7 @@ impl Session {
             shell_prefix: self
                 .processes
                 .shell_of(id)
-                .map(Shell::error_prefix)
+                .map(|shell| shell.error_prefix(version))
                 .unwrap_or_default(),
             streams: std::mem::take(&mut self.processes.0[index].streams),
             pipes_with_writers: self

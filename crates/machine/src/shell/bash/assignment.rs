@@ -7,6 +7,7 @@ use super::{
     Expander, Halt, Version,
     array::{Array, Key},
     expansion::{EXPANSION_BYTES_MAX, has_brace_expansion},
+    predefined,
     variables::{Variable, split_reference},
 };
 use crate::{
@@ -45,6 +46,7 @@ impl Expander<'_, '_> {
         let element = key.unwrap_or(&Key::Index(0));
         let old = variable.element(element).filter(|_| appends);
         let value = self.apply_attributes(&variable, old, value)?;
+        predefined::report_ignored_value(name, &value, self.context);
         if key.is_some() || variable.array.is_some() {
             let mut array = take_array(&mut variable);
             array.insert(element, value);

@@ -3,23 +3,21 @@
 
 use std::collections::BTreeMap;
 
-use dojo_base::{SIMULATOR, event::ToolEvent};
+use dojo_base::SIMULATOR;
 
 use super::{
     Expander, Halt, Mode, Shell, Version,
-    built_ins::{Invocation, is_declaration},
+    built_ins::{Invocation, is_declaration, report_no_effect},
     interpreter::{FRAMES_MAX, Flow, Frame},
     script::{Assignment, CommandStep, Script},
     variables::{Variable, is_identifier, split_reference},
 };
 use crate::{
-    files::FileError,
     kernel::{
         context::{Launch, PipelineStage, ProgramContext},
         launch::{self, LaunchError},
-        streams::{PipeRole, Sink, Source, Streams},
+        streams::{Sink, Streams},
     },
-    shell::redirection::{Redirection, sink_mut},
     support::wording,
 };
 
@@ -74,7 +72,12 @@ impl Shell {
         }
 
         let shadowed = self.bind_separators(&words, &variables, context);
-        let opened = self.open_redirections(&command.redirections, substitutions_used, context);
+        let opened = match words.first() {
+            Some(name) if !self.runs_in_shell(name, context) => {
+                self.open_for_program(&command.redirections, substitutions_used, context)
+            }
+            _ => self.open_redirections(&command.redirections, substitutions_used, context),
+        };
         // A substitution inherits the value too, and restarting the step restores it afterward.
         if !opened.as_ref().is_err_and(Halt::restarts_step) {
             self.restore_variables(shadowed, context);
@@ -141,13 +144,16 @@ impl Shell {
         if Version::of(context) == Version::V4_2
             && let Some((name, value)) = variables.iter().rfind(|(name, _)| name == "IFS")
             && let Some(command) = words.first()
-            && (self.bash.functions.contains_key(command)
-                || Self::is_shell_built_in(command, context))
+            && self.runs_in_shell(command, context)
         {
             let previous = self.store(name, Some(Variable::new(value.clone())), context);
             return vec![(name.clone(), previous)];
         }
         Vec::new()
+    }
+
+    fn runs_in_shell(&self, name: &str, context: &ProgramContext) -> bool {
+        self.bash.functions.contains_key(name) || Self::is_shell_built_in(name, context)
     }
 
     pub(super) fn alias(&self, name: &str) -> Option<&str> {
@@ -174,6 +180,7 @@ impl Shell {
         let mut frame = Frame::restoring(body, std::mem::replace(&mut context.streams, streams));
         frame.saved_arguments = Some(std::mem::replace(&mut self.bash.arguments, arguments));
         frame.function = Some(invocation.name.to_owned());
+        frame.function_file = self.bash.function_files.get(invocation.name).cloned();
         if !self.bash.has_option('E') {
             frame.saved_error_trap = self.bash.traps.remove("ERR");
         }
@@ -221,9 +228,14 @@ impl Shell {
         variables: &[(String, String)],
         context: &mut ProgramContext,
     ) -> Flow {
-        // An earlier command on the same line may have changed `PATH`.
-        context.variables = self.exported();
-        match launch::find(name, &context.user, context) {
+        let replacement = context
+            .overriding_program(name)
+            .filter(|_| !Self::is_shell_built_in(name, context));
+        match launch::find(
+            replacement.as_deref().unwrap_or(name),
+            &context.user,
+            context,
+        ) {
             Ok(program) => {
                 let stage = PipelineStage {
                     program,
@@ -251,119 +263,18 @@ impl Shell {
         let message = match error {
             LaunchError::Unsupported => return self.report_unsupported(name, context),
             LaunchError::OtherMachine => return self.report_other_machine(name, context),
-            LaunchError::NotFound => "command not found",
+            LaunchError::NotFound => {
+                if self.bash.functions.contains_key("command_not_found_handle") {
+                    report_no_effect("command_not_found_handle", context);
+                }
+                "command not found"
+            }
             LaunchError::InvalidFormat => "cannot execute binary file",
             LaunchError::File(error) => wording::linux_error(error),
         };
         self.print_error(&format!("{name}: {message}"), context);
         self.reject(name, error.reason(), error.status(), context);
     }
-
-    /// Returns the shell's streams with `redirections` applied. If a file can't be opened, prints
-    /// an error and returns `None`.
-    ///
-    /// `substitutions_used` is the number of command substitutions in the command's words and
-    /// assignments. Their stored outputs are skipped when expanding the redirections.
-    pub(super) fn open_redirections(
-        &mut self,
-        redirections: &[Redirection],
-        substitutions_used: usize,
-        context: &mut ProgramContext,
-    ) -> Result<Option<Streams>, Halt> {
-        let mut streams = context.streams.clone();
-        let mut expander = Expander::new(self, context);
-        expander.substitutions_used = substitutions_used;
-
-        for redirection in redirections {
-            match redirection {
-                Redirection::Read(file) => {
-                    let Some(path) = expand_target(&mut expander, file)? else {
-                        return Ok(None);
-                    };
-                    if path == "/dev/stdin" {
-                        continue;
-                    }
-                    match expander.context.open_input(&path) {
-                        Ok(source) => streams.input = source,
-                        // Bash opens the directory, and the command fails when it tries to read.
-                        Err(FileError::IsADirectory) => {
-                            return Err(Halt::Unsupported(
-                                "reading input from a directory".to_owned(),
-                            ));
-                        }
-                        Err(error) => {
-                            self.report_redirection_error(&path, error, context);
-                            return Ok(None);
-                        }
-                    }
-                }
-                Redirection::Write {
-                    streams: descriptors,
-                    file,
-                    appends,
-                } => {
-                    let Some(path) = expand_target(&mut expander, file)? else {
-                        return Ok(None);
-                    };
-                    let sink = match path.as_str() {
-                        "/dev/stdout" => Ok(streams.output.clone()),
-                        "/dev/stderr" => Ok(streams.errors.clone()),
-                        _ => expander.context.open_output(&path, *appends),
-                    };
-                    match sink {
-                        Ok(sink) => {
-                            expander.shell.set_reader_streams(&sink, &streams);
-                            for descriptor in descriptors {
-                                *sink_mut(&mut streams, *descriptor) = sink.clone();
-                            }
-                        }
-                        Err(error) => {
-                            self.report_redirection_error(&path, error, context);
-                            return Ok(None);
-                        }
-                    }
-                }
-                Redirection::Duplicate { stream, target } => {
-                    let sink = sink_mut(&mut streams, *target).clone();
-                    *sink_mut(&mut streams, *stream) = sink;
-                }
-                Redirection::HereDocument { text, expands } => {
-                    let text = if *expands {
-                        expander.expand_here_document(text)?
-                    } else {
-                        text.clone()
-                    };
-                    expander.context.console.report(ToolEvent::HereDocument);
-                    streams.input = open_text(text, expander.context);
-                }
-                Redirection::HereString(word) => {
-                    let text = expander.expand_here_string(word)? + "\n";
-                    streams.input = open_text(text, expander.context);
-                }
-            }
-        }
-        self.start_readers(context);
-        Ok(Some(streams))
-    }
-
-    fn report_redirection_error(
-        &mut self,
-        path: &str,
-        error: FileError,
-        context: &mut ProgramContext,
-    ) {
-        self.print_error(&format!("{path}: {}", wording::linux_error(error)), context);
-        self.reject(path, "redirection", 1, context);
-    }
-}
-
-/// Opens a here-document or here-string. Bash 4.2 stores it in a file, and 5.2 uses a pipe.
-fn open_text(text: String, context: &mut ProgramContext) -> Source {
-    let pipe = context.pipes.open(text.into_bytes());
-    if Version::of(context) == Version::V4_2 {
-        context.pipes.set_role(pipe, PipeRole::File);
-    }
-    Source::Pipe(pipe)
 }
 
 /// Joins `words` into a command line, replacing the first word with the alias `definition`.
@@ -376,18 +287,6 @@ fn substitute_alias(definition: &str, words: &[String]) -> String {
     let mut parts = vec![prefix, definition];
     parts.extend(words[1..].iter().map(String::as_str));
     parts.join(" ")
-}
-
-/// Expands a redirection's file name. If it isn't exactly one word, prints an error and returns
-/// `None`.
-fn expand_target(expander: &mut Expander, word: &str) -> Result<Option<String>, Halt> {
-    if let Ok([path]) = <[String; 1]>::try_from(expander.expand_fields(word)?) {
-        return Ok(Some(path));
-    }
-    let Expander { shell, context, .. } = expander;
-    shell.print_error(&format!("{word}: ambiguous redirect"), context);
-    shell.reject(word, "redirection", 1, context);
-    Ok(None)
 }
 
 /// Fails if the parser has split an assignment such as `a[i + 1]=x` inside its subscript.

@@ -161,8 +161,12 @@ impl Compiler {
         if pipeline.bang {
             self.emit(Step::Not);
         }
-        if pipeline.timed.is_some() {
-            self.emit(Step::PrintTime);
+        if let Some(timed) = &pipeline.timed {
+            self.emit(if timed.is_posix_output() {
+                Step::PrintPosixTime
+            } else {
+                Step::PrintTime
+            });
         }
         Ok(())
     }

@@ -39,7 +39,7 @@ pub struct Frame {
     /// The streams to restore when the frame ends.
     #[serde(rename = "streams", default, skip_serializing_if = "Option::is_none")]
     pub saved_streams: Option<Streams>,
-    /// The caller's positional parameters, if this frame is a function or a sourced file.
+    /// The caller's positional parameters, if this frame has its own.
     #[serde(rename = "arguments", default, skip_serializing_if = "Option::is_none")]
     pub saved_arguments: Option<Vec<String>>,
     /// The variables shadowed by this frame's locals, as `(name, previous value)` pairs to restore
@@ -52,6 +52,9 @@ pub struct Frame {
     /// The function's name, if this frame is a function call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub function: Option<String>,
+    /// The file that defined the function, unless it's the shell's own script or input.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub function_file: Option<String>,
     /// The file's path, if this frame is a sourced file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
@@ -85,6 +88,7 @@ impl Frame {
             saved_variables: Vec::new(),
             temporary_variables: Vec::new(),
             function: None,
+            function_file: None,
             source: None,
             saved_error_trap: None,
             condition: None,
@@ -104,7 +108,7 @@ impl Frame {
 
     /// Returns `true` if `return` can exit this frame, meaning it's a function or a sourced file.
     pub fn can_return(&self) -> bool {
-        self.saved_arguments.is_some()
+        self.saved_arguments.is_some() || self.source.is_some()
     }
 
     pub fn set_line(&mut self, line: usize) {
@@ -113,6 +117,11 @@ impl Frame {
 
     pub fn is_function(&self) -> bool {
         self.can_return() && self.source.is_none()
+    }
+
+    /// Returns `true` if the frames above this one are running the `EXIT` trap.
+    pub fn is_exit_trap(&self) -> bool {
+        self.is_trap && matches!(self.script.last(), Some(Step::Exit))
     }
 
     /// Returns `true` if the frame has its own variable called `name`.
@@ -232,12 +241,7 @@ impl Shell {
             }
             Halt::Fatal(message) => {
                 self.print_error(&message, context);
-                let status = if self.bash.runs_command_string {
-                    127
-                } else {
-                    1
-                };
-                self.abort(status, context);
+                self.exit_on_fatal_error(context);
             }
             Halt::Unsupported(feature) => {
                 let reason = format!("{SIMULATOR} doesn't simulate {feature} in Bash.");
@@ -319,19 +323,19 @@ impl Shell {
         let Some(frame) = self.bash.frames.pop() else {
             return;
         };
-        // When a function fails, Bash 4.2's `ERR` trap sees the last line that the function ran.
-        if frame.is_function()
+        // When a function or sourced file fails, Bash 4.2's `ERR` trap sees its last line.
+        if frame.can_return()
             && Version::of(context) == Version::V4_2
             && let Some(caller) = self.bash.frames.last_mut()
         {
             caller.line = frame.line;
         }
+        self.bash.errexit_applies |= frame.can_return();
         if let Some(streams) = frame.saved_streams {
             context.streams = streams;
         }
         if let Some(arguments) = frame.saved_arguments {
             self.bash.arguments = arguments;
-            self.bash.errexit_applies = true;
         }
         if let Some(command) = frame.saved_error_trap {
             self.bash.traps.entry("ERR".to_owned()).or_insert(command);
@@ -468,12 +472,14 @@ impl Shell {
                 self.status = i32::from(result == 0);
             }
             Step::DefineFunction(name, script) => {
-                self.bash.functions.insert(name, script);
+                self.bash
+                    .define_function(name, script, Version::of(context));
                 self.status = 0;
             }
             Step::SetStatus(status) => self.status = status,
             Step::StartTimer => self.bash.timers.push(context.now()),
             Step::PrintTime => self.print_elapsed_time(context),
+            Step::PrintPosixTime => self.print_posix_time(context),
             Step::Unsupported(feature) => return Err(Halt::Unsupported(feature)),
             Step::SyntaxError(text) => self.report_syntax_error(&text, context),
             Step::Boundary | Step::CheckStatus => {}
@@ -491,16 +497,27 @@ impl Shell {
     /// Reports the error that ends the current script, now that the commands before it have run.
     fn report_syntax_error(&mut self, text: &str, context: &mut ProgramContext) {
         // The exit status depends on what ran the script, so set its own frame aside.
-        let frame = self.bash.frames.pop();
+        let frame = self.bash.frames.pop_if(|frame| frame.source.is_none());
         if let Err(error) = parser::parse(text) {
             self.report_parse_error(&error, text, context);
         }
         self.bash.frames.extend(frame);
     }
 
-    fn print_elapsed_time(&mut self, context: &mut ProgramContext) {
+    /// Stops the innermost `time` command's timer, and returns the elapsed milliseconds.
+    fn stop_timer(&mut self, context: &ProgramContext) -> u64 {
         let start = self.bash.timers.pop().unwrap_or_default();
-        let total_millis = context.now().micros().saturating_sub(start.micros()) / 1000;
+        context.now().micros().saturating_sub(start.micros()) / 1000
+    }
+
+    fn print_posix_time(&mut self, context: &mut ProgramContext) {
+        let millis = self.stop_timer(context);
+        let seconds = format!("{}.{:02}", millis / 1000, millis % 1000 / 10);
+        context.print_error_line(&format!("real {seconds}\nuser 0.00\nsys 0.00"));
+    }
+
+    fn print_elapsed_time(&mut self, context: &mut ProgramContext) {
+        let total_millis = self.stop_timer(context);
         let minutes = total_millis / 60_000;
         let seconds = total_millis / 1000 % 60;
         let millis = total_millis % 1000;

@@ -103,6 +103,10 @@ impl Shell {
         // loop may be in an outer frame.
         let mut levels = levels.max(1);
         while self.current_frame().loops.len() < levels && self.has_outer_loop(version) {
+            // Leaving the `EXIT` trap skips the rest of it, but the shell still exits.
+            if self.current_frame().is_exit_trap() {
+                return;
+            }
             levels -= self.current_frame().loops.len();
             self.pop_frame(context);
         }

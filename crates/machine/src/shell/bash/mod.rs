@@ -12,6 +12,7 @@
 mod array;
 mod assignment;
 mod built_ins;
+mod call_stack;
 mod command;
 mod compiler;
 mod conditional;
@@ -22,6 +23,7 @@ mod loops;
 mod parser;
 mod predefined;
 pub mod quoting;
+mod redirections;
 mod script;
 mod subshells;
 mod substitution;
@@ -53,6 +55,7 @@ pub(super) use self::{
 };
 use self::{
     built_ins::PendingRead,
+    call_stack::Call,
     interpreter::{FRAMES_MAX, Frame},
     parser::ParseError,
     script::{Script, Step},
@@ -121,6 +124,12 @@ pub(super) struct Bash {
     pub variables: BTreeMap<String, Variable>,
     aliases: BTreeMap<String, String>,
     functions: BTreeMap<String, Script>,
+    /// The file that defined each function, unless it's the shell's own script or input.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    function_files: BTreeMap<String, String>,
+    /// The calls that were in progress when this subshell started, outermost first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    parent_calls: Vec<Call>,
     /// Recent commands, oldest first. A multiline command is one entry.
     pub history: VecDeque<String>,
     /// The number of old entries dropped from `history`. It's added to each entry's number, so that
@@ -181,7 +190,7 @@ pub(super) struct Bash {
     /// Whether the learner has been told that `set -x` leaves out some commands.
     #[serde(skip_serializing_if = "Not::not")]
     has_reported_untraced: bool,
-    /// Whether the script came from `bash -c`, which has its own exit status for a fatal error.
+    /// Whether the script came from `bash -c`.
     #[serde(skip_serializing_if = "Not::not")]
     pub runs_command_string: bool,
     /// Whether this is a subshell that was started as part of a condition.
@@ -229,6 +238,11 @@ impl Bash {
         matches!(self.mode, Mode::Login | Mode::Interactive | Mode::UserLogin)
     }
 
+    /// Returns `true` for `bash -c` itself, but not for its subshells.
+    fn is_command_string_shell(&self) -> bool {
+        self.runs_command_string && !matches!(self.mode, Mode::Subshell(_))
+    }
+
     /// Returns `true` if the shell is waiting for the rest of a command.
     pub fn has_pending_input(&self) -> bool {
         self.pending_input.is_some()
@@ -254,20 +268,22 @@ impl Bash {
             subshell @ Mode::Subshell(_) => subshell,
             parent => Mode::Subshell(Box::new(parent)),
         };
-        // A subshell can use `local` and `return` if it's inside a function.
         let mut frame = Frame::new(script);
         // A substitution is parsed separately, so its line numbers start over.
         if self.capture.is_some() {
             frame.line_offset = self.frames.last().map(|outer| outer.line.saturating_sub(1));
         }
+        // A subshell can use `local` and `return` wherever its parent can.
         if let Some(function) = self.function_frame() {
             frame.function = function.function.clone();
             frame.saved_arguments = Some(Vec::new());
+        } else {
+            frame.source = self.frames.iter().rev().find_map(|it| it.source.clone());
         }
+        self.parent_calls = self.calls();
         self.frames = vec![frame];
         self.parent_traps.extend(self.traps.clone());
         self.readers = Vec::new();
-        self.runs_command_string = false;
         let inherits_error_trap = self.has_option('E');
         self.traps
             .retain(|name, _| name == "ERR" && inherits_error_trap);
@@ -378,6 +394,10 @@ impl Shell {
         if let Some(text) = self.bash.pending_input.take() {
             self.bash.arguments = arguments;
             self.set_seconds(0, context);
+            // Bash doesn't inherit these from its environment.
+            for name in ["IFS", "OPTIND"] {
+                self.bash.variables.remove(name);
+            }
             self.load_script(&text, context);
         }
     }
@@ -548,22 +568,24 @@ impl Shell {
     }
 
     fn print_error(&self, message: &str, context: &mut ProgramContext) {
-        context.print_error_line(&format!("{}: {message}", self.error_prefix()));
+        let prefix = self.error_prefix(Version::of(context));
+        context.print_error_line(&format!("{prefix}: {message}"));
     }
 
     fn print_error_at(&self, line: usize, message: &str, context: &mut ProgramContext) {
-        context.print_error_line(&format!("{}: {message}", self.error_prefix_at(line)));
+        let prefix = self.error_prefix_at(line, Version::of(context));
+        context.print_error_line(&format!("{prefix}: {message}"));
     }
 
     /// Returns the prefix for Bash's error messages, such as `-bash` or `setup.sh: line 3`.
-    pub fn error_prefix(&self) -> String {
-        self.error_prefix_at(self.bash.frames.last().map_or(0, |frame| frame.line))
+    pub(crate) fn error_prefix(&self, version: Version) -> String {
+        let line = self.bash.frames.last().map_or(0, |frame| frame.line);
+        self.error_prefix_at(line, version)
     }
 
-    fn error_prefix_at(&self, line: usize) -> String {
+    fn error_prefix_at(&self, line: usize, version: Version) -> String {
         match self.bash.mode.original() {
-            Mode::Script(name) if name == "bash" || name == "sh" => name.clone(),
-            Mode::Script(name) => format!("{name}: line {line}"),
+            Mode::Script(name) => self.bash.error_location(name, line, version),
             Mode::Login if self.machine == MachineId::Instance => "-bash".to_owned(),
             Mode::UserLogin => "-bash".to_owned(),
             _ => "bash".to_owned(),

@@ -1,10 +1,11 @@
 //! The variables that Bash provides, such as `PWD` and `PIPESTATUS`. They're computed on demand.
 
 use super::{
-    Mode, Shell, Version,
+    Shell, Version,
+    built_ins::report_no_effect,
     variables::{DEFAULT_IFS, Variable},
 };
-use crate::kernel::context::ProgramContext;
+use crate::kernel::{context::ProgramContext, search_path::is_system_directory};
 
 /// Variables that real Bash provides but the simulator doesn't. Reading one shows a notice.
 const UNSIMULATED: &str = "_ BASHOPTS BASHPID BASH_ALIASES BASH_ARGC BASH_ARGV BASH_CMDS \
@@ -13,6 +14,22 @@ const UNSIMULATED: &str = "_ BASHOPTS BASHPID BASH_ALIASES BASH_ARGC BASH_ARGV B
 
 pub fn is_unsimulated(name: &str) -> bool {
     UNSIMULATED.split_ascii_whitespace().any(|it| it == name)
+}
+
+/// Variables that change how real Bash behaves, but not the simulator.
+const IGNORED: &str = "BASH_ENV BASH_XTRACEFD CDPATH FUNCNEST GLOBIGNORE POSIXLY_CORRECT \
+    PROMPT_COMMAND RANDOM TIMEFORMAT TMOUT";
+
+/// Shows a notice if an assignment would have an effect in real Bash that it doesn't have here.
+pub fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContext) {
+    if name == "PATH" && !value.split(':').any(is_system_directory) {
+        context.console.notice(
+            "PATH no longer includes /usr/bin, so a real shell couldn't find commands such as ls. \
+             They still work in this lab.",
+        );
+    } else if !value.is_empty() && IGNORED.split_ascii_whitespace().any(|it| it == name) {
+        report_no_effect(&format!("Setting {name}"), context);
+    }
 }
 
 impl Shell {
@@ -31,8 +48,8 @@ impl Shell {
             }
             "PWD" => return Some(Variable::new_exported(display(&self.directory))),
             "BASH_VERSINFO" => return Some(Variable::new_array(version.parts().map(String::from))),
-            "BASH_SOURCE" => return Some(Variable::new_array(self.source_files())),
-            "FUNCNAME" => return self.function_names().map(Variable::new_array),
+            "BASH_SOURCE" => return Some(Variable::new_array(self.bash.source_files())),
+            "FUNCNAME" => return self.bash.function_names().map(Variable::new_array),
             "PIPESTATUS" if self.bash.is_before_first_command => return None,
             "PIPESTATUS" => {
                 let statuses = match self.bash.pipe_statuses.as_slice() {
@@ -52,7 +69,10 @@ impl Shell {
             "HOSTNAME" => context.machine().host_name.clone(),
             "HOSTTYPE" => "x86_64".to_owned(),
             "IFS" => DEFAULT_IFS.to_owned(),
-            "LINENO" => self.bash.frames.last()?.line.to_string(),
+            "LINENO" => {
+                let line = self.bash.frames.last()?.line;
+                self.bash.reported_line(line, version).to_string()
+            }
             "OPTERR" | "OPTIND" => "1".to_owned(),
             "OSTYPE" => "linux-gnu".to_owned(),
             "PPID" => "3186".to_owned(),
@@ -71,34 +91,6 @@ impl Shell {
     /// Makes `SECONDS` count up from `seconds`.
     pub(super) fn set_seconds(&mut self, seconds: i64, context: &ProgramContext) {
         self.bash.seconds_origin = clock_seconds(context).wrapping_sub(seconds);
-    }
-
-    /// Returns the script that this shell runs, unless its commands came from `-c` or a pipe.
-    fn script_file(&self) -> Option<&str> {
-        match self.bash.mode.original() {
-            Mode::Script(name) if name != "bash" && name != "sh" => Some(name),
-            _ => None,
-        }
-    }
-
-    /// Returns the files that are being run, innermost first.
-    fn source_files(&self) -> impl Iterator<Item = String> {
-        let frames = self.bash.frames.iter().rev();
-        frames
-            .filter_map(|frame| frame.source.clone())
-            .chain(self.script_file().map(str::to_owned))
-    }
-
-    /// Returns the call stack, innermost first, or `None` outside of a function.
-    fn function_names(&self) -> Option<Vec<String>> {
-        let frames = &self.bash.frames;
-        frames.iter().find(|frame| frame.function.is_some())?;
-        let names = frames.iter().rev().filter_map(|frame| {
-            let source = frame.source.as_ref().map(|_| "source");
-            frame.function.as_deref().or(source)
-        });
-        let main = self.script_file().map(|_| "main");
-        Some(names.chain(main).map(str::to_owned).collect())
     }
 }
 

@@ -84,6 +84,8 @@ pub enum Step {
     /// Prints the time that has elapsed since the matching [`Step::StartTimer`].
     #[serde(rename = "time")]
     PrintTime,
+    /// Like [`Self::PrintTime`], for `time -p`.
+    PrintPosixTime,
     /// Shows a notice that the next command runs in the foreground despite its trailing `&`.
     #[serde(rename = "foreground")]
     ForegroundNotice,

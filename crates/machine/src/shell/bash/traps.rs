@@ -38,15 +38,33 @@ impl Shell {
     pub(super) fn exit_on_error(&mut self, context: &ProgramContext) -> Flow {
         let is_bash_4_file =
             Version::of(context) == Version::V4_2 && !self.bash.runs_command_string;
-        if matches!(self.bash.mode, Mode::Subshell(_)) || is_bash_4_file {
-            return Flow::Exit;
+        if !matches!(self.bash.mode, Mode::Subshell(_)) && !is_bash_4_file {
+            self.drop_local_variables(context);
         }
+        Flow::Exit
+    }
+
+    fn drop_local_variables(&mut self, context: &ProgramContext) {
         let frames = self.bash.frames.iter_mut();
         let shadowed = frames
             .flat_map(|frame| std::mem::take(&mut frame.saved_variables))
             .collect();
         self.restore_variables(shadowed, context);
-        Flow::Exit
+    }
+
+    /// Ends the script after an error such as an unbound variable. In the `EXIT` trap, the script
+    /// keeps its exit status unless `set -e` is on.
+    pub(super) fn exit_on_fatal_error(&mut self, context: &mut ProgramContext) {
+        if self.bash.frames.iter().any(Frame::is_exit_trap) && !self.bash.has_option('e') {
+            while !self.current_frame().is_exit_trap() {
+                self.pop_frame(context);
+            }
+            self.bash.errexit_applies = false;
+        } else if self.bash.is_command_string_shell() {
+            self.abort(127, context);
+        } else {
+            self.abort(1, context);
+        }
     }
 
     /// Returns `true` if the current command is part of a condition (`if`, `while`, `&&`, `||`, or
@@ -70,10 +88,16 @@ impl Shell {
         let Some(command) = self.bash.traps.remove("EXIT") else {
             return false;
         };
-        // This trap counts `LINENO` from its own first line, and `break` can't get out of it.
+        // This trap counts `LINENO` from its own first line. `bash -c` has left its loops by now.
+        let has_left_loops = self.bash.is_command_string_shell();
         for frame in &mut self.bash.frames {
             frame.line = 1;
-            frame.loops.clear();
+            if has_left_loops {
+                frame.loops.clear();
+            }
+        }
+        if self.bash.is_command_string_shell() && Version::of(context) == Version::V4_2 {
+            self.drop_local_variables(context);
         }
         self.start_trap(&command, Some(Step::Exit), context);
         true

@@ -3,7 +3,7 @@
 use dojo_base::versions::AmazonLinux;
 
 use super::Halt;
-use crate::kernel::context::ProgramContext;
+use crate::{Machine, kernel::context::ProgramContext};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Version {
@@ -15,7 +15,11 @@ pub enum Version {
 
 impl Version {
     pub fn of(context: &ProgramContext) -> Self {
-        match context.machine().era.versions().linux {
+        Self::on(context.machine())
+    }
+
+    pub fn on(machine: &Machine) -> Self {
+        match machine.era.versions().linux {
             AmazonLinux::V2 => Self::V4_2,
             AmazonLinux::V2023 => Self::V5_2,
         }

@@ -114,6 +114,9 @@ impl Shell {
                 context.report_rejection(command, "usage");
                 continue;
             };
+            if changes.on.contains('x') && ["BASHOPTS", "SHELLOPTS"].contains(&declaration.name) {
+                super::report_no_effect(&format!("Exporting {}", declaration.name), context);
+            }
             let literal = invocation.arrays.get(declaration.name);
             // In Bash 4.2, even `readonly` and `export` make an array literal local.
             let is_local = is_in_function
@@ -172,7 +175,7 @@ impl Shell {
                 }
                 None if flags.has('v') => Ok(()),
                 None => {
-                    self.bash.functions.remove(operand);
+                    self.bash.remove_function(operand);
                     Ok(())
                 }
             };

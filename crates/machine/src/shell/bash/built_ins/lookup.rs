@@ -1,7 +1,7 @@
 //! `type` and `command -v`, which say what a command name refers to.
 
 use crate::{
-    kernel::context::ProgramContext,
+    kernel::{context::ProgramContext, streams::Sink},
     shell::{Shell, bash::Halt},
 };
 
@@ -45,7 +45,7 @@ impl Shell {
         let mut status = 1;
         for name in names {
             let line = match self.meaning(name, context) {
-                Some(Meaning::Alias(definition)) => format!("alias {name}='{definition}'"),
+                Some(Meaning::Alias(definition)) => super::alias_command(name, &definition),
                 Some(Meaning::File(path)) => path,
                 Some(_) => name.clone(),
                 None => continue,
@@ -96,6 +96,11 @@ impl Shell {
                 context.print_line(kind);
             } else if flags.any_of("pP").is_none() {
                 context.print_line(&format!("{name} is {description}"));
+                if kind == "function" && context.streams.output != Sink::Null {
+                    context
+                        .console
+                        .notice("A real shell would also print the function's definition.");
+                }
             } else if kind == "file" {
                 context.print_line(&description);
             }

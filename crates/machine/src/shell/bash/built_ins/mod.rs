@@ -3,6 +3,7 @@
 //! Bash's other built-ins, such as `echo`, are implemented as ordinary programs. Most of the
 //! `run_*` methods here return the command's exit status.
 
+mod cd;
 mod declare;
 mod fields;
 mod flags;
@@ -11,11 +12,12 @@ mod listing;
 mod lookup;
 mod options;
 mod read;
+mod source;
 mod trap;
 
 use std::collections::BTreeMap;
 
-pub use self::read::PendingRead;
+pub use self::{options::report_no_effect, read::PendingRead};
 use super::{
     Expander, Halt, Shell, Version,
     assignment::Elements,
@@ -24,9 +26,7 @@ use super::{
     script::Step,
     variables::split_reference,
 };
-use crate::{
-    kernel::context::ProgramContext, programs::printf, shell::arithmetic, support::wording,
-};
+use crate::{kernel::context::ProgramContext, programs::printf, shell::arithmetic};
 
 /// A command whose words have been expanded.
 #[derive(Clone, Copy)]
@@ -73,15 +73,24 @@ impl Shell {
             ..
         } = *invocation;
         let words: Vec<_> = arguments.iter().map(String::as_str).collect();
+        // An earlier command on the same line may have changed `PATH`.
+        context.variables = self.exported();
+        let search_path = variables.iter().rfind(|(name, _)| name == "PATH");
+        context.variables.extend(search_path.cloned());
+
         let status = match (name, words.as_slice()) {
-            // An empty operand comes from `"$!"`, which has its own notice.
-            ("wait", [first, ..]) if !first.is_empty() => {
+            // This usually comes from `"$!"`, whose command has already run in the foreground.
+            ("wait", [""]) => {
+                options::report_no_effect("wait with an empty process ID", context);
+                0
+            }
+            ("wait", [_, ..]) => {
                 return Err(Halt::Unsupported(
                     "waiting for background processes".to_owned(),
                 ));
             }
-            (":" | "wait", _) | ("command" | "builtin", []) => 0,
-            ("cd", _) => self.run_cd(arguments, context),
+            (":" | "wait", _) | ("builtin", []) | ("command", [] | ["-v"]) => 0,
+            ("cd", _) => self.run_cd(arguments, context)?,
             _ if is_declaration(name) => self.run_declare(invocation, context)?,
             ("unset", _) => self.run_unset(invocation, context)?,
             ("let", _) => self.run_let(arguments, context)?,
@@ -106,7 +115,7 @@ impl Shell {
             ("break" | "continue", _) => self.run_break(name, arguments, context),
             ("return", _) => self.run_return(arguments, context),
             ("exit" | "logout", _) => return Ok(self.run_exit(name, arguments, context)),
-            ("source" | ".", _) => self.run_source(name, arguments, context),
+            ("source" | ".", _) => self.run_source(name, arguments, context)?,
             ("eval", ["--", words @ ..] | words) => self.run_eval(&words.join(" "), context),
             ("command", ["-v", ..]) => self.run_command_v(&arguments[1..], context),
             ("command", ["-V", ..]) => self.run_type(&arguments[1..], context)?,
@@ -114,7 +123,10 @@ impl Shell {
                 return Err(Halt::Error(format!("{name}: not a shell builtin")));
             }
             ("command" | "builtin", _) => return self.run_wrapped(invocation, context),
-            ("exec", _) => return Ok(self.run_exec(arguments, variables, context)),
+            ("exec", [option, ..]) if option.starts_with('-') && *option != "--" => {
+                return Err(Halt::Unsupported(format!("exec {option}")));
+            }
+            ("exec", _) => return Ok(self.run_exec(operands(arguments), variables, context)),
             ("type", _) => self.run_type(arguments, context)?,
             ("printf", ["-v", reference, ..]) => {
                 if let Some((_, Some(index))) = split_reference(reference)
@@ -181,54 +193,6 @@ impl Shell {
         self.status
     }
 
-    fn run_eval(&mut self, text: &str, context: &mut ProgramContext) -> i32 {
-        if text.trim().is_empty() {
-            return 0;
-        }
-        self.load_script_at_current_line(text, context);
-        self.status
-    }
-
-    fn run_cd(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let home = self.variable("HOME", context).unwrap_or_default();
-        let is_option = |word: &&String| matches!(word.as_str(), "-L" | "-P" | "--");
-        let target = match &arguments[arguments.iter().take_while(is_option).count()..] {
-            [] => home.as_str(),
-            [path] => path,
-            [path, ..] if Version::of(context) == Version::V4_2 => path,
-            _ => {
-                self.print_error("cd: too many arguments", context);
-                return 1;
-            }
-        };
-
-        let directory = if target == "-" {
-            let Some(directory) = self.last_directory.clone() else {
-                self.print_error("cd: OLDPWD not set", context);
-                return 1;
-            };
-            context.print_line(&context.files().style().display(&directory));
-            directory
-        } else {
-            context.resolve(target)
-        };
-
-        if let Err(error) = self.change_directory(&directory, context) {
-            self.print_error(
-                &format!("cd: {target}: {}", wording::linux_error(error)),
-                context,
-            );
-            context.report_rejection("cd", "no-such-file");
-            return 1;
-        }
-        context.directory = self.directory.clone();
-        // These are computed from the directory unless they've been assigned.
-        for name in ["PWD", "OLDPWD"] {
-            self.store(name, None, context);
-        }
-        0
-    }
-
     /// Runs `let`, which evaluates each expression and succeeds if the last result is nonzero.
     fn run_let(
         &mut self,
@@ -279,7 +243,7 @@ impl Shell {
                 context.print_line(&format!("alias ll='{LL_ALIAS}'"));
             }
             for (name, definition) in &self.bash.aliases {
-                context.print_line(&format!("alias {name}='{definition}'"));
+                context.print_line(&alias_command(name, definition));
             }
             return 0;
         }
@@ -287,9 +251,12 @@ impl Shell {
         let mut status = 0;
         for argument in arguments {
             if let Some((name, definition)) = argument.split_once('=') {
+                if definition.ends_with(' ') {
+                    report_no_effect("A space at the end of an alias", context);
+                }
                 self.bash.aliases.insert(name.to_owned(), definition.into());
             } else if let Some(definition) = self.bash.aliases.get(argument) {
-                context.print_line(&format!("alias {argument}='{definition}'"));
+                context.print_line(&alias_command(argument, definition));
             } else {
                 self.print_error(&format!("alias: {argument}: not found"), context);
                 status = 1;
@@ -387,44 +354,6 @@ impl Shell {
         Flow::Exit
     }
 
-    /// Runs a file's commands in the current shell. `name` is either `source` or `.`.
-    fn run_source(
-        &mut self,
-        name: &str,
-        arguments: &[String],
-        context: &mut ProgramContext,
-    ) -> i32 {
-        let Some((file, arguments)) = arguments.split_first() else {
-            self.print_error(&format!("{name}: filename argument required"), context);
-            context.print_error_line(&format!("{name}: usage: {name} filename [arguments]"));
-            return 2;
-        };
-        let text = match context.consume(file) {
-            Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
-            Err(error) => {
-                self.print_error(&format!("{file}: {}", wording::linux_error(error)), context);
-                context.report_rejection(name, "no-such-file");
-                return 1;
-            }
-        };
-
-        let outer_arguments = self.bash.arguments.clone();
-        if !arguments.is_empty() {
-            self.bash.arguments = arguments.to_vec();
-        }
-
-        let depth = self.bash.frames.len();
-        self.load_script(&text, context);
-        if self.bash.frames.len() > depth {
-            let frame = self.current_frame();
-            frame.saved_arguments = Some(outer_arguments);
-            frame.source = Some(file.clone());
-        } else {
-            self.bash.arguments = outer_arguments;
-        }
-        self.status
-    }
-
     /// Runs `exec`. The program doesn't really replace the shell: the shell runs it and then exits.
     fn run_exec(
         &mut self,
@@ -444,6 +373,10 @@ impl Shell {
         }
         flow
     }
+}
+
+fn alias_command(name: &str, definition: &str) -> String {
+    format!("alias {name}={}", super::quoting::single(definition))
 }
 
 /// Skips the `--` that even a built-in with no options accepts.

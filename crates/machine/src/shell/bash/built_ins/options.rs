@@ -89,7 +89,7 @@ impl Shell {
         }
 
         if replaces_arguments || rest.peek().is_some() {
-            self.bash.arguments = rest.cloned().collect();
+            self.replace_arguments(rest.cloned().collect());
         }
         Ok(0)
     }
@@ -141,6 +141,12 @@ impl Shell {
                 report_no_effect(&format!("shopt {name}"), context);
                 continue;
             } else if flags.any_of("su").is_some() {
+                if name == "expand_aliases" && flags.has('s') {
+                    context.console.notice(
+                        "This lab expands an alias when a command runs. A real shell expands it \
+                         earlier, when it reads the line.",
+                    );
+                }
                 self.set_named_option(name, flags.has('s'));
                 continue;
             }
@@ -166,7 +172,7 @@ impl Shell {
     }
 }
 
-pub(super) fn report_no_effect(command: &str, context: &mut ProgramContext) {
+pub fn report_no_effect(command: &str, context: &mut ProgramContext) {
     let message = format!("{command} has no effect in the simulator.");
     context.console.notice(message);
 }

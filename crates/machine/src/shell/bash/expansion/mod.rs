@@ -212,6 +212,10 @@ impl<'a, 'b> Expander<'a, 'b> {
                     fields.push(field.text);
                     continue;
                 }
+                if field.text.split('/').any(|part| part == ".*") && self.version() == Version::V4_2
+                {
+                    self.context.console.notice("In Bash 4.2, the pattern .* also matches . and .., but this lab skips them.");
+                }
                 let paths = glob.glob(self.context);
                 if paths.is_empty() && !bash.has_named_option("nullglob") {
                     fields.push(field.text);

@@ -1,0 +1,83 @@
+//! `source` and `eval`, which run commands in the current shell.
+
+use crate::{
+    files::FileError,
+    kernel::{context::ProgramContext, streams::Source},
+    shell::{Shell, bash::Halt},
+    support::wording,
+};
+
+impl Shell {
+    pub(super) fn run_eval(&mut self, text: &str, context: &mut ProgramContext) -> i32 {
+        if !has_commands(text) {
+            return 0;
+        }
+        self.load_script_at_current_line(text, context);
+        self.status
+    }
+
+    pub(super) fn run_source(
+        &mut self,
+        name: &str,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let Some((file, arguments)) = super::operands(arguments).split_first() else {
+            self.print_error(&format!("{name}: filename argument required"), context);
+            context.print_error_line(&format!("{name}: usage: {name} filename [arguments]"));
+            return Ok(2);
+        };
+        let file = context.find_script(file).unwrap_or_else(|| file.clone());
+        let contents = match context.streams.input {
+            _ if file != "/dev/stdin" => context.consume(&file),
+            Source::Pipe(pipe) if context.input_is_closed(pipe) => Ok(context.pipes.take(pipe)),
+            _ => {
+                return Err(Halt::Unsupported(
+                    "sourcing input that hasn't ended".to_owned(),
+                ));
+            }
+        };
+        let text = match contents {
+            Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+            Err(FileError::IsADirectory) => {
+                return Err(Halt::Error(format!("{file}: is a directory")));
+            }
+            Err(error) => {
+                self.print_error(&format!("{file}: {}", wording::linux_error(error)), context);
+                context.report_rejection(name, "no-such-file");
+                return Ok(1);
+            }
+        };
+        if !has_commands(&text) {
+            return Ok(0);
+        }
+
+        let depth = self.bash.frames.len();
+        self.load_script(&text, context);
+        if let Some(frame) = self.bash.frames.get_mut(depth) {
+            frame.source = Some(file);
+            // A file that has no arguments of its own can change its caller's.
+            if !arguments.is_empty() {
+                let outer = std::mem::replace(&mut self.bash.arguments, arguments.to_vec());
+                frame.saved_arguments = Some(outer);
+            }
+        }
+        Ok(self.status)
+    }
+
+    /// Implements `set --`. Outside of a function, the new arguments outlast a sourced file.
+    pub(super) fn replace_arguments(&mut self, arguments: Vec<String>) {
+        self.bash.arguments = arguments;
+        if self.bash.function_frame().is_none()
+            && let Some(frame) = self.bash.frames.iter_mut().rfind(|it| it.can_return())
+        {
+            frame.saved_arguments = None;
+        }
+    }
+}
+
+fn has_commands(text: &str) -> bool {
+    text.lines()
+        .map(str::trim_start)
+        .any(|line| !line.is_empty() && !line.starts_with('#'))
+}

@@ -1,0 +1,190 @@
+//! Expands and opens a command's redirections.
+
+use dojo_base::event::ToolEvent;
+
+use super::{Expander, Halt, Shell, Version};
+use crate::{
+    files::{FileError, Path},
+    kernel::{
+        context::ProgramContext,
+        streams::{PipeRole, Sink, Source, Streams},
+    },
+    shell::redirection::{Redirection, sink_mut},
+    support::wording,
+};
+
+/// The files that one command's redirections have opened so far.
+#[derive(Default)]
+struct OpenedFiles {
+    input: Option<(Path, Source)>,
+    outputs: Vec<Path>,
+}
+
+impl OpenedFiles {
+    /// Applies `> path` to any earlier redirection for the same file.
+    fn truncate(&mut self, path: &Path, context: &mut ProgramContext) {
+        if let Some((input, Source::Pipe(pipe))) = &self.input
+            && input == path
+        {
+            context.pipes.take(*pipe);
+        }
+        if self.outputs.contains(path) {
+            context.console.notice(
+                "This command opens the same output file twice. On a real machine, the two \
+                 streams would overwrite each other. Use 2>&1 to combine them.",
+            );
+        }
+        self.outputs.push(path.clone());
+    }
+}
+
+impl Shell {
+    /// Returns the shell's streams with `redirections` applied. If a file can't be opened, prints
+    /// an error and returns `None`.
+    ///
+    /// `substitutions_used` is the number of command substitutions in the command's words and
+    /// assignments. Their stored outputs are skipped when expanding the redirections.
+    pub(super) fn open_redirections(
+        &mut self,
+        redirections: &[Redirection],
+        substitutions_used: usize,
+        context: &mut ProgramContext,
+    ) -> Result<Option<Streams>, Halt> {
+        let mut streams = context.streams.clone();
+        let mut expander = Expander::new(self, context);
+        expander.substitutions_used = substitutions_used;
+        let mut files = OpenedFiles::default();
+
+        for redirection in redirections {
+            match redirection {
+                Redirection::Read(file) => {
+                    let Some(path) = expand_target(&mut expander, file)? else {
+                        return Ok(None);
+                    };
+                    if path == "/dev/stdin" {
+                        continue;
+                    }
+                    match expander.context.open_input(&path) {
+                        Ok(source) => {
+                            files.input = Some((expander.context.resolve(&path), source));
+                            streams.input = source;
+                        }
+                        // Bash opens the directory, and the command fails when it tries to read.
+                        Err(FileError::IsADirectory) => {
+                            return Err(Halt::Unsupported(
+                                "reading input from a directory".to_owned(),
+                            ));
+                        }
+                        Err(error) => {
+                            self.report_redirection_error(&path, error, context);
+                            return Ok(None);
+                        }
+                    }
+                }
+                Redirection::Write {
+                    streams: descriptors,
+                    file,
+                    appends,
+                } => {
+                    let Some(path) = expand_target(&mut expander, file)? else {
+                        return Ok(None);
+                    };
+                    let sink = match path.as_str() {
+                        "/dev/stdout" => Ok(streams.output.clone()),
+                        "/dev/stderr" => Ok(streams.errors.clone()),
+                        _ => expander.context.open_output(&path, *appends),
+                    };
+                    match sink {
+                        Ok(sink) => {
+                            if let Sink::File(path) = &sink
+                                && !appends
+                            {
+                                files.truncate(path, expander.context);
+                            }
+                            expander.shell.set_reader_streams(&sink, &streams);
+                            for descriptor in descriptors {
+                                *sink_mut(&mut streams, *descriptor) = sink.clone();
+                            }
+                        }
+                        Err(error) => {
+                            self.report_redirection_error(&path, error, context);
+                            return Ok(None);
+                        }
+                    }
+                }
+                Redirection::Duplicate { stream, target } => {
+                    let sink = sink_mut(&mut streams, *target).clone();
+                    *sink_mut(&mut streams, *stream) = sink;
+                }
+                Redirection::HereDocument { text, expands } => {
+                    let text = if *expands {
+                        expander.expand_here_document(text)?
+                    } else {
+                        text.clone()
+                    };
+                    expander.context.console.report(ToolEvent::HereDocument);
+                    streams.input = open_text(text, expander.context);
+                }
+                Redirection::HereString(word) => {
+                    let text = expander.expand_here_string(word)? + "\n";
+                    streams.input = open_text(text, expander.context);
+                }
+            }
+        }
+        self.start_readers(context);
+        Ok(Some(streams))
+    }
+
+    /// Like [`Self::open_redirections`], for a program. Real Bash expands these redirections after
+    /// it forks, so their errors and assignments don't affect the shell.
+    pub(super) fn open_for_program(
+        &mut self,
+        redirections: &[Redirection],
+        substitutions_used: usize,
+        context: &mut ProgramContext,
+    ) -> Result<Option<Streams>, Halt> {
+        let earlier_changes = self.bash.undo_log.len();
+        let streams = match self.open_redirections(redirections, substitutions_used, context) {
+            Err(Halt::Fatal(message) | Halt::Error(message)) => {
+                self.print_error(&message, context);
+                self.status = 1;
+                None
+            }
+            result => result?,
+        };
+        let changes = self.bash.undo_log.split_off(earlier_changes);
+        self.restore_variables(changes, context);
+        Ok(streams)
+    }
+
+    fn report_redirection_error(
+        &mut self,
+        path: &str,
+        error: FileError,
+        context: &mut ProgramContext,
+    ) {
+        self.print_error(&format!("{path}: {}", wording::linux_error(error)), context);
+        self.reject(path, "redirection", 1, context);
+    }
+}
+
+/// Opens a here-document or here-string. Bash 4.2 stores it in a file, and 5.2 uses a pipe.
+fn open_text(text: String, context: &mut ProgramContext) -> Source {
+    let pipe = context.pipes.open(text.into_bytes());
+    if Version::of(context) == Version::V4_2 {
+        context.pipes.set_role(pipe, PipeRole::File);
+    }
+    Source::Pipe(pipe)
+}
+
+/// Expands a redirection's file name. If it isn't exactly one word, prints an error and returns
+/// `None`.
+fn expand_target(expander: &mut Expander, word: &str) -> Result<Option<String>, Halt> {
+    if let Ok([path]) = <[String; 1]>::try_from(expander.expand_fields(word)?) {
+        return Ok(Some(path));
+    }
+    let Expander { shell, context, .. } = expander;
+    shell.print_error(&format!("{word}: ambiguous redirect"), context);
+    shell.reject(word, "redirection", 1, context);
+    Ok(None)
+}
