@@ -10,10 +10,13 @@ use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
 use super::block::{BlockView, unstyled_lines};
-use crate::view::{PAGE_BLOCKS, Page, Screen};
+use crate::view::{Block, PAGE_BLOCKS, Page, Screen};
 
 /// A scrollback page is rendered as plain text when it's more than this many lines from the bottom.
 const RECENT_LINES: usize = 500;
+
+/// How many blocks share a parent element. Adding a block makes the browser revisit its siblings.
+const GROUP_BLOCKS: u64 = 16;
 
 /// How long a page keeps its styling after it becomes old. Converting it takes about as long as
 /// running a command, so it waits until that command's output has been painted.
@@ -53,12 +56,18 @@ fn PageView(props: &PageProps) -> Html {
         return unstyled_lines(page.iter().flat_map(|block| block.visible_lines()));
     }
 
-    let last_index = page.len() - 1;
-    let blocks = page.iter().enumerate().map(|(index, block)| {
-        let is_last = props.is_last && index == last_index;
+    let last_id = page.last().filter(|_| props.is_last).map(|block| block.id);
+    page.chunk_by(|a, b| a.id / GROUP_BLOCKS == b.id / GROUP_BLOCKS)
+        .map(|blocks| block_group(blocks, last_id))
+        .collect()
+}
+
+fn block_group(blocks: &[Rc<Block>], last_id: Option<u64>) -> Html {
+    let views = blocks.iter().map(|block| {
+        let is_last = Some(block.id) == last_id;
         html! { <BlockView key={block.id} block={Rc::clone(block)} {is_last} /> }
     });
-    html! { <>{ for blocks }</> }
+    html! { <div key={blocks[0].id / GROUP_BLOCKS} class="block-group">{ for views }</div> }
 }
 
 pub fn scrollback(screen: &Screen) -> Html {

@@ -184,8 +184,8 @@ fn update_wrapped_line(event: &Event) {
     };
 
     // Hide the copy first so that the input is measured at its normal width. The result can be
-    // ignored, because `set_attribute` fails only for an invalid attribute name.
-    _ = wrapped.set_attribute("hidden", "");
+    // ignored, because this fails only for an invalid attribute name.
+    _ = wrapped.toggle_attribute_with_force("hidden", true);
     let text = input.value();
     let has_bidi_controls = matches!(escape_bidi(&text), Cow::Owned(_));
     // Measuring forces a layout, which isn't needed when Enter has just cleared the line.
