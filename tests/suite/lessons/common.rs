@@ -6,7 +6,7 @@ use hsm_dojo::{
     lab::FIRST_TERMINAL,
 };
 
-use crate::support::{self, Terminal};
+use crate::support::{self, Terminal, effort};
 
 /// How many trailing screen lines to include in a failure report.
 const SCREEN_TAIL_LINES: usize = 8;
@@ -21,6 +21,24 @@ pub fn selected_ids() -> Vec<String> {
         ids.retain(|id| *id == only);
     }
     ids
+}
+
+/// Returns the lessons for the slowest tests: the activation lessons and a sample of the others, or
+/// every lesson in `make test-long`.
+pub fn sampled_ids() -> Vec<String> {
+    let (mut ids, others): (Vec<_>, Vec<_>) = selected_ids()
+        .into_iter()
+        .partition(|id| id.starts_with("activate-"));
+    ids.extend(others.into_iter().step_by(effort::stride(5, 5)));
+    ids
+}
+
+/// Loads the lessons in [`sampled_ids`] along with their test scripts.
+pub fn sampled_lessons() -> Vec<LoadedLesson> {
+    sampled_ids()
+        .iter()
+        .map(|id| support::load_authored(id).unwrap())
+        .collect()
 }
 
 /// Loads the selected lessons along with their test scripts, which aren't compiled into the app.

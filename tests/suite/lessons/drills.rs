@@ -204,7 +204,7 @@ fn show_me_solves_a_drill() {
 
 #[test]
 fn commands_in_the_hints_solve_a_drill() {
-    for number in 0..effort::slow_cases(80, 200) {
+    for number in 0..effort::slow_cases(40, 200) {
         let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
         let solution = repair_solution(&terminal);
@@ -246,7 +246,7 @@ fn commands_in_the_hints_solve_a_drill() {
 
 #[test]
 fn fixed_problems_disappear_from_hints_and_feedback() {
-    for number in 0..effort::slow_cases(80, 200) {
+    for number in 0..effort::slow_cases(40, 200) {
         let mut terminal = start_drill(number);
         terminal.play(&["^look"]);
         assert_eq!(
@@ -517,7 +517,7 @@ fn cmu_connects_only_to_the_configured_hsms() {
 
 #[test]
 fn coverage_drill_requires_its_whole_solution() {
-    for number in 0..effort::slow_cases(80, 200) {
+    for number in 0..effort::slow_cases(40, 200) {
         let mut terminal = start_coverage_drill(number);
         terminal.play(&["^look"]);
         assert!(!is_completed(&terminal, "repair"), "{number}");

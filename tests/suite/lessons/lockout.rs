@@ -102,12 +102,12 @@ fn lockout_counts_as_one_mistake_despite_more_login_attempts() {
     for authored in &authored_lessons() {
         let notes = authored.lesson.coach.iter().zip(&authored.note_examples);
         for (note, example) in notes.filter(|(note, _)| note.takeaway.is_some()) {
-            let mut terminal = terminal_at_start(authored);
-            terminal.play(example);
             if !format!("{:?}", note.when).contains("\"locked-out\"") {
                 continue;
             }
 
+            let mut terminal = terminal_at_start(authored);
+            terminal.play(example);
             terminal.play(&[example.last().unwrap(); 3]);
             let times = terminal.lab.tally().get(Counter::Note(&note.id));
             if times != 1 {

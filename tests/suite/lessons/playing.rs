@@ -9,8 +9,8 @@ use hsm_dojo::{
 };
 
 use super::common::{
-    Failures, authored_lessons, current_situation, selected_ids, selected_lessons, step_state,
-    step_tests, terminal_before,
+    Failures, authored_lessons, current_situation, sampled_ids, sampled_lessons, selected_ids,
+    selected_lessons, step_state, step_tests, terminal_before,
 };
 use crate::support::{self, Terminal};
 
@@ -98,9 +98,10 @@ fn solutions_never_trigger_a_situation() {
 }
 
 /// Asserts that one group of `hsm-dojo lesson check` tests passes for every lesson. `run_group`
-/// runs the group. Notes and situations imported from `shared.toml` are tested too.
+/// runs the group. Notes and situations from `shared.toml` are tested in a sample of the lessons.
 fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
     let mut failures = Failures::default();
+    let sampled = sampled_ids();
     for id in selected_ids() {
         let text = support::course_file(&id).unwrap();
         let loaded = authoring::load_all(&id, &text)
@@ -114,7 +115,7 @@ fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
             Some(Certificates::built_in().into()),
             Some(support::run_job),
         );
-        tests.include_shared = true;
+        tests.include_shared = sampled.contains(&id);
         run_group(&mut tests);
         for failure in &tests.failures {
             failures.0.push(format!("{id}.toml:{failure}"));
@@ -156,7 +157,7 @@ fn situations_are_detected_and_their_recovery_steps_work() {
 #[test]
 fn near_misses_get_feedback_on_what_is_missing() {
     let mut failures = Failures::default();
-    for authored in &authored_lessons() {
+    for authored in &sampled_lessons() {
         for (step, tests) in step_tests(authored) {
             for near_miss in &tests.near_misses {
                 let mut terminal = terminal_before(authored, step);

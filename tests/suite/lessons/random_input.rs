@@ -1,4 +1,4 @@
-//! Types random lines into every built-in lesson and checks that its text and **Show me** stay
+//! Types random lines into the built-in lessons and checks that their text and **Show me** stay
 //! correct. The lines come from the lesson's own test scripts, so they're plausible.
 
 use std::collections::BTreeSet;
@@ -15,7 +15,7 @@ use proptest::{
 };
 
 use super::common::{
-    Failures, authored_lessons, current_situation, is_completed, is_dead_end, terminal_at_start,
+    Failures, current_situation, is_completed, is_dead_end, sampled_lessons, terminal_at_start,
 };
 use crate::support::{Terminal, effort};
 
@@ -57,7 +57,7 @@ impl Prng {
 #[test]
 fn lesson_text_is_accurate_whenever_it_appears() {
     let mut failures = Failures::default();
-    for authored in &authored_lessons() {
+    for authored in &sampled_lessons() {
         let mut random = Prng::new();
         for _ in 0..effort::slow_cases(1, WALKS) {
             random_walk(authored, &mut random, &mut failures);
@@ -69,7 +69,7 @@ fn lesson_text_is_accurate_whenever_it_appears() {
 #[test]
 fn guide_completes_the_step_after_random_input() {
     let mut failures = Failures::default();
-    for authored in &authored_lessons() {
+    for authored in &sampled_lessons() {
         let mut random = Prng::new();
         let plausible = plausible_lines(authored);
         for _ in 0..effort::slow_cases(4, GUIDE_RUNS) {

@@ -7,7 +7,7 @@ use hsm_dojo::{
 };
 
 use super::common::{
-    Failures, authored_lessons, is_completed, is_dead_end, step_tests, terminal_before,
+    Failures, is_completed, is_dead_end, sampled_lessons, step_tests, terminal_before,
 };
 use crate::support::{Terminal, effort};
 
@@ -38,7 +38,7 @@ fn starting_points(authored: &LoadedLesson) -> Vec<(&str, &Vec<String>)> {
 #[test]
 fn guide_finishes_the_lesson_after_any_test_script() {
     let mut failures = Failures::default();
-    for authored in &authored_lessons() {
+    for authored in &sampled_lessons() {
         let points = starting_points(authored);
         let stride = effort::stride(30, 30).max(points.len().div_ceil(MAX_STARTING_POINTS));
         for (first_step, script) in points.into_iter().step_by(stride) {

@@ -18,7 +18,15 @@ fn every_included_file_is_part_of_the_digest() {
 
     let mut included = Vec::new();
     for source in files.iter().filter(|path| has_extension(path, "rs")) {
-        for captures in include.captures_iter(&fs::read_to_string(source).unwrap()) {
+        let text = fs::read_to_string(source).unwrap();
+        // The regular expression is slow, so skip the files that can't match.
+        if !["include!", "include_"]
+            .iter()
+            .any(|name| text.contains(name))
+        {
+            continue;
+        }
+        for captures in include.captures_iter(&text) {
             included.push(source.with_file_name(&captures[1]).canonicalize().unwrap());
         }
     }

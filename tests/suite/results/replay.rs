@@ -20,7 +20,7 @@ use crate::support::{
 #[test]
 fn random_attempts_replay_to_the_same_state() {
     let certificates = Rc::new(Certificates::built_in());
-    for_random_results(effort::slow_cases(120, 1_000), |learner, result| {
+    for_random_results(effort::slow_cases(60, 1_000), |learner, result| {
         let text = result.write();
         assert!(
             matches!(verdict(&text), Verdict::Verified(_)),

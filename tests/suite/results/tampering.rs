@@ -70,7 +70,7 @@ fn location(path: &str) -> String {
 fn verification_locates_each_random_edit() {
     let mut random = TestRunner::deterministic();
     let mut located = 0;
-    for_random_results(effort::slow_cases(125, 250), |_, result| {
+    for_random_results(effort::slow_cases(50, 250), |_, result| {
         let original = saved::parse(&result.write()).unwrap();
         let mut paths = Vec::new();
         collect_leaves(&original, "", &mut paths);
@@ -99,7 +99,7 @@ fn verification_locates_each_random_edit() {
             }
         }
     });
-    assert!(located >= effort::slow_cases(500, 1_000), "{located}");
+    assert!(located >= effort::slow_cases(200, 1_000), "{located}");
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn assert_subtree_survives(text: &str, root: &str, stride: usize, open: fn(&[u8]
             .into_iter()
             .map(move |replacement| (pointer, replacement))
     });
-    for (pointer, replacement) in changes.step_by(effort::stride(1, 7)) {
+    for (pointer, replacement) in changes.step_by(effort::stride(1, 13)) {
         let mut changed = tree.clone();
         *changed.pointer_mut(pointer).unwrap() = replacement.clone();
         let text = changed.to_string();

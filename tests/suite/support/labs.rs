@@ -44,6 +44,15 @@ fn lesson_for(start: &Start) -> Option<Rc<Lesson>> {
 /// Loads lesson `id` and its test scripts from `static/courses`. Returns `None` if the lesson has
 /// no source file. Generated drills, for example, don't have one.
 pub fn load_authored(id: &str) -> Option<LoadedLesson> {
+    static CACHE: Mutex<BTreeMap<String, Option<LoadedLesson>>> = Mutex::new(BTreeMap::new());
+    let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+    cache
+        .entry(id.to_owned())
+        .or_insert_with(|| compile_lesson(id))
+        .clone()
+}
+
+fn compile_lesson(id: &str) -> Option<LoadedLesson> {
     let text = course_file(id)?;
     let shared = course_file("shared")?;
     loader::load_all(&format!("{id}.toml"), &text, ("shared.toml", &shared))

@@ -355,7 +355,7 @@ fn assert_hsm_matches(hsm: &Hsm, expected: &HsmModel, secrets: &[Secret]) {
 }
 
 proptest! {
-    #![proptest_config(effort::slow_proptest_config(200, 3_000))]
+    #![proptest_config(effort::slow_proptest_config(100, 3_000))]
 
     #[test]
     fn concurrent_clients_match_the_model(
