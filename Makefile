@@ -125,7 +125,7 @@ audit: build ## Run axe-core on every page, and Lighthouse, on the release build
 
 test-firefox: single ## Test both activation lessons and the terminal keys in headless Firefox
 	@scripts/setup firefox
-	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: habits:: single_file::
+	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: habits:: single_file:: $(if $(SLOW),--include-ignored)
 
 # There is no WebKitGTK for macOS, and Safari cannot be driven without a window and the consent of its user.
 ifeq ($(shell uname),Darwin)
@@ -133,9 +133,9 @@ test-webkit:
 	@echo 'SKIPPED: test-webkit needs WebKitGTK, which is not available on macOS'
 else
 WEBKIT = webkit
-test-webkit: single ## Run the Firefox tests in WebKit on a virtual display
+test-webkit: single ## Test both activation lessons in WebKit on a virtual display
 	@scripts/setup webkit
-	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: habits:: single_file::
+	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: single_file:: $(if $(SLOW),--include-ignored habits::)
 endif
 
 test-journey: ## Run the end-to-end tests on a development build (filter with ONLY=NAME)
@@ -162,7 +162,7 @@ test-valgrind: ## Run random calls to the PKCS #11 library under Valgrind
 
 test-long: export HSM_DOJO_TEST_EFFORT := full
 test-long: SLOW = 1
-test-long: check-docs test-native test-opentofu $(if $(PKCS11_CLIENTS),test-java test-valgrind) test-shipped audit ## Run every randomized case, end-to-end test, and theme audit (slow)
+test-long: check-docs test-native test-opentofu $(if $(PKCS11_CLIENTS),test-java test-valgrind) test-shipped audit test-firefox test-webkit ## Run every randomized case, end-to-end test, and theme audit (slow)
 	$(LINTED) cargo test --locked --workspace --test suite -- --ignored serve::protocol::
 
 # The suite compares the lab with a record of these programs, and starts none of them. RENEW=1 records new lines.

@@ -238,13 +238,9 @@ fn first_command() {
 
 /// Measures each downloaded file's size, the time to the first prompt, and the total load time.
 fn page_load() {
-    let page = Page::open("#/");
-    // Disable the service worker so that no load is served from its cache.
-    let unregister = "navigator.serviceWorker.getRegistrations()
-        .then(registrations => Promise.all(registrations.map(each => each.unregister())))";
-    page.leave();
-    page.execute(&format!("return {unregister}"), Vec::new());
-    page.add_init_script("delete Navigator.prototype.serviceWorker");
+    let page = Page::start();
+    // No load should be served from the offline cache.
+    page.disable_service_worker();
     page.add_init_script(WATCH_PAGE_LOAD);
 
     let loads = (0..=PAGE_LOAD_RUNS).map(|_| {
@@ -351,7 +347,7 @@ fn time_first_visit(directory: &Path, route: &str, script: &str, variable: &str)
 /// Measures the time from pressing Enter until the output is painted, first in a new terminal and
 /// then with a long scrollback.
 fn command_response() {
-    let page = Page::open("#/sandbox?preset=single");
+    let page = Page::open_with_service_worker("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);
     page.run(LINUX.cmu_command, CMU_PROMPT);
     time_list_users(&page, SCROLLBACK_RUNS / 10, FRAME_BUDGET_MS);
@@ -385,7 +381,7 @@ fn time_list_users(page: &Page, runs: usize, budget: f64) {
 /// Measures `listUsers` on the largest cluster, then writes the same output to xterm.js for
 /// comparison.
 fn large_output() {
-    let page = Page::open("#/sandbox?preset=big");
+    let page = Page::open_with_service_worker("#/sandbox?preset=big");
     page.wait_for("a page", || {
         page.eval::<bool>("document.querySelector('main h1') !== null")
             .then_some(())
@@ -413,7 +409,7 @@ fn large_output() {
 
 /// Measures how response time, DOM size, and memory grow over thousands of commands.
 fn long_session() {
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     page.add_init_script(EXPOSE_MEMORY);
     let long_rounds = run_session(&page, LONG_SESSION_ROUNDS);
     report_memory(

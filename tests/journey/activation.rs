@@ -51,7 +51,7 @@ fn optional_step_stays_skipped_until_it_is_done() {
 
 /// Enters every command in the activation lesson, reloading the page at each prompt.
 fn activate_with_reloads(lesson: &Lesson) {
-    let page = open_lesson(lesson);
+    let page = open_lesson_with_service_worker(lesson);
     reload_and_check(&page);
     for (line, prompt) in lesson.connect_lines {
         page.run(line, prompt);
@@ -66,7 +66,15 @@ fn activate_with_reloads(lesson: &Lesson) {
 
 /// Opens the lesson and checks that it's in its starting state.
 pub fn open_lesson(lesson: &Lesson) -> Page {
-    let page = Page::open(lesson.route);
+    await_start(Page::open(lesson.route), lesson)
+}
+
+/// Like [`open_lesson`], but lets the app prepare to work offline.
+pub fn open_lesson_with_service_worker(lesson: &Lesson) -> Page {
+    await_start(Page::open_with_service_worker(lesson.route), lesson)
+}
+
+fn await_start(page: Page, lesson: &Lesson) -> Page {
     page.await_prompt(lesson.laptop_prompt);
     page.await_cluster_state("INITIALIZED");
     assert_eq!(page.current_steps(), ["connect"]);

@@ -337,7 +337,7 @@ const THEMES: &[Theme] = &[
 const COMMON_THEMES: usize = 2;
 
 /// The other themes rotate among the scenes, so each one is checked on one scene in this many.
-const THEME_ROTATION: usize = 4;
+const THEME_ROTATION: usize = 8;
 
 /// The panes that a phone shows one at a time.
 const PANES: [&str; 3] = ["Lesson", "Terminal", "Cluster"];

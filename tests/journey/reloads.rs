@@ -103,6 +103,7 @@ fn shell_basics_survives_reloads() {
 }
 
 #[test]
+#[ignore = "slow, so it runs in `make test-long`"]
 fn full_cluster_setup_survives_reloads() {
     complete_with_reloads("the-whole-road", effort::stride(8, 8));
 }

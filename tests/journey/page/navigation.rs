@@ -6,11 +6,28 @@ use serde_json::json;
 use url::Url;
 
 use super::Page;
-use crate::driver::Browser;
+use crate::driver::{Browser, BrowserKind};
 
 impl Page {
     /// Starts a browser and loads the app at `route`, such as `#/sandbox`.
+    ///
+    /// In Chromium, this turns off the service worker, which is slow to cache the whole app.
     pub fn open(route: &str) -> Self {
+        let page = Self::start();
+        if page.browser.kind() == BrowserKind::Chromium {
+            page.disable_service_worker();
+        }
+        page.goto(route);
+        page
+    }
+
+    /// Hides service workers from the pages that load from now on. This requires Chromium.
+    pub fn disable_service_worker(&self) {
+        self.add_init_script("delete Navigator.prototype.serviceWorker");
+    }
+
+    /// Like [`Page::open`], but lets the app prepare to work offline.
+    pub fn open_with_service_worker(route: &str) -> Self {
         let page = Self::start();
         page.goto(route);
         page

@@ -4,7 +4,7 @@
 use crate::{
     activation::{
         activate, assert_finished, assert_no_stored_passwords, assert_transcript,
-        log_in_with_new_password, open_lesson, reload_and_check,
+        log_in_with_new_password, open_lesson_with_service_worker, reload_and_check,
     },
     lesson::{
         CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, RETRY_PROMPT, WINDOWS,
@@ -26,7 +26,7 @@ fn windows_activation_completes_without_network_requests() {
 /// Covers the retry and password confirmation prompts, which no other activation test reaches.
 #[test]
 fn reload_resumes_at_retry_and_password_confirmation_prompts() {
-    let page = open_lesson(&LINUX);
+    let page = open_lesson_with_service_worker(&LINUX);
     page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance_prompt);
     page.run(LINUX.cmu_command, CMU_PROMPT);
@@ -59,7 +59,7 @@ fn reload_resumes_at_retry_and_password_confirmation_prompts() {
 /// Completes the lesson using the connect button. Also checks that the app makes no more requests
 /// after it reports that it's ready to work offline.
 fn activate_without_reloads(lesson: &Lesson) {
-    let page = open_lesson(lesson);
+    let page = open_lesson_with_service_worker(lesson);
     page.await_text(OFFLINE_READY);
     let initial_requests = page.requests();
 

@@ -36,6 +36,7 @@ fn activate_linux_by_touch() {
 }
 
 #[test]
+#[ignore = "slow, so it runs in `make test-long`"]
 fn activate_windows_by_touch() {
     activate_by_touch(&WINDOWS);
 }

@@ -35,7 +35,7 @@ const COUNT_LONG_TASKS: &str = "window.longTasks = 0;
 /// Opens the sandbox without the service worker, which would otherwise prefetch every file.
 fn open_without_service_worker() -> Page {
     let page = Page::start_nonblocking();
-    page.add_init_script("delete Navigator.prototype.serviceWorker");
+    page.disable_service_worker();
     page.goto_nonblocking(SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance_prompt);
     page
@@ -215,7 +215,7 @@ fn command_resumes_once_failed_worker_loads() {
 
 #[test]
 fn key_generation_works_offline_after_one_visit() {
-    let page = Page::open(SANDBOX_ROUTE);
+    let page = Page::open_with_service_worker(SANDBOX_ROUTE);
     page.await_text("Ready to work offline.");
     page.site().go_offline();
     page.reload();

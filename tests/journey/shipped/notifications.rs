@@ -9,7 +9,7 @@ use crate::{
 #[test]
 fn notification_leaves_the_step_and_the_terminal_uncovered() {
     for (width, height) in [(1440, 900), (360, 740)] {
-        let page = Page::open(LINUX.route);
+        let page = Page::open_with_service_worker(LINUX.route);
         page.resize(width, height);
         page.click(CONNECT_BUTTON);
         page.await_text(OFFLINE_READY);

@@ -54,7 +54,7 @@ fn app_works_offline_after_first_load() {
 #[test]
 #[ignore = "slow, so it runs in `make test-long`"]
 fn lessons_open_offline_without_earlier_visit() {
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     page.await_text(OFFLINE_READY);
     page.site().set_fault("", Fault::DroppedExceptWorker);
 
@@ -75,7 +75,7 @@ fn lessons_open_offline_without_earlier_visit() {
 
 #[test]
 fn certificates_are_available_offline() {
-    let page = Page::open(certificates::SANDBOX_ROUTE);
+    let page = Page::open_with_service_worker(certificates::SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance_prompt);
     certificates::await_download(&page, 0);
     page.await_text(OFFLINE_READY);
@@ -88,7 +88,7 @@ fn certificates_are_available_offline() {
 
 #[test]
 fn failed_lesson_loads_once_server_is_back() {
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     page.add_init_script("delete Navigator.prototype.serviceWorker");
     page.goto(WINDOWS.route);
     page.await_prompt(WINDOWS.laptop_prompt);
@@ -127,7 +127,7 @@ fn service_worker_does_not_intercept_other_pages() {
 
 #[test]
 fn icons_and_social_image_exist_but_are_not_loaded() {
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     page.add_init_script("delete Navigator.prototype.serviceWorker");
     let before = page.requests().len();
     page.goto(LINUX.route);
@@ -298,7 +298,7 @@ fn app_works_without_service_workers() {
             return Promise.reject(new DOMException('no', 'SecurityError'));
         }",
     ] {
-        let page = Page::open("#/");
+        let page = Page::open_with_service_worker("#/");
         page.add_init_script(disable_workers);
         page.goto(LINUX.route);
         page.await_prompt(LINUX.laptop_prompt);
@@ -311,7 +311,7 @@ fn app_works_without_service_workers() {
 }
 
 fn open_cached_lesson() -> Page {
-    let page = Page::open(LINUX.route);
+    let page = Page::open_with_service_worker(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     page.await_text(OFFLINE_READY);
     page.assert_no_errors();

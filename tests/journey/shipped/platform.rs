@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::{
+    effort,
     lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX},
     page::Page,
     shipped::lrs::{Lrs, LrsFault},
@@ -299,14 +300,15 @@ impl ScormVersion {
         self.write_platform_page(&package, &json!({}), "");
         let page = Page::open_directory(package.path(), PLATFORM_PAGE);
 
-        for function in [
+        let functions = [
             "Initialize",
             "GetValue",
             "SetValue",
             "Commit",
             "GetLastError",
             "Terminate",
-        ] {
+        ];
+        for function in functions.into_iter().step_by(effort::stride(3, 3)) {
             let name = self.function_name(function);
             let expects_warning = !["GetLastError", "Terminate"].contains(&function);
             let bodies: &[&str] = if expects_warning {

@@ -5,7 +5,7 @@ use crate::{lesson::LINUX, page::Page, site::Site};
 
 #[test]
 fn policy_comes_first_and_is_strict() {
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     let policy: String = page.eval("document.head.firstElementChild.content");
     let rules: Vec<_> = policy.split(';').map(str::trim).collect();
     for rule in [
@@ -92,7 +92,7 @@ fn cross_origin_requests_are_blocked() {
 
 #[test]
 fn app_renders_no_style_attributes_or_scripts() {
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     for route in ["#/", LINUX.route, "#/sandbox", "#/nowhere"] {
         page.goto(route);
         page.wait_until_js(
@@ -110,7 +110,7 @@ fn app_renders_no_style_attributes_or_scripts() {
 }
 
 fn open_lesson() -> Page {
-    let page = Page::open(LINUX.route);
+    let page = Page::open_with_service_worker(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     page.assert_no_errors();
     page

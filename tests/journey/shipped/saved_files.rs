@@ -25,7 +25,7 @@ fn exported_lab_imports_into_another_browser() {
         page.output()
     };
 
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     page.click("Settings");
     page.choose_file(&path);
     page.await_prompt(CMU_PROMPT);
@@ -59,7 +59,7 @@ fn saved_work_can_be_downloaded_when_app_fails_to_start() {
         await_download(&page, &path);
     }
 
-    let page = Page::open("#/");
+    let page = Page::open_with_service_worker("#/");
     page.click("Settings");
     page.choose_file(&path);
     page.await_text("Import complete");
@@ -69,7 +69,7 @@ fn saved_work_can_be_downloaded_when_app_fails_to_start() {
 
 #[test]
 fn learner_resolves_conflict_between_tabs() {
-    let page = Page::open(LINUX.route);
+    let page = Page::open_with_service_worker(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     page.run("pwd", LINUX.laptop_prompt);
     page.in_new_tab(LINUX.route, |page| {
@@ -151,7 +151,7 @@ fn await_download(page: &Page, path: &Path) {
 }
 
 fn open_cmu() -> Page {
-    let page = Page::open(LINUX.route);
+    let page = Page::open_with_service_worker(LINUX.route);
     page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance_prompt);
     page.run(LINUX.cmu_command, CMU_PROMPT);

@@ -82,6 +82,7 @@ fn activates_cluster_from_linux() {
 }
 
 #[test]
+#[ignore = "slow, so it runs in `make test-long`"]
 fn activates_cluster_from_windows() {
     activate(&WINDOWS);
 }
