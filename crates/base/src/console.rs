@@ -180,6 +180,14 @@ impl Console {
         self.effects.push(Effect::Notice(text.into()));
     }
 
+    /// Shows a notice unless the same one is already queued, so that a loop doesn't repeat it.
+    pub fn notice_once(&mut self, text: impl Into<String>) {
+        let notice = Effect::Notice(text.into());
+        if !self.effects.contains(&notice) {
+            self.effects.push(notice);
+        }
+    }
+
     /// Shows a notice explaining the `cause` of a tool's error. Does nothing if `cause` is `None`.
     pub fn explain(&mut self, cause: Option<String>) {
         self.effects.extend(cause.map(Effect::Notice));

@@ -43,6 +43,11 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         "deleteUser success on server 2(10.0.1.12)",
     ),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
+    (
+        "bash-hashed",
+        &["kim"],
+        "seq is hashed (/usr/bin/seq)\n/tmp\nhello\n",
+    ),
     ("step-tried", &["pwd"], "/home/learner\n"),
     (
         "cli-second-password",

@@ -40,6 +40,14 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
         "(exit 3) 2> >(cat); (echo a; sleep 1; exit) > >(rev)",
         "a\n",
     ),
+    (
+        "(sleep 1; type sleep)",
+        "sleep is hashed (/usr/bin/sleep)\n",
+    ),
+    (
+        r"bash -c $'shopt -s extglob; sleep 1\ncase a in @(a|b)) echo yes; esac'",
+        "yes\n",
+    ),
     ("(exec > >(rev); echo ab; sleep 1; echo cd)", "ba\ndc\n"),
     (
         "for i in 1; do echo a$(sleep 1; break; echo b); done",
@@ -190,6 +198,7 @@ fn bugs_in_bash_4_show_a_notice_only_there() {
         "echo $'\\u00e9'",
         "echo -e '\\u00e9'",
         "printf %b '\\u00e9'",
+        r#"bash -c $'cat <<E\n${x:-\\"}\nE'"#,
     ] {
         let has_notice = |preset| run(preset, line, false).contains("doesn't simulate that bug");
         assert!(has_notice(BASH_4), "{line}");
@@ -215,6 +224,34 @@ fn unsimulated_features_show_a_notice() {
         ("exec -a name true", "exec -a"),
         ("BASH_ENV=lib bash -c :", "BASH_ENV"),
         (". /dev/stdin", "sourcing input"),
+        ("sh -c :", "POSIX mode"),
+        ("echo : | bash --posix", "POSIX mode"),
+        ("echo '#!/bin/sh' > s; chmod +x s; ./s", "POSIX mode"),
+        ("echo '#!/bin/zsh' > s; chmod +x s; ./s", "doesn't simulate"),
+        (
+            r"printf '#!/bin/bash\r\n' > s; chmod +x s; ./s",
+            "Windows line endings",
+        ),
+        ("echo !(x)", "shopt -s extglob"),
+        (
+            "f() { shopt -s extglob; case a in @(a|b)) ;; esac; }",
+            "an earlier line",
+        ),
+        ("{ echo > /dev/stderr; } 2> log", "Use >&2 instead"),
+        (
+            r"bash -c $'x=$(cat <<E\na\nE)'",
+            "the line that ends a here-document",
+        ),
+        ("a=(@(x|y))", "shopt -s extglob"),
+        ("{ :; } > @(x|y)", "shopt -s extglob"),
+        (
+            "(PATH=.:$PATH; seq 1; echo : > seq; chmod +x seq; seq)",
+            "keep using /usr/bin/seq",
+        ),
+        (
+            "(PATH=.:$PATH; echo '#!/bin/perl' > s; chmod +x s; s)",
+            "doesn't simulate",
+        ),
         ("CDPATH=/opt", "CDPATH"),
         ("(PATH=/opt/cloudhsm/bin)", "no longer includes /usr/bin"),
         (
@@ -279,4 +316,16 @@ fn notice_for_an_option_does_not_list_other_commands() {
         run(BASH_5, "printf '%(%F)T'", false),
         "[HSM Dojo doesn't simulate printf %(. Nothing was run.]"
     );
+}
+
+#[test]
+fn a_loop_that_runs_sh_explains_posix_mode_once() {
+    let output = run(BASH_5, "for i in 1 2 3; do sh -c :; done", false);
+    assert_eq!(output.matches("POSIX mode").count(), 1, "{output}");
+}
+
+#[test]
+fn the_suggested_command_removes_windows_line_endings() {
+    let line = r"printf '#!/bin/bash\r\necho ok\r\n' > s; sed -i 's/\r$//' s; chmod +x s; ./s";
+    assert_eq!(run(BASH_5, line, false), "ok\n");
 }

@@ -119,8 +119,9 @@ pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Progr
     }
 
     for path in context.candidates(command) {
-        if let Ok(program) = find_at_path(&path, user, context) {
-            return Ok(program);
+        let result = find_at_path(&path, user, context);
+        if matches!(result, Ok(_) | Err(LaunchError::Unsupported)) {
+            return result;
         }
     }
 
@@ -160,7 +161,7 @@ fn find_at_path(path: &str, user: &str, context: &ProgramContext) -> Result<Prog
 fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, LaunchError> {
     let text = std::str::from_utf8(bytes).map_err(|_| LaunchError::InvalidFormat)?;
     let first_line = text.strip_prefix("#!").and_then(|rest| rest.lines().next());
-    let command = first_line.unwrap_or("sh").trim();
+    let command = first_line.unwrap_or("bash").trim();
     // The kernel passes everything after the interpreter as one argument, so `env` can't take
     // options.
     let (interpreter, options) = command
@@ -172,5 +173,10 @@ fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Pro
     }
     let mut shell = Shell::for_script(path, text, context);
     shell.set_options(options.to_owned());
+    if let Some(name) = interpreter.rsplit(['/', ' ']).next()
+        && name != "bash"
+    {
+        shell.substitute_for(name);
+    }
     Ok(Program::Shell(shell))
 }

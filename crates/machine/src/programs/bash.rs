@@ -29,10 +29,25 @@ pub struct Bash {
     options: String,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pipefail: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    posix: bool,
+}
+
+/// `sh`, which is the same as `bash --posix`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Sh(Bash);
+
+impl Interactive for Sh {}
+
+impl Run for Sh {
+    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        self.0.posix = true;
+        self.0.handle(event, context)
+    }
 }
 
 /// Options that are accepted but make no difference in the simulator.
-const IGNORED_OPTIONS: &[&str] = &["--norc", "--noprofile", "--posix"];
+const IGNORED_OPTIONS: &[&str] = &["--norc", "--noprofile"];
 
 const UNSIMULATED_LETTERS: &str = "bhkmnprtvBCDHOPT";
 const UNSIMULATED_OPTIONS: &[&str] = &[
@@ -126,6 +141,10 @@ impl Bash {
             let letters = match option.as_str() {
                 "-" | "--" => break,
                 "--login" => "l",
+                "--posix" => {
+                    self.posix = true;
+                    continue;
+                }
                 option if IGNORED_OPTIONS.contains(&option) => "",
                 option if option.starts_with('+') || UNSIMULATED_OPTIONS.contains(&option) => {
                     return Err(context.report_unsupported(&format!("bash {option}")));
@@ -161,6 +180,9 @@ impl Bash {
         shell.set_options(self.options.clone());
         if self.pipefail {
             shell.enable_pipefail();
+        }
+        if self.posix {
+            shell.substitute_for("sh");
         }
         context.start_shell(shell, arguments.to_vec(), None);
     }

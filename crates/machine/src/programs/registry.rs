@@ -49,7 +49,7 @@ registry! {
         "awk" => FilterProgram<awk::Awk>, linux(&["awk", "gawk"]);
         "base64" => FilterProgram<base64::Base64>, linux(&["base64"]);
         "basename" => basename::Basename, linux(&["basename"]);
-        "bash" => bash::Bash, linux(&["bash", "sh"]);
+        "bash" => bash::Bash, linux(&["bash"]);
         "[" => test::Bracket, linux(&["["]);
         "chmod" => EachFile<chmod::Chmod>, linux(&["chmod"]);
         "chown" => EachFile<chown::Chown>, linux(&["chown"]);
@@ -103,6 +103,7 @@ registry! {
         "sed" => FilterProgram<sed::Sed>, linux(&["sed"]);
         "seq" => seq::Seq, linux(&["seq"]);
         "service" => service::Service, linux(&["service"]);
+        "sh" => bash::Sh, linux(&["sh"]);
         "sha256sum" => FilterProgram<sum::Sum<256>>, linux(&["sha256sum"]);
         "sleep" => sleep::Sleep, linux(&["sleep"]);
         "sort" => FilterProgram<sort::Sort>, linux(&["sort"]);

@@ -92,7 +92,7 @@ impl Watch {
         // Pipe through `cat` so that the command doesn't see a terminal and never starts a pager.
         // This matches the real `watch`.
         let command = [
-            "sh".to_owned(),
+            "bash".to_owned(),
             "-c".to_owned(),
             format!("{{ {}\n}} </dev/null | cat", self.command),
         ];

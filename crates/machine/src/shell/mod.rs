@@ -49,7 +49,7 @@ pub struct Shell {
     flavour: Flavour,
     #[serde(rename = "folder")]
     directory: Path,
-    /// The previous working directory, which `cd -` returns to.
+    /// The previous working directory, in saves from before `cd` stored it in `OLDPWD`.
     #[serde(rename = "last_folder")]
     last_directory: Option<Path>,
     /// The last command's exit status.
@@ -155,6 +155,11 @@ impl Shell {
 
     pub(crate) fn enable_pipefail(&mut self) {
         self.bash.named_options.insert("pipefail".to_owned());
+    }
+
+    /// Records that Bash is running instead of the shell `name`, so that it starts with a notice.
+    pub(crate) fn substitute_for(&mut self, name: &str) {
+        self.bash.requested_shell = Some(name.to_owned());
     }
 
     /// Creates an interactive Bash shell that isn't a login shell.
@@ -288,10 +293,8 @@ impl Shell {
     ) -> Result<(), FileError> {
         let files = context.files();
         files.check_can_enter(directory, &context.user)?;
-        self.last_directory = Some(std::mem::replace(
-            &mut self.directory,
-            files.with_stored_case(directory),
-        ));
+        self.directory = files.with_stored_case(directory);
+        self.last_directory = None;
         Ok(())
     }
 

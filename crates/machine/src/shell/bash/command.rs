@@ -237,6 +237,9 @@ impl Shell {
             context,
         ) {
             Ok(program) => {
+                if variables.iter().all(|(variable, _)| variable != "PATH") {
+                    self.hash_program(name, context);
+                }
                 let stage = PipelineStage {
                     program,
                     arguments: arguments.to_vec(),

@@ -11,6 +11,7 @@ use brush_parser::ast::{
 
 use super::{
     built_ins::is_declaration,
+    extglob,
     parser::ParseError,
     script::{Assignment, CommandStep, Script, Step},
 };
@@ -35,6 +36,12 @@ pub fn compile(program: &Program) -> Result<Script, ParseError> {
             Err(ParseError::Unsupported(feature)) => {
                 compiler.steps.truncate(start);
                 compiler.emit(Step::Unsupported(feature.to_owned()));
+            }
+            // Inserting a step would shift the jump targets, so compile the command again.
+            Ok(()) if extglob::is_required(&compiler.steps[start..]) => {
+                compiler.steps.truncate(start);
+                compiler.emit(Step::RequireExtglob);
+                compiler.list(list)?;
             }
             result => result?,
         }

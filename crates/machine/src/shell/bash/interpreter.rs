@@ -7,7 +7,7 @@ use dojo_base::{SIMULATOR, program::Outcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Expander, Halt, Shell, Version,
+    Expander, Halt, Shell, Version, extglob,
     loops::Loop,
     parser,
     script::{Script, Step},
@@ -18,6 +18,10 @@ use crate::kernel::{
     run::INTERRUPTED,
     streams::{PipeId, Streams},
 };
+
+const FOREGROUND_NOTICE: &str = "In a real shell, a trailing & runs the command in the background. \
+    In this lab, the command runs in the foreground, so the prompt returns when the command \
+    finishes.";
 
 /// The number of steps that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
 const STEPS_PER_TURN: usize = 500;
@@ -482,14 +486,13 @@ impl Shell {
             Step::PrintPosixTime => self.print_posix_time(context),
             Step::Unsupported(feature) => return Err(Halt::Unsupported(feature)),
             Step::SyntaxError(text) => self.report_syntax_error(&text, context),
-            Step::Boundary | Step::CheckStatus => {}
+            Step::RequireExtglob if !self.bash.has_named_option("extglob") => {
+                self.abort_with_notice(extglob::NOTICE, context);
+            }
+            Step::Boundary | Step::CheckStatus | Step::RequireExtglob => {}
             Step::Exit => return Ok(Flow::Exit),
             Step::ExitOnError => return Ok(self.exit_on_error(context)),
-            Step::ForegroundNotice => context.console.notice(
-                "In a real shell, a trailing & runs the command in the background. In this lab, \
-                 the command runs in the foreground, so the prompt returns when the command \
-                 finishes.",
-            ),
+            Step::ForegroundNotice => context.console.notice(FOREGROUND_NOTICE),
         }
         Ok(Flow::Continue)
     }

@@ -17,6 +17,7 @@ mod command;
 mod compiler;
 mod conditional;
 mod expansion;
+mod extglob;
 mod history;
 mod interpreter;
 mod loops;
@@ -25,6 +26,7 @@ mod predefined;
 pub mod quoting;
 mod redirections;
 mod script;
+mod startup;
 mod subshells;
 mod substitution;
 mod trace;
@@ -127,6 +129,12 @@ pub(super) struct Bash {
     /// The file that defined each function, unless it's the shell's own script or input.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     function_files: BTreeMap<String, String>,
+    /// The path of each program that has run since `PATH` last changed, by name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    hashed: BTreeMap<String, String>,
+    /// The shell that the learner asked for, such as `sh`, if it wasn't Bash.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requested_shell: Option<String>,
     /// The calls that were in progress when this subshell started, outermost first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     parent_calls: Vec<Call>,
@@ -370,7 +378,7 @@ fn prompt(directory: &Path, user: &str, machine: &Machine) -> String {
 pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramContext) -> Outcome {
     let is_reading = shell.bash.pending_read.is_some();
     match event {
-        Event::Started(arguments) => shell.start_script(arguments, context),
+        Event::Started(arguments) => shell.start(arguments, context),
         Event::Line(line) if is_reading => shell.continue_read((line + "\n").as_bytes(), context),
         Event::Bytes(bytes) if is_reading => shell.continue_read(&bytes, context),
         Event::EndOfInput if is_reading => shell.finish_read(false, context),
@@ -389,19 +397,6 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
 }
 
 impl Shell {
-    /// Loads the script that this shell was created to run, if there is one.
-    fn start_script(&mut self, arguments: Vec<String>, context: &mut ProgramContext) {
-        if let Some(text) = self.bash.pending_input.take() {
-            self.bash.arguments = arguments;
-            self.set_seconds(0, context);
-            // Bash doesn't inherit these from its environment.
-            for name in ["IFS", "OPTIND"] {
-                self.bash.variables.remove(name);
-            }
-            self.load_script(&text, context);
-        }
-    }
-
     /// Handles a line entered at the prompt, and runs the command if it's now complete.
     fn handle_line(&mut self, line: &str, context: &mut ProgramContext) -> Outcome {
         // A continuation line may be inside quotes or a here-document, where `!` can be literal, so
@@ -422,6 +417,7 @@ impl Shell {
         // Only the delimiter can end a here-document, so buffer any other line without parsing.
         if let Some(delimiter) = &self.bash.here_delimiter
             && delimiter != line.trim_start_matches('\t')
+            && !parser::closes_substitution(&line, delimiter)
         {
             report_mistyped_delimiter(&text, delimiter, context);
             self.bash.pending_input = Some(text);

@@ -9,7 +9,7 @@ use crate::{
         context::ProgramContext,
         streams::{PipeRole, Sink, Source, Streams},
     },
-    shell::redirection::{Redirection, sink_mut},
+    shell::redirection::{Redirection, STDERR, STDOUT, sink_mut},
     support::wording,
 };
 
@@ -96,10 +96,11 @@ impl Shell {
                     };
                     match sink {
                         Ok(sink) => {
-                            if let Sink::File(path) = &sink
+                            if let Sink::File(target) = &sink
                                 && !appends
                             {
-                                files.truncate(path, expander.context);
+                                report_reopened_stream(&path, expander.context);
+                                files.truncate(target, expander.context);
                             }
                             expander.shell.set_reader_streams(&sink, &streams);
                             for descriptor in descriptors {
@@ -166,6 +167,19 @@ impl Shell {
         self.print_error(&format!("{path}: {}", wording::linux_error(error)), context);
         self.reject(path, "redirection", 1, context);
     }
+}
+
+/// Shows a notice if `path` reopens a standard stream, when that stream is going to a file.
+fn report_reopened_stream(path: &str, context: &mut ProgramContext) {
+    let descriptor = match path {
+        "/dev/stdout" => STDOUT,
+        "/dev/stderr" => STDERR,
+        _ => return,
+    };
+    context.console.notice_once(format!(
+        "On a real machine, > {path} would erase the file that the stream is redirected to. Use \
+         >&{descriptor} instead."
+    ));
 }
 
 /// Opens a here-document or here-string. Bash 4.2 stores it in a file, and 5.2 uses a pipe.

@@ -100,6 +100,8 @@ pub enum Step {
     Exit,
     /// Exits the shell because of `set -e`.
     ExitOnError,
+    /// Stops the script with a notice unless the `extglob` option is on.
+    RequireExtglob,
     /// Marks the end of a top-level command. Execution resumes here after an expansion error.
     #[serde(rename = "border")]
     Boundary,

@@ -187,6 +187,8 @@ impl Shell {
         }
         if name == "OPTIND" {
             self.bash.option_offset = 0;
+        } else if name == "PATH" {
+            self.bash.hashed.clear();
         }
 
         match variable {

@@ -5,7 +5,7 @@ use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Halt, Version},
+        bash::{Halt, Version, variables::Variable},
     },
     support::wording,
 };
@@ -33,6 +33,7 @@ impl Shell {
             Some(path) => path.to_owned(),
         };
 
+        let previous = context.files().style().display(&self.directory);
         if let Err(error) = self.enter(&target, context) {
             context.report_rejection("cd", "no-such-file");
             let reason = wording::linux_error(error);
@@ -42,10 +43,9 @@ impl Shell {
             context.print_line(&target);
         }
         context.directory = self.directory.clone();
-        // These are computed from the directory unless they've been assigned.
-        for name in ["PWD", "OLDPWD"] {
-            self.store(name, None, context);
-        }
+        self.store("OLDPWD", Some(Variable::new_exported(previous)), context);
+        // `PWD` is computed from the directory unless it's been assigned.
+        self.store("PWD", None, context);
         Ok(0)
     }
 

@@ -26,6 +26,26 @@ impl Shell {
         context.is_built_in(name) || BUILT_IN_PROGRAMS.contains(&name)
     }
 
+    /// Records where `name` was found in `PATH`. Real Bash wouldn't search for it again, so this
+    /// shows a notice if the location has changed.
+    pub(in crate::shell::bash) fn hash_program(
+        &mut self,
+        name: &str,
+        context: &mut ProgramContext,
+    ) {
+        if !name.contains('/')
+            && !Self::is_shell_built_in(name, context)
+            && let Some(path) = context.program_path(name)
+            && let Some(previous) = self.bash.hashed.insert(name.to_owned(), path.clone())
+            && previous != path
+        {
+            context.console.notice(format!(
+                "A real shell would keep using {previous} until you run hash -r. This lab runs \
+                 {path} right away."
+            ));
+        }
+    }
+
     fn meaning(&self, name: &str, context: &ProgramContext) -> Option<Meaning> {
         if let Some(definition) = self.alias(name) {
             Some(Meaning::Alias(definition.to_owned()))
@@ -95,7 +115,11 @@ impl Shell {
             if flags.has('t') {
                 context.print_line(kind);
             } else if flags.any_of("pP").is_none() {
-                context.print_line(&format!("{name} is {description}"));
+                if kind == "file" && self.bash.hashed.contains_key(name) {
+                    context.print_line(&format!("{name} is hashed ({description})"));
+                } else {
+                    context.print_line(&format!("{name} is {description}"));
+                }
                 if kind == "function" && context.streams.output != Sink::Null {
                     context
                         .console

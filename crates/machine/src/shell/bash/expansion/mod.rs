@@ -395,6 +395,13 @@ impl<'a, 'b> Expander<'a, 'b> {
                     segments.push(Segment::literal(text));
                 }
                 WordPiece::EscapeSequence(text) => {
+                    if text == "\\\""
+                        && quoting == Quoting::QuotedOperand
+                        && self.position == Position::HereDocument
+                    {
+                        self.version()
+                            .reject_if_4_2("\\\" inside ${…} in a here-document")?;
+                    }
                     segments.push(Segment::literal(text[1..].to_owned()));
                 }
                 WordPiece::DoubleQuotedSequence(inner)

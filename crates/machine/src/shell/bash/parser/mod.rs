@@ -280,18 +280,33 @@ fn split_braced_variable(text: &str) -> Option<(&str, &str)> {
     (is_plain_name && !rest.starts_with(is_identifier_char)).then_some((name, rest))
 }
 
+/// Returns `true` for a line such as `EOF)`, which ends both a here-document and a `$(...)`.
+pub fn closes_substitution(line: &str, delimiter: &str) -> bool {
+    let rest = line.trim_start_matches('\t').strip_prefix(delimiter);
+    !delimiter.is_empty() && rest.is_some_and(|rest| rest.trim_start().starts_with(')'))
+}
+
 fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
     let TokenizerError::UnterminatedHereDocuments(delimiter, _) = error else {
         return ParseError::Incomplete;
     };
+    let delimiter = delimiter.trim().replace(['\'', '"', '\\'], "");
+    let is_in_substitution = text.split("$(").skip(1).any(|rest| {
+        rest.split_once("<<")
+            .is_some_and(|(command, _)| !command.contains(')'))
+    });
+    if is_in_substitution
+        && text
+            .lines()
+            .any(|line| closes_substitution(line, &delimiter))
+    {
+        return ParseError::Unsupported("closing $(…) on the line that ends a here-document");
+    }
     let line = text
         .lines()
         .position(|line| line.contains("<<"))
         .map_or(1, |index| index + 1);
-    ParseError::UnterminatedHereDocument {
-        delimiter: delimiter.trim().replace(['\'', '"', '\\'], ""),
-        line,
-    }
+    ParseError::UnterminatedHereDocument { delimiter, line }
 }
 
 /// Checks that each reserved word, such as `then` or `done`, is valid in the enclosing compound
