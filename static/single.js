@@ -21,6 +21,8 @@ const run = async () => {
     if (!window.DecompressionStream) throw new Error('Your browser is too old. Use a version from 2024 or later.');
     const files = Object.fromEntries([...document.querySelectorAll('[data-file]')].map(file => [file.dataset.file, file.text]));
     window.fetch = answerWith(files, window.fetch);
+    // The chunk loader calls this. Each file's gzip checksum already detects corruption.
+    window.fetchModule = (/** @type {URL} */ url) => fetch(url).then(response => response.arrayBuffer());
     // The worker has no page, so it brings its program along.
     const worker = await fetch(dataset.worker).then(answer => answer.text());
     const own = JSON.stringify({ [dataset.jobs]: files[dataset.jobs] });

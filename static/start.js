@@ -11,8 +11,69 @@
     let hasStyles = false;
     let message;
 
-    // The app starts two scripts by their addresses: the service worker, and the worker for cryptographic jobs.
-    const isOurs = address => address === offline || address === worker;
+    /** @typedef {{ file: Blob, integrity: string }} Download */
+
+    /**
+     * Checks a module's hash and compiles it. A worker runs this function's source, so it can't use outer variables.
+     *
+     * @param {Download} download
+     * @returns {Promise<WebAssembly.Module>}
+     */
+    const compile = async ({ file, integrity }) => {
+        const bytes = await file.arrayBuffer();
+        const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
+        if (`sha256-${btoa(String.fromCharCode(...digest))}` !== integrity) {
+            throw new Error('A WebAssembly module failed its integrity check.');
+        }
+        return WebAssembly.compile(bytes);
+    };
+
+    /** @type {string | undefined} */
+    let compilerUrl;
+
+    /**
+     * @param {Download} download
+     * @returns {Promise<WebAssembly.Module>}
+     */
+    const compileInWorker = async download => {
+        const source = `onmessage = ({ data }) => (${compile})(data).then(postMessage).catch(() => postMessage(null));`;
+        compilerUrl ??= URL.createObjectURL(new Blob([source], { type: 'text/javascript' }));
+        const compiler = new Worker(compilerUrl);
+        return new Promise((resolve, reject) => {
+            compiler.onmessage = ({ data }) => data ? resolve(data) : reject();
+            compiler.onmessageerror = reject;
+            compiler.onerror = reject;
+            compiler.postMessage(download);
+        }).finally(() => compiler.terminate());
+    };
+
+    // For a smaller module, starting a worker takes longer than the work it would do.
+    const WORKER_MIN_BYTES = 1_000_000;
+
+    /**
+     * Downloads, verifies, and compiles a module. The chunk loader uses this too (see scripts/seal).
+     *
+     * The `integrity` option of `fetch` hashes on the main thread, so a large module would briefly freeze the page.
+     *
+     * @param {string | URL} url
+     * @param {{ integrity?: string, signal?: AbortSignal }} options
+     * @returns {Promise<WebAssembly.Module>}
+     */
+    window.fetchModule = async (url, { integrity, signal }) => {
+        // A development build has no hashes, and a page served over plain HTTP has no Web Crypto.
+        if (!integrity || !crypto.subtle) {
+            const response = await fetch(url, { integrity, signal });
+            return WebAssembly.compile(await response.arrayBuffer());
+        }
+        const response = await fetch(url, { signal });
+        const download = { file: await response.blob(), integrity };
+        if (download.file.size < WORKER_MIN_BYTES) return compile(download);
+        // The host's own security policy may block the worker.
+        return compileInWorker(download).catch(() => compile(download));
+    };
+
+    // The app starts three scripts by URL: the service worker, the cryptography worker, and the compiler.
+    const isOurs = address => [offline, worker, compilerUrl].includes(address);
     window.trustedTypes?.createPolicy('default', { createScriptURL: address => isOurs(address) ? address : null });
 
     // index.html has static previews of two pages. The style sheet shows one of them or a loading message.
@@ -39,8 +100,8 @@
         const showsTerminal = preview() === 'lesson' && matchMedia('(width >= 48rem)').matches;
         const isReading = preview() && !showsTerminal;
         if (isReading) await firstPaint();
-        // Compiling from the response starts the app sooner, but compiling from bytes keeps a preview more responsive meanwhile.
-        const answer = fetch(program, { integrity }).then(response => isReading ? response.arrayBuffer() : response);
+        // Compiling from the response starts the app sooner, but compiling in a worker keeps a preview more responsive meanwhile.
+        const answer = isReading ? fetchModule(program, { integrity }) : fetch(program, { integrity });
         // The module may fail first.
         answer.catch(() => {});
         const { default: init } = await import(glue.src);

@@ -39,7 +39,7 @@ const POLICY_HEADER: &str = "Content-Security-Policy";
 /// release build's policy, except that it allows inline scripts.
 const FALLBACK_POLICY: &str = "default-src 'none'; \
     script-src 'self' 'wasm-unsafe-eval' 'unsafe-inline'; style-src 'self'; img-src 'self'; \
-    font-src 'self'; connect-src 'self'; manifest-src 'self'; worker-src 'self'; \
+    font-src 'self'; connect-src 'self'; manifest-src 'self'; worker-src 'self' blob:; \
     base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'; \
     trusted-types default";
 

@@ -327,3 +327,41 @@ fn lesson_with_staged_commands_waits_for_chunks() {
     page.site().clear_fault();
     page.await_prompt(LINUX.laptop_prompt);
 }
+
+#[test]
+fn large_modules_are_compiled_off_the_main_thread() {
+    let page = Page::start_nonblocking();
+    page.add_init_script(
+        "const { compile } = WebAssembly;
+        WebAssembly.compile = bytes => {
+            window.largest = Math.max(window.largest ?? 0, bytes.byteLength);
+            return compile(bytes);
+        };",
+    );
+    page.goto_nonblocking("#/sandbox");
+    page.await_prompt(LINUX.instance_prompt);
+    page.type_text("jq -n '111 * 111'\n");
+    page.await_text("12321");
+
+    let largest: usize = page.eval("window.largest");
+    assert!(largest < 1_000_000, "{largest} bytes");
+}
+
+#[test]
+fn chunks_are_verified_with_or_without_workers_and_web_crypto() {
+    // This is a valid, empty module, so only the hash check can reject it.
+    let replacement = Fault::Body("\0asm\x01\0\0\0");
+    for script in ["", "delete window.Worker", "delete Crypto.prototype.subtle"] {
+        let page = Page::start_nonblocking();
+        page.add_init_script(script);
+        page.site().set_fault(REST_CHUNK, replacement);
+        page.goto_nonblocking("#/sandbox");
+        page.await_prompt(LINUX.instance_prompt);
+        page.type_text("jq -n '111 * 111'\n");
+        page.await_text(LOAD_ERROR);
+
+        page.site().clear_fault();
+        page.click("Try again");
+        page.await_text("12321");
+    }
+}

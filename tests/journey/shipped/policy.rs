@@ -12,7 +12,7 @@ fn policy_comes_first_and_is_strict() {
         "default-src 'none'",
         "style-src 'self'",
         "connect-src 'self'",
-        "worker-src 'self'",
+        "worker-src 'self' blob:",
         "base-uri 'none'",
         "form-action 'none'",
         "require-trusted-types-for 'script'",
@@ -41,6 +41,7 @@ fn injected_script_does_not_run() {
                     'beforeend', '<img src=x onerror=\"window.intruded = true\">');
             },
             () => { new Worker('icon.svg'); },
+            () => { new Worker(URL.createObjectURL(new Blob(['']))); },
         ].filter(attempt => {
             try {
                 attempt();
