@@ -196,7 +196,7 @@ impl Jq {
                 let name = Version::installed(context).name();
                 context.print(&format!("{name}\n"));
                 return Err(0);
-            } else if argument.starts_with('-') && argument != "-" {
+            } else if is_option(argument) {
                 self.parse_flags(argument, context)?;
             } else if self.filter.is_none() {
                 self.filter = Some(argument.as_str().into());
@@ -408,6 +408,13 @@ impl Jq {
             }
         }
     }
+}
+
+/// Distinguishes an option from a filter that starts with a minus sign, such as `-1` or `-.count`.
+fn is_option(argument: &str) -> bool {
+    argument
+        .strip_prefix('-')
+        .is_some_and(|rest| rest.starts_with(|it: char| it == '-' || it.is_ascii_alphabetic()))
 }
 
 fn report_usage_error(message: &str, context: &mut ProgramContext) -> i32 {
