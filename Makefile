@@ -76,8 +76,14 @@ dist: single scorm $(if $(PKCS11_CLIENTS),pkcs11) ## Build and smoke-test the re
 
 # Each stage compiles its code once, and would only pay for what makes a second time faster.
 test: export CARGO_INCREMENTAL ?= 0
+ifeq ($(shell uname),Linux)
+# Huge pages speed up the compiler, especially in a virtual machine.
+test: export MALLOC_CONF ?= thp:always,metadata_thp:always
+# The headless shell starts faster than the full browser, which the other targets use.
+test: export HSM_DOJO_CHROMIUM ?= $(shell grep -qs '^ID=debian$$' /etc/os-release && echo /usr/lib/chromium/chromium-headless-shell)
+endif
 test: ## Run the full test suite: the targets from check through test-webkit below
-	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny shellcheck expect pexpect jq python aws-clients $(PKCS11_CLIENTS) browser firefox $(WEBKIT) audits platforms
+	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny shellcheck expect pexpect jq python aws-clients $(PKCS11_CLIENTS) browser headless-shell firefox $(WEBKIT) audits platforms
 	@scripts/test check test-native -- build single scorm test-web test-plain -- test-shipped audit test-firefox $(WEBKIT:%=test-%)
 
 quick: export HSM_DOJO_TEST_EFFORT := quick

@@ -2,6 +2,7 @@
 //!
 //! `HSM_DOJO_BROWSER` selects `chromium` (the default), `firefox`, or `webkit`. All three are
 //! controlled through `WebDriver`, and some tests also use Chromium's debugging protocol (CDP).
+//! `HSM_DOJO_CHROMIUM` can name a different Chromium executable for headless runs.
 
 use std::{
     any::Any,
@@ -124,7 +125,13 @@ impl BrowserKind {
         };
         match self {
             Self::Chromium => {
-                let options = config["goog:chromeOptions"].clone();
+                let mut options = config["goog:chromeOptions"].clone();
+                if let Ok(path) = std::env::var("HSM_DOJO_CHROMIUM")
+                    && !path.is_empty()
+                    && !is_headed()
+                {
+                    options["binary"] = path.into();
+                }
                 set(
                     "goog:chromeOptions",
                     apply_headed_mode(options, "--headless=new"),
