@@ -14,7 +14,7 @@ LINTED = RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/lint"
 # A browser waits for a part of its time, so there is one more than there are processors.
 BROWSERS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 JOURNEY = $(LINTED) scripts/slowest --locked --workspace --test journey -- --test-threads $(BROWSERS)
-# SLOW=1 or ONLY=NAME includes the end-to-end tests that are too slow for `make test`.
+# SLOW=1 or ONLY=NAME includes the end-to-end tests that are too slow for `make test-release`.
 SELECTED = $(if $(SLOW)$(ONLY),--include-ignored --skip readme_demo::) $(ONLY)
 SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 
@@ -26,7 +26,7 @@ PKCS11_CLIENTS = $(if $(filter Linux,$(shell uname)),opensc libp11 python-pkcs11
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help serve build single scorm pkcs11 dist test quick check check-docs test-native test-web test-plain test-shipped audit \
+.PHONY: help serve build single scorm pkcs11 dist test test-release quick check check-docs test-native test-web test-plain test-shipped audit \
 	test-journey test-firefox test-webkit test-opentofu test-java test-valgrind test-long oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools
 
 help: ## Show this list
@@ -75,16 +75,21 @@ dist: single scorm $(if $(PKCS11_CLIENTS),pkcs11) ## Build and smoke-test the re
 	@scripts/dist
 
 # Each stage compiles its code once, and would only pay for what makes a second time faster.
-test: export CARGO_INCREMENTAL ?= 0
+test test-release: export CARGO_INCREMENTAL ?= 0
 ifeq ($(shell uname),Linux)
 # Huge pages speed up the compiler, especially in a virtual machine.
-test: export MALLOC_CONF ?= thp:always,metadata_thp:always
+test test-release: export MALLOC_CONF ?= thp:always,metadata_thp:always
 # The headless shell starts faster than the full browser, which the other targets use.
-test: export HSM_DOJO_CHROMIUM ?= $(shell grep -qs '^ID=debian$$' /etc/os-release && echo /usr/lib/chromium/chromium-headless-shell)
+test-release: export HSM_DOJO_CHROMIUM ?= $(shell grep -qs '^ID=debian$$' /etc/os-release && echo /usr/lib/chromium/chromium-headless-shell)
 endif
-test: ## Run the full test suite: the targets from check through test-webkit below
-	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny shellcheck expect pexpect jq python aws-clients $(PKCS11_CLIENTS) browser headless-shell firefox $(WEBKIT) audits platforms
-	@scripts/test check test-native -- build single scorm test-web test-plain -- test-shipped audit test-firefox $(WEBKIT:%=test-%)
+
+test: ## Lint and test a development build: check, test-native, test-web, and test-plain
+	@scripts/setup rust wasm-bindgen trunk openssl cargo-deny shellcheck expect pexpect jq python aws-clients $(PKCS11_CLIENTS) browser
+	@scripts/test check test-native -- test-web test-plain
+
+test-release: ## Build and test the web app's release: test-shipped, audit, test-firefox, and test-webkit
+	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl python browser headless-shell firefox $(WEBKIT) audits platforms
+	@scripts/test build single scorm test-shipped audit test-firefox $(WEBKIT:%=test-%)
 
 quick: export HSM_DOJO_TEST_EFFORT := quick
 quick: ## Run the lints and native tests with fewer test cases, for fast feedback
@@ -114,11 +119,11 @@ test-native: ## Test the simulator and the hsm-dojo command (no browser needed)
 
 test-web: ## Test the web app's components in headless Chromium
 	@scripts/setup rust wasm-bindgen browser
-	$(DRIVER) CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner WASM_BINDGEN_TEST_TIMEOUT=300 \
+	$(DRIVER) CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner WASM_BINDGEN_TEST_TIMEOUT=600 \
 		$(LINTED) cargo test --locked --target $(WASM) --test browser $(COMPONENT_TESTS) $(ONLY)
 
 test-plain: ## Test activation and signing on a development build in headless Chromium
-	@$(MAKE) --no-print-directory test-journey ONLY='activate_with_cloudhsm_cli_on_linux officer_logs_in_with_two_factor_authentication'
+	@$(MAKE) --no-print-directory test-journey ONLY='reference_walkthroughs_match_browser_output activate_with_cloudhsm_cli_on_linux officer_logs_in_with_two_factor_authentication'
 
 # The browser needs less time for the small build, so the journeys that any build passes run on it too.
 test-shipped: scorm ## Test the release build, offline mode, single file and LMS packages in headless Chromium

@@ -1,4 +1,4 @@
-# On GitHub: `make test` for each push and pull request. Once a week the checks whose result can change without a commit.
+# On GitHub: `.ci/run` for each push and pull request. Once a week the checks whose result can change without a commit.
 # A tag such as v0.1.0 is a release: its page is published, and its archives are attached to it. The environment
 # github-pages of the repository must allow tags v* to deploy; at first it allows only the main branch.
 # As on any Debian, scripts/setup installs the browsers and tools. Git fetches the commit, so that the only actions are
