@@ -149,8 +149,9 @@ const WATCH_PAGE_LOAD: &str = "
         if (prompt && window.promptAt === undefined) window.promptAt = performance.now();
     };
     new PerformanceObserver(entries => {
-        for (const { name, responseEnd } of entries.getEntries()) {
-            if (name.includes('-later-rest-')) window.wholeAt = responseEnd;
+        for (const { name, responseEnd, encodedBodySize } of entries.getEntries()) {
+            // Each chunk also has a tiny entry point file, which arrives first.
+            if (name.includes('-later-rest-') && encodedBodySize > 1000) window.wholeAt = responseEnd;
         }
     }).observe({ type: 'resource' });
     new MutationObserver(seen)
@@ -165,13 +166,25 @@ const WATCH_DIAGRAM: &str = "
     }).observe(document, { childList: true, subtree: true });";
 
 fn main() {
-    first_command();
-    page_load();
-    compare_first_visits();
-    command_response();
-    large_output();
-    long_session();
-    lighthouse_scores();
+    let benchmarks: [(&str, fn()); _] = [
+        ("first-command", first_command),
+        ("page-load", page_load),
+        ("first-visit", compare_first_visits),
+        ("response", command_response),
+        ("large-output", large_output),
+        ("long-session", long_session),
+        ("lighthouse", lighthouse_scores),
+    ];
+    // Cargo adds `--bench`. Any other argument selects a benchmark by name.
+    let selected: Vec<_> = std::env::args()
+        .skip(1)
+        .filter(|argument| argument != "--bench")
+        .collect();
+    for (name, run) in benchmarks {
+        if selected.is_empty() || selected.iter().any(|it| it == name) {
+            run();
+        }
+    }
 }
 
 fn lighthouse_scores() {
@@ -517,13 +530,13 @@ fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Timing> {
         const frame = () => new Promise(requestAnimationFrame);
         const terminal = document.querySelector('[aria-label=\"Terminal\"]');
         const log = document.querySelector('[aria-label=\"Terminal output\"]');
+        const lastBlock = () => log.lastElementChild?.lastElementChild;
         const enter = async line => {
             while (terminal.dataset.busy === 'true') await frame();
             const input = document.querySelector('[aria-label=\"Terminal input\"]');
-            const before = log.lastElementChild;
+            const before = lastBlock();
             const length = before?.childNodes.length;
-            const hasOutput = () =>
-                log.lastElementChild !== before || before.childNodes.length !== length;
+            const hasOutput = () => lastBlock() !== before || before?.childNodes.length !== length;
             await frame();
             await task();
             input.focus();
