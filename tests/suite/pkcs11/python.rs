@@ -37,12 +37,13 @@ fn a_running_application_sees_faults_and_deleted_hsms() {
 
 #[test]
 fn a_running_application_sees_an_aws_operation_finish() {
-    // A seed would stop the clock.
+    // A seed would stop the clock, and the installation has one, so load the library directly.
     Installation::new().run(&format!(
         "unset HSM_DOJO_SEED
          hsm-dojo init w.json --force --preset active-cluster
-         HSM_DOJO_SPEED=50 {}",
-        scenario("finished_deletion")
+         MODULE='{}' HSM_DOJO_STATE=w.json HSM_DOJO_SPEED=50 {}",
+        super::built_library().display(),
+        scenario("replacement_hsm")
     ));
 }
 

@@ -71,19 +71,25 @@ def lost_hsm():
     assert sign(key) == expected
 
 
-def finished_deletion():
+def replacement_hsm():
     """Only signs, with no other process to bring the state file up to date."""
     key = generate(log_in(), "orders")
     aws = "env -u HSM_DOJO_SPEED hsm-dojo aws --state w.json cloudhsmv2"
-    cluster = json.loads(run(f"{aws} describe-clusters"))["Clusters"][0]["ClusterId"]
-    run(f"{aws} delete-hsm --cluster-id {cluster} --eni-ip 10.0.1.10")
+    cluster = json.loads(run(f"{aws} describe-clusters"))["Clusters"][0]
+    target = f"--cluster-id {cluster['ClusterId']}"
+    zone = cluster["Hsms"][0]["AvailabilityZone"]
+    run(f"{aws} delete-hsm {target} --eni-ip 10.0.1.10")
+    assert_raises(pkcs11.FunctionFailed, sign, key)
 
-    def keep_signing():
-        for _ in range(600):
+    run(f"{aws} create-hsm {target} --availability-zone {zone}")
+    for _ in range(600):
+        try:
             sign(key)
+        except pkcs11.FunctionFailed:
             time.sleep(0.05)
-
-    assert_raises(pkcs11.FunctionFailed, keep_signing)
+        else:
+            return
+    raise AssertionError("the application never connected to the new HSM")
 
 
 def sharing():
