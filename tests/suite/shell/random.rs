@@ -76,6 +76,8 @@ const LINUX_WORDS: &[&str] = &[
     "trap ls EXIT ERR",
     "set -eo pipefail",
     "getopts a: x -a",
+    "hash -r ls",
+    "command -pv",
     "read -d , -n 2 -a a",
     "mapfile -t a",
     "<(ls)",

@@ -41,6 +41,10 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
         "a\n",
     ),
     (
+        "(hash rev; sleep 1; hash -r; type rev)",
+        "rev is /usr/bin/rev\n",
+    ),
+    (
         "(sleep 1; type sleep)",
         "sleep is hashed (/usr/bin/sleep)\n",
     ),
@@ -244,10 +248,10 @@ fn unsimulated_features_show_a_notice() {
         ),
         ("a=(@(x|y))", "shopt -s extglob"),
         ("{ :; } > @(x|y)", "shopt -s extglob"),
-        (
-            "(PATH=.:$PATH; seq 1; echo : > seq; chmod +x seq; seq)",
-            "keep using /usr/bin/seq",
-        ),
+        ("hash", "listing commands with hash"),
+        ("hash -t ls", "hash -t"),
+        ("builtin pushd /", "doesn't simulate the pushd command"),
+        ("(unset PATH)", "no longer includes /usr/bin"),
         (
             "(PATH=.:$PATH; echo '#!/bin/perl' > s; chmod +x s; s)",
             "doesn't simulate",
@@ -328,4 +332,18 @@ fn a_loop_that_runs_sh_explains_posix_mode_once() {
 fn the_suggested_command_removes_windows_line_endings() {
     let line = r"printf '#!/bin/bash\r\necho ok\r\n' > s; sed -i 's/\r$//' s; chmod +x s; ./s";
     assert_eq!(run(BASH_5, line, false), "ok\n");
+}
+
+#[test]
+fn sudo_ignores_the_callers_path_unless_env_passes_it_on() {
+    let setup = "echo whoami > tool; chmod +x tool; PATH=$PATH:$PWD";
+    for (command, expected) in [
+        ("sudo tool", "sudo: tool: command not found\n"),
+        ("sudo -E tool", "sudo: tool: command not found\n"),
+        ("sudo env PATH=$PATH tool", "root\n"),
+        ("sudo cp tool /usr/bin; rm tool; /bin/tool", "ec2-user\n"),
+    ] {
+        let line = format!("{setup}; {command}");
+        assert_eq!(run(BASH_5, &line, false), expected, "{command}");
+    }
 }

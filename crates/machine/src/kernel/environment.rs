@@ -10,6 +10,32 @@ use crate::system::flavour::Flavour;
 /// contain a NUL character.
 pub(crate) const UNSET: &str = "\0";
 
+type DefaultValue = fn(&ProgramContext) -> String;
+
+/// The default environment variables on Linux (`docs/reference/host.md` §2).
+const LINUX_DEFAULTS: [(&str, DefaultValue); 9] = [
+    ("AWS_DEFAULT_REGION", |_| "us-west-2".to_owned()),
+    ("HOME", |context| {
+        let home = context.machine().home_of(&context.user);
+        context.files().style().display(&home)
+    }),
+    ("LANG", |_| "en_US.UTF-8".to_owned()),
+    ("LOGNAME", |context| context.user.clone()),
+    ("PATH", |_| {
+        "/usr/local/bin:/usr/bin:/usr/local/sbin:/usr/sbin".to_owned()
+    }),
+    ("PWD", |context| {
+        context.files().style().display(&context.directory)
+    }),
+    ("SHELL", |_| "/bin/bash".to_owned()),
+    ("TERM", |_| "xterm-256color".to_owned()),
+    ("USER", |context| context.user.clone()),
+];
+
+pub(crate) fn has_linux_default(name: &str) -> bool {
+    LINUX_DEFAULTS.iter().any(|(other, _)| *other == name)
+}
+
 impl ProgramContext<'_> {
     /// Returns the value of an environment variable. Names are case-insensitive on Windows.
     pub fn variable(&self, name: &str) -> Option<String> {
@@ -51,7 +77,9 @@ impl ProgramContext<'_> {
             return Vec::new();
         }
         match self.flavour() {
-            Flavour::Linux => self.linux_variables().into(),
+            Flavour::Linux => LINUX_DEFAULTS
+                .map(|(name, value)| (name, value(self)))
+                .into(),
             Flavour::Windows => self.windows_variables().into(),
         }
     }
@@ -89,27 +117,6 @@ impl ProgramContext<'_> {
             ("USERNAME", machine.user.clone()),
             ("USERPROFILE", home),
             ("windir", r"C:\Windows".to_owned()),
-        ]
-    }
-
-    /// Returns the default environment variables on Linux (`docs/reference/host.md` §2).
-    fn linux_variables(&self) -> [(&'static str, String); 9] {
-        let machine = self.machine();
-        let style = machine.files.style();
-        let user = &self.user;
-        [
-            ("AWS_DEFAULT_REGION", "us-west-2".to_owned()),
-            ("HOME", style.display(&machine.home_of(user))),
-            ("LANG", "en_US.UTF-8".to_owned()),
-            ("LOGNAME", user.clone()),
-            (
-                "PATH",
-                "/usr/local/bin:/usr/bin:/usr/local/sbin:/usr/sbin".to_owned(),
-            ),
-            ("PWD", style.display(&self.directory)),
-            ("SHELL", "/bin/bash".to_owned()),
-            ("TERM", "xterm-256color".to_owned()),
-            ("USER", user.clone()),
         ]
     }
 }

@@ -130,24 +130,26 @@ struct Names {
 
 const LINUX: Names = Names {
     built_ins: ". : alias break builtin cd command continue declare eval exec exit export getopts \
-        history let local logout mapfile read readarray readonly return set shift shopt source \
-        trap type typeset umask unalias unset wait",
-    missing: "amazon-linux-extras arch at atq bc bg bind bunzip2 bzcat bzip2 cal caller chage \
-        chcon chgrp cksum cloud-init comm compgen complete compopt cpio crontab csplit dd diff3 \
-        dig dir dircolors dirs disown dmesg du ec2-metadata ed enable ethtool expand factor \
-        fallocate fc fg flock fmt fold for fuser getent getfacl getopt gpasswd gpg groupadd \
-        groupdel groups gunzip gzip halt hash help hexdump host hostnamectl iconv if ifconfig \
-        insmod install ionice ip iptables jobs join killall last lastlog ldd link ln localectl \
-        locate logger loginctl logname look losetup lsattr lsblk lscpu lsmod lsof lspci mkfifo \
-        mkfs mknod modprobe mount mountpoint namei netstat newgrp nice nproc nslookup numfmt \
-        passwd patch pathchk perl pgrep pidof ping pinky pkill popd poweroff pr pushd python \
-        python2 python2.7 reboot rename renice reset route rsync runcon scp screen script sdiff \
-        setfacl setsid sftp sha1sum sha224sum sha384sum sha512sum shred shuf shutdown split ss \
-        ssh-keygen strace strings stty sum suspend swapoff swapon sync sysctl tar tcpdump \
-        timedatectl times tload top traceroute truncate tsort tty ulimit umount unexpand unlink \
-        useradd userdel usermod users uuidgen vdir visudo vmstat w wall whatis whereis while xz \
-        xzcat zcat zdiff zgrep zip zless",
+        hash history let local logout mapfile read readarray readonly return set shift shopt \
+        source trap type typeset umask unalias unset wait",
+    missing: "amazon-linux-extras arch at atq bc bunzip2 bzcat bzip2 cal chage chcon chgrp cksum \
+        cloud-init comm cpio crontab csplit dd diff3 dig dir dircolors dmesg du ec2-metadata ed \
+        ethtool expand factor fallocate flock fmt fold fuser getent getfacl getopt gpasswd gpg \
+        groupadd groupdel groups gunzip gzip halt hexdump host hostnamectl iconv ifconfig insmod \
+        install ionice ip iptables join killall last lastlog ldd link ln localectl locate logger \
+        loginctl logname look losetup lsattr lsblk lscpu lsmod lsof lspci mkfifo mkfs mknod \
+        modprobe mount mountpoint namei netstat newgrp nice nproc nslookup numfmt passwd patch \
+        pathchk perl pgrep pidof ping pinky pkill poweroff pr python python2 python2.7 reboot \
+        rename renice reset route rsync runcon scp screen script sdiff setfacl setsid sftp sha1sum \
+        sha224sum sha384sum sha512sum shred shuf shutdown split ss ssh-keygen strace strings stty \
+        sum swapoff swapon sync sysctl tar tcpdump timedatectl tload top traceroute truncate tsort \
+        tty umount unexpand unlink useradd userdel usermod users uuidgen vdir visudo vmstat w wall \
+        whatis whereis xz xzcat zcat zdiff zgrep zip zless",
 };
+
+/// Bash built-ins that aren't simulated.
+const MISSING_BASH_BUILT_INS: &str = "bg bind caller compgen complete compopt dirs disown enable \
+    fc fg help jobs popd pushd suspend times ulimit";
 
 const WINDOWS: Names = Names {
     built_ins: "call cd chdir cmd color echo endlocal exit for goto if path pause popd powershell \
@@ -199,10 +201,16 @@ const fn names(flavour: Flavour) -> &'static Names {
 
 /// Returns `true` if `name` is a shell built-in on the given operating system.
 pub fn is_built_in(flavour: Flavour, name: &str) -> bool {
-    names(flavour)
-        .built_ins
-        .split_ascii_whitespace()
-        .any(|built_in| built_in == name)
+    is_listed(names(flavour).built_ins, name)
+}
+
+/// Like [`is_built_in`] on Linux, but includes the built-ins that aren't simulated.
+pub(crate) fn is_bash_built_in(name: &str) -> bool {
+    is_built_in(Flavour::Linux, name) || is_listed(MISSING_BASH_BUILT_INS, name)
+}
+
+fn is_listed(names: &str, name: &str) -> bool {
+    names.split_ascii_whitespace().any(|listed| listed == name)
 }
 
 /// Finds a program by command name. Set `quoted` if the name was typed in quotes, because cmd
@@ -256,8 +264,6 @@ pub fn completions(extension: &Extension, flavour: Flavour, prefix: &str) -> Vec
 
 /// Returns `true` if the command `name` exists on a real machine but isn't simulated.
 pub fn is_unsupported(flavour: Flavour, name: &str) -> bool {
-    names(flavour)
-        .missing
-        .split(' ')
-        .any(|missing| missing == name)
+    is_listed(names(flavour).missing, name)
+        || (flavour == Flavour::Linux && is_listed(MISSING_BASH_BUILT_INS, name))
 }

@@ -81,7 +81,11 @@ pub fn start(
         return 0;
     };
 
-    match find(name, user.as_ref().unwrap_or(&context.user), context) {
+    let child_user = user.as_ref().unwrap_or(&context.user);
+    let path = context
+        .search_path()
+        .find_command(name, child_user, context);
+    match load(path.as_ref().unwrap_or(name), child_user, context) {
         Ok(program) => {
             context.launch = Some(Launch::Programs(vec![PipelineStage {
                 program,
@@ -102,43 +106,33 @@ pub fn start(
     }
 }
 
-/// Resolves a command name or path to a program that `user` can run. Installed programs take
-/// precedence over files in `PATH`.
-pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
+/// Loads a program for `user` to run. `command` is a path or the name of a standard program, since
+/// this doesn't search `PATH`.
+pub fn load(command: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
     // Standard programs have no files in the emulated file system, so look up a path such as
     // `/usr/bin/ls` by its name, `ls`.
-    let command = search_path::system_name(command).unwrap_or(command);
-    if command.contains('/') {
-        return find_at_path(command, user, context);
-    }
-
+    let name = search_path::system_name(command).unwrap_or(command);
     let extension = context.world.extension();
     let flavour = context.flavour();
-    if let Some(program) = installed::find(extension, command, flavour, context.machine, false) {
+    if let Some(program) = installed::find(extension, name, flavour, context.machine, false) {
         return Ok(Program::new(program));
     }
 
-    for path in context.candidates(command) {
-        let result = find_at_path(&path, user, context);
-        if matches!(result, Ok(_) | Err(LaunchError::Unsupported)) {
-            return result;
-        }
-    }
-
-    if context.is_built_in(command) {
-        Err(LaunchError::NotFound)
-    } else if installed::is_unsupported(flavour, command) {
-        Err(LaunchError::Unsupported)
-    } else if context.is_on_other_machine(command) {
-        Err(LaunchError::OtherMachine)
+    let result = if command.contains('/') {
+        load_file(command, user, context)
     } else {
         Err(LaunchError::NotFound)
+    };
+    match result {
+        Err(_) if installed::is_unsupported(flavour, name) => Err(LaunchError::Unsupported),
+        Err(_) if context.is_on_other_machine(name) => Err(LaunchError::OtherMachine),
+        result => result,
     }
 }
 
-fn find_at_path(path: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
+fn load_file(path: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
     let files = context.files();
-    let resolved = context.resolve(path);
+    let resolved = context.resolve(&search_path::follow_bin_link(path));
     if files.check_can_enter(&resolved, user).is_ok() {
         return Err(LaunchError::File(FileError::IsADirectory));
     }

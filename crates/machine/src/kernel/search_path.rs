@@ -2,7 +2,7 @@
 //! system directories.
 
 use super::{context::ProgramContext, installed};
-use crate::files::EXECUTE;
+use crate::files::{EXECUTE, Entry};
 
 const SYSTEM_DIRECTORIES: [&str; 4] = ["/bin", "/usr/bin", "/sbin", "/usr/sbin"];
 
@@ -16,34 +16,85 @@ pub(super) fn system_name(path: &str) -> Option<&str> {
     is_system_directory(directory).then_some(name)
 }
 
+/// The directories in a `PATH` value, without trailing slashes.
+pub(crate) struct SearchPath(Vec<String>);
+
+impl Default for SearchPath {
+    /// Returns the directories that are searched when `PATH` is unset.
+    fn default() -> Self {
+        Self::new("/usr/bin")
+    }
+}
+
+impl SearchPath {
+    /// Parses a `PATH` value. An empty entry means the working directory.
+    pub fn new(value: &str) -> Self {
+        let directories = value.split(':').map(|directory| match directory {
+            "" => ".",
+            _ => directory.trim_end_matches('/'),
+        });
+        Self(directories.map(String::from).collect())
+    }
+
+    /// Replaces each directory's leading `~` with `home`. Bash does this, but `env` doesn't.
+    pub fn expand_tildes(mut self, home: &str) -> Self {
+        for directory in &mut self.0 {
+            if directory == "~" || directory.starts_with("~/") {
+                directory.replace_range(..1, home);
+            }
+        }
+        self
+    }
+
+    /// Finds a program that `user` can execute. Standard programs are always found, even if no
+    /// system directory is listed.
+    pub fn find_program(&self, name: &str, user: &str, context: &ProgramContext) -> Option<String> {
+        if name.contains('/') {
+            let exists = context.is_standard_path(name) || context.is_executable(name, user);
+            return exists.then(|| name.to_owned());
+        }
+        let is_standard = context.is_standard_program(name);
+        let is_in_bin = |path: &str| matches!(path.strip_suffix(name), Some("/bin/" | "/usr/bin/"));
+        self.candidates(name)
+            .find(|path| (is_standard && is_in_bin(path)) || context.is_executable(path, user))
+            .or_else(|| is_standard.then(|| format!("/usr/bin/{name}")))
+    }
+
+    /// Like [`Self::find_program`], but falls back to a file that isn't executable, so that running
+    /// it fails with "Permission denied".
+    pub fn find_command(&self, name: &str, user: &str, context: &ProgramContext) -> Option<String> {
+        self.find_program(name, user, context).or_else(|| {
+            self.candidates(name)
+                .find(|path| context.regular_file(path, user).is_some())
+        })
+    }
+
+    /// Finds a readable file called `name`.
+    pub fn find_script(&self, name: &str, context: &ProgramContext) -> Option<String> {
+        self.candidates(name)
+            .find(|path| context.read(path).is_ok())
+    }
+
+    /// Joins each directory with `name`. A name that's already a path isn't searched for.
+    fn candidates(&self, name: &str) -> impl Iterator<Item = String> {
+        self.0
+            .iter()
+            .filter(|_| !name.contains('/'))
+            .map(move |directory| format!("{directory}/{name}"))
+    }
+}
+
 impl ProgramContext<'_> {
     /// Returns the path that `which` reports for a Linux command, or `None` if there's no such
     /// program.
     pub fn program_path(&self, name: &str) -> Option<String> {
-        if name.contains('/') {
-            let exists = self.is_standard_path(name) || self.is_executable(name);
-            exists.then(|| name.to_owned())
-        } else if self.is_standard_program(name) {
-            let replacement = self.overriding_program(name);
-            Some(replacement.unwrap_or_else(|| format!("/usr/bin/{name}")))
-        } else {
-            let mut paths = self.candidates(name).into_iter();
-            paths.find(|path| self.is_executable(path))
-        }
+        self.search_path().find_program(name, &self.user, self)
     }
 
-    /// Finds an executable called `name` that comes before the system directories in `PATH`.
-    pub(crate) fn overriding_program(&self, name: &str) -> Option<String> {
-        self.candidates(name)
-            .into_iter()
-            .take_while(|path| system_name(path).is_none())
-            .find(|path| self.is_executable(path))
-    }
-
-    /// Finds a readable file called `name` in `PATH`.
-    pub(crate) fn find_script(&self, name: &str) -> Option<String> {
-        let mut paths = self.candidates(name).into_iter();
-        paths.find(|path| self.read(path).is_ok())
+    pub(crate) fn search_path(&self) -> SearchPath {
+        self.variable("PATH")
+            .map(|value| SearchPath::new(&value))
+            .unwrap_or_default()
     }
 
     /// Returns `true` for a standard program's path, such as `/usr/bin/jq`.
@@ -51,24 +102,30 @@ impl ProgramContext<'_> {
         system_name(path).is_some_and(|name| self.is_standard_program(name))
     }
 
-    /// Joins each directory in `PATH` with `name`. A name that's already a path isn't searched for.
-    pub(super) fn candidates(&self, name: &str) -> Vec<String> {
-        let search_path = self.variable("PATH").unwrap_or_default();
-        search_path
-            .split(':')
-            .filter(|directory| !directory.is_empty() && !name.contains('/'))
-            .map(|directory| format!("{}/{name}", directory.trim_end_matches('/')))
-            .collect()
-    }
-
     fn is_standard_program(&self, name: &str) -> bool {
         self.is_installed_on(self.machine, name)
-            || (installed::is_unsupported(self.flavour(), name) && !self.is_built_in(name))
+            || (installed::is_unsupported(self.flavour(), name)
+                && !installed::is_bash_built_in(name))
     }
 
-    fn is_executable(&self, path: &str) -> bool {
-        self.files()
-            .find(&self.resolve(path), &self.user)
-            .is_ok_and(|entry| !entry.is_directory() && entry.allows(&self.user, EXECUTE))
+    pub(crate) fn is_executable(&self, path: &str, user: &str) -> bool {
+        self.regular_file(path, user)
+            .is_some_and(|entry| entry.allows(user, EXECUTE))
+    }
+
+    fn regular_file(&self, path: &str, user: &str) -> Option<&Entry> {
+        let entry = self
+            .files()
+            .find(&self.resolve(&follow_bin_link(path)), user);
+        entry.ok().filter(|entry| !entry.is_directory())
+    }
+}
+
+/// Returns `/usr/bin/x` for `/bin/x`. On a real machine, `/bin` and `/sbin` are symbolic links.
+pub(super) fn follow_bin_link(path: &str) -> String {
+    if path.starts_with("/bin/") || path.starts_with("/sbin/") {
+        format!("/usr{path}")
+    } else {
+        path.to_owned()
     }
 }

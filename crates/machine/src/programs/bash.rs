@@ -192,7 +192,8 @@ impl Bash {
 /// an error and returns the exit status.
 fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
     let found = context
-        .find_script(file)
+        .search_path()
+        .find_script(file, context)
         .filter(|_| context.read(file).is_err());
     let contents = context.consume(found.as_deref().unwrap_or(file));
     let (message, status) = match contents.map(String::from_utf8) {

@@ -1,10 +1,12 @@
 //! `env`: prints the environment, or runs a command with a modified environment.
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::{
     kernel::{
         context::{ProgramContext, Variables},
+        environment::UNSET,
         launch,
         run::SimpleProgram,
     },
@@ -46,9 +48,15 @@ impl SimpleProgram for Env {
             return 0;
         }
 
-        // `variables` is the child's complete environment. With `-i` or `-u`, don't add the
-        // operating system's default variables, which would bring back the removed ones.
-        context.clear_env |= !options.occurrences.is_empty();
+        // `variables` is the child's complete environment. If any were removed, don't add the
+        // operating system's default variables, which could bring them back.
+        context.clear_env |= context.variables.values().any(|value| value == UNSET);
+        if !options.occurrences.is_empty() {
+            context.clear_env = true;
+            context.derived = Value::default();
+        }
+        // The search for the command uses the new `PATH`.
+        context.variables.clone_from(&variables);
         let user = Some(context.user.clone());
         launch::start(
             command,

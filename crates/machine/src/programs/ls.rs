@@ -91,12 +91,9 @@ impl SimpleProgram for Ls {
 
 /// Returns `true` for a device or system program that works, but isn't in the file system.
 fn is_system_file(path: &str, context: &ProgramContext) -> bool {
-    let program = path
-        .strip_prefix("/usr/bin/")
-        .or(path.strip_prefix("/bin/"));
-    let is_program =
-        program.is_some_and(|name| context.program_path(name) == Some(format!("/usr/bin/{name}")));
-    (is_program || context.is_null_device(path) || context.is_random_device(path))
+    (context.is_standard_path(path)
+        || context.is_null_device(path)
+        || context.is_random_device(path))
         && context
             .files()
             .find(&context.resolve(path), "root")

@@ -3,7 +3,7 @@
 use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
 
-use crate::kernel::{context::ProgramContext, run::SimpleProgram};
+use crate::kernel::{context::ProgramContext, installed::is_bash_built_in, run::SimpleProgram};
 
 const EXIT_NOT_FOUND: i32 = 16;
 
@@ -16,7 +16,7 @@ impl SimpleProgram for Man {
             context.print_error_line("What manual page do you want?");
             return 1;
         };
-        if context.program_path(name).is_none() && !context.is_built_in(name) {
+        if context.program_path(name).is_none() && !is_bash_built_in(name) {
             context.print_error_line(&format!("No manual entry for {name}"));
             return EXIT_NOT_FOUND;
         }

@@ -73,7 +73,7 @@ impl Shell {
 
         let shadowed = self.bind_separators(&words, &variables, context);
         let opened = match words.first() {
-            Some(name) if !self.runs_in_shell(name, context) => {
+            Some(name) if !self.runs_in_shell(name) => {
                 self.open_for_program(&command.redirections, substitutions_used, context)
             }
             _ => self.open_redirections(&command.redirections, substitutions_used, context),
@@ -115,6 +115,7 @@ impl Shell {
             arguments,
             variables: &variables,
             arrays: &arrays,
+            uses_default_path: false,
         };
         if let Some(body) = self.bash.functions.get(name).cloned() {
             if self.bash.frames.len() >= FRAMES_MAX {
@@ -144,7 +145,7 @@ impl Shell {
         if Version::of(context) == Version::V4_2
             && let Some((name, value)) = variables.iter().rfind(|(name, _)| name == "IFS")
             && let Some(command) = words.first()
-            && self.runs_in_shell(command, context)
+            && self.runs_in_shell(command)
         {
             let previous = self.store(name, Some(Variable::new(value.clone())), context);
             return vec![(name.clone(), previous)];
@@ -152,8 +153,8 @@ impl Shell {
         Vec::new()
     }
 
-    fn runs_in_shell(&self, name: &str, context: &ProgramContext) -> bool {
-        self.bash.functions.contains_key(name) || Self::is_shell_built_in(name, context)
+    pub(super) fn runs_in_shell(&self, name: &str) -> bool {
+        self.bash.functions.contains_key(name) || Self::is_shell_built_in(name)
     }
 
     pub(super) fn alias(&self, name: &str) -> Option<&str> {
@@ -220,38 +221,41 @@ impl Shell {
         flow
     }
 
-    /// Launches a program with `variables` added to its environment, or reports why it can't run.
+    /// Searches for a program and launches it, or reports why it can't run.
     pub(super) fn start_program(
         &mut self,
-        name: &str,
-        arguments: &[String],
-        variables: &[(String, String)],
+        invocation: &Invocation,
         context: &mut ProgramContext,
     ) -> Flow {
-        let replacement = context
-            .overriding_program(name)
-            .filter(|_| !Self::is_shell_built_in(name, context));
-        match launch::find(
-            replacement.as_deref().unwrap_or(name),
-            &context.user,
+        let path = self.locate_and_hash(invocation, context);
+        self.launch(
+            path.as_deref().unwrap_or(invocation.name),
+            invocation,
             context,
-        ) {
+        )
+    }
+
+    /// Launches the program at `path`, which can also be the name of a built-in such as `echo`.
+    pub(super) fn launch(
+        &mut self,
+        path: &str,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) -> Flow {
+        match launch::load(path, &context.user, context) {
             Ok(program) => {
-                if variables.iter().all(|(variable, _)| variable != "PATH") {
-                    self.hash_program(name, context);
-                }
                 let stage = PipelineStage {
                     program,
-                    arguments: arguments.to_vec(),
+                    arguments: invocation.arguments.to_vec(),
                     user: None,
                     streams: context.streams.clone(),
-                    variables: variables.to_vec(),
+                    variables: invocation.variables.to_vec(),
                 };
                 context.launch = Some(Launch::Programs(vec![stage]));
                 Flow::Wait
             }
             Err(error) => {
-                self.report_launch_error(name, error, context);
+                self.report_launch_error(invocation.name, path, error, context);
                 Flow::Continue
             }
         }
@@ -260,6 +264,7 @@ impl Shell {
     fn report_launch_error(
         &mut self,
         name: &str,
+        path: &str,
         error: LaunchError,
         context: &mut ProgramContext,
     ) {
@@ -275,7 +280,7 @@ impl Shell {
             LaunchError::InvalidFormat => "cannot execute binary file",
             LaunchError::File(error) => wording::linux_error(error),
         };
-        self.print_error(&format!("{name}: {message}"), context);
+        self.print_error(&format!("{path}: {message}"), context);
         self.reject(name, error.reason(), error.status(), context);
     }
 }

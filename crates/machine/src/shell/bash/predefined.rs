@@ -42,9 +42,11 @@ impl Shell {
         let version = Version::of(context);
         let value = match name {
             "OLDPWD" => {
-                return Some(Variable::new_exported(display(
-                    self.last_directory.as_ref()?,
-                )));
+                let value = self.last_directory.as_ref().map(display);
+                return Some(Variable {
+                    exported: true,
+                    ..value.map_or_else(Variable::without_value, Variable::new)
+                });
             }
             "PWD" => return Some(Variable::new_exported(display(&self.directory))),
             "BASH_VERSINFO" => return Some(Variable::new_array(version.parts().map(String::from))),
@@ -59,11 +61,11 @@ impl Shell {
                 return Some(Variable::new_array(statuses.iter().map(i32::to_string)));
             }
             "UID" | "EUID" => {
-                return Some(Variable {
-                    attributes: "ir".to_owned(),
-                    ..Variable::new(context.uid_of(&context.user)?.to_string())
-                });
+                return Some(read_only_integer(
+                    context.uid_of(&context.user)?.to_string(),
+                ));
             }
+            "PPID" => return Some(read_only_integer("3186".to_owned())),
             "BASH" => "/bin/bash".to_owned(),
             "BASH_VERSION" => version.text(),
             "HOSTNAME" => context.machine().host_name.clone(),
@@ -75,7 +77,6 @@ impl Shell {
             }
             "OPTERR" | "OPTIND" => "1".to_owned(),
             "OSTYPE" => "linux-gnu".to_owned(),
-            "PPID" => "3186".to_owned(),
             "PS4" => "+ ".to_owned(),
             "SECONDS" => {
                 let seconds = clock_seconds(context).wrapping_sub(self.bash.seconds_origin);
@@ -91,6 +92,13 @@ impl Shell {
     /// Makes `SECONDS` count up from `seconds`.
     pub(super) fn set_seconds(&mut self, seconds: i64, context: &ProgramContext) {
         self.bash.seconds_origin = clock_seconds(context).wrapping_sub(seconds);
+    }
+}
+
+fn read_only_integer(value: String) -> Variable {
+    Variable {
+        attributes: "ir".to_owned(),
+        ..Variable::new(value)
     }
 }
 

@@ -1,7 +1,10 @@
 //! Prepares a new Bash process to run its script or show its first prompt.
 
-use super::{Mode, Shell, Version};
+use super::{Mode, Shell, Version, variables::Variable};
 use crate::kernel::context::ProgramContext;
+
+/// The `PATH` that Bash uses if it doesn't inherit one.
+const FALLBACK_PATH: &str = "/usr/local/bin:/usr/bin";
 
 const POSIX_NOTICE: &str = "On a real machine, sh runs in POSIX mode, which is stricter about \
     syntax and errors. This lab runs regular Bash instead.";
@@ -19,9 +22,8 @@ impl Shell {
             )),
             None => {}
         }
-        let is_subshell = matches!(self.bash.mode, Mode::Subshell(_));
-        if Version::of(context) == Version::V4_2 && !is_subshell {
-            self.bash.variables.remove("OLDPWD");
+        if !matches!(self.bash.mode, Mode::Subshell(_)) {
+            self.reset_variables(context);
         }
 
         let Some(text) = self.bash.pending_input.take() else {
@@ -35,10 +37,33 @@ impl Shell {
         }
         self.bash.arguments = arguments;
         self.set_seconds(0, context);
-        // Bash doesn't inherit these from its environment.
-        for name in ["IFS", "OPTIND"] {
+        self.load_script(&text, context);
+    }
+
+    /// Replaces the inherited variables that Bash sets for itself.
+    fn reset_variables(&mut self, context: &ProgramContext) {
+        for name in ["IFS", "OPTIND", "PPID", "PWD"] {
             self.bash.variables.remove(name);
         }
-        self.load_script(&text, context);
+        // Without the machine's default variables, programs would get no `PWD` at all.
+        if context.clear_env {
+            let directory = self.copy_variable("PWD", context);
+            self.store("PWD", Some(directory), context);
+        }
+
+        let has_previous_directory = self.variable("OLDPWD", context).is_some_and(|path| {
+            let directory = context.resolve(&path);
+            context.files().check_can_enter(&directory, "root").is_ok()
+        });
+        if !has_previous_directory || Version::of(context) == Version::V4_2 {
+            self.bash.variables.remove("OLDPWD");
+        }
+        if self.variable("PATH", context).is_none() {
+            self.store(
+                "PATH",
+                Some(Variable::new(FALLBACK_PATH.to_owned())),
+                context,
+            );
+        }
     }
 }

@@ -13,7 +13,7 @@ use super::{
 use crate::{
     kernel::{
         context::{ProgramContext, Variables},
-        environment::UNSET,
+        environment::{UNSET, has_linux_default},
     },
     shell::cmd,
     system::flavour::Flavour,
@@ -101,9 +101,11 @@ impl Variable {
         (self.exported && !self.is_unset && self.array.is_none()).then_some(&self.value)
     }
 
-    /// Like [`Self::exported_value`], but an unset variable hides the machine's default value.
-    fn environment_value(&self) -> Option<&str> {
-        self.exported_value().or(self.is_unset.then_some(UNSET))
+    /// Like [`Self::exported_value`], but a variable that isn't exported hides the machine's default
+    /// value for `name`.
+    fn environment_value(&self, name: &str) -> Option<&str> {
+        self.exported_value()
+            .or_else(|| has_linux_default(name).then_some(UNSET))
     }
 }
 
@@ -124,7 +126,7 @@ impl Bash {
         self.variables
             .iter()
             .filter_map(|(name, variable)| {
-                Some((name.clone(), variable.environment_value()?.to_owned()))
+                Some((name.clone(), variable.environment_value(name)?.to_owned()))
             })
             .collect()
     }

@@ -1,11 +1,12 @@
 //! `cd`, which changes the shell's working directory.
 
+use super::{Invocation, flags::Flags};
 use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Halt, Version, variables::Variable},
+        bash::{Expander, Halt, Version},
     },
     support::wording,
 };
@@ -13,17 +14,24 @@ use crate::{
 impl Shell {
     pub(super) fn run_cd(
         &mut self,
-        arguments: &[String],
+        invocation: &Invocation,
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
-        let is_option = |word: &&String| matches!(word.as_str(), "-L" | "-P" | "--");
-        let operands = &arguments[arguments.iter().take_while(is_option).count()..];
+        let (usage, usage_status) = match Version::of(context) {
+            Version::V4_2 => ("cd [-L|[-P [-e]]] [dir]", 1),
+            Version::V5_2 => ("cd [-L|[-P [-e]] [-@]] [dir]", 2),
+        };
+        let Ok(Flags { operands, .. }) =
+            self.parse_flags(invocation.arguments, "LPe", usage, context)
+        else {
+            return Ok(usage_status);
+        };
         if operands.len() > 1 && Version::of(context) == Version::V5_2 {
             return Err(Halt::Error("too many arguments".to_owned()));
         }
 
         let require = |name| {
-            self.variable(name, context)
+            self.variable_for(invocation, name, context)
                 .ok_or_else(|| Halt::Error(format!("{name} not set")))
         };
         let operand = operands.first().map(String::as_str);
@@ -33,7 +41,7 @@ impl Shell {
             Some(path) => path.to_owned(),
         };
 
-        let previous = context.files().style().display(&self.directory);
+        let previous = self.variable("PWD", context);
         if let Err(error) = self.enter(&target, context) {
             context.report_rejection("cd", "no-such-file");
             let reason = wording::linux_error(error);
@@ -43,18 +51,44 @@ impl Shell {
             context.print_line(&target);
         }
         context.directory = self.directory.clone();
-        self.store("OLDPWD", Some(Variable::new_exported(previous)), context);
-        // `PWD` is computed from the directory unless it's been assigned.
-        self.store("PWD", None, context);
+
+        let mut status = self.set_directory_variable("OLDPWD", previous, context)?;
+        // `PWD` is computed from the directory unless a script has changed it.
+        if self.bash.variables.contains_key("PWD") {
+            let current = context.files().style().display(&self.directory);
+            status |= self.set_directory_variable("PWD", Some(current), context)?;
+        }
+        Ok(status)
+    }
+
+    /// Changes a variable's value but not its attributes. Returns the exit status.
+    fn set_directory_variable(
+        &mut self,
+        name: &str,
+        value: Option<String>,
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let mut variable = match Expander::for_built_in(self, context).writable(name) {
+            Ok(variable) => variable,
+            Err(halt) => return self.report_failure("", halt, context),
+        };
+        variable.is_unset = value.is_none();
+        variable.value = value.unwrap_or_default();
+        self.store(name, Some(variable), context);
         Ok(0)
     }
 
     fn enter(&mut self, target: &str, context: &ProgramContext) -> Result<(), FileError> {
-        // Resolving the path drops the directory before `..`, but that directory has to exist.
-        if let Some((before, _)) = target.split_once("/..") {
-            let directory = context.resolve(&format!("{before}/"));
-            context.files().check_can_enter(&directory, &context.user)?;
+        // Resolving the whole path would drop the directory before `..`, which has to exist.
+        let files = context.files();
+        let mut directory = context.resolve(if target.starts_with('/') { "/" } else { "." });
+        for component in target.split('/') {
+            let parent = files.style().display(&directory);
+            directory = context.resolve(&format!("{parent}/{component}"));
+            if component != ".." && !component.is_empty() {
+                files.check_can_enter(&directory, &context.user)?;
+            }
         }
-        self.change_directory(&context.resolve(target), context)
+        self.change_directory(&directory, context)
     }
 }

@@ -10,6 +10,7 @@ use crate::{
             array::Array,
             assignment::Elements,
             parser,
+            predefined::report_ignored_value,
             script::Step,
             variables::{Variable, split_reference},
         },
@@ -157,7 +158,7 @@ impl Shell {
         let mut status = 0;
         for operand in flags.operands {
             // In `x=1 unset x`, only the temporary variable is removed.
-            if invocation.variables.iter().any(|(name, _)| name == operand) {
+            if invocation.variable(operand).is_some() {
                 continue;
             }
             let reference = split_reference(operand).filter(|_| !flags.has('f'));
@@ -287,6 +288,9 @@ impl Expander<'_, '_> {
             .map_err(|_| Halt::Error(format!("{name}: cannot unset: readonly variable")))?;
         let Some(subscript) = subscript else {
             self.shell.unset(name, self.context);
+            if self.shell.variable(name, self.context).is_none() {
+                report_ignored_value(name, "", self.context);
+            }
             return Ok(());
         };
         if subscript.contains(['"', '\'']) {

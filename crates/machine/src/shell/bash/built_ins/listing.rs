@@ -28,6 +28,7 @@ pub fn variables(
         }
         let mut names: BTreeSet<_> = context.all_variables().into_keys().collect();
         names.extend(shell.bash.variables.keys().cloned());
+        names.insert("OLDPWD".to_owned());
         for name in names {
             let variable = shell.copy_variable(&name, context);
             if variable.exported {
@@ -39,9 +40,14 @@ pub fn variables(
 
     let mut status = 0;
     for name in names {
+        // Unsetting a predefined variable leaves a placeholder that hides it.
+        let was_removed = |variable: &Variable| {
+            *variable == Variable::without_value()
+                && shell.predefined_variable(name, context).is_some()
+        };
         // Bash 4.2 can't find a global scalar that has no value.
         let is_visible = |variable: &Variable| {
-            Version::of(context) == Version::V5_2
+            (Version::of(context) == Version::V5_2 && !was_removed(variable))
                 || !variable.is_unset
                 || variable.array.is_some()
                 || shell.bash.frames.iter().any(|frame| frame.shadows(name))

@@ -1,8 +1,12 @@
-//! `type` and `command -v`, which say what a command name refers to.
+//! `type`, `command`, and `builtin`, which report or control what a command name refers to.
 
+use super::Invocation;
 use crate::{
-    kernel::{context::ProgramContext, streams::Sink},
-    shell::{Shell, bash::Halt},
+    kernel::{context::ProgramContext, installed::is_bash_built_in, streams::Sink},
+    shell::{
+        Shell,
+        bash::{Halt, interpreter::Flow},
+    },
 };
 
 const KEYWORDS: &str = "! [[ ]] case coproc do done elif else esac fi for function if in select \
@@ -19,58 +23,133 @@ enum Meaning {
     Function,
     BuiltIn,
     File(String),
+    HashedFile(String),
 }
 
-impl Shell {
-    pub(in crate::shell::bash) fn is_shell_built_in(name: &str, context: &ProgramContext) -> bool {
-        context.is_built_in(name) || BUILT_IN_PROGRAMS.contains(&name)
-    }
-
-    /// Records where `name` was found in `PATH`. Real Bash wouldn't search for it again, so this
-    /// shows a notice if the location has changed.
-    pub(in crate::shell::bash) fn hash_program(
-        &mut self,
-        name: &str,
-        context: &mut ProgramContext,
-    ) {
-        if !name.contains('/')
-            && !Self::is_shell_built_in(name, context)
-            && let Some(path) = context.program_path(name)
-            && let Some(previous) = self.bash.hashed.insert(name.to_owned(), path.clone())
-            && previous != path
-        {
-            context.console.notice(format!(
-                "A real shell would keep using {previous} until you run hash -r. This lab runs \
-                 {path} right away."
-            ));
+impl Meaning {
+    /// Returns the word that `type -t` prints.
+    fn kind(&self) -> &'static str {
+        match self {
+            Self::Alias(_) => "alias",
+            Self::Keyword => "keyword",
+            Self::Function => "function",
+            Self::BuiltIn => "builtin",
+            Self::File(_) | Self::HashedFile(_) => "file",
         }
     }
 
-    fn meaning(&self, name: &str, context: &ProgramContext) -> Option<Meaning> {
+    fn print_description(&self, name: &str, context: &mut ProgramContext) {
+        let description = match self {
+            Self::Alias(text) => &format!("aliased to `{text}'"),
+            Self::Keyword => "a shell keyword",
+            Self::Function => "a function",
+            Self::BuiltIn => "a shell builtin",
+            Self::File(path) => path,
+            Self::HashedFile(path) => &format!("hashed ({path})"),
+        };
+        context.print_line(&format!("{name} is {description}"));
+        if matches!(self, Self::Function) && context.streams.output != Sink::Null {
+            context
+                .console
+                .notice("A real shell would also print the function's definition.");
+        }
+    }
+}
+
+impl Shell {
+    pub(in crate::shell::bash) fn is_shell_built_in(name: &str) -> bool {
+        is_bash_built_in(name) || BUILT_IN_PROGRAMS.contains(&name)
+    }
+
+    fn meaning(
+        &self,
+        name: &str,
+        invocation: &Invocation,
+        context: &ProgramContext,
+    ) -> Option<Meaning> {
         if let Some(definition) = self.alias(name) {
             Some(Meaning::Alias(definition.to_owned()))
         } else if KEYWORDS.split_ascii_whitespace().any(|it| it == name) {
             Some(Meaning::Keyword)
         } else if self.bash.functions.contains_key(name) {
             Some(Meaning::Function)
-        } else if Self::is_shell_built_in(name, context) {
+        } else if Self::is_shell_built_in(name) {
             Some(Meaning::BuiltIn)
         } else {
-            context.program_path(name).map(Meaning::File)
+            self.file_meaning(name, invocation, context)
         }
     }
 
-    /// Runs `command -v`, which succeeds if it finds at least one of `names`.
-    pub(super) fn run_command_v(&self, names: &[String], context: &mut ProgramContext) -> i32 {
-        let mut status = 1;
-        for name in names {
-            let line = match self.meaning(name, context) {
-                Some(Meaning::Alias(definition)) => super::alias_command(name, &definition),
-                Some(Meaning::File(path)) => path,
-                Some(_) => name.clone(),
-                None => continue,
+    fn file_meaning(
+        &self,
+        name: &str,
+        invocation: &Invocation,
+        context: &ProgramContext,
+    ) -> Option<Meaning> {
+        if let Some(path) = self.hashed_path(name, invocation, context) {
+            return Some(Meaning::HashedFile(path));
+        }
+        self.search_path(invocation, context)
+            .find_command(name, &context.user, context)
+            .map(Meaning::File)
+    }
+
+    /// Runs the command that follows `command` or `builtin`, bypassing any function with its name.
+    pub(super) fn run_wrapped(
+        &mut self,
+        mut invocation: Invocation,
+        context: &mut ProgramContext,
+    ) -> Result<Flow, Halt> {
+        // Recursing would let a long `command command ...` overflow the stack.
+        loop {
+            let (letters, usage) = match invocation.name {
+                "command" => ("pvV", "command [-pVv] command [arg ...]"),
+                "builtin" => ("", "builtin [shell-builtin [arg ...]]"),
+                _ => return self.run_built_in_or_program(&invocation, context),
             };
-            context.print_line(&line);
+            let flags = match self.parse_flags(invocation.arguments, letters, usage, context) {
+                Ok(flags) => flags,
+                Err(status) => return Ok(self.finish_with(status)),
+            };
+            let Some((name, arguments)) = flags.operands.split_first() else {
+                return Ok(self.finish_with(0));
+            };
+            invocation.uses_default_path |= flags.has('p');
+
+            if flags.any_of("vV").is_some() {
+                invocation.arguments = flags.operands;
+                let status = self.run_command_v(&invocation, flags.has('V'), context);
+                return Ok(self.finish_with(status));
+            }
+            if invocation.name == "builtin" && !Self::is_shell_built_in(name) {
+                return Err(Halt::Error(format!("{name}: not a shell builtin")));
+            }
+            invocation.name = name;
+            invocation.arguments = arguments;
+        }
+    }
+
+    /// Runs `command -v` or `command -V`, which succeeds if it finds at least one of its arguments.
+    fn run_command_v(
+        &self,
+        invocation: &Invocation,
+        is_verbose: bool,
+        context: &mut ProgramContext,
+    ) -> i32 {
+        let mut status = 1;
+        for name in invocation.arguments {
+            let Some(meaning) = self.meaning(name, invocation, context) else {
+                if is_verbose {
+                    self.print_error(&format!("command: {name}: not found"), context);
+                }
+                continue;
+            };
+            match &meaning {
+                _ if is_verbose => meaning.print_description(name, context),
+                Meaning::Alias(text) => context.print_line(&super::alias_command(name, text)),
+                Meaning::File(path) | Meaning::HashedFile(path) => context.print_line(path),
+                _ => context.print_line(name),
+            }
             status = 0;
         }
         status
@@ -78,11 +157,11 @@ impl Shell {
 
     pub(super) fn run_type(
         &self,
-        arguments: &[String],
+        invocation: &Invocation,
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
         let usage = "type [-afptP] name [name ...]";
-        let flags = match self.parse_flags(arguments, "afptP", usage, context) {
+        let flags = match self.parse_flags(invocation.arguments, "afptP", usage, context) {
             Ok(flags) => flags,
             Err(status) => return Ok(status),
         };
@@ -90,43 +169,25 @@ impl Shell {
             return Err(Halt::Unsupported(format!("type -{letter}")));
         }
 
+        let is_verbose = flags.any_of("ptP").is_none();
         let mut status = 0;
         for name in flags.operands {
             let meaning = if flags.has('P') {
-                context.program_path(name).map(Meaning::File)
+                self.file_meaning(name, invocation, context)
             } else {
-                self.meaning(name, context)
+                self.meaning(name, invocation, context)
             };
-            let (kind, description) = match &meaning {
-                Some(Meaning::Alias(text)) => ("alias", format!("aliased to `{text}'")),
-                Some(Meaning::Keyword) => ("keyword", "a shell keyword".to_owned()),
-                Some(Meaning::Function) => ("function", "a function".to_owned()),
-                Some(Meaning::BuiltIn) => ("builtin", "a shell builtin".to_owned()),
-                Some(Meaning::File(path)) => ("file", path.clone()),
+            match meaning {
+                Some(meaning) if is_verbose => meaning.print_description(name, context),
+                Some(meaning) if flags.has('t') => context.print_line(meaning.kind()),
+                Some(Meaning::File(path) | Meaning::HashedFile(path)) => context.print_line(&path),
+                Some(_) => {}
                 None => {
-                    if flags.any_of("ptP").is_none() {
+                    if is_verbose {
                         self.print_error(&format!("type: {name}: not found"), context);
                     }
                     status = 1;
-                    continue;
                 }
-            };
-
-            if flags.has('t') {
-                context.print_line(kind);
-            } else if flags.any_of("pP").is_none() {
-                if kind == "file" && self.bash.hashed.contains_key(name) {
-                    context.print_line(&format!("{name} is hashed ({description})"));
-                } else {
-                    context.print_line(&format!("{name} is {description}"));
-                }
-                if kind == "function" && context.streams.output != Sink::Null {
-                    context
-                        .console
-                        .notice("A real shell would also print the function's definition.");
-                }
-            } else if kind == "file" {
-                context.print_line(&description);
             }
         }
         Ok(status)

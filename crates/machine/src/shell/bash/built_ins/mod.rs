@@ -8,6 +8,7 @@ mod declare;
 mod fields;
 mod flags;
 mod getopts;
+mod hash;
 mod listing;
 mod lookup;
 mod options;
@@ -37,6 +38,16 @@ pub struct Invocation<'a> {
     pub variables: &'a [(String, String)],
     /// The array literals among the arguments, by variable name.
     pub arrays: &'a BTreeMap<String, Elements>,
+    /// Whether to ignore `PATH`, as `command -p` does.
+    pub uses_default_path: bool,
+}
+
+impl Invocation<'_> {
+    /// Returns the value that's assigned to `name` for just this command, if any.
+    fn variable(&self, name: &str) -> Option<&str> {
+        let (_, value) = self.variables.iter().rfind(|(other, _)| other == name)?;
+        Some(value)
+    }
 }
 
 /// Returns `true` if the command `name` treats its arguments as assignments.
@@ -67,16 +78,11 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<Flow, Halt> {
         let Invocation {
-            name,
-            arguments,
-            variables,
-            ..
+            name, arguments, ..
         } = *invocation;
         let words: Vec<_> = arguments.iter().map(String::as_str).collect();
-        // An earlier command on the same line may have changed `PATH`.
+        // An earlier command on the same line may have changed the environment.
         context.variables = self.exported();
-        let search_path = variables.iter().rfind(|(name, _)| name == "PATH");
-        context.variables.extend(search_path.cloned());
 
         let status = match (name, words.as_slice()) {
             // This usually comes from `"$!"`, whose command has already run in the foreground.
@@ -89,8 +95,8 @@ impl Shell {
                     "waiting for background processes".to_owned(),
                 ));
             }
-            (":" | "wait", _) | ("builtin", []) | ("command", [] | ["-v"]) => 0,
-            ("cd", _) => self.run_cd(arguments, context)?,
+            (":" | "wait", _) => 0,
+            ("cd", _) => self.run_cd(invocation, context)?,
             _ if is_declaration(name) => self.run_declare(invocation, context)?,
             ("unset", _) => self.run_unset(invocation, context)?,
             ("let", _) => self.run_let(arguments, context)?,
@@ -115,19 +121,15 @@ impl Shell {
             ("break" | "continue", _) => self.run_break(name, arguments, context),
             ("return", _) => self.run_return(arguments, context),
             ("exit" | "logout", _) => return Ok(self.run_exit(name, arguments, context)),
-            ("source" | ".", _) => self.run_source(name, arguments, context)?,
+            ("source" | ".", _) => self.run_source(invocation, context)?,
             ("eval", ["--", words @ ..] | words) => self.run_eval(&words.join(" "), context),
-            ("command", ["-v", ..]) => self.run_command_v(&arguments[1..], context),
-            ("command", ["-V", ..]) => self.run_type(&arguments[1..], context)?,
-            ("builtin", [name, ..]) if *name != "--" && !Self::is_shell_built_in(name, context) => {
-                return Err(Halt::Error(format!("{name}: not a shell builtin")));
-            }
-            ("command" | "builtin", _) => return self.run_wrapped(invocation, context),
+            ("command" | "builtin", _) => return self.run_wrapped(*invocation, context),
             ("exec", [option, ..]) if option.starts_with('-') && *option != "--" => {
                 return Err(Halt::Unsupported(format!("exec {option}")));
             }
-            ("exec", _) => return Ok(self.run_exec(operands(arguments), variables, context)),
-            ("type", _) => self.run_type(arguments, context)?,
+            ("exec", _) => return Ok(self.run_exec(invocation, context)),
+            ("type", _) => self.run_type(invocation, context)?,
+            ("hash", _) => self.run_hash(invocation, context)?,
             ("printf", ["-v", reference, ..]) => {
                 if let Some((_, Some(index))) = split_reference(reference)
                     && index.parse().is_ok_and(|index: i64| index < 0)
@@ -142,7 +144,8 @@ impl Shell {
             ("test", ["-v", reference]) | ("[", ["-v", reference, "]"]) => {
                 i32::from(!Expander::for_built_in(self, context).is_set(reference)?)
             }
-            _ => return Ok(self.start_program(name, arguments, variables, context)),
+            _ if Self::is_shell_built_in(name) => return Ok(self.launch(name, invocation, context)),
+            _ => return Ok(self.start_program(invocation, context)),
         };
         Ok(self.finish_with(status))
     }
@@ -152,26 +155,15 @@ impl Shell {
         Flow::Continue
     }
 
-    /// Runs the command that follows `command` or `builtin`, bypassing any function with its name.
-    fn run_wrapped(
-        &mut self,
+    /// Returns the value that a built-in sees for the variable `name`.
+    fn variable_for(
+        &self,
         invocation: &Invocation,
-        context: &mut ProgramContext,
-    ) -> Result<Flow, Halt> {
-        let is_wrapper =
-            |word: &&String| matches!(word.as_str(), "command" | "builtin" | "-p" | "--");
-        let skipped = invocation.arguments.iter().take_while(is_wrapper).count();
-        let Some((name, arguments)) = invocation.arguments[skipped..].split_first() else {
-            return Ok(self.finish_with(0));
-        };
-        self.run_built_in_or_program(
-            &Invocation {
-                name,
-                arguments,
-                ..*invocation
-            },
-            context,
-        )
+        name: &str,
+        context: &ProgramContext,
+    ) -> Option<String> {
+        let temporary = invocation.variable(name).map(String::from);
+        temporary.or_else(|| self.variable(name, context))
     }
 
     /// Runs `break` or `continue`. An error also ends the loop, which might have no other way out.
@@ -355,16 +347,16 @@ impl Shell {
     }
 
     /// Runs `exec`. The program doesn't really replace the shell: the shell runs it and then exits.
-    fn run_exec(
-        &mut self,
-        arguments: &[String],
-        variables: &[(String, String)],
-        context: &mut ProgramContext,
-    ) -> Flow {
-        let Some((name, arguments)) = arguments.split_first() else {
-            return Flow::Continue;
+    fn run_exec(&mut self, invocation: &Invocation, context: &mut ProgramContext) -> Flow {
+        let Some((name, arguments)) = operands(invocation.arguments).split_first() else {
+            return self.finish_with(0);
         };
-        let flow = self.start_program(name, arguments, variables, context);
+        let program = Invocation {
+            name,
+            arguments,
+            ..*invocation
+        };
+        let flow = self.start_program(&program, context);
 
         // An interactive shell keeps running if the program couldn't be started.
         if flow != Flow::Continue || !self.bash.is_interactive() {

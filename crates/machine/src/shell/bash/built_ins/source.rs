@@ -1,5 +1,6 @@
 //! `source` and `eval`, which run commands in the current shell.
 
+use super::Invocation;
 use crate::{
     files::FileError,
     kernel::{context::ProgramContext, streams::Source},
@@ -18,16 +19,21 @@ impl Shell {
 
     pub(super) fn run_source(
         &mut self,
-        name: &str,
-        arguments: &[String],
+        invocation: &Invocation,
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
+        let Invocation {
+            name, arguments, ..
+        } = *invocation;
         let Some((file, arguments)) = super::operands(arguments).split_first() else {
             self.print_error(&format!("{name}: filename argument required"), context);
             context.print_error_line(&format!("{name}: usage: {name} filename [arguments]"));
             return Ok(2);
         };
-        let file = context.find_script(file).unwrap_or_else(|| file.clone());
+        let file = self
+            .search_path(invocation, context)
+            .find_script(file, context)
+            .unwrap_or_else(|| file.clone());
         let contents = match context.streams.input {
             _ if file != "/dev/stdin" => context.consume(&file),
             Source::Pipe(pipe) if context.input_is_closed(pipe) => Ok(context.pipes.take(pipe)),
