@@ -77,6 +77,8 @@ const LINUX_WORDS: &[&str] = &[
     "set -eo pipefail",
     "getopts a: x -a",
     "hash -r ls",
+    "( (ls) )",
+    r"$'\cA\0'",
     "command -pv",
     "read -d , -n 2 -a a",
     "mapfile -t a",

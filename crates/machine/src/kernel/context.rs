@@ -160,6 +160,10 @@ impl ProgramContext<'_> {
 
     /// Like [`Self::read`], but drains a pipe such as `/dev/fd/63`, which can be read only once.
     pub(crate) fn consume(&mut self, path: &str) -> Result<Vec<u8>, FileError> {
+        if self.is_unsupported_device(path) {
+            self.console
+                .not_simulated(format!("{SIMULATOR} doesn't simulate {path}."));
+        }
         match self.pipes.find_path(path) {
             Some(pipe) => Ok(self.pipes.take(pipe)),
             None => self.read(path).map(<[u8]>::to_vec),
@@ -224,6 +228,15 @@ impl ProgramContext<'_> {
     /// must be streamed instead of read whole.
     pub(crate) fn is_random_device(&self, path: &str) -> bool {
         self.flavour() == Flavour::Linux && ["/dev/urandom", "/dev/random"].contains(&path)
+    }
+
+    /// Returns `true` for a special file that works on a real machine but doesn't exist here.
+    pub(crate) fn is_unsupported_device(&self, path: &str) -> bool {
+        let is_known = path.strip_prefix("/dev/").is_some_and(|name| {
+            matches!(name, "zero" | "full" | "tty" | "fd/0" | "fd/1" | "fd/2")
+                || matches!(name.split_once('/'), Some(("tcp" | "udp", _)))
+        });
+        is_known && self.flavour() == Flavour::Linux && self.read(path).is_err()
     }
 
     /// Returns `true` if a front end started the program directly instead of through a shell.

@@ -18,6 +18,9 @@ const STATUS_NOT_EXECUTABLE: i32 = 126;
 /// The exit status of a command that wasn't found.
 pub(super) const STATUS_NOT_FOUND: i32 = 127;
 
+/// The length limit for one component of a path.
+const NAME_BYTES_MAX: usize = 255;
+
 /// Why a command couldn't be started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LaunchError {
@@ -131,6 +134,9 @@ pub fn load(command: &str, user: &str, context: &ProgramContext) -> Result<Progr
 }
 
 fn load_file(path: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
+    if path.split('/').any(|name| name.len() > NAME_BYTES_MAX) {
+        return Err(LaunchError::File(FileError::Denied));
+    }
     let files = context.files();
     let resolved = context.resolve(&search_path::follow_bin_link(path));
     if files.check_can_enter(&resolved, user).is_ok() {
@@ -153,7 +159,10 @@ fn load_file(path: &str, user: &str, context: &ProgramContext) -> Result<Program
 /// Creates a shell that runs a script. Fails if the file is binary or its `#!` line names an
 /// interpreter that isn't a shell.
 fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, LaunchError> {
-    let text = std::str::from_utf8(bytes).map_err(|_| LaunchError::InvalidFormat)?;
+    let text = str::from_utf8(bytes)
+        .ok()
+        .filter(|text| !looks_binary(text))
+        .ok_or(LaunchError::InvalidFormat)?;
     let first_line = text.strip_prefix("#!").and_then(|rest| rest.lines().next());
     let command = first_line.unwrap_or("bash").trim();
     // The kernel passes everything after the interpreter as one argument, so `env` can't take
@@ -173,4 +182,10 @@ fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Pro
         shell.substitute_for(name);
     }
     Ok(Program::Shell(shell))
+}
+
+/// Returns `true` if Bash wouldn't run `text` as a script. An emulated executable's placeholder
+/// contents are valid UTF-8, but they start with 0x7F as an ELF file does.
+pub(crate) fn looks_binary(text: &str) -> bool {
+    text.starts_with('\u{7f}') || text.lines().next().is_some_and(|line| line.contains('\0'))
 }

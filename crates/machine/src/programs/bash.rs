@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{
         context::ProgramContext,
-        launch::LaunchError,
+        launch::{LaunchError, looks_binary},
         run::{INTERRUPTED, Interactive, Run},
         streams::{PipeRole, Source},
     },
@@ -42,7 +42,7 @@ impl Interactive for Sh {}
 impl Run for Sh {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         self.0.posix = true;
-        self.0.handle(event, context)
+        self.0.handle_as("sh", event, context)
     }
 }
 
@@ -66,8 +66,15 @@ impl Interactive for Bash {}
 
 impl Run for Bash {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        self.handle_as("bash", event, context)
+    }
+}
+
+impl Bash {
+    /// Handles an event. `name` is the value of `$0` for a script that has no name of its own.
+    fn handle_as(&mut self, name: &str, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => match self.start(&arguments, context) {
+            Event::Started(arguments) => match self.start(name, &arguments, context) {
                 Ok(()) => Outcome::Running,
                 Err(status) => Outcome::Exited(status),
             },
@@ -81,7 +88,7 @@ impl Run for Bash {
             }
             Event::EndOfInput => {
                 let script = std::mem::take(&mut self.script.0);
-                let shell = Shell::for_script("bash", &String::from_utf8_lossy(&script), context);
+                let shell = Shell::for_script(name, &String::from_utf8_lossy(&script), context);
                 if let Source::Pipe(pipe) = context.streams.input
                     && script.trim_ascii().contains(&b'\n')
                 {
@@ -94,12 +101,15 @@ impl Run for Bash {
             _ => Outcome::Exited(INTERRUPTED),
         }
     }
-}
 
-impl Bash {
     /// Parses the arguments and starts a shell, unless the script must first be read from standard
     /// input. On failure, prints an error and returns the exit status.
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
+    fn start(
+        &mut self,
+        name: &str,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<(), i32> {
         let (modes, operands) = self.parse_options(arguments, context)?;
         match operands {
             _ if modes.contains('c') && modes.contains('i') => {
@@ -111,7 +121,7 @@ impl Bash {
             }
             [command, rest @ ..] if modes.contains('c') => {
                 // The first argument after the command becomes `$0`.
-                let name = rest.first().map_or("bash", |name| name);
+                let name = rest.first().map_or(name, String::as_str);
                 let shell = Shell::for_command_string(name, command, context);
                 self.launch(shell, rest.get(1..).unwrap_or_default(), context);
             }
@@ -197,9 +207,7 @@ fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
         .filter(|_| context.read(file).is_err());
     let contents = context.consume(found.as_deref().unwrap_or(file));
     let (message, status) = match contents.map(String::from_utf8) {
-        // Detect ELF executables by their leading 0x7F byte. The UTF-8 check alone would miss them,
-        // because an emulated executable's placeholder contents are valid UTF-8.
-        Ok(Ok(text)) if !text.starts_with('\u{7f}') => {
+        Ok(Ok(text)) if !looks_binary(&text) => {
             return Ok(Shell::for_script(file, &text, context));
         }
         Ok(_) => ("cannot execute binary file", 126),

@@ -7,7 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     files::{Contents, Entry, FileError, Path},
-    kernel::{context::ProgramContext, run::SimpleProgram, streams::Sink},
+    kernel::{
+        context::ProgramContext, run::SimpleProgram, search_path::is_system_directory,
+        streams::Sink,
+    },
     support::{
         collation,
         options::{Options, flag, parse, value},
@@ -68,9 +71,11 @@ impl SimpleProgram for Ls {
             options.operands.clone()
         };
 
-        if (options.has('l') || options.has('F'))
-            && let Some(name) = operands.iter().find(|name| is_system_file(name, context))
-        {
+        let needs_details = options.has('l') || options.has('F');
+        let is_unsupported = |name: &&String| {
+            (needs_details || is_system_directory(name)) && is_system_file(name, context)
+        };
+        if let Some(name) = operands.iter().find(is_unsupported) {
             return context.report_unsupported(&format!("the details of {name} in ls"));
         }
 
@@ -89,9 +94,10 @@ impl SimpleProgram for Ls {
     }
 }
 
-/// Returns `true` for a device or system program that works, but isn't in the file system.
+/// Returns `true` for a device, program, or directory that works, but isn't in the file system.
 fn is_system_file(path: &str, context: &ProgramContext) -> bool {
-    (context.is_standard_path(path)
+    (is_system_directory(path)
+        || context.is_standard_path(path)
         || context.is_null_device(path)
         || context.is_random_device(path))
         && context

@@ -1,6 +1,8 @@
 //! `printf`: formats and prints its arguments. This imitates the Bash builtin, so error messages
 //! start with the shell's name.
 
+use std::ops::RangeInclusive;
+
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -70,6 +72,7 @@ pub fn format(arguments: &[String], context: &mut ProgramContext) -> (Vec<u8>, i
     let status = match result {
         Err(Stop::Unsupported(letter)) => context.report_unsupported(&format!("printf %{letter}")),
         Err(Stop::TooWide) => context.report_unsupported(TOO_WIDE),
+        Err(Stop::Notation) => context.report_unsupported("this number format in printf %f"),
         Err(Stop::InvalidFormat) => 1,
         Ok(()) | Err(Stop::Requested) => i32::from(
             messages
@@ -88,6 +91,8 @@ enum Stop {
     Unsupported(char),
     /// A width or precision exceeds the simulator's limit.
     TooWide,
+    /// A `%f` argument isn't in plain decimal notation, such as `1e3`.
+    Notation,
 }
 
 struct Printer<'a> {
@@ -148,10 +153,11 @@ impl Printer<'_> {
                         quoting::for_printf(self.next_argument().unwrap_or_default(), version);
                     conversion.format_bytes(quoted.as_bytes())
                 }
-                'd' | 'i' | 'u' | 'x' | 'X' | 'o' => {
-                    conversion.format_integer(self.next_integer()).into_bytes()
-                }
-                'f' | 'F' => conversion.format_decimal(self.next_decimal()).into_bytes(),
+                'd' | 'i' => conversion.format_integer(self.next_integer()).into_bytes(),
+                'u' | 'x' | 'X' | 'o' => conversion
+                    .format_integer(self.next_unsigned().cast_signed())
+                    .into_bytes(),
+                'f' | 'F' => conversion.format_decimal(self.next_decimal()?).into_bytes(),
                 'b' => {
                     let (bytes, continues) = unescape(
                         self.next_argument().unwrap_or_default(),
@@ -163,7 +169,7 @@ impl Printer<'_> {
                     }
                     return Err(Stop::Requested);
                 }
-                letter @ ('e' | 'E' | 'g' | 'G' | 'a' | 'A' | '(' | 'n') => {
+                letter @ ('e' | 'E' | 'g' | 'G' | 'a' | 'A' | '(' | 'n' | 'Q') => {
                     return Err(Stop::Unsupported(letter));
                 }
                 '\0' => {
@@ -183,9 +189,26 @@ impl Printer<'_> {
         Ok(())
     }
 
-    /// Consumes the next argument and parses it as an integer. The argument can be decimal,
-    /// hexadecimal (`0x1f`), octal (`017`), or a character code (`'a`).
     fn next_integer(&mut self) -> i64 {
+        let number = self.next_number(i64::MIN.into()..=i64::MAX.into());
+        i64::try_from(number).unwrap_or(if number < 0 { i64::MIN } else { i64::MAX })
+    }
+
+    /// As with C's `strtoul`, a negative number wraps around and any overflow gives the maximum.
+    fn next_unsigned(&mut self) -> u64 {
+        let max = i128::from(u64::MAX);
+        let number = self.next_number(-max..=max);
+        match u64::try_from(number.unsigned_abs()) {
+            Ok(magnitude) if number < 0 => magnitude.wrapping_neg(),
+            Ok(magnitude) => magnitude,
+            Err(_) => u64::MAX,
+        }
+    }
+
+    /// Consumes the next argument and parses it as an integer. The argument can be decimal,
+    /// hexadecimal (`0x1f`), octal (`017`), or a character code (`'a`). A number outside of
+    /// `range` gets a warning.
+    fn next_number(&mut self, range: RangeInclusive<i128>) -> i128 {
         let Some(argument) = self.next_argument().map(str::to_owned) else {
             return 0;
         };
@@ -193,7 +216,7 @@ impl Printer<'_> {
             return quoted
                 .chars()
                 .next()
-                .map_or(0, |character| i64::from(u32::from(character)));
+                .map_or(0, |character| i128::from(u32::from(character)));
         }
 
         let (is_negative, text) = split_sign(argument.trim_start());
@@ -205,7 +228,7 @@ impl Printer<'_> {
         let end = digits
             .find(|digit: char| !digit.is_digit(radix))
             .unwrap_or(digits.len());
-        if end < digits.len() || (text.is_empty() && !argument.is_empty()) {
+        if end < digits.len() || (digits.is_empty() && !argument.is_empty()) {
             self.messages.push(format!("{argument}: invalid number"));
         }
 
@@ -218,29 +241,40 @@ impl Printer<'_> {
                     .saturating_add(i128::from(digit))
             });
         let number = if is_negative { -magnitude } else { magnitude };
-        i64::try_from(number).unwrap_or_else(|_| {
+        if !range.contains(&number) {
             self.messages.push(format!(
                 "warning: {argument}: Numerical result out of range"
             ));
-            if is_negative { i64::MIN } else { i64::MAX }
-        })
+        }
+        number
     }
 
-    fn next_decimal(&mut self) -> decimal::Decimal {
-        let argument = self.next_argument().unwrap_or("0").to_owned();
+    fn next_decimal(&mut self) -> Result<decimal::Decimal, Stop> {
+        let argument = self
+            .next_argument()
+            .filter(|text| !text.is_empty())
+            .unwrap_or("0")
+            .to_owned();
         let (number, rest) = decimal::parse_prefix(argument.as_bytes());
+        let has_other_notation = match rest {
+            [b'\'' | b'"', ..] => true,
+            [b'e' | b'E' | b'x' | b'X', ..] if rest.len() < argument.len() => true,
+            _ => matches!(&*rest.to_ascii_lowercase(), b"inf" | b"infinity" | b"nan"),
+        };
+        if has_other_notation {
+            return Err(Stop::Notation);
+        }
         if !rest.is_empty() || !argument.bytes().any(|byte| byte.is_ascii_digit()) {
             self.messages.push(format!("{argument}: invalid number"));
         }
-        number
+        Ok(number)
     }
 }
 
 /// Splits off a leading sign and returns `(is_negative, rest)`.
 fn split_sign(text: &str) -> (bool, &str) {
-    let rest = text.strip_prefix('-').unwrap_or(text);
     (
         text.starts_with('-'),
-        rest.strip_prefix('+').unwrap_or(rest),
+        text.strip_prefix(['-', '+']).unwrap_or(text),
     )
 }

@@ -7,6 +7,7 @@ use brush_parser::{
     ast::{BinaryPredicate, TestExpr, UnaryPredicate},
     test_command::parse,
 };
+use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -16,6 +17,8 @@ use crate::{
         run::SimpleProgram,
         streams::{PipeRole, Sink, Source},
     },
+    shell::BashVersion,
+    support::permissions::{SETGID, SETUID, STICKY},
 };
 
 /// The maximum number of arguments in a condition. The limit keeps the parser from overflowing the
@@ -56,6 +59,24 @@ impl SimpleProgram for Bracket {
 /// Evaluates a condition and returns the exit status: 0 if it's true, 1 if it's false, or 2 if it's
 /// invalid. `name` is the command name to show in error messages.
 pub fn evaluate_condition(name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
+    if let [.., operator, path] = arguments
+        && matches!(operator.as_str(), "-c" | "-e" | "-r" | "-w")
+        && context.is_unsupported_device(path)
+    {
+        return context.report_unsupported(&format!("file tests on {path}"));
+    }
+    if BashVersion::of(context) == BashVersion::V4_2
+        && let [_, _, .., operator, last] = arguments
+        && matches!(
+            [operator, last].map(String::as_str),
+            ["-a" | "-o", "-a" | "-o"]
+        )
+    {
+        context.console.not_simulated(format!(
+            "This machine has Bash 4.2, which can misread a test that ends with two operators. \
+             {SIMULATOR} doesn't simulate that bug."
+        ));
+    }
     let tree = if arguments.len() > MAX_ARGUMENTS {
         None
     } else {
@@ -161,19 +182,19 @@ fn unary_test(
         | Unary::FileExistsAndOwnedByEffectiveGroupId => {
             entry_is(|entry, user| entry.owner == user)
         }
-        Unary::FdIsOpenTerminal => match parse_integer(operand)? {
-            0 => context.streams.input == Source::Terminal,
-            1 => context.streams.output == Sink::Terminal,
-            2 => context.streams.errors == Sink::Terminal,
+        Unary::FdIsOpenTerminal => match parse_integer(operand) {
+            Ok(0) => context.streams.input == Source::Terminal,
+            Ok(1) => context.streams.output == Sink::Terminal,
+            Ok(2) => context.streams.errors == Sink::Terminal,
             _ => false,
         },
         // The emulated file system has only ordinary files and directories.
         Unary::FileExistsAndIsBlockSpecialFile
         | Unary::FileExistsAndIsSocket
-        | Unary::FileExistsAndIsSymlink
-        | Unary::FileExistsAndIsSetgid
-        | Unary::FileExistsAndIsSetuid
-        | Unary::FileExistsAndHasStickyBit => false,
+        | Unary::FileExistsAndIsSymlink => false,
+        Unary::FileExistsAndIsSetuid => entry_is(|entry, _| entry.mode & SETUID != 0),
+        Unary::FileExistsAndIsSetgid => entry_is(|entry, _| entry.mode & SETGID != 0),
+        Unary::FileExistsAndHasStickyBit => entry_is(|entry, _| entry.mode & STICKY != 0),
         Unary::FileExistsAndModifiedSinceLastRead
         | Unary::ShellOptionEnabled
         | Unary::ShellVariableIsSetAndAssigned

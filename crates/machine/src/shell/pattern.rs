@@ -140,9 +140,35 @@ impl Pattern {
     }
 
     fn regex(&self, start: &str, end: &str) -> Option<Regex> {
-        let expression = pattern_to_regex_str(&self.source, self.is_extended).ok()?;
+        let source = escape_leading_brackets(&self.source);
+        let expression = pattern_to_regex_str(&source, self.is_extended).ok()?;
         Regex::new(&format!("{start}(?s:{expression}){end}")).ok()
     }
+}
+
+/// Escapes a `]` that's the first member of a set, as in `[][]`, where `brush-parser` would take it
+/// for the end of the set.
+fn escape_leading_brackets(source: &str) -> String {
+    let mut escaped = String::with_capacity(source.len());
+    let mut characters = source.chars().peekable();
+    let mut is_in_set = false;
+    while let Some(character) = characters.next() {
+        escaped.push(character);
+        match character {
+            '\\' => escaped.extend(characters.next()),
+            '[' if !is_in_set => {
+                is_in_set = true;
+                escaped.extend(characters.next_if(|next| matches!(next, '!' | '^')));
+                if characters.next_if_eq(&']').is_some() {
+                    escaped.push_str("\\]");
+                }
+            }
+            // The end of a class such as `[:digit:]` isn't the end of the set.
+            ']' if !escaped.ends_with(":]") => is_in_set = false,
+            _ => {}
+        }
+    }
+    escaped
 }
 
 /// Returns every byte offset at which `text` can be split, including both ends.

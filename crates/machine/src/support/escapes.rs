@@ -11,8 +11,8 @@ pub enum EscapeDialect {
     Echo,
     /// The rules for an argument to `printf %b`. An octal escape's leading zero is optional.
     Argument,
-    /// The rules for a `printf` format or `$'…'`, where quotes can be escaped and `\c` has no
-    /// special meaning.
+    /// The rules for a `printf` format, where quotes can be escaped and `\c` has no special
+    /// meaning.
     Format,
 }
 
@@ -66,6 +66,32 @@ pub fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
     (output, true)
 }
 
+/// Expands the contents of `$'…'`. It has the escapes of a `printf` format, plus `\cX` for a
+/// control character.
+pub(crate) fn unescape_quoted(text: &str, version: BashVersion) -> Vec<u8> {
+    let mut format = String::with_capacity(text.len());
+    let mut characters = text.chars().peekable();
+    while let Some(character) = characters.next() {
+        if character != '\\' {
+            format.push(character);
+            continue;
+        }
+        let kind = characters.next();
+        match characters.next_if(|next| kind == Some('c') && next.is_ascii()) {
+            Some('?') if version == BashVersion::V5_2 => format.push('\x7f'),
+            Some(key) => {
+                characters.next_if(|next| key == '\\' && *next == key);
+                format.push(char::from(key as u8 & 0x1f));
+            }
+            None => {
+                format.push(character);
+                format.extend(kind);
+            }
+        }
+    }
+    unescape(&format, EscapeDialect::Format).0
+}
+
 /// Shows a notice if `text` has a Unicode escape that the machine's Bash wouldn't encode as UTF-8.
 pub fn report_latin_1_bug(text: &str, context: &mut ProgramContext) {
     let has_latin_1 = |(prefix, width): (&str, usize)| {
@@ -95,7 +121,7 @@ fn simple_escape(kind: char, dialect: EscapeDialect) -> Option<u8> {
         't' => b'\t',
         'v' => b'\x0b',
         '\\' => b'\\',
-        '\'' | '"' if dialect == EscapeDialect::Format => kind as u8,
+        '\'' | '"' | '?' if dialect == EscapeDialect::Format => kind as u8,
         _ => return None,
     };
     Some(byte)

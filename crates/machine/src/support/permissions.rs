@@ -3,9 +3,9 @@
 /// The permission bits that are cleared on new files and directories.
 const UMASK: u16 = 0o022;
 
-const SETUID: u16 = 0o4000;
-const SETGID: u16 = 0o2000;
-const STICKY: u16 = 0o1000;
+pub(crate) const SETUID: u16 = 0o4000;
+pub(crate) const SETGID: u16 = 0o2000;
+pub(crate) const STICKY: u16 = 0o1000;
 
 const ALL_BITS: u16 = 0o7777;
 

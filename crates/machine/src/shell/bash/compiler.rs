@@ -199,6 +199,11 @@ impl Compiler {
                 }
             }
             Command::Function(function) => {
+                if function.fname.value.contains(['$', '`', '\'', '"', '\\']) {
+                    return Err(ParseError::Unsupported(
+                        "quotes or expansions in a function's name",
+                    ));
+                }
                 let body = Command::Compound(function.body.0.clone(), function.body.1.clone());
                 let script = self.nested(|compiler| compiler.command(&body))?;
                 self.emit(Step::DefineFunction(function.fname.value.clone(), script));
@@ -349,9 +354,10 @@ impl Compiler {
 
         self.emit(initializer);
         let start = self.emit(Step::CountedLoop {
-            first: self.steps.len() + 2,
+            first: self.steps.len() + 3,
             end: UNPATCHED,
         });
+        self.emit(Step::Line(clause.loc.start.line));
         self.emit(updater);
         self.emit(condition);
         let exit = self.emit(Step::JumpUnless(true, UNPATCHED));

@@ -68,7 +68,7 @@ impl Shell {
             "PPID" => return Some(read_only_integer("3186".to_owned())),
             "BASH" => "/bin/bash".to_owned(),
             "BASH_VERSION" => version.text(),
-            "HOSTNAME" => context.machine().host_name.clone(),
+            "HOSTNAME" => context.machine().full_host_name(),
             "HOSTTYPE" => "x86_64".to_owned(),
             "IFS" => DEFAULT_IFS.to_owned(),
             "LINENO" => {

@@ -195,6 +195,9 @@ fn open_text(text: String, context: &mut ProgramContext) -> Source {
 /// `None`.
 fn expand_target(expander: &mut Expander, word: &str) -> Result<Option<String>, Halt> {
     if let Ok([path]) = <[String; 1]>::try_from(expander.expand_fields(word)?) {
+        if expander.context.is_unsupported_device(&path) {
+            return Err(Halt::Unsupported(path));
+        }
         return Ok(Some(path));
     }
     let Expander { shell, context, .. } = expander;

@@ -47,6 +47,11 @@ impl Shell {
             let reason = wording::linux_error(error);
             return Err(Halt::Error(format!("{target}: {reason}")));
         }
+        if target.starts_with("//") && !target.starts_with("///") {
+            context
+                .console
+                .notice("A real shell would keep both leading slashes in PWD.");
+        }
         if operand == Some("-") {
             context.print_line(&target);
         }

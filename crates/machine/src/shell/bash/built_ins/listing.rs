@@ -6,7 +6,7 @@ use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Halt, Version, quoting, variables::Variable},
+        bash::{Halt, Version, array::Array, quoting, variables::Variable},
     },
 };
 
@@ -26,10 +26,7 @@ pub fn variables(
                 "listing variables with {command}"
             )));
         }
-        let mut names: BTreeSet<_> = context.all_variables().into_keys().collect();
-        names.extend(shell.bash.variables.keys().cloned());
-        names.insert("OLDPWD".to_owned());
-        for name in names {
+        for name in variable_names(shell, context) {
             let variable = shell.copy_variable(&name, context);
             if variable.exported {
                 context.print_line(&declaration(&name, &variable, Version::of(context)));
@@ -62,6 +59,35 @@ pub fn variables(
         }
     }
     Ok(status)
+}
+
+/// Prints each variable as an assignment, as `set` does when it has no arguments.
+pub fn assignments(shell: &Shell, context: &mut ProgramContext) {
+    for name in variable_names(shell, context) {
+        let variable = shell.copy_variable(&name, context);
+        let value = match &variable.array {
+            _ if variable.is_unset => continue,
+            Some(array) => array_literal(array, Version::of(context)),
+            None if variable.value.is_empty() => String::new(),
+            None if variable.value.contains(char::is_control) => {
+                quoting::for_input(&variable.value)
+            }
+            None => quoting::for_trace(&variable.value),
+        };
+        context.print_line(&format!("{name}={value}"));
+    }
+    if !shell.bash.functions.is_empty() {
+        context
+            .console
+            .notice("A real shell would also print each function's definition.");
+    }
+}
+
+fn variable_names(shell: &Shell, context: &ProgramContext) -> BTreeSet<String> {
+    let mut names: BTreeSet<_> = context.all_variables().into_keys().collect();
+    names.extend(shell.bash.variables.keys().cloned());
+    names.insert("OLDPWD".to_owned());
+    names
 }
 
 /// Runs `declare -F`, which fails unless every one of `names` is a function.
@@ -104,6 +130,15 @@ fn declaration(name: &str, variable: &Variable, version: Version) -> String {
         );
     };
 
+    let literal = array_literal(array, version);
+    match version {
+        Version::V4_2 => format!("{prefix}={}", quoting::single(&literal)),
+        Version::V5_2 if variable.is_unset => prefix,
+        Version::V5_2 => format!("{prefix}={literal}"),
+    }
+}
+
+fn array_literal(array: &Array, version: Version) -> String {
     let elements: Vec<_> = array
         .entries(version)
         .into_iter()
@@ -117,10 +152,5 @@ fn declaration(name: &str, variable: &Variable, version: Version) -> String {
     } else {
         ""
     };
-    let literal = format!("({}{padding})", elements.join(" "));
-    match version {
-        Version::V4_2 => format!("{prefix}={}", quoting::single(&literal)),
-        Version::V5_2 if variable.is_unset => prefix,
-        Version::V5_2 => format!("{prefix}={literal}"),
-    }
+    format!("({}{padding})", elements.join(" "))
 }

@@ -1,6 +1,6 @@
 //! `type`, `command`, and `builtin`, which report or control what a command name refers to.
 
-use super::Invocation;
+use super::{Invocation, alias::alias_command};
 use crate::{
     kernel::{context::ProgramContext, installed::is_bash_built_in, streams::Sink},
     shell::{
@@ -146,7 +146,7 @@ impl Shell {
             };
             match &meaning {
                 _ if is_verbose => meaning.print_description(name, context),
-                Meaning::Alias(text) => context.print_line(&super::alias_command(name, text)),
+                Meaning::Alias(text) => context.print_line(&alias_command(name, text)),
                 Meaning::File(path) | Meaning::HashedFile(path) => context.print_line(path),
                 _ => context.print_line(name),
             }

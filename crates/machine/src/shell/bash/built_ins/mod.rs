@@ -3,6 +3,7 @@
 //! Bash's other built-ins, such as `echo`, are implemented as ordinary programs. Most of the
 //! `run_*` methods here return the command's exit status.
 
+mod alias;
 mod cd;
 mod declare;
 mod fields;
@@ -22,7 +23,6 @@ pub use self::{options::report_no_effect, read::PendingRead};
 use super::{
     Expander, Halt, Shell, Version,
     assignment::Elements,
-    command::LL_ALIAS,
     interpreter::{Flow, Frame},
     script::Step,
     variables::split_reference,
@@ -115,6 +115,9 @@ impl Shell {
             ("trap", _) => self.run_trap(arguments, context)?,
             ("alias", _) => self.run_alias(arguments, context),
             ("unalias", _) => self.run_unalias(arguments, context),
+            ("history", [option, ..]) if option.starts_with('-') && *option != "-c" => {
+                return Err(Halt::Unsupported(format!("history {option}")));
+            }
             ("history", _) => self.run_history(arguments, context),
             ("read", _) => return self.run_read(invocation, context),
             ("mapfile" | "readarray", _) => return self.run_mapfile(arguments, context),
@@ -122,7 +125,7 @@ impl Shell {
             ("return", _) => self.run_return(arguments, context),
             ("exit" | "logout", _) => return Ok(self.run_exit(name, arguments, context)),
             ("source" | ".", _) => self.run_source(invocation, context)?,
-            ("eval", ["--", words @ ..] | words) => self.run_eval(&words.join(" "), context),
+            ("eval", _) => self.run_eval(arguments, context),
             ("command" | "builtin", _) => return self.run_wrapped(*invocation, context),
             ("exec", [option, ..]) if option.starts_with('-') && *option != "--" => {
                 return Err(Halt::Unsupported(format!("exec {option}")));
@@ -131,15 +134,7 @@ impl Shell {
             ("type", _) => self.run_type(invocation, context)?,
             ("hash", _) => self.run_hash(invocation, context)?,
             ("printf", ["-v", reference, ..]) => {
-                if let Some((_, Some(index))) = split_reference(reference)
-                    && index.parse().is_ok_and(|index: i64| index < 0)
-                {
-                    Version::of(context).reject_if_4_2("a negative index after printf -v")?;
-                }
-                let (output, status) = printf::format(&arguments[2..], context);
-                let text = String::from_utf8_lossy(&output);
-                Expander::for_built_in(self, context).assign_reference(reference, &text)?;
-                status
+                self.run_printf_v(reference, &arguments[2..], context)?
             }
             ("test", ["-v", reference]) | ("[", ["-v", reference, "]"]) => {
                 i32::from(!Expander::for_built_in(self, context).is_set(reference)?)
@@ -175,7 +170,9 @@ impl Shell {
             }
             Err(halt) => {
                 _ = self.report_failure(name, halt, context);
-                if arguments.len() > 1 {
+                if arguments.len() > 1 && self.bash.is_command_string_shell() {
+                    self.abort(1, context);
+                } else if arguments.len() > 1 {
                     self.skip_top_level_command(context);
                 } else {
                     self.abort(self.status | 128, context);
@@ -183,6 +180,27 @@ impl Shell {
             }
         }
         self.status
+    }
+
+    /// Runs `printf -v`, which assigns its output to the variable or element `reference`.
+    fn run_printf_v(
+        &mut self,
+        reference: &str,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let Some((_, subscript)) = split_reference(reference) else {
+            self.report_failure("printf", Halt::invalid_identifier(reference), context)?;
+            return Ok(2);
+        };
+        if subscript.is_some_and(|index| index.parse().is_ok_and(|index: i64| index < 0)) {
+            Version::of(context).reject_if_4_2("a negative index after printf -v")?;
+        }
+        let (output, status) = printf::format(arguments, context);
+        let mut expander = Expander::for_built_in(self, context);
+        let text = expander.decode("printf -v", &output);
+        expander.assign_reference(reference, &text)?;
+        Ok(status)
     }
 
     /// Runs `let`, which evaluates each expression and succeeds if the last result is nonzero.
@@ -213,48 +231,6 @@ impl Shell {
         }
         self.bash.arguments.drain(..count);
         Ok(0)
-    }
-
-    fn run_unalias(&mut self, names: &[String], context: &mut ProgramContext) -> i32 {
-        let mut status = 0;
-        for name in names {
-            if name == "-a" {
-                self.bash.aliases.clear();
-            } else if self.bash.aliases.remove(name).is_none() && name != "ll" {
-                self.print_error(&format!("unalias: {name}: not found"), context);
-                status = 1;
-            }
-        }
-        status
-    }
-
-    fn run_alias(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        if arguments.is_empty() {
-            // `ll` is predefined and isn't stored in `aliases`, so print it separately.
-            if self.bash.is_interactive() && !self.bash.aliases.contains_key("ll") {
-                context.print_line(&format!("alias ll='{LL_ALIAS}'"));
-            }
-            for (name, definition) in &self.bash.aliases {
-                context.print_line(&alias_command(name, definition));
-            }
-            return 0;
-        }
-
-        let mut status = 0;
-        for argument in arguments {
-            if let Some((name, definition)) = argument.split_once('=') {
-                if definition.ends_with(' ') {
-                    report_no_effect("A space at the end of an alias", context);
-                }
-                self.bash.aliases.insert(name.to_owned(), definition.into());
-            } else if let Some(definition) = self.bash.aliases.get(argument) {
-                context.print_line(&alias_command(argument, definition));
-            } else {
-                self.print_error(&format!("alias: {argument}: not found"), context);
-                status = 1;
-            }
-        }
-        status
     }
 
     fn run_history(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -365,10 +341,6 @@ impl Shell {
         }
         flow
     }
-}
-
-fn alias_command(name: &str, definition: &str) -> String {
-    format!("alias {name}={}", super::quoting::single(definition))
 }
 
 /// Skips the `--` that even a built-in with no options accepts.

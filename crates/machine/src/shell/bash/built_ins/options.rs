@@ -1,10 +1,11 @@
 //! `set` and `shopt`, which change the shell's options.
 
+use super::listing;
 use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Halt, Version, quoting},
+        bash::{Halt, Version},
     },
 };
 
@@ -39,21 +40,7 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
         if arguments.is_empty() {
-            let mut variables = context.all_variables();
-            for name in self.bash.variables.keys() {
-                match self.variable(name, context) {
-                    Some(value) => variables.insert(name.clone(), value),
-                    None => variables.remove(name),
-                };
-            }
-            for (name, value) in variables {
-                let quote = if value.contains(char::is_control) {
-                    quoting::for_input
-                } else {
-                    quoting::for_trace
-                };
-                context.print_line(&format!("{name}={}", quote(&value)));
-            }
+            listing::assignments(self, context);
             return Ok(0);
         }
 

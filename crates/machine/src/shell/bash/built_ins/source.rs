@@ -9,11 +9,15 @@ use crate::{
 };
 
 impl Shell {
-    pub(super) fn run_eval(&mut self, text: &str, context: &mut ProgramContext) -> i32 {
-        if !has_commands(text) {
+    pub(super) fn run_eval(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let text = match self.parse_flags(arguments, "", "eval [arg ...]", context) {
+            Ok(flags) => flags.operands.join(" "),
+            Err(status) => return status,
+        };
+        if !has_commands(&text) {
             return 0;
         }
-        self.load_script_at_current_line(text, context);
+        self.load_script_at_current_line(&text, context);
         self.status
     }
 
@@ -25,10 +29,13 @@ impl Shell {
         let Invocation {
             name, arguments, ..
         } = *invocation;
-        let Some((file, arguments)) = super::operands(arguments).split_first() else {
-            self.print_error(&format!("{name}: filename argument required"), context);
-            context.print_error_line(&format!("{name}: usage: {name} filename [arguments]"));
-            return Ok(2);
+        let usage = format!("{name} filename [arguments]");
+        let flags = match self.parse_flags(arguments, "", &usage, context) {
+            Ok(flags) => flags,
+            Err(status) => return Ok(status),
+        };
+        let Some((file, arguments)) = flags.operands.split_first() else {
+            return Ok(self.usage_error("filename argument required", &usage, context));
         };
         let file = self
             .search_path(invocation, context)

@@ -280,11 +280,7 @@ impl<'a, 'b> Expander<'a, 'b> {
         if !word.contains(":~") {
             return self.segments(word);
         }
-        let options = ParserOptions {
-            tilde_expansion_after_colon: true,
-            ..ParserOptions::default()
-        };
-        let pieces = word::parse(word, &options).map_err(|_| Halt::bad_substitution(word))?;
+        let pieces = parse_value(word)?;
         let mut segments = Vec::new();
         self.push_pieces(pieces, Quoting::None, &mut segments)?;
         Ok(segments)
@@ -318,7 +314,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             }
         }
         // Unlike grep, Bash rejects a repetition with nothing before it.
-        if source.starts_with(['*', '+', '?']) {
+        if source.starts_with(['*', '+', '?', '{']) {
             return Ok(None);
         }
         let translated = expression::translate(&source, Syntax::Extended);
@@ -381,10 +377,9 @@ impl<'a, 'b> Expander<'a, 'b> {
                 }
                 WordPiece::SingleQuotedText(text) => segments.push(Segment::literal(text)),
                 WordPiece::AnsiCQuotedText(text) => {
-                    let (bytes, _) = escapes::unescape(&text, escapes::EscapeDialect::Format);
+                    let bytes = escapes::unescape_quoted(&text, self.version());
                     escapes::report_latin_1_bug(&text, self.context);
-                    let unescaped = String::from_utf8_lossy(&bytes).into_owned();
-                    segments.push(Segment::literal(unescaped));
+                    segments.push(Segment::literal(self.decode("$'…'", &bytes)));
                 }
                 // A backslash before a newline is a line continuation.
                 WordPiece::EscapeSequence(text) if text == "\\\n" => {}
@@ -450,6 +445,13 @@ impl<'a, 'b> Expander<'a, 'b> {
         Ok(())
     }
 
+    /// Converts the output of `feature` to a shell string, which ends at the first NUL byte.
+    pub fn decode(&mut self, feature: &str, bytes: &[u8]) -> String {
+        let bytes = bytes.split(|byte| *byte == 0).next().unwrap_or_default();
+        self.context.report_invalid_utf_8(feature, bytes);
+        String::from_utf8_lossy(bytes).into_owned()
+    }
+
     /// Returns the stored result of the next command or process substitution. Fails with `request`
     /// if the command hasn't run yet.
     fn substitute(&mut self, request: Halt) -> Result<String, Halt> {
@@ -485,7 +487,7 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     fn expand_tilde(&self, tilde: &TildeExpr) -> String {
-        let variable = |name| self.shell.variable(name, self.context).unwrap_or_default();
+        let variable = |name| self.shell.variable(name, self.context);
         let home = || {
             self.context
                 .files()
@@ -493,12 +495,9 @@ impl<'a, 'b> Expander<'a, 'b> {
                 .display(&self.context.machine().home)
         };
         match tilde {
-            TildeExpr::Home => self
-                .shell
-                .variable("HOME", self.context)
-                .unwrap_or_else(home),
-            TildeExpr::WorkingDir => variable("PWD"),
-            TildeExpr::OldWorkingDir => variable("OLDPWD"),
+            TildeExpr::Home => variable("HOME").unwrap_or_else(home),
+            TildeExpr::WorkingDir => variable("PWD").unwrap_or_else(|| "~+".to_owned()),
+            TildeExpr::OldWorkingDir => variable("OLDPWD").unwrap_or_else(|| "~-".to_owned()),
             TildeExpr::UserHome(user) if user == "root" => "/root".to_owned(),
             TildeExpr::UserHome(user) if *user == self.context.machine().user => home(),
             TildeExpr::UserHome(user) => format!("~{user}"),
@@ -515,16 +514,31 @@ fn within_limit(text: String) -> Result<String, Halt> {
     Ok(text)
 }
 
+/// Like [`parse_word`], for an assigned value, where a tilde can also follow a colon.
+fn parse_value(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
+    if !word.contains(":~") {
+        return parse_word(word);
+    }
+    let options = ParserOptions {
+        tilde_expansion_after_colon: true,
+        ..ParserOptions::default()
+    };
+    word::parse(word, &options).map_err(|_| Halt::bad_substitution(word))
+}
+
 fn parse_word(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
     let pieces = here_documents::parse(word)
         .or_else(|| word::parse(word, &ParserOptions::default()).ok())
         .ok_or_else(|| Halt::bad_substitution(word))?;
 
     if is_malformed(&pieces) {
-        // Bash accepts an operator after `${!name[@]`, and a conditional expression in a slice.
+        // Bash accepts an operator after `${!name[@]` or `${#`, and a conditional in a slice.
         let is_indirect_array =
             word.contains("${!") && (word.contains("[@]") || word.contains("[*]"));
-        if is_indirect_array || (word.contains('?') && word.matches(':').count() > 2) {
+        if is_indirect_array
+            || word.contains("${##")
+            || (word.contains('?') && word.matches(':').count() > 2)
+        {
             return Err(operators::unsupported());
         }
         let unquoted = word

@@ -10,7 +10,7 @@ use dojo_base::SIMULATOR;
 use super::{
     Expander, Halt, Quoting, Segment,
     lists::{List, Origin, Position},
-    parse_word,
+    parse_value, parse_word,
 };
 use crate::shell::bash::{Mode, PROCESS_ID, Version, array::Key, predefined, variables::Variable};
 
@@ -202,7 +202,13 @@ impl Expander<'_, '_> {
             self.version()
                 .reject_if_4_2("a command group inside ${…}")?;
         }
-        self.push_pieces(parse_word(&word)?, quoting, segments)
+        let is_value = self.position == Position::Assignment && !quoted;
+        let pieces = if is_value && self.version() == Version::V5_2 {
+            parse_value(&word)?
+        } else {
+            parse_word(&word)?
+        };
+        self.push_pieces(pieces, quoting, segments)
     }
 
     /// Performs the assignment in `${name:=word}` and returns the new value.

@@ -3,6 +3,7 @@
 //! The `brush-parser` crate does the actual parsing. Most of this module screens out input that
 //! would make it hang, panic, or overflow the stack, and translates its errors.
 
+mod conditions;
 mod tokens;
 
 use std::borrow::Cow;
@@ -92,7 +93,7 @@ fn parse_text(text: &str) -> Result<Script, ParseError> {
 
     match parse_tokens(&tokens, &ParserOptions::default()) {
         Ok(program) => compiler::compile(&program),
-        Err(_) if tokens::has_invalid_test(&tokens) => Err(ParseError::Unsupported(
+        Err(_) if conditions::has_syntax_error(&tokens) => Err(ParseError::Unsupported(
             "the error message for an invalid [[ … ]] expression",
         )),
         Err(brush_parser::ParseError::ParsingNear(position)) => {
@@ -291,6 +292,9 @@ fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
         return ParseError::Incomplete;
     };
     let delimiter = delimiter.trim().replace(['\'', '"', '\\'], "");
+    if delimiter.contains('$') {
+        return ParseError::Unsupported("a $ in a here-document's delimiter");
+    }
     let is_in_substitution = text.split("$(").skip(1).any(|rest| {
         rest.split_once("<<")
             .is_some_and(|(command, _)| !command.contains(')'))

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use brush_parser::{ParserOptions, Token, parse_tokens};
+use brush_parser::Token;
 
-use super::{super::variables::is_identifier, ParseError};
+use super::{super::variables::is_identifier, ParseError, conditions};
 
 const COMPOUND_COMMAND_WORDS: [&str; 6] = ["[[", "case", "for", "if", "until", "while"];
 
@@ -22,6 +22,7 @@ pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseEr
         }
     }
     check_assignments(tokens, &arithmetic)?;
+    conditions::check_spacing(tokens)?;
 
     // The tokenizer takes the `;;` in `for ((;;))` for the end of a `case` branch.
     for index in arithmetic.into_iter().flatten().rev() {
@@ -30,18 +31,10 @@ pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseEr
             tokens.splice(index..=index, [semicolon.clone(), semicolon]);
         }
     }
+    separate_subshells(tokens);
     restore_spaces(tokens, &characters);
     fill_empty_word_lists(tokens);
     Ok(())
-}
-
-/// Returns `true` if a `[[ ... ]]` in `tokens` has a syntax error.
-pub(super) fn has_invalid_test(tokens: &[Token]) -> bool {
-    tokens
-        .split_inclusive(|token| token.to_str() == "]]")
-        .filter(|part| part.last().is_some_and(|last| last.to_str() == "]]"))
-        .filter_map(|part| Some(&part[part.iter().rposition(|token| token.to_str() == "[[")?..]))
-        .any(|test| parse_tokens(test, &ParserOptions::default()).is_err())
 }
 
 fn are_adjacent(first: &Token, second: &Token) -> bool {
@@ -108,6 +101,16 @@ fn check_assignments(tokens: &[Token], arithmetic: &[Range<usize>]) -> Result<()
                 line: pair[1].location().start.line,
             });
         }
+        let mut elements = tokens[index + 2..].iter().map(Token::to_str);
+        if value.is_empty()
+            && next == "("
+            && elements.find(|word| matches!(*word, "(" | ")")) == Some("(")
+            && !arithmetic.iter().any(|range| range.contains(&index))
+        {
+            return Err(ParseError::Unsupported(
+                "parentheses inside an array literal",
+            ));
+        }
         if COMPOUND_COMMAND_WORDS.contains(&next) {
             return Err(ParseError::Unsupported(
                 "a reserved word after a variable assignment",
@@ -115,6 +118,30 @@ fn check_assignments(tokens: &[Token], arithmetic: &[Range<usize>]) -> Result<()
         }
     }
     Ok(())
+}
+
+/// Puts a newline between the parentheses that open nested subshells, as in `( (a) )`. The parser
+/// would take them for an arithmetic command.
+fn separate_subshells(tokens: &mut Vec<Token>) {
+    // An unfinished `((` could still turn out to be arithmetic.
+    let count = |text| tokens.iter().filter(|token| token.to_str() == text).count();
+    if count("(") > count(")") {
+        return;
+    }
+    let arithmetic = arithmetic_commands(tokens);
+    let is_arithmetic = |index| arithmetic.iter().any(|range| range.contains(&index));
+    let mut is_in_condition = false;
+    for index in (1..tokens.len()).rev() {
+        match [index - 1, index].map(|index| tokens[index].to_str()) {
+            [_, "]]"] => is_in_condition = true,
+            ["[[", _] => is_in_condition = false,
+            ["(", "("] if !is_in_condition && !is_arithmetic(index - 1) => {
+                let newline = Token::Operator("\n".to_owned(), tokens[index].location().clone());
+                tokens.insert(index, newline);
+            }
+            _ => {}
+        }
+    }
 }
 
 /// Undoes the tokenizer's collapsing of consecutive spaces in an expansion such as `${a//  /-}`.
