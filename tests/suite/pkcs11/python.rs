@@ -41,7 +41,7 @@ fn a_running_application_sees_an_aws_operation_finish() {
     Installation::new().run(&format!(
         "unset HSM_DOJO_SEED
          hsm-dojo init w.json --force --preset active-cluster
-         MODULE='{}' HSM_DOJO_STATE=w.json HSM_DOJO_SPEED=50 {}",
+         MODULE='{}' HSM_DOJO_STATE=w.json {}",
         super::built_library().display(),
         scenario("replacement_hsm")
     ));

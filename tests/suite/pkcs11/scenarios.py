@@ -74,7 +74,7 @@ def lost_hsm():
 def replacement_hsm():
     """Only signs, with no other process to bring the state file up to date."""
     key = generate(log_in(), "orders")
-    aws = "env -u HSM_DOJO_SPEED hsm-dojo aws --state w.json cloudhsmv2"
+    aws = "hsm-dojo aws --state w.json cloudhsmv2"
     cluster = json.loads(run(f"{aws} describe-clusters"))["Clusters"][0]
     target = f"--cluster-id {cluster['ClusterId']}"
     zone = cluster["Hsms"][0]["AvailabilityZone"]
@@ -82,6 +82,10 @@ def replacement_hsm():
     assert_raises(pkcs11.FunctionFailed, sign, key)
 
     run(f"{aws} create-hsm {target} --availability-zone {zone}")
+    assert_raises(pkcs11.FunctionFailed, sign, key)
+    # Creation takes 330 simulated seconds. Another process skips most of them, and the
+    # application's clock has to continue from there.
+    run("echo sleep 325 | hsm-dojo --state w.json")
     for _ in range(600):
         try:
             sign(key)

@@ -185,6 +185,10 @@ impl Backend {
             .update(&mut self.lab, |_| Ok(()))
             .map_err(device_error)?;
         self.world = self.lab.world().clone();
+        // Another process may have skipped ahead in simulated time.
+        if self.world.clock > self.clock.now() {
+            self.clock.set(self.world.clock);
+        }
         self.is_steady = self.token.is_steady(&self.world.cluster);
         self.stamp = stamp;
         Ok(())
