@@ -519,6 +519,21 @@ fn bash_survives_runaway_commands() {
 }
 
 #[test]
+fn bash_survives_malformed_here_documents() {
+    for script in [
+        r"$(cat <<E\n)",
+        r"$(cat <<E)\nE",
+        r"$(cat <<E$[((",
+        r"$(cat <<E((\n)",
+        r"cat <<\'\' a",
+        r"cat << @(\nE\n)${\n}",
+        r#"cat <<E "\n$(${x}"#,
+    ] {
+        assert_shell_recovers(Flavour::Linux, &format!("bash -c $'{script}'"));
+    }
+}
+
+#[test]
 fn cmd_survives_deep_nesting_and_runaway_commands() {
     for line in [
         "(".repeat(3000),

@@ -266,7 +266,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("f() { :; }; set > /dev/null", "each function's definition"),
     (
         r"bash -c $'cat <<${a}\nb\n${a}'",
-        "a here-document's delimiter",
+        "this here-document delimiter",
     ),
     ("hash", "listing commands with hash"),
     ("hash -t ls", "hash -t"),

@@ -4,13 +4,12 @@
 //! would make it hang, panic, or overflow the stack, and translates its errors.
 
 mod conditions;
+mod here_documents;
 mod tokens;
-
-use std::borrow::Cow;
 
 use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_str};
 
-use super::{compiler, script::Script, variables::is_identifier_char};
+use super::{compiler, script::Script};
 
 /// The maximum nesting depth of brackets or compound commands. The parser recurses for each level,
 /// so this limit prevents a stack overflow.
@@ -21,9 +20,6 @@ const NESTING_MAX: usize = 40;
 const CONSECUTIVE_PARENTHESES_MAX: usize = 8;
 
 const TOO_DEEP: ParseError = ParseError::Unsupported("commands nested this deeply");
-
-const HERE_DOCUMENT_EXPANSION: ParseError =
-    ParseError::Unsupported("combining this kind of expansion with a here-document");
 
 /// The reserved words after which Bash expects a command name.
 const COMMAND_PREFIXES: [&str; 10] = [
@@ -79,15 +75,16 @@ fn parse_text(text: &str) -> Result<Script, ParseError> {
     if bracket_depth(text) > NESTING_MAX {
         return Err(TOO_DEEP);
     }
-    if has_open_expansion_on_here_document_line(text) {
-        return Err(ParseError::Unsupported(
-            "a multiline ${…} expansion on the same line as a here-document",
-        ));
-    }
 
-    let text = normalize_here_documents(text)?;
-    let text = keep_continued_tabs(&text);
-    let mut tokens = tokenize_str(&text).map_err(|error| convert_tokenizer_error(&text, &error))?;
+    let masked = here_documents::prepare(text)?;
+    let mut tokens =
+        tokenize_str(&masked).map_err(|error| convert_tokenizer_error(&masked, &error))?;
+    for token in &mut tokens {
+        if let Token::Word(word, _) = token {
+            *word = here_documents::unmask(word);
+        }
+    }
+    let text = here_documents::unmask(&masked);
     check_reserved_words(&tokens)?;
     tokens::correct(&mut tokens, &text)?;
 
@@ -152,135 +149,6 @@ fn has_too_many_parentheses(text: &str) -> bool {
         .any(|run| run.matches('(').count() > CONSECUTIVE_PARENTHESES_MAX)
 }
 
-/// Returns `true` if a line has both `<<` and an unclosed `${`, which the tokenizer can't handle.
-fn has_open_expansion_on_here_document_line(text: &str) -> bool {
-    let is_unclosed = |rest: &str| rest.matches("${").count() > rest.matches('}').count();
-    text.replace("\\\n", "")
-        .lines()
-        .filter(|line| line.contains("<<"))
-        .any(|line| {
-            line.match_indices("${")
-                .any(|(index, _)| is_unclosed(&line[index..]))
-        })
-}
-
-/// Works around two `brush-parser` bugs by rewriting the lines that start a here-document.
-///
-/// Removes whitespace after `<<`, which can make the parser loop forever. Also changes any
-/// `${NAME}` later on the line to `$NAME`, because the braces make the parser panic.
-///
-/// # Errors
-///
-/// Fails if the rest of the line has an expansion that can't be rewritten, or if `<<` appears
-/// inside `${...}`.
-fn normalize_here_documents(text: &str) -> Result<Cow<'_, str>, ParseError> {
-    if !text.contains("<<") {
-        return Ok(text.into());
-    }
-    for after_brace in text.split("${").skip(1) {
-        let expansion = after_brace.split('}').next().unwrap_or_default();
-        if expansion.contains("<<") {
-            return Err(HERE_DOCUMENT_EXPANSION);
-        }
-    }
-
-    // A command substitution can start a here-document even inside double quotes.
-    let has_substitution = text.contains("$(") || text.contains('`');
-    let mut normalized = String::with_capacity(text.len());
-    let mut rest = text;
-    let mut quote = None;
-    let mut line_has_document = false;
-    let mut text_has_document = false;
-    while let Some(index) = rest.find(['<', '\'', '"', '\\', '\n', '$']) {
-        normalized += &rest[..index];
-        rest = &rest[index..];
-
-        // The number of bytes to copy unchanged.
-        let length = match char::from(rest.as_bytes()[0]) {
-            '\\' if quote != Some('\'') => 1 + rest[1..].chars().next().map_or(0, char::len_utf8),
-            '<' if rest.starts_with("<<<") => 3,
-            '<' if rest.starts_with("<<")
-                && (quote.is_none() || (quote == Some('"') && has_substitution)) =>
-            {
-                line_has_document = true;
-                text_has_document = true;
-                let operator = if rest.starts_with("<<-") { "<<-" } else { "<<" };
-                normalized += operator;
-                rest = rest[operator.len()..].trim_start_matches([' ', '\t']);
-                continue;
-            }
-            '\n' => {
-                line_has_document = false;
-                // Quotes in the body of a here-document are ordinary characters.
-                if text_has_document {
-                    quote = None;
-                }
-                1
-            }
-            '$' if line_has_document
-                && quote != Some('\'')
-                && rest[1..].starts_with(['{', '(']) =>
-            {
-                let (name, after) = split_braced_variable(rest).ok_or(HERE_DOCUMENT_EXPANSION)?;
-                normalized += "$";
-                normalized += name;
-                rest = after;
-                continue;
-            }
-            mark @ ('\'' | '"') => {
-                if quote == Some(mark) {
-                    quote = None;
-                } else if quote.is_none() {
-                    quote = Some(mark);
-                }
-                1
-            }
-            _ => 1,
-        };
-        normalized += &rest[..length];
-        rest = &rest[length..];
-    }
-    Ok(Cow::Owned(normalized + rest))
-}
-
-/// Moves the tabs that start a continuation line in a `<<-` here-document to the end of the previous
-/// line. Bash joins lines before it strips their tabs, but `brush-parser` strips them first.
-fn keep_continued_tabs(text: &str) -> String {
-    let mut result = String::with_capacity(text.len());
-    let mut delimiter = None;
-    let mut is_continuation = false;
-    for line in text.split_inclusive('\n') {
-        let unindented = line.trim_start_matches('\t');
-        if is_continuation {
-            let tabs = &line[..line.len() - unindented.len()];
-            result.insert_str(result.len() - "\\\n".len(), tabs);
-        }
-        result += line;
-
-        let content = unindented.trim_end_matches('\n');
-        let backslashes = content.len() - content.trim_end_matches('\\').len();
-        is_continuation = delimiter.is_some() && backslashes % 2 == 1;
-        delimiter = match delimiter {
-            Some(word) => (word != content).then_some(word),
-            // A quoted delimiter turns off line continuation.
-            None => content
-                .split_once("<<-")
-                .filter(|(before, _)| !before.ends_with('<'))
-                .and_then(|(_, rest)| rest.split([' ', '\t', ';', '|', '&', '>', ')']).next())
-                .filter(|word| !word.contains(['\'', '"', '\\'])),
-        };
-    }
-    result
-}
-
-/// Splits a leading `${NAME}` into the name and the remaining text. Returns `None` for any other
-/// expansion, or if the braces are needed to separate the name from what follows.
-fn split_braced_variable(text: &str) -> Option<(&str, &str)> {
-    let (name, rest) = text.strip_prefix("${")?.split_once('}')?;
-    let is_plain_name = !name.is_empty() && name.chars().all(is_identifier_char);
-    (is_plain_name && !rest.starts_with(is_identifier_char)).then_some((name, rest))
-}
-
 /// Returns `true` for a line such as `EOF)`, which ends both a here-document and a `$(...)`.
 pub fn closes_substitution(line: &str, delimiter: &str) -> bool {
     let rest = line.trim_start_matches('\t').strip_prefix(delimiter);
@@ -291,10 +159,7 @@ fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
     let TokenizerError::UnterminatedHereDocuments(delimiter, _) = error else {
         return ParseError::Incomplete;
     };
-    let delimiter = delimiter.trim().replace(['\'', '"', '\\'], "");
-    if delimiter.contains('$') {
-        return ParseError::Unsupported("a $ in a here-document's delimiter");
-    }
+    let delimiter = here_documents::unmask(delimiter.trim()).replace(['\'', '"', '\\'], "");
     let is_in_substitution = text.split("$(").skip(1).any(|rest| {
         rest.split_once("<<")
             .is_some_and(|(command, _)| !command.contains(')'))
