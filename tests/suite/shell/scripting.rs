@@ -268,6 +268,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
         r"bash -c $'cat <<${a}\nb\n${a}'",
         "this here-document delimiter",
     ),
+    ("x=a; echo ${x/[^]]}", "a negated set"),
     ("hash", "listing commands with hash"),
     ("hash -t ls", "hash -t"),
     ("builtin pushd /", "doesn't simulate the pushd command"),

@@ -47,6 +47,12 @@ impl Pattern {
             || (self.is_extended && self.source.contains('('))
     }
 
+    /// Returns `true` if Bash miscounts the pattern's length in `${name/pattern/text}`, and so finds
+    /// the wrong matches. A pattern with a `*` has no fixed length to miscount.
+    pub(super) fn has_length_bug(&self) -> bool {
+        (self.source.contains("[^]") || self.source.contains("[!]")) && !self.source.contains('*')
+    }
+
     /// Returns `true` if the pattern matches all of `text`.
     pub fn matches(&self, text: &str) -> bool {
         self.anchored_regex()

@@ -37,6 +37,11 @@ impl Expander<'_, '_> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
         let pattern = self.expand_pattern(&pattern)?;
+        if pattern.has_length_bug() {
+            return Err(Halt::Unsupported(
+                "replacing a negated set that starts with ]".to_owned(),
+            ));
+        }
         let parts = self.replacement_parts(&replacement.unwrap_or_default(), quoted)?;
 
         let length: usize = value.items().iter().map(|item| item.len() + 1).sum();
