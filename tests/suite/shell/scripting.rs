@@ -269,6 +269,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
         "this here-document delimiter",
     ),
     ("x=a; echo ${x/[^]]}", "a negated set"),
+    ("((cat <<E) | rev)", "subshells that open with (("),
     ("hash", "listing commands with hash"),
     ("hash -t ls", "hash -t"),
     ("builtin pushd /", "doesn't simulate the pushd command"),

@@ -114,12 +114,18 @@ impl Scanner<'_> {
                 self.copy(1);
             }
             ('<', Command) if after.starts_with('<') => self.copy_operator()?,
+            ('<', Arithmetic) if after.starts_with("<<") => self.copy_operator()?,
             ('<', _) if after.starts_with('<') => self.copy(2),
             (_, DoubleQuotes) => self.copy(character.len_utf8()),
             ('"', _) => self.open(1, &[DoubleQuotes]),
             ('\'', _) => self.copy(1 + quoted_length(after, '\'', false)),
             ('$', _) if after.starts_with('\'') => {
                 self.copy(2 + quoted_length(&after[1..], '\'', true));
+            }
+            ('(', Command) if is_document_in_subshells(rest) => {
+                return Err(ParseError::Unsupported(
+                    "a here-document in subshells that open with ((",
+                ));
             }
             ('(', Command) if after.starts_with('(') => self.open(2, &[Command, Arithmetic]),
             ('(', Command | Arithmetic) => self.open(1, &[scope]),
@@ -210,6 +216,22 @@ impl Scanner<'_> {
             }
         }
     }
+}
+
+/// Returns `true` if `text` starts like `((cat <<EOF) | wc)`, which the tokenizer would take for an
+/// arithmetic shift.
+fn is_document_in_subshells(text: &str) -> bool {
+    let Some(inner) = text.strip_prefix("((") else {
+        return false;
+    };
+    let mut depth = 1;
+    let parts = inner.split_once(|character| {
+        depth += i32::from(character == '(') - i32::from(character == ')');
+        depth == 0
+    });
+    parts.is_some_and(|(command, after)| {
+        !after.starts_with(')') && command.replace("<<<", "").contains("<<")
+    })
 }
 
 /// Returns the length of `text` through the closing `quote`, or all of it if there isn't one.
