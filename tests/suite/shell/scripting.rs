@@ -203,6 +203,7 @@ fn bugs_in_bash_4_show_a_notice_only_there() {
         "echo -e '\\u00e9'",
         "printf %b '\\u00e9'",
         "[ a -a -a -a ]",
+        "for i in $LINENO; do :; done",
         r#"bash -c $'cat <<E\n${x:-\\"}\nE'"#,
     ] {
         let has_notice = |preset| run(preset, line, false).contains("doesn't simulate that bug");

@@ -47,6 +47,11 @@ impl Shell {
         if let Some(words) = words {
             let mut expander = Expander::new(self, context);
             for word in words {
+                if word.contains("$LINENO") || word.contains("${LINENO") {
+                    expander
+                        .version()
+                        .reject_if_4_2("$LINENO in a for loop's word list")?;
+                }
                 values.extend(expander.expand_fields(word)?);
             }
         } else {
