@@ -243,6 +243,9 @@ fn cleared_environment_is_restored_from_both_saved_formats() {
     for text in [text, legacy_text] {
         let mut opened = open(&text).unwrap();
         assert_eq!(opened, session);
-        assert_eq!(run(&mut opened, "env", &mut world), "A=1\n");
+        assert_eq!(
+            run(&mut opened, "env", &mut world),
+            "A=1\nPWD=/home/ec2-user\n"
+        );
     }
 }
