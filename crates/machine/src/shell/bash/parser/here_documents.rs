@@ -110,8 +110,9 @@ impl Scanner<'_> {
             | ('}', Expansion('}'))
             | (']', Expansion(']'))
             | (')', Command | Arithmetic) => {
-                self.scopes.pop();
-                self.copy(1);
+                // A substitution doesn't end its word, so a `#` after it isn't a comment.
+                let is_mid_word = self.scopes.pop().is_some_and(|closed| closed != Command);
+                self.copy(1 + usize::from(is_mid_word && after.starts_with('#')));
             }
             ('<', Command) if after.starts_with('<') => self.copy_operator()?,
             ('<', Arithmetic) if after.starts_with("<<") => self.copy_operator()?,
@@ -153,10 +154,8 @@ impl Scanner<'_> {
     }
 
     fn is_between_words(&self) -> bool {
-        // A `)` may be the end of a substitution in the middle of a word.
         let before = self.output.strip_suffix(WORD_SEPARATORS);
-        self.output.is_empty()
-            || (before.is_some_and(|text| !text.ends_with('\\')) && !self.output.ends_with(')'))
+        self.output.is_empty() || before.is_some_and(|text| !text.ends_with('\\'))
     }
 
     /// Copies `length` bytes that contain no here-document operator.
