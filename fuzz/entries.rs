@@ -3,7 +3,7 @@
 //!
 //! Each public function takes arbitrary bytes and panics if the simulator violates an invariant.
 
-use std::rc::Rc;
+use std::{iter, rc::Rc};
 
 use hsm_dojo::{
     assets::Certificates,
@@ -21,8 +21,11 @@ use hsm_dojo::{
 
 const MAX_LINES: usize = 200;
 
-/// A program that's still busy after this many ticks and file requests is considered stuck.
-const MAX_STEPS: usize = 1_000;
+/// How many ticks and file requests a program gets to finish handling one input.
+const MAX_STEPS: usize = 100;
+
+/// Ctrl-C can start a script's EXIT trap, so stopping a command may take more than one press.
+const MAX_INTERRUPTS: usize = 5;
 
 const START_CMU: &str =
     "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
@@ -37,9 +40,12 @@ const CLI_LOGIN: &str = "login --username officer1 --role admin --password passw
 /// The first byte selects the starting state. Bits 0 and 1 select the preset, bit 2 selects
 /// Windows, and on Linux, bit 3 starts in the shell instead of CMU. A line that starts with `\x02`
 /// goes to a second terminal. `parse_input` handles the other control characters.
-pub fn lines(data: &[u8]) {
+///
+/// Commands such as `yes` never finish, so a command that stays busy only has to respond to Ctrl-C.
+/// Returns the total number of presses needed.
+pub fn lines(data: &[u8]) -> usize {
     let Some((choice, data)) = data.split_first() else {
-        return;
+        return 0;
     };
     let presets = [
         Preset::Single,
@@ -62,18 +68,20 @@ pub fn lines(data: &[u8]) {
     }
 
     let text = String::from_utf8_lossy(data);
+    let mut interrupts = 0;
     for line in text.split('\n').take(MAX_LINES) {
         let (terminal, line) = match line.strip_prefix('\u{2}') {
             Some(line) => (second_terminal(&mut lab), line),
             None => (FIRST_TERMINAL, line),
         };
         let input = parse_input(line, lab.world());
-        apply(&mut lab, terminal, input);
+        interrupts += apply_or_interrupt(&mut lab, terminal, input);
     }
 
     check_invariants(&lab);
     let saved = lab.save();
     assert_eq!(load(&saved).expect("a saved lab should load").save(), saved);
+    interrupts
 }
 
 fn load(text: &str) -> Result<Lab, LoadError> {
@@ -121,7 +129,10 @@ pub fn world(data: &[u8]) {
 
     let config = lab.world().instance.cmu_config().to_owned();
     let effects = lab.open_cmu(FIRST_TERMINAL, Client(2), &[config]);
-    run_until_idle(&mut lab, FIRST_TERMINAL, effects);
+    assert!(
+        run_until_idle(&mut lab, FIRST_TERMINAL, effects),
+        "CMU is stuck at startup"
+    );
     for line in [
         "loginHSM CO admin co12345",
         "listUsers",
@@ -389,12 +400,29 @@ fn node_change(choice: usize) -> NodeChange {
 
 fn apply(lab: &mut Lab, terminal: TerminalId, input: Input) {
     let effects = lab.apply(lab.world().clock, terminal, input);
-    run_until_idle(lab, terminal, effects);
+    assert!(
+        run_until_idle(lab, terminal, effects),
+        "the program is still busy after {MAX_STEPS} steps"
+    );
+}
+
+/// Applies `input`, then presses Ctrl-C if the program stays busy. Returns the number of presses.
+fn apply_or_interrupt(lab: &mut Lab, terminal: TerminalId, input: Input) -> usize {
+    iter::once(input)
+        .chain(iter::repeat_n(Input::Interrupt, MAX_INTERRUPTS))
+        .position(|input| {
+            let effects = lab.apply(lab.world().clock, terminal, input);
+            run_until_idle(lab, terminal, effects)
+        })
+        .expect("Ctrl-C should stop the program")
 }
 
 /// Acts as the front end, supplying ticks and files until the program stops requesting them. Also
 /// checks that no control characters other than newlines and tabs reach the terminal.
-fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>) {
+///
+/// Returns `false` if the program is still busy after [`MAX_STEPS`] steps.
+#[must_use]
+fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>) -> bool {
     for _ in 0..MAX_STEPS {
         for effect in &effects {
             let (Effect::Print(text) | Effect::PrintError(text)) = effect else {
@@ -416,11 +444,11 @@ fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>)
             Some(Effect::ReadFile(path)) => Input::File(read_config_file(lab.world(), path)),
             Some(Effect::DigestFile { .. }) => Input::File(Err(FileFailure)),
             Some(Effect::WriteFile { .. }) => Input::File(Ok(Vec::new())),
-            _ => return,
+            _ => return true,
         };
         effects = lab.apply(lab.world().clock, terminal, input);
     }
-    panic!("the program is still busy after {MAX_STEPS} steps");
+    false
 }
 
 fn read_config_file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {

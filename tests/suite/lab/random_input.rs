@@ -52,7 +52,8 @@ proptest! {
         lines in prop::collection::vec(line(), 0..60),
     ) {
         let text = lines.join("\n");
-        entries::lines(&[&[start], text.as_bytes()].concat());
+        let interrupts = entries::lines(&[&[start], text.as_bytes()].concat());
+        prop_assert_eq!(interrupts, 0, "none of these commands should run indefinitely");
     }
 
     #[test]
@@ -109,7 +110,7 @@ fn pem_to_der(seed: &[u8]) -> Vec<u8> {
 #[test]
 fn fuzz_seeds_load_and_run() {
     for bytes in seeds("lines") {
-        entries::lines(&bytes);
+        assert_eq!(entries::lines(&bytes), 0);
     }
     for bytes in seeds("files") {
         entries::files(&bytes);
@@ -124,6 +125,19 @@ fn fuzz_seeds_load_and_run() {
     }
     for bytes in seeds("pem") {
         entries::pem(&bytes);
+    }
+}
+
+#[test]
+fn ctrl_c_stops_endless_commands() {
+    const START_IN_SHELL: u8 = 8;
+    for line in [
+        "yes",
+        "while true; do sleep 1; done",
+        "for ((;;)); do :; done",
+    ] {
+        let data = [&[START_IN_SHELL], line.as_bytes()].concat();
+        assert_eq!(entries::lines(&data), 1, "{line}");
     }
 }
 
