@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
 use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 
@@ -135,13 +136,15 @@ impl Filter for Diff {
             return 1;
         }
 
-        let changes = compare(&old_keys, &new_keys);
+        let changes = compare(&old_keys, &new_keys, context);
         let mut output = Vec::new();
         if let Some(context_lines) = self.context_lines {
             for (prefix, file) in [("---", old_name), ("+++", new_name)] {
                 let time = modification_time(file, context);
                 output.extend(format!("{prefix} {file}\t{time}\n").bytes());
             }
+            // `group_diff_ops` doubles this number without checking for overflow.
+            let context_lines = context_lines.min(old.len());
             for hunk in group_diff_ops(changes, context_lines) {
                 write_unified_hunk(&hunk, &old, &new, &mut output);
             }
@@ -188,10 +191,11 @@ impl Diff {
 
 /// Computes the edits that turn `old` into `new`.
 ///
-/// The running time is proportional to `old.len() * new.len()`. If the inputs are still too large
-/// after trimming their common prefix and suffix, the remaining lines are reported as one change.
-fn compare(old: &[Vec<u8>], new: &[Vec<u8>]) -> Vec<DiffOp> {
-    const MAX_PRODUCT: usize = 4_000_000;
+/// The running time can grow with the square of the combined line count. If the inputs are still
+/// too large after trimming their common prefix and suffix, the remaining lines are reported as one
+/// change, with a notice.
+fn compare(old: &[Vec<u8>], new: &[Vec<u8>], context: &mut ProgramContext) -> Vec<DiffOp> {
+    const LINES_MAX: usize = 5_000;
 
     let prefix_len = old
         .iter()
@@ -206,10 +210,14 @@ fn compare(old: &[Vec<u8>], new: &[Vec<u8>]) -> Vec<DiffOp> {
         .count();
     let old_len = old.len() - prefix_len - suffix_len;
     let new_len = new.len() - prefix_len - suffix_len;
-    if old_len.saturating_mul(new_len) <= MAX_PRODUCT {
+    if old_len == 0 || new_len == 0 || old_len + new_len <= LINES_MAX {
         return capture_diff_slices(Algorithm::Myers, old, new);
     }
 
+    context.console.notice(format!(
+        "The differences span more than {LINES_MAX} lines, so {SIMULATOR} shows them as one \
+         change. The real diff would leave out any unchanged lines between them."
+    ));
     vec![
         DiffOp::Equal {
             old_index: 0,

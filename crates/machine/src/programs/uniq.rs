@@ -144,7 +144,7 @@ impl Uniq {
     fn comparison_key(&self, line: &[u8]) -> Vec<u8> {
         let (skipped_fields, skipped_bytes) = self.skipped;
         let mut rest = line;
-        for _ in 0..skipped_fields {
+        for _ in 0..skipped_fields.min(line.len()) {
             rest = rest.trim_ascii_start();
             let end = rest
                 .iter()
