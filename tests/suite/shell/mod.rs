@@ -7,6 +7,7 @@ mod bash;
 mod cmd;
 mod helpers;
 mod jq_versions;
+mod limits;
 mod openssl;
 mod random;
 mod real_shell;

@@ -5,6 +5,9 @@ use regex_lite::{Captures, Regex};
 
 use crate::{kernel::context::ProgramContext, support::collation::collation_key};
 
+/// Each unclosed group doubles the time that `brush-parser` takes to read a pattern.
+const GROUPS_MAX: usize = 16;
+
 /// A glob pattern, in which a backslash escapes the next character. An invalid pattern matches
 /// nothing.
 pub struct Pattern {
@@ -28,10 +31,20 @@ impl Pattern {
         }
     }
 
-    /// Creates a pattern that can have groups such as `@(a|b)`. Returns `None` if it has a negated
-    /// group, which the regular expression engine can't match.
-    pub(super) fn extended(source: &str) -> Option<Self> {
-        (!source.contains("!(")).then(|| Self {
+    /// Creates a pattern that can have groups such as `@(a|b)`.
+    ///
+    /// # Errors
+    ///
+    /// Returns the name of the unsupported feature if there are too many groups, or a negated one,
+    /// which the regular expression engine can't match.
+    pub(super) fn extended(source: &str) -> Result<Self, &'static str> {
+        if source.contains("!(") {
+            return Err("!(…) patterns");
+        }
+        if count_groups(source) > GROUPS_MAX {
+            return Err("a pattern with this many groups");
+        }
+        Ok(Self {
             is_extended: true,
             ..Self::new(source)
         })
@@ -150,6 +163,13 @@ impl Pattern {
         let expression = pattern_to_regex_str(&source, self.is_extended).ok()?;
         Regex::new(&format!("{start}(?s:{expression}){end}")).ok()
     }
+}
+
+/// Counts the groups, such as `@(a|b)`, that `text` opens.
+pub(super) fn count_groups(text: &str) -> usize {
+    text.match_indices('(')
+        .filter(|(index, _)| text[..*index].ends_with(['?', '*', '+', '@', '!']))
+        .count()
 }
 
 /// Escapes a `]` that's the first member of a set, as in `[][]`, where `brush-parser` would take it

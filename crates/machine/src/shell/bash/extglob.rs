@@ -6,8 +6,11 @@ use brush_parser::{
     word::{self, WordPiece},
 };
 
-use super::script::{Assignment, Step};
-use crate::shell::redirection::Redirection;
+use super::{
+    parser,
+    script::{Assignment, Step},
+};
+use crate::shell::{pattern::count_groups, redirection::Redirection};
 
 pub const NOTICE: &str = "A pattern such as @(a|b) is a syntax error unless an earlier line has \
     run shopt -s extglob. To negate a subshell, put a space after the !.";
@@ -46,15 +49,12 @@ fn target(redirection: &Redirection) -> Option<&String> {
 }
 
 fn has_extended_pattern<'a>(words: impl IntoIterator<Item = &'a String>) -> bool {
-    let opens_group = |text: &str| {
-        ["?(", "*(", "+(", "@(", "!("]
-            .iter()
-            .any(|it| text.contains(it))
-    };
+    let opens_group = |text: &str| count_groups(text) > 0;
     words
         .into_iter()
         // A process substitution is checked when its own command is parsed.
         .filter(|word| opens_group(word) && !word.starts_with(['<', '>']))
+        .filter(|word| parser::words::check(word).is_ok())
         .flat_map(|word| word::parse(word, &ParserOptions::default()).unwrap_or_default())
         .any(|piece| matches!(&piece.piece, WordPiece::Text(text) if opens_group(text)))
 }

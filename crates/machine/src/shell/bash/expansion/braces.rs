@@ -6,15 +6,18 @@ use brush_parser::{
 };
 
 use super::{EXPANSION_BYTES_MAX, Halt};
+use crate::shell::bash::parser::words;
 
 /// The maximum number of words that brace expansion can produce from one word.
 const WORDS_MAX: usize = EXPANSION_BYTES_MAX / 8;
 
 /// Expands the braces in `word`. The caller must apply all other expansions to the results.
 pub fn expand(word: &str) -> Result<Vec<String>, Halt> {
-    if !word.contains('{') {
+    let has_separator = word.contains(',') || word.contains("..");
+    if !word.contains('{') || !has_separator {
         return Ok(vec![word.to_owned()]);
     }
+    words::check_braces(word).map_err(Halt::unsupported)?;
     match parse_brace_expansions(word, &ParserOptions::default()) {
         Ok(Some(parts)) => combinations(&parts, word),
         Ok(None) => Ok(vec![word.to_owned()]),

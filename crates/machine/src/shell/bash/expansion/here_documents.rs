@@ -8,6 +8,8 @@ use brush_parser::{
     word::{self, WordPiece, WordPieceWithSource},
 };
 
+use crate::shell::bash::parser::words;
+
 /// Parses `word`, or returns `None` unless it has here-documents and all of them are inside command
 /// substitutions.
 pub fn parse(word: &str) -> Option<Vec<WordPieceWithSource>> {
@@ -15,6 +17,7 @@ pub fn parse(word: &str) -> Option<Vec<WordPieceWithSource>> {
         return None;
     }
     let mut masked = mask_bodies(word);
+    words::check(&masked).ok()?;
     let mut pieces = word::parse(&masked, &ParserOptions::default()).ok()?;
     restore_commands(&mut pieces, &mut masked, word)?;
     (masked == word).then_some(pieces)

@@ -26,6 +26,7 @@ use self::{
     fields::{Segment, join},
     lists::Position,
 };
+use super::parser::words;
 use crate::{
     kernel::context::ProgramContext,
     shell::{
@@ -77,6 +78,10 @@ pub enum Halt {
 }
 
 impl Halt {
+    fn unsupported(feature: &str) -> Self {
+        Self::Unsupported(feature.to_owned())
+    }
+
     /// Returns `true` if the step runs again once a substitution is ready.
     pub fn restarts_step(&self) -> bool {
         matches!(
@@ -326,6 +331,7 @@ impl<'a, 'b> Expander<'a, 'b> {
     /// Expands the body of a here-document whose delimiter wasn't quoted.
     pub fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
         let body = remove_line_continuations(body);
+        words::check_here_document(&body).map_err(Halt::unsupported)?;
         let pieces = word::parse_heredoc(&body, &ParserOptions::default())
             .map_err(|_| Halt::bad_substitution(&body))?;
         let mut segments = Vec::new();
@@ -348,7 +354,7 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     fn segments(&mut self, word: &str) -> Result<Vec<Segment>, Halt> {
         let pieces = parse_word(word);
-        if pieces.is_err() && word.contains(']') {
+        if matches!(pieces, Err(Halt::Error(_))) && word.contains(']') {
             self.version().reject_if_4_2(TEXT_AFTER_SUBSCRIPT)?;
         }
         let mut segments = Vec::new();
@@ -523,13 +529,19 @@ fn parse_value(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
         tilde_expansion_after_colon: true,
         ..ParserOptions::default()
     };
-    word::parse(word, &options).map_err(|_| Halt::bad_substitution(word))
+    parse_with(word, &options)
+}
+
+fn parse_with(word: &str, options: &ParserOptions) -> Result<Vec<WordPieceWithSource>, Halt> {
+    words::check(word).map_err(Halt::unsupported)?;
+    word::parse(word, options).map_err(|_| Halt::bad_substitution(word))
 }
 
 fn parse_word(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
-    let pieces = here_documents::parse(word)
-        .or_else(|| word::parse(word, &ParserOptions::default()).ok())
-        .ok_or_else(|| Halt::bad_substitution(word))?;
+    let pieces = match here_documents::parse(word) {
+        Some(pieces) => pieces,
+        None => parse_with(word, &ParserOptions::default())?,
+    };
 
     if is_malformed(&pieces) {
         // Bash accepts an operator after `${!name[@]` or `${#`, and a conditional in a slice.
@@ -569,7 +581,7 @@ fn pattern(source: &str, is_extended: bool) -> Result<Pattern, Halt> {
     if !is_extended {
         return Ok(Pattern::new(source));
     }
-    Pattern::extended(source).ok_or_else(|| Halt::Unsupported("!(…) patterns".to_owned()))
+    Pattern::extended(source).map_err(Halt::unsupported)
 }
 
 /// Removes each unescaped backslash at the end of a line, joining that line to the next.

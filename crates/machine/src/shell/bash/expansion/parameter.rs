@@ -10,7 +10,7 @@ use dojo_base::SIMULATOR;
 use super::{
     Expander, Halt, Quoting, Segment,
     lists::{List, Origin, Position},
-    parse_value, parse_word,
+    parse_value, parse_word, words,
 };
 use crate::shell::bash::{Mode, PROCESS_ID, Version, array::Key, predefined, variables::Variable};
 
@@ -246,6 +246,7 @@ impl Expander<'_, '_> {
         let reference = value.items().join(" ");
         let is_undeclared =
             matches!(&parameter, Parameter::Named(name) if self.entries(name).is_empty());
+        words::check(&reference).map_err(Halt::unsupported)?;
         let problem = match word::parse_parameter(&reference, &ParserOptions::default()) {
             // A subscript could refer back to this same parameter.
             Ok(target) => return self.nested(|it| Ok((target.clone(), it.value(&target)?))),

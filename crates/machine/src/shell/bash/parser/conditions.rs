@@ -2,7 +2,33 @@
 
 use brush_parser::{ParserOptions, Token, parse_tokens};
 
-use super::ParseError;
+use super::{ParseError, parenthesis_depth};
+
+/// Each unclosed parenthesis in a regular expression doubles the parsing time.
+const PARENTHESIS_DEPTH_MAX: usize = 12;
+
+/// Each logical operator adds a level to the syntax tree, which is processed recursively.
+const OPERATORS_MAX: usize = 150;
+
+/// Rejects a `[[ ... ]]` that's too complex to parse, even if it's missing its `]]`.
+pub(super) fn check_size(tokens: &[Token]) -> Result<(), ParseError> {
+    for part in tokens.split(|token| token.to_str() == "]]") {
+        let Some(start) = part.iter().position(|token| token.to_str() == "[[") else {
+            continue;
+        };
+        let condition = &part[start..];
+        let operators = condition
+            .iter()
+            .filter(|token| matches!(token.to_str(), "!" | "&&" | "||"));
+        if operators.count() > OPERATORS_MAX || parenthesis_depth(condition) > PARENTHESIS_DEPTH_MAX
+        {
+            return Err(ParseError::Unsupported(
+                "a [[ … ]] expression with this many operators or parentheses",
+            ));
+        }
+    }
+    Ok(())
+}
 
 /// Returns `true` if a `[[ ... ]]` in `tokens` has a syntax error.
 pub(super) fn has_syntax_error(tokens: &[Token]) -> bool {

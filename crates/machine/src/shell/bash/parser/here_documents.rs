@@ -4,7 +4,10 @@
 //! so both are rewritten. Any `<<` that isn't an operator is masked until the text is tokenized.
 //! That way, the tokenizer can't find a here-document that this module missed.
 
-use super::{super::variables::is_identifier_char, ParseError};
+use super::{
+    super::variables::is_identifier_char, NESTING_MAX, ParseError, SCOPES_MAX, TOO_DEEP,
+    length_through_quote,
+};
 
 /// Stands in for a literal `<<`. Unicode reserves this code point for a program's internal use.
 const MASK: &str = "\u{fdd0}\u{fdd0}";
@@ -18,12 +21,13 @@ const HERE_DOCUMENT_EXPANSION: ParseError =
 ///
 /// # Errors
 ///
-/// Fails if a here-document's first line is malformed or has syntax that can't be rewritten.
+/// Fails if a here-document's first line is malformed or has syntax that can't be rewritten, or
+/// if expansions are nested deeply enough to overflow the tokenizer's stack.
 pub(super) fn prepare(text: &str) -> Result<String, ParseError> {
     if text.contains(|character| MASK.starts_with(character)) {
         return Err(ParseError::Unsupported("the character U+FDD0"));
     }
-    if !text.contains("<<") {
+    if !text.contains("<<") && text.matches('$').count() <= NESTING_MAX {
         return Ok(text.to_owned());
     }
 
@@ -33,6 +37,9 @@ pub(super) fn prepare(text: &str) -> Result<String, ParseError> {
     };
     while let Some(character) = scanner.rest.chars().next() {
         scanner.advance(character)?;
+        if scanner.scopes.len() > SCOPES_MAX {
+            return Err(TOO_DEEP);
+        }
     }
     let masked = scanner.output;
 
@@ -235,15 +242,7 @@ fn is_document_in_subshells(text: &str) -> bool {
 
 /// Returns the length of `text` through the closing `quote`, or all of it if there isn't one.
 fn quoted_length(text: &str, quote: char, has_escapes: bool) -> usize {
-    let mut characters = text.char_indices();
-    while let Some((index, character)) = characters.next() {
-        if character == quote {
-            return index + 1;
-        } else if character == '\\' && has_escapes {
-            characters.next();
-        }
-    }
-    text.len()
+    length_through_quote(text, quote, has_escapes).unwrap_or(text.len())
 }
 
 /// Returns the first word of `text`, without its quotes.

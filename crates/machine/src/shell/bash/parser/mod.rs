@@ -6,14 +6,22 @@
 mod conditions;
 mod here_documents;
 mod tokens;
+pub(super) mod words;
 
 use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_str};
 
-use super::{compiler, script::Script};
+use super::{compiler, script::Script, variables::is_identifier};
 
 /// The maximum nesting depth of brackets or compound commands. The parser recurses for each level,
 /// so this limit prevents a stack overflow.
 const NESTING_MAX: usize = 40;
+
+/// Like [`NESTING_MAX`], but allowing for a pair of quotes at each level.
+const SCOPES_MAX: usize = 2 * NESTING_MAX;
+
+/// The parser reads a `case` branch twice if it doesn't end with `;;`, so each level of nesting can
+/// double the parsing time.
+const CASE_NESTING_MAX: usize = 8;
 
 /// The maximum number of consecutive opening parentheses. `((` can start either an arithmetic
 /// command or two subshells, and the parser tries both, so each extra `(` doubles the parsing time.
@@ -86,6 +94,7 @@ fn parse_text(text: &str) -> Result<Script, ParseError> {
     }
     let text = here_documents::unmask(&masked);
     check_reserved_words(&tokens)?;
+    check_nesting(&tokens)?;
     tokens::correct(&mut tokens, &text)?;
 
     match parse_tokens(&tokens, &ParserOptions::default()) {
@@ -142,6 +151,47 @@ fn bracket_depth(text: &str) -> usize {
         deepest = deepest.max(depth);
     }
     deepest
+}
+
+/// Checks the nesting that [`bracket_depth`] can't see until the text is tokenized.
+fn check_nesting(tokens: &[Token]) -> Result<(), ParseError> {
+    if parenthesis_depth(tokens) > NESTING_MAX {
+        return Err(TOO_DEEP);
+    }
+    conditions::check_size(tokens)?;
+
+    // The parser reads a word that starts with `name[` to see if it's an assignment.
+    tokens
+        .iter()
+        .map(Token::to_str)
+        .filter(|word| {
+            word.split_once('[')
+                .is_some_and(|(name, _)| is_identifier(name))
+        })
+        .try_for_each(words::check)
+        .map_err(ParseError::Unsupported)
+}
+
+fn parenthesis_depth(tokens: &[Token]) -> usize {
+    let parentheses: String = tokens
+        .iter()
+        .map(Token::to_str)
+        .filter(|token| matches!(*token, "(" | ")"))
+        .collect();
+    bracket_depth(&parentheses)
+}
+
+/// Returns the length of `text` through the closing `quote`, or `None` if there isn't one.
+fn length_through_quote(text: &str, quote: char, has_escapes: bool) -> Option<usize> {
+    let mut characters = text.char_indices();
+    while let Some((index, character)) = characters.next() {
+        if character == quote {
+            return Some(index + 1);
+        } else if character == '\\' && has_escapes {
+            characters.next();
+        }
+    }
+    None
 }
 
 fn has_too_many_parentheses(text: &str) -> bool {
@@ -234,7 +284,8 @@ fn check_reserved_words(tokens: &[Token]) -> Result<(), ParseError> {
                 }
                 _ => {}
             }
-            if closers.len() > NESTING_MAX {
+            let cases = closers.iter().filter(|closer| **closer == "esac").count();
+            if closers.len() > NESTING_MAX || cases > CASE_NESTING_MAX {
                 return Err(TOO_DEEP);
             }
         }

@@ -34,6 +34,7 @@ pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseEr
     separate_subshells(tokens);
     restore_spaces(tokens, &characters);
     fill_empty_word_lists(tokens);
+    detach_large_numbers(tokens);
     Ok(())
 }
 
@@ -168,6 +169,21 @@ fn fill_empty_word_lists(tokens: &mut Vec<Token>) {
         if matches!(words, ["for", "in", ";" | "\n"]) {
             let span = tokens[index].location().clone();
             tokens.insert(index, Token::Word("$()".to_owned(), span));
+        }
+    }
+}
+
+/// Separates the number in `echo 123456789012>file` from the redirection. Bash treats a number
+/// that's too large for a file descriptor as an ordinary word, but the parser would panic.
+fn detach_large_numbers(tokens: &mut [Token]) {
+    for index in 1..tokens.len() {
+        if let [Token::Word(word, span), Token::Operator(operator, _)] =
+            &mut tokens[index - 1..=index]
+            && operator.starts_with(['<', '>'])
+            && word.bytes().all(|byte| byte.is_ascii_digit())
+            && word.parse::<i32>().is_err()
+        {
+            span.end = span.start.clone();
         }
     }
 }

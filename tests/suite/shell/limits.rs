@@ -1,0 +1,119 @@
+//! Tests that oversized input gets a notice instead of hanging or crashing the shell.
+
+use hsm_dojo::host::Preset;
+
+use super::helpers::last_output;
+use crate::support::Terminal;
+
+fn nest(open: &str, close: &str, depth: usize) -> String {
+    format!("{}0{}", open.repeat(depth), close.repeat(depth))
+}
+
+#[track_caller]
+fn assert_notice(script: &str, expected: &str) {
+    let mut terminal = Terminal::sandbox(Preset::Activation);
+    terminal.play(&script.lines().collect::<Vec<_>>());
+    assert!(
+        terminal
+            .notices
+            .iter()
+            .any(|notice| notice.contains(expected)),
+        "{script}: {:?}",
+        terminal.notices
+    );
+    assert_eq!(last_output(&mut terminal, &["echo ready"]), "ready\n");
+}
+
+#[test]
+fn deeply_nested_expansions_get_a_notice() {
+    let subscripts = nest("${a[", "]}", 10);
+    for script in [
+        format!("echo {subscripts}"),
+        format!("echo @(a){subscripts}"),
+        format!("a[{subscripts}]=1"),
+        format!("x=a:~/{subscripts}"),
+        format!("x='a[{subscripts}]'; echo ${{!x}}"),
+        format!("echo $(cat <<E\na\nE\n){subscripts}"),
+        format!("echo {}", nest("{a,", "", 30)),
+        format!("echo {}", nest("\"a$(echo ", ")\"", 30)),
+        format!("cat <<E\n'{}'\nE", nest("${x:-", "", 12)),
+    ] {
+        assert_notice(&script, "expansions nested this deeply");
+    }
+}
+
+#[test]
+fn deeply_nested_commands_get_a_notice() {
+    for script in [
+        nest("case a in a) ", "; esac", 9),
+        nest("(: ')'; ", ")", 100),
+        nest("$(: ')' ", ")", 400),
+        nest("$[", "]", 1_000),
+    ] {
+        assert_notice(&script, "commands nested this deeply");
+    }
+}
+
+#[test]
+fn documented_nesting_depths_work() {
+    for (line, expected) in [
+        (format!("echo {}", nest("${x:-", "}", 15)), "0\n"),
+        (format!("echo {} | wc -w", nest("{a,", "}", 10)), "11\n"),
+        (format!("a=(1 2 3); echo {}", nest("${a[", "]}", 3)), "3\n"),
+    ] {
+        let mut terminal = Terminal::sandbox(Preset::Activation);
+        assert_eq!(
+            last_output(&mut terminal, &[&line]),
+            expected,
+            "{:?}",
+            terminal.notices
+        );
+    }
+}
+
+#[test]
+fn complex_conditions_and_patterns_get_a_notice() {
+    for condition in [
+        nest("! ", "", 1_000),
+        format!("a =~ {}", nest("(a", "", 30)),
+    ] {
+        assert_notice(
+            &format!("[[ {condition} ]]"),
+            "this many operators or parentheses",
+        );
+    }
+    let pattern = nest("@(", "", 30);
+    assert_notice(&format!("p='{pattern}'; [[ a == $p ]]"), "this many groups");
+}
+
+#[test]
+fn overflowing_numbers_get_a_notice() {
+    for line in [
+        "echo {1..N}",
+        "echo {-N..1}",
+        "echo {1..3..N}",
+        "echo {N},",
+        "echo ~N",
+        "x=a:~+N/b",
+        "echo ${x:-~N}",
+    ] {
+        assert_notice(&line.replace('N', &"9".repeat(25)), "this large");
+    }
+}
+
+#[test]
+fn diff_merges_changes_that_span_too_many_lines() {
+    let mut terminal = Terminal::sandbox(Preset::Activation);
+    terminal.play(&["echo 1 > first; echo 2 > second; seq 6000 > long"]);
+    assert_eq!(
+        last_output(&mut terminal, &["diff first long | head -1"]),
+        "1a2,6000\n"
+    );
+    assert!(terminal.notices.is_empty());
+
+    assert_eq!(
+        last_output(&mut terminal, &["diff second long | head -1"]),
+        "1c1,6000\n"
+    );
+    assert!(terminal.notices[0].contains("more than 5000 lines"));
+}
