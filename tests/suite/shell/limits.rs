@@ -55,11 +55,25 @@ fn deeply_nested_commands_get_a_notice() {
 }
 
 #[test]
+fn deeply_nested_arithmetic_subscripts_get_a_notice() {
+    for close in ["]", ""] {
+        assert_notice(
+            &format!("let '{}'", nest("a[", close, 5)),
+            "more than 4 levels of subscripts",
+        );
+    }
+}
+
+#[test]
 fn documented_nesting_depths_work() {
     for (line, expected) in [
         (format!("echo {}", nest("${x:-", "}", 15)), "0\n"),
         (format!("echo {} | wc -w", nest("{a,", "}", 10)), "11\n"),
         (format!("a=(1 2 3); echo {}", nest("${a[", "]}", 3)), "3\n"),
+        (
+            format!("a=(1 2 3 4); echo $(({} + a[0]))", nest("a[", "]", 4)),
+            "5\n",
+        ),
     ] {
         let mut terminal = Terminal::sandbox(Preset::Activation);
         assert_eq!(

@@ -10,6 +10,10 @@ use crate::system::flavour::Flavour;
 /// The maximum number of opening parentheses in an expression.
 const PARENTHESES_MAX: usize = 12;
 
+/// The parser rereads a subscript for each assignment operator that could follow it, so each level
+/// of nesting multiplies the parsing time.
+const SUBSCRIPT_DEPTH_MAX: usize = 4;
+
 /// The maximum number of punctuation characters in an expression. The parser recurses for each
 /// operator, so this limit prevents a stack overflow.
 const PUNCTUATION_MAX: usize = 150;
@@ -36,6 +40,11 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     if source.matches(['(', '[']).count() > PARENTHESES_MAX {
         return Err(Halt::Unsupported(format!(
             "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses or brackets"
+        )));
+    }
+    if subscript_depth(&source) > SUBSCRIPT_DEPTH_MAX {
+        return Err(Halt::Unsupported(format!(
+            "arithmetic with more than {SUBSCRIPT_DEPTH_MAX} levels of subscripts"
         )));
     }
     if source.bytes().filter(u8::is_ascii_punctuation).count() > PUNCTUATION_MAX {
@@ -66,6 +75,15 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
         expander,
     }
     .evaluate(&expression)
+}
+
+fn subscript_depth(text: &str) -> usize {
+    let mut depth = 0_usize;
+    let depths = text.matches(['[', ']']).map(|bracket| {
+        depth = depth.saturating_add_signed(if bracket == "[" { 1 } else { -1 });
+        depth
+    });
+    depths.max().unwrap_or(0)
 }
 
 /// Replaces each associative array's subscript with its position in the returned list, because the
