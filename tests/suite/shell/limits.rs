@@ -26,20 +26,44 @@ fn assert_notice(script: &str, expected: &str) {
 
 #[test]
 fn deeply_nested_expansions_get_a_notice() {
-    let subscripts = nest("${a[", "]}", 10);
     for script in [
-        format!("echo {subscripts}"),
-        format!("echo @(a){subscripts}"),
-        format!("a[{subscripts}]=1"),
-        format!("x=a:~/{subscripts}"),
-        format!("x='a[{subscripts}]'; echo ${{!x}}"),
-        format!("echo $(cat <<E\na\nE\n){subscripts}"),
-        format!("echo {}", nest("{a,", "", 30)),
-        format!("echo {}", nest("\"a$(echo ", ")\"", 30)),
-        format!("cat <<E\n'{}'\nE", nest("${x:-", "", 12)),
+        format!("echo {}", nest("\"${x:-", "}\"", 21)),
+        format!(
+            "r='a[{}]'; echo ${{!r}}",
+            nest("${x:-", "}", 30).replace('0', "${!r}")
+        ),
+        format!("cat <<E\n{}\nE", nest("$[", "]", 1_000)),
     ] {
         assert_notice(&script, "expansions nested this deeply");
     }
+}
+
+#[test]
+fn unclosed_expansions_get_a_notice() {
+    for opening in ["${x:-", "${a[", "$(", "$[", "\"${x/"] {
+        for prefix in ["", "${ '", "$(( '", "` '"] {
+            let body = format!("{prefix}{}'", opening.repeat(25));
+            assert_notice(
+                &format!("cat <<E\n{body}\nE"),
+                "an unclosed quote or expansion",
+            );
+        }
+    }
+}
+
+#[test]
+fn malformed_subscripts_are_parsed_without_backtracking() {
+    let mut terminal = Terminal::sandbox(Preset::Activation);
+    let line = format!("false && a[\"${{ '{}'}}\"]=1; echo $?", "${x:-".repeat(25));
+    assert_eq!(last_output(&mut terminal, &[&line]), "1\n");
+}
+
+#[test]
+fn too_many_braces_get_a_notice() {
+    assert_notice(
+        &format!("echo {}", "{1..1}".repeat(101)),
+        "this many braces",
+    );
 }
 
 #[test]
@@ -67,9 +91,16 @@ fn deeply_nested_arithmetic_subscripts_get_a_notice() {
 #[test]
 fn documented_nesting_depths_work() {
     for (line, expected) in [
-        (format!("echo {}", nest("${x:-", "}", 15)), "0\n"),
-        (format!("echo {} | wc -w", nest("{a,", "}", 10)), "11\n"),
-        (format!("a=(1 2 3); echo {}", nest("${a[", "]}", 3)), "3\n"),
+        (format!("echo {}", nest("${x:-", "}", 40)), "0\n"),
+        (format!("echo {} | wc -w", nest("{a,", "}", 40)), "41\n"),
+        (
+            format!(
+                "a=({{1..30}}); b[{}]=x; echo ${{!b[@]}}",
+                nest("${a[", "]}", 15)
+            ),
+            "15\n",
+        ),
+        (format!("echo {} | wc -c", "{1..1}".repeat(100)), "101\n"),
         (
             format!("a=(1 2 3 4); echo $(({} + a[0]))", nest("a[", "]", 4)),
             "5\n",
@@ -106,10 +137,7 @@ fn overflowing_numbers_get_a_notice() {
         "echo {1..N}",
         "echo {-N..1}",
         "echo {1..3..N}",
-        "echo {N},",
-        "echo ~N",
-        "x=a:~+N/b",
-        "echo ${x:-~N}",
+        "echo N>file",
     ] {
         assert_notice(&line.replace('N', &"9".repeat(25)), "this large");
     }

@@ -4,7 +4,7 @@ use brush_parser::ast::{
     ArithmeticExpr, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
 };
 
-use super::bash::{Expander, Halt, Key, Version, is_identifier_char, named_key};
+use super::bash::{Expander, Halt, Key, Version, bracket_depth, is_identifier_char, named_key};
 use crate::system::flavour::Flavour;
 
 /// The maximum number of opening parentheses in an expression.
@@ -42,7 +42,7 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
             "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses or brackets"
         )));
     }
-    if subscript_depth(&source) > SUBSCRIPT_DEPTH_MAX {
+    if bracket_depth(&source, "[", "]") > SUBSCRIPT_DEPTH_MAX {
         return Err(Halt::Unsupported(format!(
             "arithmetic with more than {SUBSCRIPT_DEPTH_MAX} levels of subscripts"
         )));
@@ -75,15 +75,6 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
         expander,
     }
     .evaluate(&expression)
-}
-
-fn subscript_depth(text: &str) -> usize {
-    let mut depth = 0_usize;
-    let depths = text.matches(['[', ']']).map(|bracket| {
-        depth = depth.saturating_add_signed(if bracket == "[" { 1 } else { -1 });
-        depth
-    });
-    depths.max().unwrap_or(0)
 }
 
 /// Replaces each associative array's subscript with its position in the returned list, because the

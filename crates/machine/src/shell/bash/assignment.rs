@@ -115,7 +115,10 @@ impl Expander<'_, '_> {
         for (subscript, word) in words {
             if let Some(subscript) = subscript {
                 // Whether Bash expands these depends on its version and on the kind of array.
-                if word.starts_with('~') || word.contains(":~") || has_brace_expansion(word) {
+                if word.starts_with('~')
+                    || word.contains(":~")
+                    || has_brace_expansion(word, self.version())
+                {
                     let feature = "a tilde or braces after a subscript in an array literal";
                     return Err(Halt::Unsupported(feature.to_owned()));
                 }

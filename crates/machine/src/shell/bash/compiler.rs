@@ -12,7 +12,7 @@ use brush_parser::ast::{
 use super::{
     built_ins::is_declaration,
     extglob,
-    parser::ParseError,
+    parser::{ParseError, unmask},
     script::{Assignment, CommandStep, Script, Step},
 };
 use crate::shell::redirection::{Redirection, STDERR, STDIN, STDOUT};
@@ -199,14 +199,15 @@ impl Compiler {
                 }
             }
             Command::Function(function) => {
-                if function.fname.value.contains(['$', '`', '\'', '"', '\\']) {
+                let name = source_text(&function.fname);
+                if name.contains(['$', '`', '\'', '"', '\\']) {
                     return Err(ParseError::Unsupported(
                         "quotes or expansions in a function's name",
                     ));
                 }
                 let body = Command::Compound(function.body.0.clone(), function.body.1.clone());
                 let script = self.nested(|compiler| compiler.command(&body))?;
-                self.emit(Step::DefineFunction(function.fname.value.clone(), script));
+                self.emit(Step::DefineFunction(name, script));
             }
             Command::ExtendedTest(test, Some(redirects)) if !redirects.0.is_empty() => {
                 let redirections = redirects.0.iter().map(convert_redirection);
@@ -257,7 +258,7 @@ impl Compiler {
             CompoundCommand::ForClause(clause) => self.for_loop(clause),
             CompoundCommand::CaseClause(clause) => self.case_clause(clause),
             CompoundCommand::Arithmetic(arithmetic) => {
-                self.emit(Step::Arithmetic(arithmetic.expr.value.clone()));
+                self.emit(Step::Arithmetic(unmask(&arithmetic.expr.value)));
                 Ok(())
             }
             CompoundCommand::Subshell(subshell) => {
@@ -328,7 +329,7 @@ impl Compiler {
             .as_ref()
             .map(|words| words.iter().map(source_text).collect());
         let start = self.emit(Step::For {
-            variable: clause.variable_name.clone(),
+            variable: unmask(&clause.variable_name),
             words,
             end: UNPATCHED,
         });
@@ -345,11 +346,7 @@ impl Compiler {
         let [initializer, condition, updater] =
             [&clause.initializer, &clause.condition, &clause.updater].map(|expression| {
                 let text = expression.as_ref().map(|it| it.value.trim());
-                Step::Evaluate(
-                    text.filter(|text| !text.is_empty())
-                        .unwrap_or("1")
-                        .to_owned(),
-                )
+                Step::Evaluate(unmask(text.filter(|text| !text.is_empty()).unwrap_or("1")))
             });
 
         self.emit(initializer);
@@ -458,7 +455,9 @@ fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Resu
                 ));
             }
             let operator = if assignment.append { "+=" } else { "=" };
-            command.words.push(format!("{}{operator}", assignment.name));
+            command
+                .words
+                .push(unmask(&assignment.name.to_string()) + operator);
             command.arrays.push(convert_assignment(assignment));
         }
         CommandPrefixOrSuffixItem::Word(word)
@@ -477,7 +476,7 @@ fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Resu
 
 /// Returns a word as it appears in the script, including any quotes.
 fn source_text(word: &Word) -> String {
-    word.value.clone()
+    unmask(&word.value)
 }
 
 /// Returns the word that stands for `<(...)` or `>(...)`. The expander recognizes it by its first
@@ -487,13 +486,13 @@ fn process_substitution(kind: &ProcessSubstitutionKind, subshell: &SubshellComma
         ProcessSubstitutionKind::Read => '<',
         ProcessSubstitutionKind::Write => '>',
     };
-    format!("{direction}(\n{}\n)", subshell.list)
+    format!("{direction}(\n{}\n)", unmask(&subshell.list.to_string()))
 }
 
 fn convert_assignment(assignment: &ast::Assignment) -> Assignment {
     let (name, subscript) = match &assignment.name {
         AssignmentName::VariableName(name) => (name, None),
-        AssignmentName::ArrayElementName(name, subscript) => (name, Some(subscript.clone())),
+        AssignmentName::ArrayElementName(name, subscript) => (name, Some(unmask(subscript))),
     };
     let (value, elements) = match &assignment.value {
         AssignmentValue::Scalar(value) => (source_text(value), None),

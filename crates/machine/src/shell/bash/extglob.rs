@@ -1,13 +1,8 @@
 //! Finds extended patterns such as `@(a|b)`. `brush-parser` always accepts them, but outside of
 //! `[[ ... ]]`, Bash does only if `extglob` is already on when it reads the command.
 
-use brush_parser::{
-    ParserOptions,
-    word::{self, WordPiece},
-};
-
 use super::{
-    parser,
+    parser::words::{self, Context, Piece},
     script::{Assignment, Step},
 };
 use crate::shell::{pattern::count_groups, redirection::Redirection};
@@ -54,7 +49,6 @@ fn has_extended_pattern<'a>(words: impl IntoIterator<Item = &'a String>) -> bool
         .into_iter()
         // A process substitution is checked when its own command is parsed.
         .filter(|word| opens_group(word) && !word.starts_with(['<', '>']))
-        .filter(|word| parser::words::check(word).is_ok())
-        .flat_map(|word| word::parse(word, &ParserOptions::default()).unwrap_or_default())
-        .any(|piece| matches!(&piece.piece, WordPiece::Text(text) if opens_group(text)))
+        .flat_map(|word| words::parse(word, Context::Word).unwrap_or_default())
+        .any(|piece| matches!(piece, Piece::Text(text) if opens_group(text)))
 }

@@ -53,6 +53,7 @@ pub(super) use self::{
     array::Key,
     assignment::named_key,
     expansion::{Expander, Halt},
+    parser::bracket_depth,
     variables::is_identifier_char,
 };
 use self::{

@@ -42,6 +42,11 @@ impl Shell {
             Err(ParseError::Unsupported(feature)) => {
                 return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
             }
+            Err(ParseError::Incomplete) => {
+                // The `)` after a `case` pattern ends the substitution too early.
+                let feature = "case or an unfinished command inside a command substitution";
+                return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
+            }
             Err(_) => {
                 self.rewind_for_substitution();
                 self.bash.substitutions.push(String::new());

@@ -1,10 +1,11 @@
 //! Expands an arithmetic expression before it's evaluated. In Bash 4.2, what quotes mean depends on
 //! where the expression appears.
 
-use brush_parser::word::WordPiece;
-
-use super::{Expander, Halt, parse_word};
-use crate::shell::{arithmetic, bash::Version};
+use super::{Expander, Halt};
+use crate::shell::{
+    arithmetic,
+    bash::{Version, parser::scanner::unquoted},
+};
 
 impl Expander<'_, '_> {
     /// Expands an arithmetic expression as if it were in double quotes, then evaluates it.
@@ -55,15 +56,8 @@ impl Expander<'_, '_> {
 
 /// Returns `true` if there's a `$'...'` or `$"..."` that isn't inside a command substitution.
 fn has_dollar_quotes(expression: &str) -> bool {
-    if !expression.contains("$'") && !expression.contains("$\"") {
-        return false;
-    }
-    parse_word(expression).iter().flatten().any(|piece| {
-        matches!(
-            piece.piece,
-            WordPiece::AnsiCQuotedText(_) | WordPiece::GettextDoubleQuotedSequence(_)
-        )
-    })
+    unquoted(expression)
+        .any(|(index, _)| matches!(expression.as_bytes()[index..], [b'$', b'\'' | b'"', ..]))
 }
 
 fn find_quote_outside_subscripts(text: &str) -> Option<usize> {

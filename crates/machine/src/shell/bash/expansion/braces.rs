@@ -1,142 +1,175 @@
 //! Brace expansion, such as `{a,b}` and `{1..3}`.
 
-use brush_parser::{
-    ParserOptions,
-    word::{BraceExpression, BraceExpressionMember, BraceExpressionOrText, parse_brace_expansions},
-};
+use std::num::IntErrorKind;
 
 use super::{EXPANSION_BYTES_MAX, Halt};
-use crate::shell::bash::parser::words;
+use crate::shell::bash::{
+    Version,
+    parser::scanner::{Scope, outer_units},
+};
 
-/// The maximum number of words that brace expansion can produce from one word.
-const WORDS_MAX: usize = EXPANSION_BYTES_MAX / 8;
+/// Even an empty word counts as this many bytes, which limits the number of words.
+const WORD_BYTES_MIN: usize = 8;
+
+/// The maximum number of unquoted `{` in one word. Each one can add a level of recursion or
+/// another pass over the word.
+const BRACES_MAX: usize = 100;
 
 /// Expands the braces in `word`. The caller must apply all other expansions to the results.
-pub fn expand(word: &str) -> Result<Vec<String>, Halt> {
+pub fn expand(word: &str, version: Version) -> Result<Vec<String>, Halt> {
+    expand_within(word, version, EXPANSION_BYTES_MAX)
+}
+
+pub fn has_brace_expansion(word: &str, version: Version) -> bool {
+    expand(word, version).is_ok_and(|words| words.len() > 1)
+}
+
+fn expand_within(word: &str, version: Version, bytes_max: usize) -> Result<Vec<String>, Halt> {
     let has_separator = word.contains(',') || word.contains("..");
     if !word.contains('{') || !has_separator {
         return Ok(vec![word.to_owned()]);
     }
-    words::check_braces(word).map_err(Halt::unsupported)?;
-    match parse_brace_expansions(word, &ParserOptions::default()) {
-        Ok(Some(parts)) => combinations(&parts, word),
-        Ok(None) => Ok(vec![word.to_owned()]),
-        Err(_) => Err(Halt::bad_substitution(word)),
+    let starts: Vec<usize> = outer_units(word, Scope::WordWithBraces)
+        .filter_map(|(index, unit)| (unit == "{").then_some(index))
+        .collect();
+    if starts.len() > BRACES_MAX {
+        return Err(Halt::unsupported("this many braces in one word"));
     }
-}
 
-pub fn has_brace_expansion(word: &str) -> bool {
-    expand(word).is_ok_and(|words| words.len() > 1)
-}
-
-/// Returns `true` for the `{b` in `{a,{b}}`, where the parser closes the outer braces too early.
-fn has_unclosed_brace(part: &BraceExpressionOrText) -> bool {
-    let BraceExpressionOrText::Text(text) = part else {
-        return false;
+    // Bash ignores a leading `{}`, which is common in arguments to `find`.
+    let first_group = starts
+        .into_iter()
+        .skip(usize::from(word.starts_with("{}")))
+        .find_map(|start| Some((&word[..start], split_group(&word[start + 1..])?)));
+    let Some((prefix, (members, rest))) = first_group else {
+        return Ok(vec![word.to_owned()]);
     };
-    !text.contains(['\\', '\'', '"']) && text.matches('{').count() > text.matches('}').count()
+    let middles = match members[..] {
+        [range] if !range.replace("\\,", "").contains(',') => {
+            if range.split("..").any(exceeds_32_bits) {
+                version.reject_if_4_2("numbers this large in a brace expansion")?;
+            }
+            match (expand_range(range), version) {
+                (Some(words), _) => collect_limited(words, bytes_max)?,
+                (None, Version::V4_2) => return Ok(vec![word.to_owned()]),
+                (None, Version::V5_2) => vec![format!("{{{range}}}")],
+            }
+        }
+        _ => alternatives(&members, version, bytes_max)?,
+    };
+    let suffixes = expand_within(rest, version, bytes_max / middles.len())?;
+    let words = middles.iter().flat_map(|middle| {
+        suffixes
+            .iter()
+            .map(move |suffix| format!("{prefix}{middle}{suffix}"))
+    });
+    collect_limited(words, bytes_max)
 }
 
-/// Expands each brace expression in `parts` and returns every combination. For example,
-/// `{a,b}{1,2}` gives `a1`, `a2`, `b1`, and `b2`.
-fn combinations(parts: &[BraceExpressionOrText], source: &str) -> Result<Vec<String>, Halt> {
-    let mut words = vec![String::new()];
-    for part in parts {
-        let suffixes = match part {
-            BraceExpressionOrText::Text(text) => vec![text.clone()],
-            BraceExpressionOrText::Expr(expression) => alternatives(expression, source)?,
-        };
-        words = collect_limited(words.iter().flat_map(|prefix| {
-            suffixes
-                .iter()
-                .map(move |suffix| format!("{prefix}{suffix}"))
-        }))?;
+/// Splits the text after a `{` into comma-separated members and whatever follows the closing brace.
+/// As in Bash, a `}` closes the group only after a comma or `..`.
+fn split_group(text: &str) -> Option<(Vec<&str>, &str)> {
+    let mut members = Vec::new();
+    let mut member_start = 0;
+    let mut depth = 0_usize;
+    let mut has_range = false;
+    for (index, unit) in outer_units(text, Scope::WordWithBraces) {
+        let after = &text[index + unit.len()..];
+        match (unit, depth) {
+            ("}", 0) if has_range || !members.is_empty() => {
+                members.push(&text[member_start..index]);
+                return Some((members, after));
+            }
+            (",", 0) => {
+                members.push(&text[member_start..index]);
+                member_start = index + 1;
+            }
+            (".", 0) => has_range |= after.starts_with('.') && !after.starts_with(".}"),
+            ("{", _) => depth += 1,
+            ("}", _) => depth = depth.saturating_sub(1),
+            _ => {}
+        }
     }
-    Ok(words)
+    None
 }
 
-/// Expands a single brace expression, such as `{a,b}` or `{1..3}`, into its words.
-fn alternatives(expression: &BraceExpression, source: &str) -> Result<Vec<String>, Halt> {
+fn alternatives(
+    members: &[&str],
+    version: Version,
+    mut bytes_max: usize,
+) -> Result<Vec<String>, Halt> {
     let mut words = Vec::new();
-    for member in expression {
-        let member_words = match *member {
-            BraceExpressionMember::Child(ref parts) if parts.iter().any(has_unclosed_brace) => {
-                return Err(Halt::Unsupported(
-                    "literal braces inside a brace expansion".to_owned(),
-                ));
-            }
-            BraceExpressionMember::Child(ref parts) => combinations(parts, source)?,
-            BraceExpressionMember::NumberSequence {
-                start,
-                end,
-                increment,
-            } => {
-                let width = padded_width(source, start, end);
-                let numbers = start.min(end)..=start.max(end);
-                sequence(numbers, start > end, increment, |number| {
-                    format!("{number:0width$}")
-                })?
-            }
-            BraceExpressionMember::CharSequence {
-                start,
-                end,
-                increment,
-            } => sequence(
-                start.min(end)..=start.max(end),
-                start > end,
-                increment,
-                String::from,
-            )?,
-        };
-        words = collect_limited(words.into_iter().chain(member_words))?;
+    for member in members {
+        for word in expand_within(member, version, bytes_max)? {
+            bytes_max = subtract_size(bytes_max, &word)?;
+            words.push(word);
+        }
     }
     Ok(words)
 }
 
-/// Returns the width to pad a sequence's numbers to, which is 0 unless `source` writes `start` or
-/// `end` with a leading zero. The parser discards those zeros.
-fn padded_width(source: &str, start: i64, end: i64) -> usize {
+/// Expands a range such as `1..9..2` or `a..f`. Returns `None` if it's invalid.
+fn expand_range(range: &str) -> Option<impl Iterator<Item = String>> {
+    let (first, rest) = range.split_once("..")?;
+    let (last, increment) = rest.split_once("..").unwrap_or((rest, "1"));
+    let step = increment.parse::<i64>().ok()?.saturating_abs().max(1);
+    let letters = letter_code(first).zip(letter_code(last));
+    let (start, end) = letters.or(first.parse().ok().zip(last.parse().ok()))?;
+    let width = padded_width(first, last);
+
+    let step = if start > end { -step } else { step };
+    let numbers = std::iter::successors(Some(start), move |number| number.checked_add(step))
+        .take_while(move |number| (start.min(end)..=start.max(end)).contains(number));
+    Some(numbers.map(move |number| match u8::try_from(number) {
+        Ok(code) if letters.is_some() => char::from(code).to_string(),
+        _ => format!("{number:0width$}"),
+    }))
+}
+
+fn exceeds_32_bits(number: &str) -> bool {
+    number.parse::<i32>().is_err_and(|error| {
+        matches!(
+            error.kind(),
+            IntErrorKind::PosOverflow | IntErrorKind::NegOverflow
+        )
+    })
+}
+
+fn letter_code(text: &str) -> Option<i64> {
+    match text.as_bytes() {
+        [letter] if letter.is_ascii_alphabetic() => Some(i64::from(*letter)),
+        _ => None,
+    }
+}
+
+/// Returns the width to pad a range's numbers to, which is 0 unless a bound has a leading zero.
+fn padded_width(first: &str, last: &str) -> usize {
     let is_padded = |text: &str| {
         let digits = text.trim_start_matches('-');
         digits.len() > 1 && digits.starts_with('0')
     };
-    source
-        .split(['{', '}'])
-        .find_map(|part| {
-            let mut bounds = part.split("..");
-            let (first, last) = (bounds.next()?, bounds.next()?);
-            let is_match = first.parse() == Ok(start) && last.parse() == Ok(end);
-            (is_match && (is_padded(first) || is_padded(last))).then(|| first.len().max(last.len()))
-        })
-        .unwrap_or(0)
-        .min(u16::MAX.into())
-}
-
-fn sequence<T>(
-    ascending: impl DoubleEndedIterator<Item = T>,
-    is_reversed: bool,
-    increment: i64,
-    format: impl Fn(T) -> String,
-) -> Result<Vec<String>, Halt> {
-    let step = usize::try_from(increment.unsigned_abs().max(1)).unwrap_or(usize::MAX);
-    if is_reversed {
-        collect_limited(ascending.rev().step_by(step).map(format))
+    if is_padded(first) || is_padded(last) {
+        first.len().max(last.len()).min(u16::MAX.into())
     } else {
-        collect_limited(ascending.step_by(step).map(format))
+        0
     }
 }
 
-/// Collects `words`, failing as soon as their count exceeds `WORDS_MAX` or their total size exceeds
-/// `EXPANSION_BYTES_MAX`.
-fn collect_limited(words: impl Iterator<Item = String>) -> Result<Vec<String>, Halt> {
+/// Collects `words`, failing as soon as their total size exceeds `bytes_max`.
+fn collect_limited(
+    words: impl Iterator<Item = String>,
+    mut bytes_max: usize,
+) -> Result<Vec<String>, Halt> {
     let mut collected = Vec::new();
-    let mut bytes = 0;
     for word in words {
-        bytes += word.len() + 1;
-        if bytes > EXPANSION_BYTES_MAX || collected.len() == WORDS_MAX {
-            return Err(Halt::argument_list_too_long());
-        }
+        bytes_max = subtract_size(bytes_max, &word)?;
         collected.push(word);
     }
     Ok(collected)
+}
+
+fn subtract_size(bytes: usize, word: &str) -> Result<usize, Halt> {
+    bytes
+        .checked_sub(WORD_BYTES_MIN.max(word.len() + 1))
+        .ok_or_else(Halt::argument_list_too_long)
 }

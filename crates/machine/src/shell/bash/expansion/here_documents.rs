@@ -1,68 +1,79 @@
-//! Parses words such as `$(cat <<EOF ... EOF)`.
-//!
-//! `brush-parser` finds the end of a substitution by matching quotes and parentheses, even inside a
-//! here-document, where they're ordinary text. This module hides the document while it does that.
+//! Expands the body of a here-document.
 
-use brush_parser::{
-    ParserOptions,
-    word::{self, WordPiece, WordPieceWithSource},
+use super::{Expander, Halt, Position, Quoting, join};
+use crate::shell::bash::{
+    Version,
+    parser::{
+        parameters::Expression,
+        scanner::unquoted,
+        words::{Context, Piece},
+    },
 };
 
-use crate::shell::bash::parser::words;
-
-/// Parses `word`, or returns `None` unless it has here-documents and all of them are inside command
-/// substitutions.
-pub fn parse(word: &str) -> Option<Vec<WordPieceWithSource>> {
-    if !word.contains("<<") {
-        return None;
-    }
-    let mut masked = mask_bodies(word);
-    words::check(&masked).ok()?;
-    let mut pieces = word::parse(&masked, &ParserOptions::default()).ok()?;
-    restore_commands(&mut pieces, &mut masked, word)?;
-    (masked == word).then_some(pieces)
-}
-
-/// Replaces the punctuation in each here-document, keeping every byte at the same offset.
-fn mask_bodies(word: &str) -> String {
-    let mut masked = String::with_capacity(word.len());
-    let mut delimiter = None;
-    for line in word.split_inclusive('\n') {
-        if delimiter.is_some() {
-            delimiter.take_if(|delimiter| *delimiter == line.trim_matches(['\t', '\n']));
-            masked += &line.replace(|character: char| character.is_ascii_punctuation(), "_");
-        } else {
-            delimiter = line.split_once("<<").and_then(|(_, rest)| {
-                let mut words = rest.split([' ', '\n', '\'', '"', '\\', ';', '|', '>']);
-                let first = words.find(|word| !matches!(*word, "" | "-"))?;
-                (!first.starts_with('<')).then(|| first.trim_start_matches('-'))
-            });
-            masked += line;
-        }
-    }
-    masked
-}
-
-/// Copies each command substitution from `word` back into both `pieces` and `masked`.
-fn restore_commands(
-    pieces: &mut [WordPieceWithSource],
-    masked: &mut String,
-    word: &str,
-) -> Option<()> {
-    for piece in pieces {
-        match &mut piece.piece {
-            WordPiece::DoubleQuotedSequence(inner) => restore_commands(inner, masked, word)?,
-            WordPiece::CommandSubstitution(command) => {
-                let range = piece.start_index..piece.end_index;
-                let source = word.get(range.clone())?;
-                source
-                    .strip_prefix("$(")?
-                    .strip_suffix(')')?
-                    .clone_into(command);
-                masked.replace_range(range, source);
+impl Expander<'_, '_> {
+    /// Expands the body of a here-document whose delimiter wasn't quoted.
+    pub fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
+        let body = remove_line_continuations(body);
+        let pieces = self.parse(&body, Context::HereDocument)?;
+        for piece in &pieces {
+            if let Piece::Parameter(expression) = piece {
+                check_operands(expression, self.version())?;
             }
-            _ => {}
+        }
+        let mut segments = Vec::new();
+        self.at(Position::HereDocument, |it| {
+            it.push_pieces(pieces, Quoting::Double, &mut segments)
+        })?;
+        Ok(join(segments).text)
+    }
+}
+
+/// Rejects the operands of `${...}` that Bash reads differently in a here-document.
+fn check_operands(expression: &Expression, version: Version) -> Result<(), Halt> {
+    let is_conditional = matches!(expression, Expression::Conditional(..));
+    // Bash 5.2 has a separate parser for the other operators. It decodes `$'...'`, but in 5.2.15,
+    // it loses the closing parenthesis of `$(...)`.
+    let has_own_parser = version == Version::V5_2 && !is_conditional;
+    for (position, word) in expression.operands().into_iter().enumerate() {
+        let has_nested = unquoted(word).any(|(_, unit)| unit == "${");
+        let has = |syntax: &str| {
+            (has_nested && word.contains(syntax))
+                || unquoted(word).any(|(index, _)| word[index..].starts_with(syntax))
+        };
+        if has_own_parser && has("$(") {
+            return Err(Halt::unsupported(
+                "$(…) inside this form of ${…} in a here-document",
+            ));
+        }
+        if (!has_own_parser || has_nested) && (has("$'") || has("$\"")) {
+            return Err(Halt::unsupported(
+                "$'…' and $\"…\" inside ${…} in a here-document",
+            ));
+        }
+        if has_own_parser && has_nested && word.contains("\\\"") {
+            return Err(Halt::unsupported(
+                "\\\" with nested ${…} in a here-document",
+            ));
+        }
+        let is_pattern = !is_conditional && position == 0;
+        if !is_pattern && word.contains("\\\"") {
+            version.reject_if_4_2("\\\" inside ${…} in a here-document")?;
         }
     }
-    Some(())
+    Ok(())
+}
+
+/// Removes each unescaped backslash at the end of a line, joining that line to the next.
+fn remove_line_continuations(text: &str) -> String {
+    let mut joined = String::with_capacity(text.len());
+    for line in text.split_inclusive('\n') {
+        if let Some(content) = line.strip_suffix('\n')
+            && content.chars().rev().take_while(|c| *c == '\\').count() % 2 == 1
+        {
+            joined += &content[..content.len() - 1];
+        } else {
+            joined += line;
+        }
+    }
+    joined
 }

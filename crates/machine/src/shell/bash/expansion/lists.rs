@@ -3,10 +3,13 @@
 //! With the default `IFS`, the separator is always a space. Otherwise, it depends on the version of
 //! Bash, where the word appears, and which operator produced the list.
 
-use brush_parser::word::{Parameter, ParameterExpr};
+use brush_parser::word::Parameter;
 
 use super::{Expander, Halt, Segment};
-use crate::shell::bash::Version;
+use crate::shell::bash::{
+    Version,
+    parser::parameters::{Action, Expression, Operator},
+};
 
 /// Where the word that's being expanded appears.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -34,32 +37,24 @@ pub(super) enum Origin {
 }
 
 impl Origin {
-    pub fn of(expression: &ParameterExpr) -> Self {
-        use ParameterExpr as Expr;
+    pub fn of(expression: &Expression) -> Self {
         match expression {
-            Expr::Parameter { parameter, .. }
-            | Expr::UseDefaultValues { parameter, .. }
-            | Expr::AssignDefaultValues { parameter, .. }
-            | Expr::IndicateErrorIfNullOrUnset { parameter, .. } => match parameter {
-                Parameter::Special(_) => Self::Arguments,
-                _ => Self::Array,
-            },
-            Expr::Substring { parameter, .. }
-            | Expr::ReplaceSubstring { parameter, .. }
-            | Expr::UppercaseFirstChar { parameter, .. }
-            | Expr::UppercasePattern { parameter, .. }
-            | Expr::LowercaseFirstChar { parameter, .. }
-            | Expr::LowercasePattern { parameter, .. }
-                if !matches!(parameter, Parameter::Special(_)) =>
-            {
-                Self::EditedArray
+            Expression::Conditional(_, it) if it.action == Action::UseAlternative => {
+                Self::OtherOperator
             }
-            Expr::RemoveSmallestPrefixPattern { .. }
-            | Expr::RemoveLargestPrefixPattern { .. }
-            | Expr::RemoveSmallestSuffixPattern { .. }
-            | Expr::RemoveLargestSuffixPattern { .. } => Self::Trimmed,
-            Expr::MemberKeys { .. } => Self::Keys,
-            _ => Self::OtherOperator,
+            Expression::Plain((parameter, _)) | Expression::Conditional((parameter, _), _) => {
+                match parameter {
+                    Parameter::Special(_) => Self::Arguments,
+                    _ => Self::Array,
+                }
+            }
+            Expression::Modified((parameter, _), operator) => match (parameter, operator) {
+                (_, Operator::RemovePrefix(..) | Operator::RemoveSuffix(..)) => Self::Trimmed,
+                (Parameter::Special(_), _) | (_, Operator::Transform(_)) => Self::OtherOperator,
+                _ => Self::EditedArray,
+            },
+            Expression::Keys { .. } => Self::Keys,
+            Expression::Length(_) | Expression::Names { .. } => Self::OtherOperator,
         }
     }
 }

@@ -12,21 +12,19 @@ mod here_documents;
 mod lists;
 mod operators;
 mod parameter;
+mod pieces;
 mod replacement;
 
-use brush_parser::{
-    ParserOptions,
-    word::{self, TildeExpr, WordPiece, WordPieceWithSource},
-};
 use dojo_base::event::ToolEvent;
 use regex_lite::Regex;
 
 pub(super) use self::braces::has_brace_expansion;
 use self::{
-    fields::{Segment, join},
+    fields::{Field, Segment, join},
     lists::Position,
+    pieces::Quoting,
 };
-use super::parser::words;
+use super::parser::words::{self, Context, Piece, WordError};
 use crate::{
     kernel::context::ProgramContext,
     shell::{
@@ -34,10 +32,7 @@ use crate::{
         bash::{Version, variables::is_identifier},
         pattern::Pattern,
     },
-    support::{
-        escapes,
-        expression::{self, Syntax},
-    },
+    support::expression::{self, Syntax},
 };
 
 /// The maximum number of bytes that one word can expand to. A real machine has a similar limit on a
@@ -109,18 +104,6 @@ impl Halt {
     }
 }
 
-/// Where the pieces of a word appear, which determines what quotes mean and what's split.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Quoting {
-    None,
-    /// Inside double quotes or a here-document.
-    Double,
-    /// The word in an unquoted `${name:-word}`. Even its plain text is split into fields.
-    Operand,
-    /// The word in `"${name:-word}"`, where single quotes are ordinary characters.
-    QuotedOperand,
-}
-
 /// Expands the words of one script step.
 ///
 /// The step restarts after each command substitution runs, and stored outputs are matched to
@@ -133,6 +116,7 @@ pub struct Expander<'a, 'b> {
     /// Whether the step can still be restarted. It can't once a built-in has begun to run.
     can_restart: bool,
     position: Position,
+    nesting_depth: usize,
     reference_depth: usize,
     reference_count: usize,
 }
@@ -145,6 +129,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             substitutions_used: 0,
             can_restart: true,
             position: Position::Argument,
+            nesting_depth: 0,
             reference_depth: 0,
             reference_count: 0,
         }
@@ -202,15 +187,14 @@ impl<'a, 'b> Expander<'a, 'b> {
 
         let mut fields: Vec<String> = Vec::new();
         let mut total_bytes = 0;
-        for alternative in braces::expand(word)? {
+        for alternative in braces::expand(word, self.version())? {
             let first_new = fields.len();
             let segments = if is_argument && alternative == word {
                 self.argument_segments(word)?
             } else {
                 self.segments(&alternative)?
             };
-            let separators = self.shell.field_separators(self.context);
-            for field in fields::split(segments, &separators) {
+            for field in self.split(&alternative, segments)? {
                 let bash = &self.shell.bash;
                 let glob = pattern(&field.pattern, bash.has_named_option("extglob"))?;
                 if !field.is_glob || bash.has_option('f') || !glob.has_wildcards() {
@@ -282,13 +266,7 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     fn value_segments(&mut self, word: &str) -> Result<Vec<Segment>, Halt> {
-        if !word.contains(":~") {
-            return self.segments(word);
-        }
-        let pieces = parse_value(word)?;
-        let mut segments = Vec::new();
-        self.push_pieces(pieces, Quoting::None, &mut segments)?;
-        Ok(segments)
+        self.segments_in(word, Context::Value)
     }
 
     /// Expands a word into a glob pattern in which the quoted parts match literally.
@@ -328,127 +306,57 @@ impl<'a, 'b> Expander<'a, 'b> {
             .ok())
     }
 
-    /// Expands the body of a here-document whose delimiter wasn't quoted.
-    pub fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
-        let body = remove_line_continuations(body);
-        words::check_here_document(&body).map_err(Halt::unsupported)?;
-        let pieces = word::parse_heredoc(&body, &ParserOptions::default())
-            .map_err(|_| Halt::bad_substitution(&body))?;
-        let mut segments = Vec::new();
-        self.at(Position::HereDocument, |it| {
-            it.push_pieces(pieces, Quoting::Double, &mut segments)
-        })?;
-        Ok(join(segments).text)
-    }
-
     /// Expands the word after `<<<`. Bash 4.2 splits it into fields and rejoins them with spaces.
     pub fn expand_here_string(&mut self, word: &str) -> Result<String, Halt> {
         if self.version() == Version::V5_2 {
             return self.expand_assigned_value(word);
         }
         let segments = self.segments(word)?;
-        let fields = fields::split(segments, &self.shell.field_separators(self.context));
+        let fields = self.split(word, segments)?;
         let texts: Vec<_> = fields.into_iter().map(|field| field.text).collect();
         within_limit(texts.join(" "))
     }
 
     fn segments(&mut self, word: &str) -> Result<Vec<Segment>, Halt> {
-        let pieces = parse_word(word);
-        if matches!(pieces, Err(Halt::Error(_))) && word.contains(']') {
-            self.version().reject_if_4_2(TEXT_AFTER_SUBSCRIPT)?;
-        }
+        self.segments_in(word, Context::Word)
+    }
+
+    fn segments_in(&mut self, word: &str, context: Context) -> Result<Vec<Segment>, Halt> {
         let mut segments = Vec::new();
-        self.push_pieces(pieces?, Quoting::None, &mut segments)?;
+        self.push_pieces(self.parse(word, context)?, Quoting::None, &mut segments)?;
         Ok(segments)
     }
 
-    /// Expands the pieces of a parsed word and appends the results to `segments`.
-    fn push_pieces(
-        &mut self,
-        pieces: Vec<WordPieceWithSource>,
-        quoting: Quoting,
-        segments: &mut Vec<Segment>,
-    ) -> Result<(), Halt> {
-        let quoted = matches!(quoting, Quoting::Double | Quoting::QuotedOperand);
-        for piece in pieces {
-            match piece.piece {
-                WordPiece::Text(text) => segments.push(Segment::Text {
-                    text,
-                    quoted,
-                    splits: quoting == Quoting::Operand,
-                }),
-                WordPiece::SingleQuotedText(text) if quoted => {
-                    let text = self.expand_here_document(&text)?;
-                    segments.push(Segment::literal(format!("'{text}'")));
+    /// Splits the `segments` that `word` expanded to.
+    fn split(&self, word: &str, segments: Vec<Segment>) -> Result<Vec<Field>, Halt> {
+        if !word.contains('$') || !last_dollar_is_literal(&self.parse(word, Context::Word)?) {
+            return Ok(fields::split(
+                segments,
+                &self.shell.field_separators(self.context),
+            ));
+        }
+        if segments
+            .iter()
+            .any(|it| matches!(it, Segment::FieldBreak { .. }))
+        {
+            return Err(Halt::unsupported(
+                "a list and an unquoted literal $ in the same word",
+            ));
+        }
+        Ok(vec![join(segments)])
+    }
+
+    fn parse<'w>(&self, word: &'w str, context: Context) -> Result<Vec<Piece<'w>>, Halt> {
+        match words::parse(word, context) {
+            Ok(pieces) => Ok(pieces),
+            Err(WordError::Unclosed) => Err(Halt::unsupported("an unclosed quote or expansion")),
+            Err(WordError::BadSubstitution(text)) => {
+                if text.contains(']') {
+                    self.version().reject_if_4_2(TEXT_AFTER_SUBSCRIPT)?;
                 }
-                WordPiece::SingleQuotedText(text) => segments.push(Segment::literal(text)),
-                WordPiece::AnsiCQuotedText(text) => {
-                    let bytes = escapes::unescape_quoted(&text, self.version());
-                    escapes::report_latin_1_bug(&text, self.context);
-                    segments.push(Segment::literal(self.decode("$'…'", &bytes)));
-                }
-                // A backslash before a newline is a line continuation.
-                WordPiece::EscapeSequence(text) if text == "\\\n" => {}
-                WordPiece::EscapeSequence(text)
-                    if quoting == Quoting::QuotedOperand
-                        && !text.ends_with(['$', '`', '"', '\\', '}']) =>
-                {
-                    segments.push(Segment::literal(text));
-                }
-                WordPiece::EscapeSequence(text) => {
-                    if text == "\\\""
-                        && quoting == Quoting::QuotedOperand
-                        && self.position == Position::HereDocument
-                    {
-                        self.version()
-                            .reject_if_4_2("\\\" inside ${…} in a here-document")?;
-                    }
-                    segments.push(Segment::literal(text[1..].to_owned()));
-                }
-                WordPiece::DoubleQuotedSequence(inner)
-                | WordPiece::GettextDoubleQuotedSequence(inner) => {
-                    let mut contents = Vec::new();
-                    self.push_pieces(inner, Quoting::Double, &mut contents)?;
-                    // Quotes produce a field even if they're empty, except around an empty list.
-                    let has_empty_list = contents.iter().any(|it| matches!(it, Segment::EmptyList));
-                    if !has_empty_list || !contents.iter().all(Segment::is_empty) {
-                        segments.push(Segment::literal(String::new()));
-                        segments.extend(contents);
-                    }
-                }
-                WordPiece::TildeExpansion(TildeExpr::Home) if quoted => {
-                    segments.push(Segment::literal("~".to_owned()));
-                }
-                WordPiece::TildeExpansion(tilde) => {
-                    segments.push(Segment::literal(self.expand_tilde(&tilde)));
-                }
-                WordPiece::ParameterExpansion(expression) => {
-                    self.push_parameter(expression, quoted, segments)?;
-                }
-                WordPiece::CommandSubstitution(command) => {
-                    let output = self.substitute(Halt::NeedsOutput(command))?;
-                    segments.push(Segment::substituted(output, quoted));
-                }
-                WordPiece::BackquotedCommandSubstitution(escaped) => {
-                    let escaped = if quoted {
-                        escaped.replace("\\\"", "\"")
-                    } else {
-                        escaped
-                    };
-                    let command = escaped
-                        .replace("\\`", "`")
-                        .replace("\\$", "$")
-                        .replace("\\\\", "\\");
-                    let output = self.substitute(Halt::NeedsOutput(command))?;
-                    segments.push(Segment::substituted(output, quoted));
-                }
-                WordPiece::ArithmeticExpression(expression) => {
-                    let number = self.arithmetic_in_word(&expression.value)?;
-                    segments.push(Segment::substituted(number.to_string(), quoted));
-                }
+                Err(Halt::bad_substitution(text))
             }
         }
-        Ok(())
     }
 
     /// Converts the output of `feature` to a shell string, which ends at the first NUL byte.
@@ -491,26 +399,20 @@ impl<'a, 'b> Expander<'a, 'b> {
         });
         status
     }
+}
 
-    fn expand_tilde(&self, tilde: &TildeExpr) -> String {
-        let variable = |name| self.shell.variable(name, self.context);
-        let home = || {
-            self.context
-                .files()
-                .style()
-                .display(&self.context.machine().home)
-        };
-        match tilde {
-            TildeExpr::Home => variable("HOME").unwrap_or_else(home),
-            TildeExpr::WorkingDir => variable("PWD").unwrap_or_else(|| "~+".to_owned()),
-            TildeExpr::OldWorkingDir => variable("OLDPWD").unwrap_or_else(|| "~-".to_owned()),
-            TildeExpr::UserHome(user) if user == "root" => "/root".to_owned(),
-            TildeExpr::UserHome(user) if *user == self.context.machine().user => home(),
-            TildeExpr::UserHome(user) => format!("~{user}"),
-            TildeExpr::NthDirFromTopOfDirStack { n, .. }
-            | TildeExpr::NthDirFromBottomOfDirStack { n } => format!("~{n}"),
-        }
-    }
+/// Returns `true` for a word such as `^$name$`, which Bash doesn't split into fields.
+fn last_dollar_is_literal(pieces: &[Piece]) -> bool {
+    pieces
+        .iter()
+        .rev()
+        .take_while(|piece| {
+            !matches!(
+                piece,
+                Piece::Parameter(_) | Piece::Command(_) | Piece::Arithmetic(_)
+            )
+        })
+        .any(|piece| matches!(piece, Piece::Text(text) if text.contains('$')))
 }
 
 fn within_limit(text: String) -> Result<String, Halt> {
@@ -520,81 +422,9 @@ fn within_limit(text: String) -> Result<String, Halt> {
     Ok(text)
 }
 
-/// Like [`parse_word`], for an assigned value, where a tilde can also follow a colon.
-fn parse_value(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
-    if !word.contains(":~") {
-        return parse_word(word);
-    }
-    let options = ParserOptions {
-        tilde_expansion_after_colon: true,
-        ..ParserOptions::default()
-    };
-    parse_with(word, &options)
-}
-
-fn parse_with(word: &str, options: &ParserOptions) -> Result<Vec<WordPieceWithSource>, Halt> {
-    words::check(word).map_err(Halt::unsupported)?;
-    word::parse(word, options).map_err(|_| Halt::bad_substitution(word))
-}
-
-fn parse_word(word: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
-    let pieces = match here_documents::parse(word) {
-        Some(pieces) => pieces,
-        None => parse_with(word, &ParserOptions::default())?,
-    };
-
-    if is_malformed(&pieces) {
-        // Bash accepts an operator after `${!name[@]` or `${#`, and a conditional in a slice.
-        let is_indirect_array =
-            word.contains("${!") && (word.contains("[@]") || word.contains("[*]"));
-        if is_indirect_array
-            || word.contains("${##")
-            || (word.contains('?') && word.matches(':').count() > 2)
-        {
-            return Err(operators::unsupported());
-        }
-        let unquoted = word
-            .strip_prefix('"')
-            .and_then(|rest| rest.strip_suffix('"'));
-        return Err(Halt::bad_substitution(unquoted.unwrap_or(word)));
-    }
-    Ok(pieces)
-}
-
-/// Returns `true` if there's an expansion such as `${a b}`, which the parser treats as plain text.
-fn is_malformed(pieces: &[WordPieceWithSource]) -> bool {
-    let is_bad_piece = |piece: &WordPieceWithSource| match &piece.piece {
-        WordPiece::DoubleQuotedSequence(inner) => is_malformed(inner),
-        _ => is_text_starting_with(piece, "${"),
-    };
-    pieces.iter().any(is_bad_piece)
-        || pieces.windows(2).any(|pair| {
-            is_text_starting_with(&pair[0], "$") && is_text_starting_with(&pair[1], "{")
-        })
-}
-
-fn is_text_starting_with(piece: &WordPieceWithSource, prefix: &str) -> bool {
-    matches!(&piece.piece, WordPiece::Text(text) if text.starts_with(prefix))
-}
-
 fn pattern(source: &str, is_extended: bool) -> Result<Pattern, Halt> {
     if !is_extended {
         return Ok(Pattern::new(source));
     }
     Pattern::extended(source).map_err(Halt::unsupported)
-}
-
-/// Removes each unescaped backslash at the end of a line, joining that line to the next.
-fn remove_line_continuations(text: &str) -> String {
-    let mut joined = String::with_capacity(text.len());
-    for line in text.split_inclusive('\n') {
-        if let Some(content) = line.strip_suffix('\n')
-            && content.chars().rev().take_while(|c| *c == '\\').count() % 2 == 1
-        {
-            joined += &content[..content.len() - 1];
-        } else {
-            joined += line;
-        }
-    }
-    joined
 }

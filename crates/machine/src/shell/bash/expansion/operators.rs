@@ -1,174 +1,76 @@
 //! The `${...}` operators that derive a new value from a parameter, such as `${#name}` and
 //! `${name%pattern}`. Most of them apply to each item of an array.
 
-use brush_parser::word::{Parameter, ParameterExpr, ParameterTransformOp, SpecialParameter};
+use brush_parser::word::{Parameter, SpecialParameter};
 
 use super::{Expander, Halt, TEXT_AFTER_SUBSCRIPT, parameter::Value};
 use crate::shell::{
-    bash::{Version, array::Key, quoting},
-    pattern::{
-        MatchLength::{self, Longest, Shortest},
-        Pattern,
+    bash::{
+        Version,
+        array::Key,
+        parser::parameters::{Operator, Subject},
+        quoting,
     },
+    pattern::{MatchLength, Pattern},
 };
-
-/// A parameter, and whether it's indirect.
-pub(super) type Subject = (Parameter, bool);
 
 impl Expander<'_, '_> {
     pub(super) fn apply_operator(
         &mut self,
-        expression: ParameterExpr,
+        subject: Subject,
+        operator: Operator,
         quoted: bool,
     ) -> Result<Value, Halt> {
-        use ParameterExpr as Expr;
-        match expression {
-            Expr::ParameterLength { parameter, .. } => self.length(parameter),
-            Expr::ReplaceSubstring {
-                parameter,
-                indirect,
+        match operator {
+            Operator::RemovePrefix(pattern, length) => {
+                self.trim(subject, pattern, Pattern::remove_prefix, length)
+            }
+            Operator::RemoveSuffix(pattern, length) => {
+                self.trim(subject, pattern, Pattern::remove_suffix, length)
+            }
+            Operator::Uppercase(pattern, count) => {
+                self.change_case(subject, pattern, str::to_uppercase, count)
+            }
+            Operator::Lowercase(pattern, count) => {
+                self.change_case(subject, pattern, str::to_lowercase, count)
+            }
+            Operator::Replace {
                 pattern,
                 replacement,
-                match_kind,
-            } => self.replace(
-                (parameter, indirect),
-                pattern,
-                replacement,
-                &match_kind,
-                quoted,
-            ),
-            Expr::Substring {
-                parameter,
-                indirect,
-                offset,
-                length,
-            } => {
-                let length = length.as_ref().map(|length| length.value.as_str());
-                self.slice((parameter, indirect), &offset.value, length)
-            }
-            Expr::Transform {
-                parameter,
-                indirect,
-                op,
-            } => self.transform((parameter, indirect), &op),
-            Expr::MemberKeys {
-                concatenate: true, ..
-            }
-            | Expr::VariableNames {
-                concatenate: true, ..
-            } if self.has_no_separators() => {
-                Err(Halt::Unsupported("${!…*} while IFS is empty".to_owned()))
-            }
-            Expr::MemberKeys {
-                variable_name,
-                concatenate,
-            } => {
-                let entries = self.entries(&variable_name);
-                Ok(Value::List {
-                    items: entries.iter().map(|(key, _)| key.to_string()).collect(),
-                    is_joined: concatenate,
-                })
-            }
-            Expr::VariableNames {
-                prefix,
-                concatenate,
-            } => {
-                let mut names = self.context.all_variables();
-                let own = self
-                    .shell
-                    .bash
-                    .variables
-                    .iter()
-                    .filter(|(_, it)| !it.is_unset);
-                names.extend(own.map(|(name, _)| (name.clone(), String::new())));
-                Ok(Value::List {
-                    items: names
-                        .into_keys()
-                        .filter(|name| name.starts_with(&prefix))
-                        .collect(),
-                    is_joined: concatenate,
-                })
-            }
-            expression => self.apply_pattern_operator(expression),
+                kind,
+            } => self.replace(subject, pattern, replacement, &kind, quoted),
+            Operator::Slice { offset, length } => self.slice(subject, offset, length),
+            Operator::Transform(letter) => self.transform(subject, letter),
+            Operator::ToggleCase => Err(unsupported()),
         }
     }
 
-    /// Applies an operator that trims a value or changes its case.
-    fn apply_pattern_operator(&mut self, expression: ParameterExpr) -> Result<Value, Halt> {
-        use ParameterExpr as Expr;
-        match expression {
-            Expr::RemoveSmallestSuffixPattern {
-                parameter,
-                indirect,
-                pattern,
-            } => self.trim(
-                (parameter, indirect),
-                pattern,
-                Pattern::remove_suffix,
-                Shortest,
-            ),
-            Expr::RemoveLargestSuffixPattern {
-                parameter,
-                indirect,
-                pattern,
-            } => self.trim(
-                (parameter, indirect),
-                pattern,
-                Pattern::remove_suffix,
-                Longest,
-            ),
-            Expr::RemoveSmallestPrefixPattern {
-                parameter,
-                indirect,
-                pattern,
-            } => self.trim(
-                (parameter, indirect),
-                pattern,
-                Pattern::remove_prefix,
-                Shortest,
-            ),
-            Expr::RemoveLargestPrefixPattern {
-                parameter,
-                indirect,
-                pattern,
-            } => self.trim(
-                (parameter, indirect),
-                pattern,
-                Pattern::remove_prefix,
-                Longest,
-            ),
-            Expr::UppercaseFirstChar {
-                parameter,
-                indirect,
-                pattern,
-            } => self.change_case((parameter, indirect), pattern, str::to_uppercase, 1),
-            Expr::UppercasePattern {
-                parameter,
-                indirect,
-                pattern,
-            } => self.change_case(
-                (parameter, indirect),
-                pattern,
-                str::to_uppercase,
-                usize::MAX,
-            ),
-            Expr::LowercaseFirstChar {
-                parameter,
-                indirect,
-                pattern,
-            } => self.change_case((parameter, indirect), pattern, str::to_lowercase, 1),
-            Expr::LowercasePattern {
-                parameter,
-                indirect,
-                pattern,
-            } => self.change_case(
-                (parameter, indirect),
-                pattern,
-                str::to_lowercase,
-                usize::MAX,
-            ),
-            _ => Err(unsupported()),
+    pub(super) fn list_keys(&self, name: &str, is_joined: bool) -> Result<Value, Halt> {
+        let keys = self
+            .entries(name)
+            .into_iter()
+            .map(|(key, _)| key.to_string());
+        self.listing(keys.collect(), is_joined)
+    }
+
+    pub(super) fn list_names(&self, prefix: &str, is_joined: bool) -> Result<Value, Halt> {
+        let mut variables = self.context.all_variables();
+        for (name, variable) in &self.shell.bash.variables {
+            if !variable.is_unset {
+                variables.insert(name.clone(), String::new());
+            }
         }
+        let names = variables
+            .into_keys()
+            .filter(|name| name.starts_with(prefix));
+        self.listing(names.collect(), is_joined)
+    }
+
+    fn listing(&self, items: Vec<String>, is_joined: bool) -> Result<Value, Halt> {
+        if is_joined && self.has_no_separators() {
+            return Err(Halt::unsupported("${!…*} while IFS is empty"));
+        }
+        Ok(Value::List { items, is_joined })
     }
 
     /// Fails if `value` isn't ASCII and the locale is C, where Bash works on bytes, not characters.
@@ -188,7 +90,7 @@ impl Expander<'_, '_> {
         }
     }
 
-    fn length(&mut self, parameter: Parameter) -> Result<Value, Halt> {
+    pub(super) fn length(&mut self, parameter: Parameter) -> Result<Value, Halt> {
         if let Parameter::NamedWithAllIndices { name, .. } = &parameter {
             // In Bash 5.2, an array that has only been declared is still unset.
             let is_unset = self.shell.copy_variable(name, self.context).is_unset
@@ -221,13 +123,13 @@ impl Expander<'_, '_> {
     fn trim(
         &mut self,
         (parameter, indirect): Subject,
-        pattern: Option<String>,
+        pattern: &str,
         remove: fn(&Pattern, &str, MatchLength) -> String,
         length: MatchLength,
     ) -> Result<Value, Halt> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = self.expand_pattern(&pattern.unwrap_or_default())?;
+        let pattern = self.expand_pattern(pattern)?;
         Ok(value.map(|text| remove(&pattern, text, length)))
     }
 
@@ -235,14 +137,15 @@ impl Expander<'_, '_> {
     fn change_case(
         &mut self,
         (parameter, indirect): Subject,
-        pattern: Option<String>,
+        pattern: &str,
         convert: fn(&str) -> String,
         count: usize,
     ) -> Result<Value, Halt> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = pattern.filter(|pattern| !pattern.is_empty());
-        let pattern = pattern.map(|it| self.expand_pattern(&it)).transpose()?;
+        let pattern = (!pattern.is_empty())
+            .then(|| self.expand_pattern(pattern))
+            .transpose()?;
         Ok(value.map(|text| {
             let characters = text.chars().map(String::from).enumerate();
             characters
@@ -258,30 +161,24 @@ impl Expander<'_, '_> {
     }
 
     /// Implements `${name@operator}`, which Bash 4.2 doesn't have.
-    fn transform(&mut self, subject: Subject, op: &ParameterTransformOp) -> Result<Value, Halt> {
+    fn transform(&mut self, subject: Subject, letter: &str) -> Result<Value, Halt> {
         if matches!(
             subject.0,
             Parameter::NamedWithIndex { .. } | Parameter::NamedWithAllIndices { .. }
         ) {
             self.version().reject_if_4_2(TEXT_AFTER_SUBSCRIPT)?;
         }
-        match op {
+        match letter {
             _ if self.version() == Version::V4_2 => {
                 Err(Halt::bad_substitution(&subject.0.to_string()))
             }
-            ParameterTransformOp::Quoted => Ok(self
+            "Q" => Ok(self
                 .require(subject.0, subject.1)?
                 .1
                 .map(quoting::for_input)),
-            ParameterTransformOp::CapitalizeInitial => {
-                self.change_case(subject, None, str::to_uppercase, 1)
-            }
-            ParameterTransformOp::ToUpperCase => {
-                self.change_case(subject, None, str::to_uppercase, usize::MAX)
-            }
-            ParameterTransformOp::ToLowerCase => {
-                self.change_case(subject, None, str::to_lowercase, usize::MAX)
-            }
+            "u" => self.change_case(subject, "", str::to_uppercase, 1),
+            "U" => self.change_case(subject, "", str::to_uppercase, usize::MAX),
+            "L" => self.change_case(subject, "", str::to_lowercase, usize::MAX),
             _ => Err(unsupported()),
         }
     }
@@ -293,11 +190,11 @@ impl Expander<'_, '_> {
         offset: &str,
         length: Option<&str>,
     ) -> Result<Value, Halt> {
-        if offset.is_empty() && length.is_none() {
-            return Err(Halt::bad_substitution(&parameter.to_string()));
-        }
         let (parameter, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
+        if matches!(value, Value::Unset) {
+            return Ok(value);
+        }
         let offset = self.arithmetic_in_word(offset)?;
         let length = length.map(|it| self.arithmetic_in_word(it)).transpose()?;
         let too_short = || {
@@ -305,14 +202,9 @@ impl Expander<'_, '_> {
             Halt::Error(format!("{length}: substring expression < 0"))
         };
 
-        let (items, is_joined) = match value {
-            Value::Unset => return Ok(Value::Unset),
-            Value::Text(text) => {
-                return substring(&text, offset, length)
-                    .map(Value::Text)
-                    .ok_or_else(too_short);
-            }
-            Value::List { items, is_joined } => (items, is_joined),
+        let Value::List { items, is_joined } = value else {
+            let text = substring(&value.items().concat(), offset, length);
+            return text.map(Value::Text).ok_or_else(too_short);
         };
         let numbered: Vec<(u64, String)> = match &parameter {
             Parameter::NamedWithAllIndices { name, .. } if self.is_associative(name) => {

@@ -1,18 +1,23 @@
 //! Parameter expansion: `$name`, special parameters such as `$?`, and the `${...}` operators that
 //! supply a default. The operators that transform a value are in [`super::operators`].
 
-use brush_parser::{
-    ParserOptions,
-    word::{self, Parameter, ParameterExpr, ParameterTestType, SpecialParameter},
-};
+use brush_parser::word::{Parameter, SpecialParameter};
 use dojo_base::SIMULATOR;
 
 use super::{
     Expander, Halt, Quoting, Segment,
     lists::{List, Origin, Position},
-    parse_value, parse_word, words,
 };
-use crate::shell::bash::{Mode, PROCESS_ID, Version, array::Key, predefined, variables::Variable};
+use crate::shell::bash::{
+    Mode, PROCESS_ID, Version,
+    array::Key,
+    parser::{
+        parameters::{Action, Conditional, Expression, parse_reference},
+        words::Context,
+    },
+    predefined,
+    variables::Variable,
+};
 
 const RANDOM_MULTIPLIER: u64 = 0x5851_f42d_4c95_7f2d;
 
@@ -64,80 +69,44 @@ impl Expander<'_, '_> {
     /// inside double quotes or a here-document, where the result isn't split or globbed.
     pub(super) fn push_parameter(
         &mut self,
-        expression: ParameterExpr,
+        expression: Expression,
         quoted: bool,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
         let origin = Origin::of(&expression);
         let value = match expression {
-            ParameterExpr::UseDefaultValues {
-                parameter,
-                indirect,
-                test_type,
-                default_value,
-            } => {
-                let (_, value) = self.resolve(parameter, indirect)?;
-                if self.is_missing(&value, &test_type, quoted, indirect) {
-                    return self.push_operand(default_value, quoted, segments);
-                }
-                value
-            }
-            ParameterExpr::UseAlternativeValue {
-                parameter,
-                indirect,
-                test_type,
-                alternative_value,
-            } => {
-                let (_, value) = self.resolve(parameter, indirect)?;
-                if !self.is_missing(&value, &test_type, quoted, indirect) {
-                    return self.push_operand(alternative_value, quoted, segments);
-                }
-                value
-            }
-            ParameterExpr::AssignDefaultValues {
-                parameter,
-                indirect,
-                test_type,
-                default_value,
-            } => match self.resolve(parameter, indirect)? {
-                (parameter, value) if self.is_missing(&value, &test_type, quoted, indirect) => {
-                    let has_quoted_list = default_value
-                        .as_ref()
-                        .is_some_and(|word| word.contains("\"$@\"") || word.contains("[@]}\""));
-                    if indirect || has_quoted_list {
-                        self.version()
-                            .reject_if_4_2("${…=…} with a quoted list or an indirect name")?;
-                    }
-                    let mut operand = Vec::new();
-                    self.push_operand(default_value, quoted, &mut operand)?;
-                    self.assign_default(&parameter, &super::join(operand).text)?
-                }
-                (_, value) => value,
-            },
-            ParameterExpr::IndicateErrorIfNullOrUnset {
-                parameter,
-                indirect,
-                test_type,
-                error_message,
-            } => {
+            Expression::Plain((parameter, indirect)) => self.require(parameter, indirect)?.1,
+            Expression::Conditional((parameter, indirect), conditional) => {
+                let Conditional {
+                    action,
+                    includes_empty,
+                    word,
+                } = conditional;
                 let (parameter, value) = self.resolve(parameter, indirect)?;
-                if self.is_missing(&value, &test_type, quoted, indirect) {
-                    let mut message = self.expand_string(&error_message.unwrap_or_default())?;
-                    if message.is_empty() {
-                        message = "parameter null or not set".to_owned();
+                let is_missing = self.is_missing(&value, includes_empty, quoted, indirect);
+                match (action, is_missing) {
+                    (Action::UseDefault, true) | (Action::UseAlternative, false) => {
+                        return self.push_operand(word, quoted, segments);
                     }
-                    return Err(Halt::Fatal(format!(
-                        "{}: {message}",
-                        display_name(&parameter)
-                    )));
+                    (Action::AssignDefault, true) => {
+                        if indirect || word.contains("\"$@\"") || word.contains("[@]}\"") {
+                            self.version()
+                                .reject_if_4_2("${…=…} with a quoted list or an indirect name")?;
+                        }
+                        self.assign_default(&parameter, word, quoted)?
+                    }
+                    (Action::Fail, true) => {
+                        return Err(missing_value(&parameter, &self.expand_string(word)?));
+                    }
+                    _ => value,
                 }
-                value
             }
-            ParameterExpr::Parameter {
-                parameter,
-                indirect,
-            } => self.require(parameter, indirect)?.1,
-            expression => self.apply_operator(expression, quoted)?,
+            Expression::Modified(subject, operator) => {
+                self.apply_operator(subject, operator, quoted)?
+            }
+            Expression::Length(parameter) => self.length(parameter)?,
+            Expression::Keys { name, is_joined } => self.list_keys(name, is_joined)?,
+            Expression::Names { prefix, is_joined } => self.list_names(prefix, is_joined)?,
         };
         match value {
             Value::Unset => {}
@@ -162,7 +131,7 @@ impl Expander<'_, '_> {
     fn is_missing(
         &self,
         value: &Value,
-        test: &ParameterTestType,
+        includes_empty: bool,
         quoted: bool,
         indirect: bool,
     ) -> bool {
@@ -178,7 +147,7 @@ impl Expander<'_, '_> {
             } if quoted && self.has_no_separators() => items.iter().all(String::is_empty),
             _ => matches!(value.items(), [only] if only.is_empty()),
         };
-        value.items().is_empty() || (is_empty && matches!(test, ParameterTestType::UnsetOrNull))
+        value.items().is_empty() || (is_empty && includes_empty)
     }
 
     pub(super) fn has_no_separators(&self) -> bool {
@@ -188,31 +157,32 @@ impl Expander<'_, '_> {
     /// Expands the word after an operator such as `:-`.
     fn push_operand(
         &mut self,
-        word: Option<String>,
+        word: &str,
         quoted: bool,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
-        let quoting = if quoted {
-            Quoting::QuotedOperand
-        } else {
-            Quoting::Operand
-        };
-        let word = word.unwrap_or_default();
         if word.contains("$({") {
             self.version()
                 .reject_if_4_2("a command group inside ${…}")?;
         }
-        let is_value = self.position == Position::Assignment && !quoted;
-        let pieces = if is_value && self.version() == Version::V5_2 {
-            parse_value(&word)?
-        } else {
-            parse_word(&word)?
+        let (context, quoting) = match (self.position, self.version()) {
+            _ if quoted => (Context::QuotedOperand, Quoting::QuotedOperand),
+            (Position::Assignment, Version::V5_2) => (Context::Value, Quoting::Operand),
+            _ => (Context::Word, Quoting::Operand),
         };
-        self.push_pieces(pieces, quoting, segments)
+        self.push_pieces(self.parse(word, context)?, quoting, segments)
     }
 
     /// Performs the assignment in `${name:=word}` and returns the new value.
-    fn assign_default(&mut self, parameter: &Parameter, text: &str) -> Result<Value, Halt> {
+    fn assign_default(
+        &mut self,
+        parameter: &Parameter,
+        word: &str,
+        quoted: bool,
+    ) -> Result<Value, Halt> {
+        let mut operand = Vec::new();
+        self.push_operand(word, quoted, &mut operand)?;
+        let text = &super::join(operand).text;
         match parameter {
             Parameter::Named(name) => self.assign(name, None, text, false)?,
             Parameter::NamedWithIndex { name, index } => {
@@ -244,17 +214,21 @@ impl Expander<'_, '_> {
         }
 
         let reference = value.items().join(" ");
-        let is_undeclared =
-            matches!(&parameter, Parameter::Named(name) if self.entries(name).is_empty());
-        words::check(&reference).map_err(Halt::unsupported)?;
-        let problem = match word::parse_parameter(&reference, &ParserOptions::default()) {
+        let is_undeclared = match &parameter {
+            Parameter::Named(name) => self.entries(name).is_empty(),
+            Parameter::NamedWithIndex { name, .. } => {
+                self.shell.find_variable(name, self.context).is_none()
+            }
+            _ => false,
+        };
+        let problem = match parse_reference(&reference) {
             // A subscript could refer back to this same parameter.
-            Ok(target) => return self.nested(|it| Ok((target.clone(), it.value(&target)?))),
-            Err(_) if self.version() == Version::V4_2 => None,
-            Err(_) if !value.items().is_empty() => {
+            Some(target) => return self.nested(|it| Ok((target.clone(), it.value(&target)?))),
+            None if self.version() == Version::V4_2 => None,
+            None if !value.items().is_empty() => {
                 Some(format!("{reference}: invalid variable name"))
             }
-            Err(_) => is_undeclared
+            None => is_undeclared
                 .then(|| format!("{}: invalid indirect expansion", display_name(&parameter))),
         };
         problem.map_or(Ok((parameter, Value::Unset)), |it| Err(Halt::Error(it)))
@@ -390,6 +364,15 @@ impl Expander<'_, '_> {
         *state = mixed.wrapping_mul(RANDOM_MULTIPLIER) | 1;
         *state >> (u64::BITS - RANDOM_BITS)
     }
+}
+
+/// Returns the error for `${name:?message}`.
+fn missing_value(parameter: &Parameter, message: &str) -> Halt {
+    let message = match message {
+        "" => "parameter null or not set",
+        _ => message,
+    };
+    Halt::Fatal(format!("{}: {message}", display_name(parameter)))
 }
 
 /// Formats a parameter without its `$` and braces.

@@ -1,12 +1,15 @@
 //! `${name/pattern/replacement}` and its variants.
 
-use brush_parser::word::{SubstringMatchKind, WordPiece};
+use brush_parser::word::SubstringMatchKind;
 
-use super::{
-    EXPANSION_BYTES_MAX, Expander, Halt, Quoting, Segment, operators::Subject, parameter::Value,
-    parse_word,
+use super::{EXPANSION_BYTES_MAX, Expander, Halt, Quoting, Segment, parameter::Value};
+use crate::shell::bash::{
+    Version,
+    parser::{
+        parameters::Subject,
+        words::{Context, Piece},
+    },
 };
-use crate::shell::bash::Version;
 
 /// The maximum size of the result of `${name/pattern/replacement}`, in bytes. The worst-case size
 /// is checked against this limit before anything is replaced.
@@ -16,33 +19,24 @@ impl Expander<'_, '_> {
     pub(super) fn replace(
         &mut self,
         (parameter, indirect): Subject,
-        mut pattern: String,
-        mut replacement: Option<String>,
+        pattern: &str,
+        replacement: &str,
         kind: &SubstringMatchKind,
         quoted: bool,
     ) -> Result<Value, Halt> {
         if matches!(kind, SubstringMatchKind::FirstOccurrence) && pattern.is_empty() {
             self.version().reject_if_4_2("${name/} with no pattern")?;
         }
-        // In `${name///}`, the third slash is the pattern.
-        if matches!(kind, SubstringMatchKind::Anywhere)
-            && pattern.is_empty()
-            && let Some(rest) = replacement.take()
-        {
-            let (after_slash, text) = rest.split_once('/').unwrap_or((&rest, ""));
-            pattern = format!("/{after_slash}");
-            replacement = Some(text.to_owned());
-        }
 
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = self.expand_pattern(&pattern)?;
+        let pattern = self.expand_pattern(pattern)?;
         if pattern.has_length_bug() {
             return Err(Halt::Unsupported(
                 "replacing a negated set that starts with ]".to_owned(),
             ));
         }
-        let parts = self.replacement_parts(&replacement.unwrap_or_default(), quoted)?;
+        let parts = self.replacement_parts(replacement, quoted)?;
 
         let length: usize = value.items().iter().map(|item| item.len() + 1).sum();
         let worst_case = length.saturating_mul(parts.concat().len() + parts.len() - 1);
@@ -100,10 +94,15 @@ impl Expander<'_, '_> {
             return self.segments(word);
         }
         let mut segments = Vec::new();
-        for piece in parse_word(word)? {
-            let (before, after) = match &piece.piece {
-                WordPiece::DoubleQuotedSequence(_) => ("\"", "\""),
-                WordPiece::EscapeSequence(text) if text == "\\}" => ("\\", ""),
+        for piece in self.parse(word, Context::Word)? {
+            if let Piece::SingleQuoted(text) = piece {
+                let text = self.expand_here_document(&text.replace("\\\"", "\""))?;
+                segments.push(Segment::literal(format!("'{text}'")));
+                continue;
+            }
+            let (before, after) = match piece {
+                Piece::DoubleQuoted(_) => ("\"", "\""),
+                Piece::Escaped('}') => ("\\", ""),
                 _ => ("", ""),
             };
             segments.push(Segment::literal(before.to_owned()));

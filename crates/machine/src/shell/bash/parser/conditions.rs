@@ -2,7 +2,7 @@
 
 use brush_parser::{ParserOptions, Token, parse_tokens};
 
-use super::{ParseError, parenthesis_depth};
+use super::{ParseError, parenthesis_depth, tokens::is_descriptor};
 
 /// Each unclosed parenthesis in a regular expression doubles the parsing time.
 const PARENTHESIS_DEPTH_MAX: usize = 12;
@@ -45,6 +45,9 @@ pub(super) fn check_spacing(tokens: &[Token]) -> Result<(), ParseError> {
                 }
                 "=~" if has_unquoted_space(&condition[index + 1..]) => {
                     "unquoted spaces in a regular expression"
+                }
+                _ if is_descriptor(&pair[0], &pair[1]) => {
+                    "a number directly before < or > inside [[ … ]]"
                 }
                 _ => continue,
             };

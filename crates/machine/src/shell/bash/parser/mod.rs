@@ -1,16 +1,21 @@
 //! Parses Bash source text into a [`Script`].
 //!
-//! The `brush-parser` crate does the actual parsing. Most of this module screens out input that
-//! would make it hang, panic, or overflow the stack, and translates its errors.
+//! The `brush-parser` crate parses commands. This module screens out input that would make it
+//! hang, panic, or overflow the stack, and translates its errors. Each word is parsed later, by
+//! [`words`], when it's expanded.
 
 mod conditions;
 mod here_documents;
+mod masks;
+pub(super) mod parameters;
+pub(super) mod scanner;
 mod tokens;
 pub(super) mod words;
 
 use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_str};
 
-use super::{compiler, script::Script, variables::is_identifier};
+pub(super) use self::masks::unmask;
+use super::{compiler, script::Script};
 
 /// The maximum nesting depth of brackets or compound commands. The parser recurses for each level,
 /// so this limit prevents a stack overflow.
@@ -77,10 +82,15 @@ pub fn parse(text: &str) -> Result<Script, ParseError> {
 }
 
 fn parse_text(text: &str) -> Result<Script, ParseError> {
+    if text.contains(masks::is_mask) {
+        return Err(ParseError::Unsupported(
+            "the characters U+FDD0 through U+FDD8",
+        ));
+    }
     if has_too_many_parentheses(text) {
         return Err(ParseError::Unsupported("this many nested parentheses"));
     }
-    if bracket_depth(text) > NESTING_MAX {
+    if bracket_depth(text, "({", ")}") > NESTING_MAX {
         return Err(TOO_DEEP);
     }
 
@@ -89,10 +99,10 @@ fn parse_text(text: &str) -> Result<Script, ParseError> {
         tokenize_str(&masked).map_err(|error| convert_tokenizer_error(&masked, &error))?;
     for token in &mut tokens {
         if let Token::Word(word, _) = token {
-            *word = here_documents::unmask(word);
+            *word = unmask(word);
         }
     }
-    let text = here_documents::unmask(&masked);
+    let text = unmask(&masked);
     check_reserved_words(&tokens)?;
     check_nesting(&tokens)?;
     tokens::correct(&mut tokens, &text)?;
@@ -111,7 +121,7 @@ fn parse_text(text: &str) -> Result<Script, ParseError> {
                 Some(name) => name,
             };
             Err(ParseError::Unexpected {
-                token: name.to_owned(),
+                token: unmask(name),
                 line: position.line,
             })
         }
@@ -138,15 +148,15 @@ fn is_redirection(operator: &str) -> bool {
     )
 }
 
-/// Returns the maximum nesting depth of parentheses and braces in `text`, counting quoted ones too.
-fn bracket_depth(text: &str) -> usize {
+/// Returns the maximum nesting depth of the given brackets in `text`, counting quoted ones too.
+pub fn bracket_depth(text: &str, opening: &str, closing: &str) -> usize {
     let mut depth = 0_usize;
     let mut deepest = 0;
     for character in text.chars() {
-        match character {
-            '(' | '{' => depth += 1,
-            ')' | '}' => depth = depth.saturating_sub(1),
-            _ => {}
+        if opening.contains(character) {
+            depth += 1;
+        } else if closing.contains(character) {
+            depth = depth.saturating_sub(1);
         }
         deepest = deepest.max(depth);
     }
@@ -158,18 +168,7 @@ fn check_nesting(tokens: &[Token]) -> Result<(), ParseError> {
     if parenthesis_depth(tokens) > NESTING_MAX {
         return Err(TOO_DEEP);
     }
-    conditions::check_size(tokens)?;
-
-    // The parser reads a word that starts with `name[` to see if it's an assignment.
-    tokens
-        .iter()
-        .map(Token::to_str)
-        .filter(|word| {
-            word.split_once('[')
-                .is_some_and(|(name, _)| is_identifier(name))
-        })
-        .try_for_each(words::check)
-        .map_err(ParseError::Unsupported)
+    conditions::check_size(tokens)
 }
 
 fn parenthesis_depth(tokens: &[Token]) -> usize {
@@ -178,20 +177,7 @@ fn parenthesis_depth(tokens: &[Token]) -> usize {
         .map(Token::to_str)
         .filter(|token| matches!(*token, "(" | ")"))
         .collect();
-    bracket_depth(&parentheses)
-}
-
-/// Returns the length of `text` through the closing `quote`, or `None` if there isn't one.
-fn length_through_quote(text: &str, quote: char, has_escapes: bool) -> Option<usize> {
-    let mut characters = text.char_indices();
-    while let Some((index, character)) = characters.next() {
-        if character == quote {
-            return Some(index + 1);
-        } else if character == '\\' && has_escapes {
-            characters.next();
-        }
-    }
-    None
+    bracket_depth(&parentheses, "(", ")")
 }
 
 fn has_too_many_parentheses(text: &str) -> bool {
@@ -209,7 +195,7 @@ fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
     let TokenizerError::UnterminatedHereDocuments(delimiter, _) = error else {
         return ParseError::Incomplete;
     };
-    let delimiter = here_documents::unmask(delimiter.trim()).replace(['\'', '"', '\\'], "");
+    let delimiter = unmask(delimiter.trim()).replace(['\'', '"', '\\'], "");
     let is_in_substitution = text.split("$(").skip(1).any(|rest| {
         rest.split_once("<<")
             .is_some_and(|(command, _)| !command.contains(')'))

@@ -4,7 +4,13 @@ use std::ops::Range;
 
 use brush_parser::Token;
 
-use super::{super::variables::is_identifier, ParseError, conditions};
+use super::{
+    super::variables::is_identifier,
+    ParseError, conditions,
+    masks::mask,
+    scanner::split_at_close,
+    words::{self, Context, Piece},
+};
 
 const COMPOUND_COMMAND_WORDS: [&str; 6] = ["[[", "case", "for", "if", "until", "while"];
 
@@ -22,7 +28,9 @@ pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseEr
         }
     }
     check_assignments(tokens, &arithmetic)?;
+    check_process_ids(tokens)?;
     conditions::check_spacing(tokens)?;
+    check_descriptors(tokens, &arithmetic)?;
 
     // The tokenizer takes the `;;` in `for ((;;))` for the end of a `case` branch.
     for index in arithmetic.into_iter().flatten().rev() {
@@ -34,7 +42,7 @@ pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseEr
     separate_subshells(tokens);
     restore_spaces(tokens, &characters);
     fill_empty_word_lists(tokens);
-    detach_large_numbers(tokens);
+    mask_subscripts(tokens);
     Ok(())
 }
 
@@ -121,6 +129,28 @@ fn check_assignments(tokens: &[Token], arithmetic: &[Range<usize>]) -> Result<()
     Ok(())
 }
 
+/// Rejects `$$(date)`, as written in a makefile. The tokenizer takes it for a substitution.
+fn check_process_ids(tokens: &[Token]) -> Result<(), ParseError> {
+    for (index, token) in tokens.iter().enumerate() {
+        // A here-document's body is the second token after its operator.
+        let is_body = index >= 2 && matches!(tokens[index - 2].to_str(), "<<" | "<<-");
+        if is_body || !token.to_str().contains("$$(") {
+            continue;
+        }
+        let pieces = words::parse(token.to_str(), Context::Word).unwrap_or_default();
+        if pieces
+            .iter()
+            .any(|piece| matches!(piece, Piece::Text(text) if text.starts_with('(')))
+        {
+            return Err(ParseError::Unexpected {
+                token: "(".to_owned(),
+                line: token.location().start.line,
+            });
+        }
+    }
+    Ok(())
+}
+
 /// Puts a newline between the parentheses that open nested subshells, as in `( (a) )`. The parser
 /// would take them for an arithmetic command.
 fn separate_subshells(tokens: &mut Vec<Token>) {
@@ -173,17 +203,43 @@ fn fill_empty_word_lists(tokens: &mut Vec<Token>) {
     }
 }
 
-/// Separates the number in `echo 123456789012>file` from the redirection. Bash treats a number
-/// that's too large for a file descriptor as an ordinary word, but the parser would panic.
-fn detach_large_numbers(tokens: &mut [Token]) {
+/// Returns `true` if Bash reads `number` as the file descriptor for the redirection `operator`.
+pub(super) fn is_descriptor(number: &Token, operator: &Token) -> bool {
+    matches!(operator, Token::Operator(text, _) if text.starts_with(['<', '>']))
+        && are_adjacent(number, operator)
+        && number.to_str().bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Rejects `echo 123456789012>file`, which would make the parser panic. Bash 4.2 reports a bad file
+/// descriptor, and 5.2 treats the number as an argument.
+fn check_descriptors(tokens: &mut [Token], arithmetic: &[Range<usize>]) -> Result<(), ParseError> {
     for index in 1..tokens.len() {
-        if let [Token::Word(word, span), Token::Operator(operator, _)] =
-            &mut tokens[index - 1..=index]
-            && operator.starts_with(['<', '>'])
-            && word.bytes().all(|byte| byte.is_ascii_digit())
-            && word.parse::<i32>().is_err()
+        if is_descriptor(&tokens[index - 1], &tokens[index])
+            && let Token::Word(number, span) = &mut tokens[index - 1]
+            && number.parse::<i32>().is_err()
         {
+            if !arithmetic.iter().any(|range| range.contains(&index)) {
+                return Err(ParseError::Unsupported(
+                    "a number this large directly before < or >",
+                ));
+            }
+            // Detach the number, because the parser can also try to read `((` as two subshells.
             span.end = span.start.clone();
+        }
+    }
+    Ok(())
+}
+
+/// Masks the subscript in each word that starts with `name[`. The parser reads it to see if the
+/// word is an assignment, which can take exponential time. The compiler unmasks it.
+fn mask_subscripts(tokens: &mut [Token]) {
+    for token in tokens {
+        if let Token::Word(word, _) = token
+            && let Some((name, rest)) = word.split_once('[')
+            && is_identifier(name)
+        {
+            let subscript = split_at_close(rest, "[", "]").map_or(rest, |(inner, _)| inner);
+            *word = format!("{name}[{}{}", mask(subscript), &rest[subscript.len()..]);
         }
     }
 }
