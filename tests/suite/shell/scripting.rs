@@ -267,7 +267,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
         "with nested ${…}",
     ),
     ("[[ 1<2 ]]", "a number directly before"),
-    ("set a b; echo $@$", "an unquoted literal $"),
+    ("set 'a b'; echo $@$", "an unquoted literal $"),
     (r#"echo "${u:-$a$'b'}""#, "this use of $'…'"),
     (r#"echo "${u:-$'$a'}""#, "this use of $'…'"),
     (
@@ -344,6 +344,19 @@ fn unsimulated_features_show_a_notice() {
     for (line, expected) in UNSIMULATED {
         let output = run(BASH_5, line, false);
         assert!(output.contains(expected), "{line}: {output}");
+    }
+}
+
+#[test]
+fn substitutions_that_bash_4_misreads_show_a_notice() {
+    for line in [
+        "echo $([[ a =~ (#|a) ]] && echo ok)",
+        r"bash -c $'echo $( ((1<<2)) && echo ok\n)'",
+        r"bash -c $'echo $(: <<A; cat <<B\n(\nA\nok\nB\n)'",
+    ] {
+        let output = run(BASH_4, line, false);
+        assert!(output.contains("inside $(…)"), "{line}: {output}");
+        assert_eq!(run(BASH_5, line, false).trim(), "ok");
     }
 }
 

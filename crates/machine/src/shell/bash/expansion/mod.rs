@@ -312,7 +312,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             return self.expand_assigned_value(word);
         }
         let segments = self.segments(word)?;
-        let fields = self.split(word, segments)?;
+        let fields = fields::split(segments, &self.shell.field_separators(self.context));
         let texts: Vec<_> = fields.into_iter().map(|field| field.text).collect();
         within_limit(texts.join(" "))
     }
@@ -335,10 +335,8 @@ impl<'a, 'b> Expander<'a, 'b> {
                 &self.shell.field_separators(self.context),
             ));
         }
-        if segments
-            .iter()
-            .any(|it| matches!(it, Segment::FieldBreak { .. }))
-        {
+        let lists = ["$@", "$*", "${@", "${*", "${!", "[@]", "[*]"];
+        if lists.iter().any(|syntax| word.contains(syntax)) {
             return Err(Halt::unsupported(
                 "a list and an unquoted literal $ in the same word",
             ));

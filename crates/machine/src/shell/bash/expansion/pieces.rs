@@ -6,7 +6,7 @@ use crate::{
         is_identifier_char,
         parser::{
             parameters::Expression,
-            scanner::enclosed_length,
+            scanner::{enclosed_length, misread_by_bash_4},
             words::{Context, Piece},
         },
     },
@@ -88,6 +88,9 @@ impl Expander<'_, '_> {
                 return self.push_parameter(expression, quoted, segments);
             }
             Piece::Command(command) => {
+                if let Some(feature) = misread_by_bash_4(&command) {
+                    self.version().reject_if_4_2(feature)?;
+                }
                 let output = self.substitute(Halt::NeedsOutput(command))?;
                 Segment::substituted(output, quoted)
             }

@@ -1,7 +1,7 @@
 //! Hides syntax from `brush-parser` by swapping it for code points that Unicode reserves for a
 //! program's internal use.
 
-const MASKS: [(char, char); 9] = [
+const MASKS: [(char, char); 10] = [
     ('<', '\u{fdd0}'),
     ('$', '\u{fdd1}'),
     ('(', '\u{fdd2}'),
@@ -11,6 +11,7 @@ const MASKS: [(char, char); 9] = [
     ('"', '\u{fdd6}'),
     ('`', '\u{fdd7}'),
     ('\\', '\u{fdd8}'),
+    ('#', '\u{fdd9}'),
 ];
 
 pub fn is_mask(character: char) -> bool {

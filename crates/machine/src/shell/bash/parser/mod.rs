@@ -5,10 +5,10 @@
 //! [`words`], when it's expanded.
 
 mod conditions;
-mod here_documents;
 mod masks;
 pub(super) mod parameters;
 pub(super) mod scanner;
+mod source;
 mod tokens;
 pub(super) mod words;
 
@@ -84,7 +84,7 @@ pub fn parse(text: &str) -> Result<Script, ParseError> {
 fn parse_text(text: &str) -> Result<Script, ParseError> {
     if text.contains(masks::is_mask) {
         return Err(ParseError::Unsupported(
-            "the characters U+FDD0 through U+FDD8",
+            "the characters U+FDD0 through U+FDD9",
         ));
     }
     if has_too_many_parentheses(text) {
@@ -94,7 +94,7 @@ fn parse_text(text: &str) -> Result<Script, ParseError> {
         return Err(TOO_DEEP);
     }
 
-    let masked = here_documents::prepare(text)?;
+    let masked = source::prepare(text)?;
     let mut tokens =
         tokenize_str(&masked).map_err(|error| convert_tokenizer_error(&masked, &error))?;
     for token in &mut tokens {

@@ -14,6 +14,10 @@ pub enum Scope {
     /// The command inside `$(...)`.
     Substitution,
     Arithmetic,
+    /// The word after `=~`, where `#` doesn't start a comment.
+    Regex,
+    /// Parentheses in a [`Self::Regex`], which can contain spaces.
+    RegexGroup,
     DoubleQuotes,
     /// `${...}` or `$[...]`, with its closing bracket.
     Expansion(char),
@@ -44,6 +48,9 @@ impl<'a> Iterator for Scanner<'a> {
         let length = self.read_unit(self.rest.chars().next()?);
         let (unit, rest) = self.rest.split_at(length);
         self.rest = rest;
+        if rest.starts_with(WORD_SEPARATORS) && !rest.starts_with(['(', '|']) {
+            self.scopes.pop_if(|scope| *scope == Scope::Regex);
+        }
         self.is_between_words = match unit {
             "\\\n" => self.is_between_words,
             ")" => !is_nested,
@@ -80,7 +87,9 @@ impl<'a> Scanner<'a> {
 
     /// Updates the scopes for the unit that starts with `character`, and returns its length.
     fn read_unit(&mut self, character: char) -> usize {
-        use Scope::{Arithmetic, Command, DoubleQuotes, Expansion, Substitution};
+        use Scope::{
+            Arithmetic, Command, DoubleQuotes, Expansion, Regex, RegexGroup, Substitution,
+        };
 
         let rest = self.rest;
         let after = &rest[character.len_utf8()..];
@@ -95,7 +104,7 @@ impl<'a> Scanner<'a> {
             ('"', DoubleQuotes)
             | ('}', Expansion('}'))
             | (']', Expansion(']'))
-            | (')', Command | Arithmetic) => {
+            | (')', Command | Arithmetic | RegexGroup) => {
                 self.scopes.pop();
                 1
             }
@@ -112,6 +121,14 @@ impl<'a> Scanner<'a> {
             {
                 self.open(1, &[scope])
             }
+            ('=', Command) if self.is_between_words && after.starts_with("~ ") => {
+                let word = after[1..].trim_start_matches(' ');
+                if !word.starts_with('#') {
+                    self.scopes.push(Regex);
+                }
+                rest.len() - word.len()
+            }
+            ('(', Regex | RegexGroup) => self.open(1, &[RegexGroup]),
             ('#', Command) if self.is_between_words => rest.find('\n').unwrap_or(rest.len()),
             ('\n', Command) => 1 + self.read_bodies(after),
             _ => character.len_utf8(),
@@ -187,6 +204,29 @@ pub fn split_at_close<'a>(word: &'a str, open: &str, close: &str) -> Option<(&'a
         depth < 0
     })?;
     Some((&word[..index], &word[index + close.len()..]))
+}
+
+/// Returns the name of any syntax in `command` that can make Bash 4.2 miss the `)` in `$(command)`.
+pub fn misread_by_bash_4(command: &str) -> Option<&'static str> {
+    let last_line = command.rsplit('\n').next()?;
+    let mut scanner = Scanner::new(command, Scope::Command);
+    loop {
+        let is_between_words = scanner.is_between_words;
+        match (scanner.next()?, &scanner.scopes[..]) {
+            ("#", [.., Scope::Regex | Scope::RegexGroup]) if is_between_words => {
+                return Some("this # in a regular expression inside $(…)");
+            }
+            ("<<", [.., Scope::Command, Scope::Arithmetic])
+                if scanner.rest.len() > last_line.len() =>
+            {
+                return Some("(( … << … )) inside $(…)");
+            }
+            _ if scanner.pending.len() > 1 => {
+                return Some("two here-documents on one line inside $(…)");
+            }
+            _ => {}
+        }
+    }
 }
 
 /// Returns `true` at the kinds of quotes that can't contain other quotes or expansions.

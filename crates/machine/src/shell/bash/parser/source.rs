@@ -1,8 +1,9 @@
-//! Works around the ways that `brush-parser`'s tokenizer mishandles here-documents.
+//! Works around the ways that `brush-parser`'s tokenizer mishandles here-documents and comments.
 //!
 //! Whitespace after `<<` can make it loop forever, and `${NAME}` later on the line makes it panic,
 //! so both are rewritten. Any `<<` that isn't an operator is masked until the text is tokenized.
-//! That way, the tokenizer can't find a here-document that this module missed.
+//! That way, the tokenizer can't find a here-document that this module missed. A `#` in a regular
+//! expression is masked too, so that it isn't taken for a comment.
 
 use super::{
     super::variables::is_identifier_char,
@@ -21,7 +22,7 @@ const HERE_DOCUMENT_EXPANSION: ParseError =
 /// Fails if a here-document's first line is malformed or has syntax that can't be rewritten, or
 /// if expansions are nested deeply enough to overflow the tokenizer's stack.
 pub(super) fn prepare(text: &str) -> Result<String, ParseError> {
-    if !text.contains("<<") && text.matches('$').count() <= NESTING_MAX {
+    if !text.contains("<<") && !text.contains("=~") && text.matches('$').count() <= NESTING_MAX {
         return Ok(text.to_owned());
     }
 
@@ -56,6 +57,7 @@ fn rewrite(text: &str) -> Result<String, ParseError> {
                 output.extend(["$", name]);
                 scanner.find(|unit| *unit == "}");
             }
+            "#" if matches!(scope, Scope::Regex | Scope::RegexGroup) => output += &mask(unit),
             "<<<" => output += unit,
             _ if scope == Scope::Command && unit.starts_with("<<") => {
                 output += unit.trim_end();
