@@ -128,3 +128,55 @@ fn activate_by_touch(lesson: &Lesson) {
     page.await_text(COURSE_PROGRESS);
     page.assert_no_errors();
 }
+
+fn nest(open: &str, middle: &str, close: &str, depth: usize) -> String {
+    format!("{}{middle}{}", open.repeat(depth), close.repeat(depth))
+}
+
+/// WebAssembly has a smaller stack than a native test, and a 32-bit `usize`.
+#[test]
+fn shell_runs_input_at_its_limits() {
+    let page = Page::open("#/sandbox?preset=single");
+    page.await_prompt(LINUX.instance_prompt);
+    let arithmetic = format!("$(({}7))", "~".repeat(150));
+    for (line, expected) in [
+        (format!("echo {}", nest("${x:-", "ok", "}", 40)), "ok"),
+        (
+            format!("y=a; echo {}", nest("${y/a/", &arithmetic, "}", 38)),
+            "7",
+        ),
+        (
+            format!("a=({{1..30}}); echo {}", nest("${a[", "0", "]}", 20)),
+            "20",
+        ),
+        (format!("echo {} | wc -w", nest("{a,", "b", "}", 40)), "41"),
+        (format!("echo {} | wc -c", "{1..1}".repeat(100)), "101"),
+        (nest("if :; then ", "echo ok", "; fi", 40), "ok"),
+        (nest("case a in a) ", "echo ok", "; esac", 8), "ok"),
+        (format!("[[ {}a ]] && echo ok", "! ".repeat(150)), "ok"),
+        ("echo ~4294967296 ${4294967297}".to_owned(), "~4294967296"),
+    ] {
+        page.run(&line, LINUX.instance_prompt);
+        assert_eq!(page.output().lines().last(), Some(expected), "{line}");
+    }
+    page.assert_no_errors();
+}
+
+#[test]
+fn shell_shows_notice_past_its_limits() {
+    let page = Page::open("#/sandbox?preset=single");
+    page.await_prompt(LINUX.instance_prompt);
+    for (line, notice) in [
+        (
+            format!("r='{}r'; echo $((r))", "~".repeat(150)),
+            "this many operators",
+        ),
+        (nest("$[", "0", "]", 80), "expansions nested this deeply"),
+        (nest("$[", "0", "]", 81), "commands nested this deeply"),
+        ("echo 4294967297>file".to_owned(), "a number this large"),
+    ] {
+        page.run(&line, LINUX.instance_prompt);
+        page.await_text(notice);
+    }
+    page.assert_no_errors();
+}

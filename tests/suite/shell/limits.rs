@@ -89,6 +89,12 @@ fn deeply_nested_arithmetic_subscripts_get_a_notice() {
 }
 
 #[test]
+fn arithmetic_limit_counts_operators_in_variables() {
+    let line = format!("r='{}r'; echo $((r))", "~".repeat(150));
+    assert_notice(&line, "this many operators");
+}
+
+#[test]
 fn documented_nesting_depths_work() {
     for (line, expected) in [
         (format!("echo {}", nest("${x:-", "}", 40)), "0\n"),

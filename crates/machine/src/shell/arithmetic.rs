@@ -14,8 +14,8 @@ const PARENTHESES_MAX: usize = 12;
 /// of nesting multiplies the parsing time.
 const SUBSCRIPT_DEPTH_MAX: usize = 4;
 
-/// The maximum number of punctuation characters in an expression. The parser recurses for each
-/// operator, so this limit prevents a stack overflow.
+/// The maximum number of punctuation characters in an expression and the ones that refer to it.
+/// Parsing and evaluation recurse for each operator, so this limit prevents a stack overflow.
 const PUNCTUATION_MAX: usize = 150;
 
 /// Evaluates an expression with 64-bit wrapping arithmetic. An empty expression is 0.
@@ -47,7 +47,8 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
             "arithmetic with more than {SUBSCRIPT_DEPTH_MAX} levels of subscripts"
         )));
     }
-    if source.bytes().filter(u8::is_ascii_punctuation).count() > PUNCTUATION_MAX {
+    let punctuation = source.bytes().filter(u8::is_ascii_punctuation).count();
+    if expander.arithmetic_punctuation + punctuation > PUNCTUATION_MAX {
         return Err(Halt::Unsupported(
             "arithmetic with this many operators".to_owned(),
         ));
@@ -68,13 +69,16 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
             "{text}: syntax error: operand expected (error token is \"{text}\")"
         )));
     };
-    Evaluator {
+    expander.arithmetic_punctuation += punctuation;
+    let result = Evaluator {
         text,
         keys,
         last_index: None,
         expander,
     }
-    .evaluate(&expression)
+    .evaluate(&expression);
+    expander.arithmetic_punctuation -= punctuation;
+    result
 }
 
 /// Replaces each associative array's subscript with its position in the returned list, because the

@@ -113,6 +113,8 @@ pub struct Expander<'a, 'b> {
     pub context: &'a mut ProgramContext<'b>,
     /// How many command substitutions have been encountered so far while expanding this step.
     pub substitutions_used: usize,
+    /// The number of punctuation characters in the arithmetic expressions being evaluated.
+    pub arithmetic_punctuation: usize,
     /// Whether the step can still be restarted. It can't once a built-in has begun to run.
     can_restart: bool,
     position: Position,
@@ -127,6 +129,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             shell,
             context,
             substitutions_used: 0,
+            arithmetic_punctuation: 0,
             can_restart: true,
             position: Position::Argument,
             nesting_depth: 0,
