@@ -165,3 +165,8 @@ fn diff_merges_changes_that_span_too_many_lines() {
     );
     assert!(terminal.notices[0].contains("more than 5000 lines"));
 }
+
+#[test]
+fn awk_explains_its_size_limits() {
+    assert_notice("awk 'BEGIN { NF = 1e9 }'", "size and time limits for awk");
+}

@@ -23,6 +23,7 @@ pub const BYTES_PER_STEP: usize = 16;
 const MAX_FIELDS: usize = MAX_STRING_LEN / 1000;
 
 /// A control flow jump or error that propagates out of the current statement.
+#[derive(PartialEq)]
 pub enum Unwind {
     Next,
     Break,

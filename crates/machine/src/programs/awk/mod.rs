@@ -14,6 +14,7 @@ mod value;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
 
 use self::{
@@ -329,6 +330,12 @@ impl Awk {
                     ),
                 };
                 context.print_error_line(&format!("awk: cmd. line:1: {location}fatal: {message}"));
+                if *unwind == OUT_OF_MEMORY {
+                    context.console.notice(format!(
+                        "This exceeds the size and time limits for awk in {SIMULATOR}. The real \
+                         program might have finished."
+                    ));
+                }
 
                 self.exit_status = Some(EXIT_FATAL);
                 // Discard the program so that its `END` rules don't run.
