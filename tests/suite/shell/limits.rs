@@ -70,6 +70,8 @@ fn too_many_braces_get_a_notice() {
 fn deeply_nested_commands_get_a_notice() {
     for script in [
         nest("case a in a) ", "; esac", 9),
+        format!("(({};))", nest("if ", "", 1_000)),
+        nest("for i do ", "; done", 41),
         nest("(: ')'; ", ")", 100),
         nest("$(: ')' ", ")", 400),
         nest("$[", "]", 1_000),

@@ -501,7 +501,7 @@ impl Shell {
     fn report_syntax_error(&mut self, text: &str, context: &mut ProgramContext) {
         // The exit status depends on what ran the script, so set its own frame aside.
         let frame = self.bash.frames.pop_if(|frame| frame.source.is_none());
-        if let Err(error) = parser::parse(text) {
+        if let Err(error) = parser::parse(text, Version::of(context)) {
             self.report_parse_error(&error, text, context);
         }
         self.bash.frames.extend(frame);

@@ -426,7 +426,7 @@ impl Shell {
         }
         self.bash.here_delimiter = None;
 
-        match parser::parse(&text) {
+        match parser::parse(&text, Version::of(context)) {
             Err(ParseError::Incomplete) => self.bash.pending_input = Some(text),
             Err(ParseError::UnterminatedHereDocument { delimiter, .. }) => {
                 report_mistyped_delimiter(&text, &delimiter, context);
@@ -458,7 +458,7 @@ impl Shell {
             return;
         }
 
-        let error = match parser::parse(text) {
+        let error = match parser::parse(text, Version::of(context)) {
             Ok(script) => {
                 self.bash.frames.push(Frame::new(script));
                 return;
@@ -473,13 +473,13 @@ impl Shell {
             );
             self.print_error(&warning, context);
             let terminated = format!("{}\n{delimiter}\n", text.trim_end_matches('\n'));
-            if let Ok(script) = parser::parse(&terminated) {
+            if let Ok(script) = parser::parse(&terminated, Version::of(context)) {
                 self.bash.frames.push(Frame::new(script));
                 return;
             }
         }
 
-        if let Some(script) = parse_before_error(text, &error) {
+        if let Some(script) = parse_before_error(text, &error, Version::of(context)) {
             let steps = script
                 .iter()
                 .cloned()
@@ -602,7 +602,7 @@ impl Shell {
 /// Parses the complete commands that come before a syntax error. Returns `None` if there are none,
 /// if `text` exceeds `RECOVERY_BYTES_MAX`, or if no command ends within `RECOVERY_LINES_MAX` lines
 /// of the error.
-fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
+fn parse_before_error(text: &str, error: &ParseError, version: Version) -> Option<Script> {
     if text.len() > RECOVERY_BYTES_MAX {
         return None;
     }
@@ -615,7 +615,7 @@ fn parse_before_error(text: &str, error: &ParseError) -> Option<Script> {
     let fewest = error_line.saturating_sub(RECOVERY_LINES_MAX).max(1);
     (fewest..error_line)
         .rev()
-        .find_map(|count| parser::parse(&lines[..count].concat()).ok())
+        .find_map(|count| parser::parse(&lines[..count].concat(), version).ok())
 }
 
 /// Reports `ToolEvent::DocumentEndMissed` if the last line of an unterminated here-document looks

@@ -37,7 +37,10 @@ impl Shell {
         } else {
             ""
         };
-        let script = match parser::parse(&format!("{prefix}{}", command.trim_start())) {
+        let script = match parser::parse(
+            &format!("{prefix}{}", command.trim_start()),
+            Version::of(context),
+        ) {
             Ok(script) => script,
             Err(ParseError::Unsupported(feature)) => {
                 return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
@@ -83,7 +86,7 @@ impl Shell {
 
     /// Opens the pipe for a `>(...)`, and reruns the current step with its path.
     pub(super) fn add_reader(&mut self, command: &str, context: &mut ProgramContext) {
-        let Ok(script) = parser::parse(command) else {
+        let Ok(script) = parser::parse(command, Version::of(context)) else {
             let feature = "this command in a process substitution";
             return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
         };

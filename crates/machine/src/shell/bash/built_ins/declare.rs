@@ -272,7 +272,7 @@ impl Expander<'_, '_> {
         if !value.starts_with('(') || !value.ends_with(')') {
             return Ok(None);
         }
-        let script = parser::parse(&format!("array={value}")).unwrap_or_default();
+        let script = parser::parse(&format!("array={value}"), self.version()).unwrap_or_default();
         if let [Step::Command(command), Step::Boundary] = &*script
             && let [assignment] = command.assignments.as_slice()
             && let Some(words) = &assignment.elements

@@ -14,16 +14,22 @@ const MASKS: [(char, char); 10] = [
     ('#', '\u{fdd9}'),
 ];
 
+const WORD_MARKER: char = '\u{fdda}';
+
 pub fn is_mask(character: char) -> bool {
-    MASKS.iter().any(|(_, mask)| *mask == character)
+    character == WORD_MARKER || MASKS.iter().any(|(_, mask)| *mask == character)
 }
 
 pub fn mask(text: &str) -> String {
     translate(text, &MASKS)
 }
 
+pub fn mask_reserved_word(word: &str) -> String {
+    format!("{word}{WORD_MARKER}")
+}
+
 pub fn unmask(text: &str) -> String {
-    translate(text, &MASKS.map(|(plain, mask)| (mask, plain)))
+    translate(text, &MASKS.map(|(plain, mask)| (mask, plain))).replace(WORD_MARKER, "")
 }
 
 fn translate(text: &str, pairs: &[(char, char)]) -> String {

@@ -7,6 +7,7 @@
 mod conditions;
 mod masks;
 pub(super) mod parameters;
+mod reserved_words;
 pub(super) mod scanner;
 mod source;
 mod tokens;
@@ -15,7 +16,7 @@ pub(super) mod words;
 use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_str};
 
 pub(super) use self::masks::unmask;
-use super::{compiler, script::Script};
+use super::{Version, compiler, script::Script};
 
 /// The maximum nesting depth of brackets or compound commands. The parser recurses for each level,
 /// so this limit prevents a stack overflow.
@@ -24,20 +25,11 @@ const NESTING_MAX: usize = 40;
 /// Like [`NESTING_MAX`], but allowing for a pair of quotes at each level.
 const SCOPES_MAX: usize = 2 * NESTING_MAX;
 
-/// The parser reads a `case` branch twice if it doesn't end with `;;`, so each level of nesting can
-/// double the parsing time.
-const CASE_NESTING_MAX: usize = 8;
-
 /// The maximum number of consecutive opening parentheses. `((` can start either an arithmetic
 /// command or two subshells, and the parser tries both, so each extra `(` doubles the parsing time.
 const CONSECUTIVE_PARENTHESES_MAX: usize = 8;
 
 const TOO_DEEP: ParseError = ParseError::Unsupported("commands nested this deeply");
-
-/// The reserved words after which Bash expects a command name.
-const COMMAND_PREFIXES: [&str; 10] = [
-    "if", "then", "elif", "else", "while", "until", "do", "{", "!", "time",
-];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ParseError {
@@ -57,10 +49,19 @@ pub enum ParseError {
     Unsupported(&'static str),
 }
 
+impl ParseError {
+    fn unexpected(token: &Token) -> Self {
+        Self::Unexpected {
+            token: token.to_str().to_owned(),
+            line: token.location().start.line,
+        }
+    }
+}
+
 /// Parses and compiles `text`. Input that would hang or crash `brush-parser` is rejected as
 /// `ParseError::Unsupported`.
-pub fn parse(text: &str) -> Result<Script, ParseError> {
-    parse_text(text).map_err(|error| {
+pub fn parse(text: &str, version: Version) -> Result<Script, ParseError> {
+    parse_text(text, version).map_err(|error| {
         // The tokenizer takes the `)` after a `case` pattern for the end of the substitution.
         let has_case = ["$(", "<("]
             .into_iter()
@@ -81,10 +82,10 @@ pub fn parse(text: &str) -> Result<Script, ParseError> {
     })
 }
 
-fn parse_text(text: &str) -> Result<Script, ParseError> {
+fn parse_text(text: &str, version: Version) -> Result<Script, ParseError> {
     if text.contains(masks::is_mask) {
         return Err(ParseError::Unsupported(
-            "the characters U+FDD0 through U+FDD9",
+            "the characters U+FDD0 through U+FDDA",
         ));
     }
     if has_too_many_parentheses(text) {
@@ -103,9 +104,9 @@ fn parse_text(text: &str) -> Result<Script, ParseError> {
         }
     }
     let text = unmask(&masked);
-    check_reserved_words(&tokens)?;
+    reserved_words::check(&mut tokens, version)?;
     check_nesting(&tokens)?;
-    tokens::correct(&mut tokens, &text)?;
+    tokens::correct(&mut tokens, &text, version)?;
 
     match parse_tokens(&tokens, &ParserOptions::default()) {
         Ok(program) => compiler::compile(&program),
@@ -212,79 +213,4 @@ fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
         .position(|line| line.contains("<<"))
         .map_or(1, |index| index + 1);
     ParseError::UnterminatedHereDocument { delimiter, line }
-}
-
-/// Checks that each reserved word, such as `then` or `done`, is valid in the enclosing compound
-/// command. Without this check, the parser would treat a misplaced word as incomplete input.
-///
-/// # Errors
-///
-/// Fails at the first misplaced word, or if commands are nested too deeply.
-fn check_reserved_words(tokens: &[Token]) -> Result<(), ParseError> {
-    // The closing keyword (such as `fi`) of each unfinished compound command, innermost last.
-    let mut closers = Vec::new();
-    let mut at_command_start = true;
-    let mut tokens = tokens.iter();
-    while let Some(token) = tokens.next() {
-        let word = token.to_str();
-        let is_operator = matches!(token, Token::Operator(..));
-
-        // The words in an array literal aren't commands.
-        if word.ends_with('=')
-            && tokens
-                .as_slice()
-                .first()
-                .is_some_and(|it| it.to_str() == "(")
-        {
-            tokens.find(|token| matches!(token, Token::Operator(operator, _) if operator == ")"));
-            at_command_start = false;
-            continue;
-        }
-
-        if at_command_start {
-            let is_expected = is_operator
-                || match word {
-                    "then" | "elif" | "else" => closers.last() == Some(&"fi"),
-                    "do" => closers.last() == Some(&"done"),
-                    "fi" | "done" | "esac" | "}" => closers.pop() == Some(word),
-                    _ => true,
-                };
-            if !is_expected {
-                return Err(ParseError::Unexpected {
-                    token: word.to_owned(),
-                    line: token.location().start.line,
-                });
-            }
-
-            match word {
-                "if" => closers.push("fi"),
-                "for" | "while" | "until" => closers.push("done"),
-                "select" => return Err(ParseError::Unsupported("select")),
-                "case" => closers.push("esac"),
-                "{" => closers.push("}"),
-                "function" => {
-                    // Skip the function's name, so that the `{` after it is treated as the start of
-                    // a command.
-                    tokens.next();
-                    continue;
-                }
-                _ => {}
-            }
-            let cases = closers.iter().filter(|closer| **closer == "esac").count();
-            if closers.len() > NESTING_MAX || cases > CASE_NESTING_MAX {
-                return Err(TOO_DEEP);
-            }
-        }
-
-        at_command_start = if is_operator {
-            !is_redirection(word)
-        } else {
-            at_command_start && COMMAND_PREFIXES.contains(&word)
-        };
-        // The words after `in` in a `for` loop aren't commands.
-        if word == "in" && closers.last() == Some(&"done") {
-            at_command_start = false;
-        }
-    }
-    Ok(())
 }

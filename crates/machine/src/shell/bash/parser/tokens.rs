@@ -6,7 +6,7 @@ use brush_parser::Token;
 
 use super::{
     super::variables::is_identifier,
-    ParseError, conditions,
+    ParseError, Version, conditions,
     masks::mask,
     scanner::split_at_close,
     words::{self, Context, Piece},
@@ -19,7 +19,11 @@ const COMPOUND_COMMAND_WORDS: [&str; 6] = ["[[", "case", "for", "if", "until", "
 /// # Errors
 ///
 /// Fails if the parser would accept something that Bash rejects.
-pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseError> {
+pub(super) fn correct(
+    tokens: &mut Vec<Token>,
+    text: &str,
+    version: Version,
+) -> Result<(), ParseError> {
     let characters: Vec<char> = text.chars().collect();
     let arithmetic = arithmetic_commands(tokens);
     for range in &arithmetic {
@@ -30,7 +34,7 @@ pub(super) fn correct(tokens: &mut Vec<Token>, text: &str) -> Result<(), ParseEr
     check_assignments(tokens, &arithmetic)?;
     check_process_ids(tokens)?;
     conditions::check_spacing(tokens)?;
-    check_descriptors(tokens, &arithmetic)?;
+    check_descriptors(tokens, &arithmetic, version)?;
 
     // The tokenizer takes the `;;` in `for ((;;))` for the end of a `case` branch.
     for index in arithmetic.into_iter().flatten().rev() {
@@ -51,7 +55,7 @@ fn are_adjacent(first: &Token, second: &Token) -> bool {
 }
 
 /// Returns the token range of each `(( ... ))`. Nested subshells end differently, as in `((a); b)`.
-fn arithmetic_commands(tokens: &[Token]) -> Vec<Range<usize>> {
+pub(super) fn arithmetic_commands(tokens: &[Token]) -> Vec<Range<usize>> {
     let is_double = |index: usize, parenthesis| {
         tokens.get(index..index + 2).is_some_and(|pair| {
             pair.iter().all(|token| token.to_str() == parenthesis)
@@ -105,10 +109,7 @@ fn check_assignments(tokens: &[Token], arithmetic: &[Range<usize>]) -> Result<()
         let has_space_before_array =
             value.is_empty() && next == "(" && !are_adjacent(&pair[0], &pair[1]);
         if has_space_before_array && !arithmetic.iter().any(|range| range.contains(&index)) {
-            return Err(ParseError::Unexpected {
-                token: next.to_owned(),
-                line: pair[1].location().start.line,
-            });
+            return Err(ParseError::unexpected(&pair[1]));
         }
         let mut elements = tokens[index + 2..].iter().map(Token::to_str);
         if value.is_empty()
@@ -210,20 +211,23 @@ pub(super) fn is_descriptor(number: &Token, operator: &Token) -> bool {
         && number.to_str().bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Rejects `echo 123456789012>file`, which would make the parser panic. Bash 4.2 reports a bad file
-/// descriptor, and 5.2 treats the number as an argument.
-fn check_descriptors(tokens: &mut [Token], arithmetic: &[Range<usize>]) -> Result<(), ParseError> {
+/// Separates the number in `echo 123456789012>file` from the redirection, as Bash 5.2 does. The
+/// parser would panic on it. Bash 4.2 takes it for a file descriptor, which isn't simulated.
+fn check_descriptors(
+    tokens: &mut [Token],
+    arithmetic: &[Range<usize>],
+    version: Version,
+) -> Result<(), ParseError> {
     for index in 1..tokens.len() {
         if is_descriptor(&tokens[index - 1], &tokens[index])
             && let Token::Word(number, span) = &mut tokens[index - 1]
             && number.parse::<i32>().is_err()
         {
-            if !arithmetic.iter().any(|range| range.contains(&index)) {
+            if version == Version::V4_2 && !arithmetic.iter().any(|range| range.contains(&index)) {
                 return Err(ParseError::Unsupported(
                     "a number this large directly before < or >",
                 ));
             }
-            // Detach the number, because the parser can also try to read `((` as two subshells.
             span.end = span.start.clone();
         }
     }
