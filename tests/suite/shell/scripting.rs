@@ -350,12 +350,16 @@ fn unsimulated_features_show_a_notice() {
 #[test]
 fn substitutions_that_bash_4_misreads_show_a_notice() {
     for line in [
+        r"bash -c $'cat <(tail -1 <<A\n(\nok\nA\n)'",
         "echo $([[ a =~ (#|a) ]] && echo ok)",
         r"bash -c $'echo $( ((1<<2)) && echo ok\n)'",
         r"bash -c $'echo $(: <<A; cat <<B\n(\nA\nok\nB\n)'",
     ] {
         let output = run(BASH_4, line, false);
-        assert!(output.contains("inside $(…)"), "{line}: {output}");
+        assert!(
+            output.contains("substitution. HSM Dojo doesn't simulate that bug"),
+            "{line}: {output}"
+        );
         assert_eq!(run(BASH_5, line, false).trim(), "ok");
     }
 }

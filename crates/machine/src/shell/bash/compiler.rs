@@ -28,8 +28,12 @@ const UNSUPPORTED_DESCRIPTOR: ParseError =
 
 /// Compiles a whole script. A top-level command that uses an unsupported feature becomes a
 /// [`Step::Unsupported`], so the commands before it still run.
-pub fn compile(program: &Program) -> Result<Script, ParseError> {
-    let mut compiler = Compiler::default();
+pub fn compile(program: &Program, text: &str) -> Result<Script, ParseError> {
+    let source: Vec<char> = text.chars().collect();
+    let mut compiler = Compiler {
+        source: &source,
+        ..Compiler::default()
+    };
     for list in &program.complete_commands {
         let start = compiler.steps.len();
         match compiler.list(list) {
@@ -52,13 +56,15 @@ pub fn compile(program: &Program) -> Result<Script, ParseError> {
 
 /// Builds one [`Script`]. Most methods compile one kind of syntax and append its steps to `steps`.
 #[derive(Default)]
-struct Compiler {
+struct Compiler<'a> {
+    /// The script's text. Locations in the syntax tree count characters, not bytes.
+    source: &'a [char],
     steps: Vec<Step>,
     /// The nesting depth of the script being compiled, which is 0 at the top level.
     depth: usize,
 }
 
-impl Compiler {
+impl Compiler<'_> {
     /// Appends a step and returns its index.
     fn emit(&mut self, step: Step) -> usize {
         self.steps.push(step);
@@ -87,6 +93,7 @@ impl Compiler {
         build: impl FnOnce(&mut Self) -> Result<(), ParseError>,
     ) -> Result<Script, ParseError> {
         let mut compiler = Self {
+            source: self.source,
             steps: Vec::new(),
             depth: self.depth + 1,
         };
@@ -185,7 +192,7 @@ impl Compiler {
                 let redirections = redirects
                     .iter()
                     .flat_map(|list| &list.0)
-                    .map(convert_redirection)
+                    .map(|it| convert_redirection(it, self.source))
                     .collect::<Result<Vec<_>, _>>()?;
 
                 if let CompoundCommand::Subshell(subshell) = compound {
@@ -210,7 +217,10 @@ impl Compiler {
                 self.emit(Step::DefineFunction(name, script));
             }
             Command::ExtendedTest(test, Some(redirects)) if !redirects.0.is_empty() => {
-                let redirections = redirects.0.iter().map(convert_redirection);
+                let redirections = redirects
+                    .0
+                    .iter()
+                    .map(|it| convert_redirection(it, self.source));
                 let plain = Command::ExtendedTest(test.clone(), None);
                 let script = self.nested(|compiler| compiler.command(&plain))?;
                 self.emit(Step::Group(script, redirections.collect::<Result<_, _>>()?));
@@ -418,7 +428,7 @@ impl Compiler {
                 command.line = word.loc.as_ref().map_or(command.line, |span| span.end.line);
                 command.assignments.push(convert_assignment(assignment));
             } else {
-                add_item(&mut command, item)?;
+                add_item(&mut command, item, self.source)?;
             }
         }
         if let Some(word) = &simple.word_or_name {
@@ -431,7 +441,7 @@ impl Compiler {
             command.words.push(source_text(word));
         }
         for item in simple.suffix.iter().flat_map(|suffix| &suffix.0) {
-            add_item(&mut command, item)?;
+            add_item(&mut command, item, self.source)?;
         }
         self.emit(Step::Command(command));
         Ok(())
@@ -440,7 +450,11 @@ impl Compiler {
 
 /// Adds an argument or redirection to `command`. A `NAME=value` after the command name, as in
 /// `export A=1`, is added as an ordinary argument.
-fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Result<(), ParseError> {
+fn add_item(
+    command: &mut CommandStep,
+    item: &CommandPrefixOrSuffixItem,
+    source: &[char],
+) -> Result<(), ParseError> {
     match item {
         CommandPrefixOrSuffixItem::AssignmentWord(assignment, _)
             if matches!(assignment.value, AssignmentValue::Array(_)) =>
@@ -465,10 +479,14 @@ fn add_item(command: &mut CommandStep, item: &CommandPrefixOrSuffixItem) -> Resu
             command.words.push(source_text(word));
         }
         CommandPrefixOrSuffixItem::IoRedirect(redirect) => {
-            command.redirections.push(convert_redirection(redirect)?);
+            command
+                .redirections
+                .push(convert_redirection(redirect, source)?);
         }
         CommandPrefixOrSuffixItem::ProcessSubstitution(kind, subshell) => {
-            command.words.push(process_substitution(kind, subshell));
+            command
+                .words
+                .push(process_substitution(kind, subshell, source));
         }
     }
     Ok(())
@@ -481,12 +499,18 @@ fn source_text(word: &Word) -> String {
 
 /// Returns the word that stands for `<(...)` or `>(...)`. The expander recognizes it by its first
 /// characters.
-fn process_substitution(kind: &ProcessSubstitutionKind, subshell: &SubshellCommand) -> String {
+fn process_substitution(
+    kind: &ProcessSubstitutionKind,
+    subshell: &SubshellCommand,
+    source: &[char],
+) -> String {
     let direction = match kind {
         ProcessSubstitutionKind::Read => '<',
         ProcessSubstitutionKind::Write => '>',
     };
-    format!("{direction}(\n{}\n)", unmask(&subshell.list.to_string()))
+    let range = subshell.loc.start.index + 1..subshell.loc.end.index - 1;
+    let command = String::from_iter(source.get(range).unwrap_or_default());
+    format!("{direction}(\n{command}\n)")
 }
 
 fn convert_assignment(assignment: &ast::Assignment) -> Assignment {
@@ -512,7 +536,7 @@ fn convert_assignment(assignment: &ast::Assignment) -> Assignment {
     }
 }
 
-fn convert_redirection(redirect: &IoRedirect) -> Result<Redirection, ParseError> {
+fn convert_redirection(redirect: &IoRedirect, source: &[char]) -> Result<Redirection, ParseError> {
     match redirect {
         IoRedirect::OutputAndError(file, appends) => Ok(Redirection::Write {
             streams: vec![STDOUT, STDERR],
@@ -530,7 +554,7 @@ fn convert_redirection(redirect: &IoRedirect) -> Result<Redirection, ParseError>
         }
         IoRedirect::HereString(_, word) => Ok(Redirection::HereString(source_text(word))),
         IoRedirect::File(descriptor, kind, target) => {
-            convert_file_redirection(*descriptor, kind, target)
+            convert_file_redirection(*descriptor, kind, target, source)
         }
     }
 }
@@ -539,6 +563,7 @@ fn convert_file_redirection(
     descriptor: Option<i32>,
     kind: &IoFileRedirectKind,
     target: &IoFileRedirectTarget,
+    source: &[char],
 ) -> Result<Redirection, ParseError> {
     use IoFileRedirectKind as Kind;
     use IoFileRedirectTarget as Target;
@@ -570,8 +595,8 @@ fn convert_file_redirection(
             })
         }
         (_, Target::ProcessSubstitution(direction, subshell)) => {
-            let word = Word::from(process_substitution(direction, subshell));
-            convert_file_redirection(descriptor, kind, &Target::Filename(word))
+            let word = Word::from(process_substitution(direction, subshell, source));
+            convert_file_redirection(descriptor, kind, &Target::Filename(word), source)
         }
         _ => Err(UNSUPPORTED_DESCRIPTOR),
     }

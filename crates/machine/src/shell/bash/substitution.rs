@@ -45,7 +45,7 @@ impl Shell {
             Err(ParseError::Unsupported(feature)) => {
                 return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
             }
-            Err(ParseError::Incomplete) => {
+            Err(ParseError::Incomplete | ParseError::UnterminatedHereDocument { .. }) => {
                 // The `)` after a `case` pattern ends the substitution too early.
                 let feature = "case or an unfinished command inside a command substitution";
                 return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);

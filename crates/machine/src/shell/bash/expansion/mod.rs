@@ -24,7 +24,10 @@ use self::{
     lists::Position,
     pieces::Quoting,
 };
-use super::parser::words::{self, Context, Piece, WordError};
+use super::parser::{
+    scanner::{enclosed_length, misread_by_bash_4},
+    words::{self, Context, Piece, WordError},
+};
 use crate::{
     kernel::context::ProgramContext,
     shell::{
@@ -178,14 +181,8 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     fn fields(&mut self, word: &str, is_argument: bool) -> Result<Vec<String>, Halt> {
-        if let Some(command) = word.strip_prefix('<').filter(|rest| rest.starts_with('(')) {
-            return Ok(vec![self.substitute(Halt::NeedsFile(command.to_owned()))?]);
-        }
-
-        if let Some(command) = word.strip_prefix('>').filter(|rest| rest.starts_with('(')) {
-            return Ok(vec![
-                self.substitute(Halt::NeedsReader(command.to_owned()))?,
-            ]);
+        if word.starts_with("<(") || word.starts_with(">(") {
+            return Ok(vec![self.substitute_process(word)?]);
         }
 
         let mut fields: Vec<String> = Vec::new();
@@ -223,6 +220,24 @@ impl<'a, 'b> Expander<'a, 'b> {
             }
         }
         Ok(fields)
+    }
+
+    /// Returns the path that `<(...)` or `>(...)` expands to.
+    fn substitute_process(&mut self, word: &str) -> Result<String, Halt> {
+        let (direction, command) = word.split_at(1);
+        if let Some(feature) = misread_by_bash_4(command) {
+            self.version().reject_if_4_2(feature)?;
+        }
+        // Bash 4.2 looks for the closing parenthesis without skipping comments or here-documents.
+        let plain = format!("${}", command.replace(['<', '#'], "_"));
+        if enclosed_length(&plain) != Some(plain.len()) {
+            self.version()
+                .reject_if_4_2("an unmatched quote or parenthesis in a process substitution")?;
+        }
+        self.substitute(match direction {
+            "<" => Halt::NeedsFile(command.to_owned()),
+            _ => Halt::NeedsReader(command.to_owned()),
+        })
     }
 
     /// Expands a word into a single string, without brace expansion, field splitting, or globbing.

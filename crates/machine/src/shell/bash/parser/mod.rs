@@ -109,7 +109,7 @@ fn parse_text(text: &str, version: Version) -> Result<Script, ParseError> {
     tokens::correct(&mut tokens, &text, version)?;
 
     match parse_tokens(&tokens, &ParserOptions::default()) {
-        Ok(program) => compiler::compile(&program),
+        Ok(program) => compiler::compile(&program, &text),
         Err(_) if conditions::has_syntax_error(&tokens) => Err(ParseError::Unsupported(
             "the error message for an invalid [[ … ]] expression",
         )),

@@ -214,15 +214,15 @@ pub fn misread_by_bash_4(command: &str) -> Option<&'static str> {
         let is_between_words = scanner.is_between_words;
         match (scanner.next()?, &scanner.scopes[..]) {
             ("#", [.., Scope::Regex | Scope::RegexGroup]) if is_between_words => {
-                return Some("this # in a regular expression inside $(…)");
+                return Some("this # in a regular expression inside a substitution");
             }
             ("<<", [.., Scope::Command, Scope::Arithmetic])
                 if scanner.rest.len() > last_line.len() =>
             {
-                return Some("(( … << … )) inside $(…)");
+                return Some("(( … << … )) inside a substitution");
             }
             _ if scanner.pending.len() > 1 => {
-                return Some("two here-documents on one line inside $(…)");
+                return Some("two here-documents on one line inside a substitution");
             }
             _ => {}
         }

@@ -156,7 +156,7 @@ fn keep_continued_tabs(text: &str) -> String {
             let tabs = &line[..line.len() - unindented.len()];
             result.insert_str(result.len() - "\\\n".len(), tabs);
         }
-        result += line;
+        result += if is_continuation { unindented } else { line };
 
         let content = unindented.trim_end_matches('\n');
         let backslashes = content.len() - content.trim_end_matches('\\').len();
