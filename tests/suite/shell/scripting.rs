@@ -266,6 +266,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
         "with nested ${…}",
     ),
     ("<(pwd)", "a process substitution as a command"),
+    ("x=$(pwd; done)", "Real Bash stops the script"),
     ("[[ 1<2 ]]", "a number directly before"),
     ("set 'a b'; echo $@$", "an unquoted literal $"),
     (r#"echo "${u:-$a$'b'}""#, "this use of $'…'"),

@@ -54,6 +54,10 @@ impl Shell {
                 self.rewind_for_substitution();
                 self.bash.substitutions.push(String::new());
                 self.print_error("command substitution: syntax error", context);
+                context.console.notice_once(
+                    "This lab continues after a syntax error in a command substitution. Real Bash \
+                     stops the script if the error is inside $(…).",
+                );
                 self.status = 2;
                 return;
             }
