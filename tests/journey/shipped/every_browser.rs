@@ -151,9 +151,10 @@ fn shell_runs_input_at_its_limits() {
         ),
         (format!("echo {} | wc -w", nest("{a,", "b", "}", 40)), "41"),
         (format!("echo {} | wc -c", "{1..1}".repeat(100)), "101"),
-        (nest("if :; then ", "echo ok", "; fi", 40), "ok"),
-        (nest("case a in a) ", "echo ok", "; esac", 8), "ok"),
-        (format!("[[ {}a ]] && echo ok", "! ".repeat(150)), "ok"),
+        (nest("if :; then ", "echo ok", "; fi", 80), "ok"),
+        (nest("case a in a) ", "echo ok", "; esac", 80), "ok"),
+        (format!("[[ {}a ]] && echo ok", "a && ".repeat(200)), "ok"),
+        (format!("echo ok || {}", nest("a=($(", ":", "))", 40)), "ok"),
         ("echo ~4294967296 ${4294967297}".to_owned(), "~4294967296"),
     ] {
         page.run(&line, LINUX.instance_prompt);
@@ -172,7 +173,7 @@ fn shell_shows_notice_past_its_limits() {
             "this many operators",
         ),
         (nest("$[", "0", "]", 80), "expansions nested this deeply"),
-        (nest("$[", "0", "]", 81), "commands nested this deeply"),
+        (nest("$[", "0", "]", 81), "commands or expansions nested"),
         ("echo 4294967297>file".to_owned(), "a number this large"),
     ] {
         page.run(&line, LINUX.instance_prompt);

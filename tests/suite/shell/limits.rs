@@ -45,7 +45,7 @@ fn unclosed_expansions_get_a_notice() {
             let body = format!("{prefix}{}'", opening.repeat(25));
             assert_notice(
                 &format!("cat <<E\n{body}\nE"),
-                "an unclosed quote or expansion",
+                "an unclosed quote or a malformed expansion",
             );
         }
     }
@@ -69,14 +69,18 @@ fn too_many_braces_get_a_notice() {
 #[test]
 fn deeply_nested_commands_get_a_notice() {
     for script in [
-        nest("case a in a) ", "; esac", 9),
-        format!("(({};))", nest("if ", "", 1_000)),
-        nest("for i do ", "; done", 41),
+        nest("case a in a) ", "; esac", 81),
+        nest("for i do ", "; done", 81),
+        nest("f() { ", "; }", 81),
+        nest("a=($(", "))", 41),
+        nest("cat <(", ")", 41),
+        format!("[[ {} ]]", nest("( ", " )", 81)),
+        format!("[[ a =~ {} ]]", nest("(a", "", 81)),
         nest("(: ')'; ", ")", 100),
         nest("$(: ')' ", ")", 400),
         nest("$[", "]", 1_000),
     ] {
-        assert_notice(&script, "commands nested this deeply");
+        assert_notice(&script, "commands or expansions nested this deeply");
     }
 }
 
@@ -100,6 +104,8 @@ fn arithmetic_limit_counts_operators_in_variables() {
 fn documented_nesting_depths_work() {
     for (line, expected) in [
         (format!("echo {}", nest("${x:-", "}", 40)), "0\n"),
+        (nest("{ ", "; }", 80).replace('0', "echo ok"), "ok\n"),
+        (format!("[[ {} ]]; echo $?", nest("a && ", "", 500)), "0\n"),
         (format!("echo {} | wc -w", nest("{a,", "}", 40)), "41\n"),
         (
             format!(
@@ -125,16 +131,21 @@ fn documented_nesting_depths_work() {
 }
 
 #[test]
-fn complex_conditions_and_patterns_get_a_notice() {
-    for condition in [
-        nest("! ", "", 1_000),
-        format!("a =~ {}", nest("(a", "", 30)),
+fn nested_substitutions_are_parsed_without_exponential_backtracking() {
+    for command in [
+        nest("((: $( ", ") ) )", 19),
+        nest("a=($(", "))", 40),
+        nest("a[$(", ")]=1", 26),
+        nest("for (($(", ");;)); do :; done", 39),
     ] {
-        assert_notice(
-            &format!("[[ {condition} ]]"),
-            "this many operators or parentheses",
-        );
+        let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+        let line = format!("echo ok || {command}");
+        assert_eq!(last_output(&mut terminal, &[&line]), "ok\n", "{line}");
     }
+}
+
+#[test]
+fn complex_patterns_get_a_notice() {
     let pattern = nest("@(", "", 30);
     assert_notice(&format!("p='{pattern}'; [[ a == $p ]]"), "this many groups");
 }

@@ -13,6 +13,7 @@ mod random;
 mod real_shell;
 mod scripting;
 mod ssh;
+mod syntax;
 mod system_programs;
 mod unsupported;
 mod waiting_programs;

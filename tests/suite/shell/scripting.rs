@@ -31,6 +31,12 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
         "OPTIND=1; while getopts ab o -ab; do sleep 1; echo $o; done",
         "a\nb\n",
     ),
+    ("f() { cat ${1#file:}; }; f file:<(sleep 1; echo a)", "a\n"),
+    ("echo $(case a in a) sleep 1; echo b;; esac)", "b\n"),
+    (
+        r"bash -c $'sleep 1; echo a\nfi' 2> /dev/null || echo b",
+        "a\nb\n",
+    ),
     ("cat <(sleep 1; echo a) <(sleep 1; echo b)", "a\nb\n"),
     (
         "{ sleep 1; echo a; false; } > >(sleep 1; cat); echo $?",
@@ -138,6 +144,23 @@ fn scripts_survive_a_reload_at_every_wait() {
 }
 
 #[test]
+fn a_saved_script_that_is_no_longer_invalid_stops_with_a_notice() {
+    let mut lab = Lab::new(Start::sandbox(BASH_5, Flavour::Linux, 1), None);
+    let line = Input::Line(r"bash -c $'sleep 1\nfi #invalid'".to_owned());
+    let effects = lab.apply(lab.world().clock, FIRST_TERMINAL, line);
+    let due = effects.into_iter().find_map(|effect| match effect {
+        Effect::WakeAt(due) => Some(due),
+        _ => None,
+    });
+
+    let mut lab = load_lab(&lab.save().replace("fi #invalid", "pwd")).unwrap();
+    let effects = lab.apply(due.unwrap(), FIRST_TERMINAL, Input::Tick);
+    assert!(effects.iter().any(
+        |effect| matches!(effect, Effect::NotSimulated(text) if text.contains("older saved lab"))
+    ));
+}
+
+#[test]
 fn each_machine_behaves_like_its_version_of_bash() {
     for (line, old, new) in [
         (
@@ -177,6 +200,7 @@ fn each_machine_behaves_like_its_version_of_bash() {
 fn bugs_in_bash_4_show_a_notice_only_there() {
     for line in [
         "declare list+=(a)",
+        "a=(1); a+=([0]=2)",
         "f() { declare -gA ips=([a]=1); }; f",
         "declare -A ips; declare -a ips=(1)",
         "PATH+=:. true",
@@ -222,8 +246,10 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("echo NaN | jq type", "NaN in jq"),
     ("jq -n 'pow(10; 999) | . - .'", "arithmetic with infinity"),
     ("awk '{print > \"f\"}'", "printing to a file"),
-    ("[[ -z ]]", "an invalid [[ … ]] expression"),
-    ("a[1 + 2]=x", "a space or an equals sign in the subscript"),
+    (
+        "declare a[1 + 2]=x",
+        "a space or an equals sign in the subscript",
+    ),
     ("echo ${!a[@]:1}", "this form of ${…} expansion"),
     ("set -x; ((1))", "set -x for compound commands"),
     ("exec -a name true", "exec -a"),
@@ -254,10 +280,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("read x < /dev/tty", "doesn't simulate /dev/tty"),
     ("head -c 1 /dev/zero", "doesn't simulate /dev/zero"),
     ("[ -c /dev/tty ]", "file tests on /dev/tty"),
-    ("[[ a =~ ^[a-z ]+$ ]]", "unquoted spaces"),
-    ("[[ a =~ (a  b) ]]", "unquoted spaces"),
     ("[[ !(-f x) ]]", "without a space"),
-    ("a=(b=())", "inside an array literal"),
     ("$f() { :; }", "a function's name"),
     ("x=a; echo ${x~~}", "this form of ${…} expansion"),
     (r#"echo "$(echo ${u:-$a$'b'})""#, "this use of $'…'"),
@@ -266,15 +289,9 @@ const UNSIMULATED: &[(&str, &str)] = &[
         "with nested ${…}",
     ),
     ("<(pwd)", "a process substitution as a command"),
-    ("x=$(pwd; done)", "Real Bash stops the script"),
-    ("[[ 1<2 ]]", "a number directly before"),
     ("set 'a b'; echo $@$", "an unquoted literal $"),
     (r#"echo "${u:-$a$'b'}""#, "this use of $'…'"),
     (r#"echo "${u:-$'$a'}""#, "this use of $'…'"),
-    (
-        r#"echo "$(case a in a) echo;; esac)""#,
-        "an unfinished command",
-    ),
     (
         r"bash -c $'cat <<E\n${a/b/$(pwd)}\nE'",
         "$(…) inside this form",
@@ -293,7 +310,10 @@ const UNSIMULATED: &[(&str, &str)] = &[
         "this here-document delimiter",
     ),
     ("x=a; echo ${x/[^]]}", "a negated set"),
-    ("((cat <<E) | rev)", "subshells that open with (("),
+    (
+        r"bash -c $'((cat <<E\na\nE\n) | rev)'",
+        "subshells that open with ((",
+    ),
     ("hash", "listing commands with hash"),
     ("hash -t ls", "hash -t"),
     ("builtin pushd /", "doesn't simulate the pushd command"),
@@ -327,12 +347,16 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("kill $$; echo status $?", "status 127"),
     ("exec {fd}> lock", "file descriptors other than"),
     ("{ case a in a|}) ;; esac; }", "as a case pattern"),
-    ("a=1 [[ a ]]", "a reserved word after"),
+    ("echo $((a[$unset]))", "an empty subscript"),
+    ("a=(b)c", "directly after an array literal"),
+    ("a=(1 [a[0]]=2)", "read the same array"),
+    ("a[<(pwd)]=1", "in a subscript"),
+    ("cat 2<<< a", "a standard stream's direction"),
+    ("pwd | time cat", "doesn't simulate the time command"),
     ("a=([1]=~)", "a tilde or braces"),
     ("LC_ALL=C; s=é; echo ${#s}", "the C locale"),
     ("cat < .", "reading input from a directory"),
     ("ls -l /dev/null", "the details of /dev/null"),
-    ("echo $(case a in a) echo;; esac)", "case inside a command"),
     ("echo $SHLVL", "doesn't simulate the $SHLVL variable"),
     ("umask 077", "umask 077 has no effect"),
     ("set -e; false", "A real shell would exit here"),
@@ -345,23 +369,6 @@ fn unsimulated_features_show_a_notice() {
     for (line, expected) in UNSIMULATED {
         let output = run(BASH_5, line, false);
         assert!(output.contains(expected), "{line}: {output}");
-    }
-}
-
-#[test]
-fn substitutions_that_bash_4_misreads_show_a_notice() {
-    for line in [
-        r"bash -c $'cat <(tail -1 <<A\n(\nok\nA\n)'",
-        "echo $([[ a =~ (#|a) ]] && echo ok)",
-        r"bash -c $'echo $( ((1<<2)) && echo ok\n)'",
-        r"bash -c $'echo $(: <<A; cat <<B\n(\nA\nok\nB\n)'",
-    ] {
-        let output = run(BASH_4, line, false);
-        assert!(
-            output.contains("substitution. HSM Dojo doesn't simulate that bug"),
-            "{line}: {output}"
-        );
-        assert_eq!(run(BASH_5, line, false).trim(), "ok");
     }
 }
 

@@ -142,9 +142,9 @@ const LINUX: Names = Names {
         pathchk perl pgrep pidof ping pinky pkill poweroff pr python python2 python2.7 reboot \
         rename renice reset route rsync runcon scp screen script sdiff setfacl setsid sftp sha1sum \
         sha224sum sha384sum sha512sum shred shuf shutdown split ss ssh-keygen strace strings stty \
-        sum swapoff swapon sync sysctl tar tcpdump timedatectl tload top traceroute truncate tsort \
-        tty umount unexpand unlink useradd userdel usermod users uuidgen vdir visudo vmstat w wall \
-        whatis whereis xz xzcat zcat zdiff zgrep zip zless",
+        sum swapoff swapon sync sysctl tar tcpdump time timedatectl tload top traceroute truncate \
+        tsort tty umount unexpand unlink useradd userdel usermod users uuidgen vdir visudo vmstat \
+        w wall whatis whereis xz xzcat zcat zdiff zgrep zip zless",
 };
 
 /// Bash built-ins that aren't simulated.

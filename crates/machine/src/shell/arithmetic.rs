@@ -4,7 +4,7 @@ use brush_parser::ast::{
     ArithmeticExpr, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
 };
 
-use super::bash::{Expander, Halt, Key, Version, bracket_depth, is_identifier_char, named_key};
+use super::bash::{Expander, Halt, Key, Version, is_identifier_char, named_key};
 use crate::system::flavour::Flavour;
 
 /// The maximum number of opening parentheses in an expression.
@@ -42,7 +42,12 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
             "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses or brackets"
         )));
     }
-    if bracket_depth(&source, "[", "]") > SUBSCRIPT_DEPTH_MAX {
+    if source.contains("[]") {
+        return Err(Halt::Unsupported(
+            "an empty subscript in arithmetic".to_owned(),
+        ));
+    }
+    if subscript_depth(&source) > SUBSCRIPT_DEPTH_MAX {
         return Err(Halt::Unsupported(format!(
             "arithmetic with more than {SUBSCRIPT_DEPTH_MAX} levels of subscripts"
         )));
@@ -81,6 +86,20 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     result
 }
 
+fn subscript_depth(text: &str) -> usize {
+    let mut depth = 0_usize;
+    let mut deepest = 0;
+    for character in text.chars() {
+        match character {
+            '[' => depth += 1,
+            ']' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        deepest = deepest.max(depth);
+    }
+    deepest
+}
+
 /// Replaces each associative array's subscript with its position in the returned list, because the
 /// parser accepts only an expression there.
 fn extract_keys(text: &str, expander: &Expander) -> (String, Vec<String>) {
@@ -103,7 +122,9 @@ fn extract_keys(text: &str, expander: &Expander) -> (String, Vec<String>) {
             rest = rest.trim_start();
         }
     }
-    ((source + rest).replace(" ]", "]"), keys)
+    source += rest;
+    let parts: Vec<&str> = source.split(']').map(str::trim_end).collect();
+    (parts.join("]"), keys)
 }
 
 /// Adds a 0 to the result of `10#$n` when `n` is empty, which Bash 4.2 accepts.

@@ -166,7 +166,7 @@ impl Pattern {
 }
 
 /// Counts the groups, such as `@(a|b)`, that `text` opens.
-pub(super) fn count_groups(text: &str) -> usize {
+fn count_groups(text: &str) -> usize {
     text.match_indices('(')
         .filter(|(index, _)| text[..*index].ends_with(['?', '*', '+', '@', '!']))
         .count()

@@ -7,8 +7,9 @@ use super::{
     Expander, Halt, Version,
     array::{Array, Key},
     expansion::{EXPANSION_BYTES_MAX, has_brace_expansion},
+    parser::scanner::has_process_substitution,
     predefined,
-    variables::{Variable, split_reference},
+    variables::{Variable, is_identifier_char, split_reference},
 };
 use crate::{
     shell::{arithmetic, cmd},
@@ -86,6 +87,15 @@ impl Expander<'_, '_> {
         for (subscript, value) in elements {
             let key = match subscript {
                 Some(subscript) if array.is_associative() => named_key(name, subscript)?,
+                // Bash would read the array while it's only partly assigned.
+                Some(subscript)
+                    if subscript
+                        .split(|c| !is_identifier_char(c))
+                        .any(|it| it == name) =>
+                {
+                    let feature = "an array literal whose subscripts read the same array";
+                    return Err(Halt::Unsupported(feature.to_owned()));
+                }
                 Some(subscript) => {
                     let index = arithmetic::evaluate(&subscript, self)?;
                     if index < 0 {
@@ -95,11 +105,15 @@ impl Expander<'_, '_> {
                     indexed_key(name, index, array.end())?
                 }
                 None if array.is_associative() => {
-                    let feature = "an associative array element with no key or an unquoted space";
+                    let feature = "an associative array element with no key";
                     return Err(Halt::Unsupported(feature.to_owned()));
                 }
                 None => Key::Index(next),
             };
+            if appends && array.get(&key).is_some() {
+                self.version()
+                    .reject_if_4_2("replacing an element with +=(…)")?;
+            }
             if let Key::Index(index) = key {
                 next = index.saturating_add(1);
             }
@@ -124,8 +138,8 @@ impl Expander<'_, '_> {
                 }
                 let subscript = self.expand_string(subscript)?;
                 elements.push((Some(subscript), self.expand_assigned_value(word)?));
-            } else if word.starts_with('[') && (word.contains("]+=") || word.contains("]]=")) {
-                let feature = "this kind of subscript in an array literal";
+            } else if word.starts_with('[') && word.contains("]+=") {
+                let feature = "+= inside an array literal";
                 return Err(Halt::Unsupported(feature.to_owned()));
             } else {
                 let fields = self.expand_element_fields(word)?;
@@ -138,13 +152,16 @@ impl Expander<'_, '_> {
 
     /// Expands and evaluates a subscript of the array `name`.
     pub(super) fn expand_key(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
+        if has_process_substitution(subscript) {
+            return Err(Halt::Unsupported("<( or >( in a subscript".to_owned()));
+        }
         if self.is_associative(name) {
             return named_key(name, self.expand_string(subscript)?);
         }
         if subscript.starts_with("~+") {
             self.version().reject_if_4_2("a tilde in a subscript")?;
         }
-        let index = self.expand_arithmetic(subscript)?;
+        let index = self.arithmetic_command(subscript)?;
         self.index_key(name, index)
     }
 
@@ -165,7 +182,7 @@ impl Expander<'_, '_> {
         if self.is_associative(name) || self.version() == Version::V5_2 {
             return self.expand_key(name, subscript);
         }
-        let index = self.expand_arithmetic(subscript)?;
+        let index = self.arithmetic_command(subscript)?;
         indexed_key(&format!("{name}[{subscript}]"), index, 0)
     }
 

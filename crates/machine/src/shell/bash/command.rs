@@ -53,11 +53,6 @@ impl Shell {
         }
 
         check_subscripts(&raw_words)?;
-        if matches!(raw_words.as_slice(), [name, word] if name == "exec" && word.starts_with('{')) {
-            return Err(Halt::Unsupported(
-                "file descriptors other than 0, 1, and 2".to_owned(),
-            ));
-        }
         let mut expander = Expander::new(self, context);
         let words = expand_words(&mut expander, &raw_words)?;
         let mut arrays = BTreeMap::new();
@@ -297,7 +292,7 @@ fn substitute_alias(definition: &str, words: &[String]) -> String {
     parts.join(" ")
 }
 
-/// Fails if the parser has split an assignment such as `a[i + 1]=x` inside its subscript.
+/// Fails for a declaration such as `local a[i + 1]=x`, which would be split inside its subscript.
 fn check_subscripts(raw_words: &[String]) -> Result<(), Halt> {
     let is_split = |word: &String| {
         let target = word.split('=').next().unwrap_or_default();
@@ -307,13 +302,8 @@ fn check_subscripts(raw_words: &[String]) -> Result<(), Halt> {
             && target.matches('[').count() > target.matches(']').count()
     };
     let takes_assignments = raw_words.first().is_some_and(|name| is_declaration(name));
-    let count = if takes_assignments {
-        raw_words.len()
-    } else {
-        1
-    };
-    if raw_words.iter().take(count).any(is_split) {
-        let feature = "a space or an equals sign in the subscript of an assignment";
+    if takes_assignments && raw_words.iter().any(is_split) {
+        let feature = "a space or an equals sign in the subscript of a declaration";
         return Err(Halt::Unsupported(feature.to_owned()));
     }
     Ok(())

@@ -1,19 +1,14 @@
-//! Compiles a `brush-parser` syntax tree into a [`Script`].
-
-use brush_parser::ast::{
-    self, AndOr, ArithmeticForClauseCommand, AssignmentName, AssignmentValue, CaseClauseCommand,
-    CaseItemPostAction, Command, CommandPrefixOrSuffixItem, CompoundCommand, CompoundList,
-    ElseClause, ExtendedTestExpr, ForClauseCommand, IfClauseCommand, IoFileRedirectKind,
-    IoFileRedirectTarget, IoRedirect, Pipeline, ProcessSubstitutionKind, Program,
-    SeparatorOperator, SimpleCommand, SourceLocation, SubshellCommand, WhileOrUntilClauseCommand,
-    Word,
-};
+//! Compiles a syntax tree into a [`Script`].
 
 use super::{
-    built_ins::is_declaration,
-    extglob,
-    parser::{ParseError, unmask},
-    script::{Assignment, CommandStep, Script, Step},
+    parser::{
+        Program,
+        syntax::{
+            CaseBranch, Command, CommandKind, Condition, Connective, List, Pipeline, Redirect,
+            Target, TimeFormat,
+        },
+    },
+    script::{CommandStep, Script, Step},
 };
 use crate::shell::redirection::{Redirection, STDERR, STDIN, STDOUT};
 
@@ -23,48 +18,41 @@ const DEPTH_MAX: usize = 16;
 /// A placeholder for a forward jump target, which [`Compiler::patch`] fills in later.
 const UNPATCHED: usize = 0;
 
-const UNSUPPORTED_DESCRIPTOR: ParseError =
-    ParseError::Unsupported("file descriptors other than 0, 1, and 2");
+/// The user-facing name of a feature that isn't simulated.
+struct Unsupported(&'static str);
 
-/// Compiles a whole script. A top-level command that uses an unsupported feature becomes a
-/// [`Step::Unsupported`], so the commands before it still run.
-pub fn compile(program: &Program, text: &str) -> Result<Script, ParseError> {
-    let source: Vec<char> = text.chars().collect();
-    let mut compiler = Compiler {
-        source: &source,
-        ..Compiler::default()
-    };
-    for list in &program.complete_commands {
+const UNSUPPORTED_DESCRIPTOR: Unsupported = Unsupported("file descriptors other than 0, 1, and 2");
+
+/// Compiles `program`, which was parsed from `text`. A syntax error or an unsupported statement
+/// becomes a step that reports it, so the statements before it still run.
+pub fn compile(program: &Program, text: &str) -> Script {
+    let mut compiler = Compiler::default();
+    for statement in &program.statements {
         let start = compiler.steps.len();
-        match compiler.list(list) {
-            Err(ParseError::Unsupported(feature)) => {
-                compiler.steps.truncate(start);
-                compiler.emit(Step::Unsupported(feature.to_owned()));
-            }
-            // Inserting a step would shift the jump targets, so compile the command again.
-            Ok(()) if extglob::is_required(&compiler.steps[start..]) => {
-                compiler.steps.truncate(start);
-                compiler.emit(Step::RequireExtglob);
-                compiler.list(list)?;
-            }
-            result => result?,
+        if statement.needs_extglob {
+            compiler.emit(Step::RequireExtglob);
+        }
+        if let Err(Unsupported(feature)) = compiler.list(&statement.list) {
+            compiler.steps.truncate(start);
+            compiler.emit(Step::Unsupported(feature.to_owned()));
         }
         compiler.emit(Step::Boundary);
     }
-    Ok(compiler.steps.into())
+    if program.error.is_some() {
+        compiler.emit(Step::SyntaxError(text.to_owned()));
+    }
+    compiler.steps.into()
 }
 
 /// Builds one [`Script`]. Most methods compile one kind of syntax and append its steps to `steps`.
 #[derive(Default)]
-struct Compiler<'a> {
-    /// The script's text. Locations in the syntax tree count characters, not bytes.
-    source: &'a [char],
+struct Compiler {
     steps: Vec<Step>,
     /// The nesting depth of the script being compiled, which is 0 at the top level.
     depth: usize,
 }
 
-impl Compiler<'_> {
+impl Compiler {
     /// Appends a step and returns its index.
     fn emit(&mut self, step: Step) -> usize {
         self.steps.push(step);
@@ -90,15 +78,14 @@ impl Compiler<'_> {
     /// Compiles a separate script to embed in a step, such as the body of a subshell.
     fn nested(
         &self,
-        build: impl FnOnce(&mut Self) -> Result<(), ParseError>,
-    ) -> Result<Script, ParseError> {
+        build: impl FnOnce(&mut Self) -> Result<(), Unsupported>,
+    ) -> Result<Script, Unsupported> {
         let mut compiler = Self {
-            source: self.source,
             steps: Vec::new(),
             depth: self.depth + 1,
         };
         if compiler.depth > DEPTH_MAX {
-            return Err(ParseError::Unsupported("command groups nested this deeply"));
+            return Err(Unsupported("command groups nested this deeply"));
         }
         build(&mut compiler)?;
         Ok(compiler.steps.into())
@@ -107,8 +94,8 @@ impl Compiler<'_> {
     /// Compiles commands whose failure doesn't trigger `set -e`.
     fn condition(
         &mut self,
-        build: impl FnOnce(&mut Self) -> Result<(), ParseError>,
-    ) -> Result<(), ParseError> {
+        build: impl FnOnce(&mut Self) -> Result<(), Unsupported>,
+    ) -> Result<(), Unsupported> {
         let start = self.emit(Step::Condition(UNPATCHED));
         build(self)?;
         self.patch(start);
@@ -116,10 +103,10 @@ impl Compiler<'_> {
     }
 
     /// Compiles one pipeline of a list. `is_tested` is set if `&&` or `||` follows it.
-    fn list_item(&mut self, pipeline: &Pipeline, is_tested: bool) -> Result<(), ParseError> {
+    fn list_item(&mut self, pipeline: &Pipeline, is_tested: bool) -> Result<(), Unsupported> {
         if is_tested {
             self.condition(|compiler| compiler.pipeline(pipeline))
-        } else if pipeline.bang {
+        } else if pipeline.is_negated {
             let start = self.emit(Step::Negation(UNPATCHED));
             self.pipeline(pipeline)?;
             self.patch(start);
@@ -129,186 +116,164 @@ impl Compiler<'_> {
         }
     }
 
-    fn list(&mut self, list: &CompoundList) -> Result<(), ParseError> {
-        for ast::CompoundListItem(and_or, separator) in &list.0 {
-            if matches!(separator, SeparatorOperator::Async) {
+    fn list(&mut self, list: &List) -> Result<(), Unsupported> {
+        for chain in list {
+            if chain.is_background {
                 self.emit(Step::ForegroundNotice);
             }
-            self.list_item(&and_or.first, !and_or.additional.is_empty())?;
-            for (index, next) in and_or.additional.iter().enumerate() {
-                let (needs_success, pipeline) = match next {
-                    AndOr::And(pipeline) => (true, pipeline),
-                    AndOr::Or(pipeline) => (false, pipeline),
-                };
-                let skip = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
-                self.list_item(pipeline, index + 1 < and_or.additional.len())?;
+            self.list_item(&chain.first, !chain.rest.is_empty())?;
+            for (index, (connective, pipeline)) in chain.rest.iter().enumerate() {
+                let skip = self.emit(Step::JumpUnless(*connective == Connective::And, UNPATCHED));
+                self.list_item(pipeline, index + 1 < chain.rest.len())?;
                 self.patch(skip);
             }
         }
         Ok(())
     }
 
-    fn pipeline(&mut self, pipeline: &Pipeline) -> Result<(), ParseError> {
-        if pipeline.timed.is_some() {
+    /// Like [`Self::list`], but sets the exit status to 0 if there are no commands.
+    fn optional_list(&mut self, list: &List) -> Result<(), Unsupported> {
+        if list.is_empty() {
+            self.emit(Step::SetStatus(0));
+        }
+        self.list(list)
+    }
+
+    fn pipeline(&mut self, pipeline: &Pipeline) -> Result<(), Unsupported> {
+        if pipeline.timing.is_some() {
             self.emit(Step::StartTimer);
         }
 
-        if !matches!(
-            pipeline.seq.as_slice(),
-            [Command::Simple(_) | Command::Compound(CompoundCommand::BraceGroup(_), _)]
-        ) && let Some(span) = pipeline.seq.last().and_then(SourceLocation::location)
-        {
-            self.emit(Step::Line(span.start.line));
+        match pipeline.commands.as_slice() {
+            [] => _ = self.emit(Step::SetStatus(0)),
+            [command] => {
+                if !matches!(command.kind, CommandKind::Simple(_) | CommandKind::Group(_)) {
+                    self.emit(Step::Line(command.line));
+                }
+                self.command(command)?;
+            }
+            commands @ [.., last] => {
+                self.emit(Step::Line(last.line));
+                let stages = commands
+                    .iter()
+                    .map(|command| self.nested(|compiler| compiler.command(command)))
+                    .collect::<Result<_, _>>()?;
+                self.emit(Step::Pipeline(stages));
+            }
         }
 
-        if let [command] = pipeline.seq.as_slice() {
-            self.command(command)?;
-        } else {
-            let stages = pipeline
-                .seq
-                .iter()
-                .map(|command| self.nested(|compiler| compiler.command(command)))
-                .collect::<Result<_, _>>()?;
-            self.emit(Step::Pipeline(stages));
-        }
-
-        if pipeline.bang {
+        if pipeline.is_negated {
             self.emit(Step::Not);
         }
-        if let Some(timed) = &pipeline.timed {
-            self.emit(if timed.is_posix_output() {
-                Step::PrintPosixTime
-            } else {
-                Step::PrintTime
+        if let Some(format) = pipeline.timing {
+            self.emit(match format {
+                TimeFormat::Default => Step::PrintTime,
+                TimeFormat::Posix => Step::PrintPosixTime,
             });
         }
         Ok(())
     }
 
-    fn command(&mut self, command: &Command) -> Result<(), ParseError> {
-        match command {
-            Command::Simple(simple) => self.simple_command(simple)?,
-            Command::Compound(compound, redirects) => {
-                let redirections = redirects
-                    .iter()
-                    .flat_map(|list| &list.0)
-                    .map(|it| convert_redirection(it, self.source))
-                    .collect::<Result<Vec<_>, _>>()?;
+    fn command(&mut self, command: &Command) -> Result<(), Unsupported> {
+        let redirections = command.redirects.iter().map(convert_redirect);
+        self.redirected(command, redirections.collect::<Result<_, _>>()?)
+    }
 
-                if let CompoundCommand::Subshell(subshell) = compound {
-                    let script = self.nested(|compiler| compiler.list(&subshell.list))?;
-                    self.emit(Step::Subshell(script, redirections));
-                } else if redirections.is_empty() {
-                    self.compound_command(compound)?;
-                } else {
-                    let script = self.nested(|compiler| compiler.compound_command(compound))?;
-                    self.emit(Step::Group(script, redirections));
-                }
+    fn redirected(
+        &mut self,
+        command: &Command,
+        redirections: Vec<Redirection>,
+    ) -> Result<(), Unsupported> {
+        match &command.kind {
+            CommandKind::Simple(step) => {
+                self.emit(Step::Command(CommandStep {
+                    redirections,
+                    ..CommandStep::clone(step)
+                }));
             }
-            Command::Function(function) => {
-                let name = source_text(&function.fname);
-                if name.contains(['$', '`', '\'', '"', '\\']) {
-                    return Err(ParseError::Unsupported(
-                        "quotes or expansions in a function's name",
-                    ));
-                }
-                let body = Command::Compound(function.body.0.clone(), function.body.1.clone());
-                let script = self.nested(|compiler| compiler.command(&body))?;
-                self.emit(Step::DefineFunction(name, script));
+            CommandKind::Subshell(list) => {
+                let script = self.nested(|compiler| compiler.list(list))?;
+                self.emit(Step::Subshell(script, redirections));
             }
-            Command::ExtendedTest(test, Some(redirects)) if !redirects.0.is_empty() => {
-                let redirections = redirects
-                    .0
-                    .iter()
-                    .map(|it| convert_redirection(it, self.source));
-                let plain = Command::ExtendedTest(test.clone(), None);
-                let script = self.nested(|compiler| compiler.command(&plain))?;
-                self.emit(Step::Group(script, redirections.collect::<Result<_, _>>()?));
+            _ if !redirections.is_empty() => {
+                let script = self.nested(|compiler| compiler.redirected(command, Vec::new()))?;
+                self.emit(Step::Group(script, redirections));
             }
-            Command::ExtendedTest(test, _) => {
+            CommandKind::Group(list) => self.list(list)?,
+            CommandKind::If {
+                branches,
+                otherwise,
+            } => self.if_command(branches, otherwise)?,
+            CommandKind::While {
+                needs_success,
+                condition,
+                body,
+            } => {
+                self.while_loop(*needs_success, condition, body)?;
+            }
+            CommandKind::For {
+                variable,
+                words,
+                body,
+            } => self.for_loop(variable, words.clone(), body)?,
+            CommandKind::CountedFor(header, body) => {
+                self.counted_loop(header, body, command.line)?;
+            }
+            CommandKind::Case(word, branches) => self.case_command(word, branches)?,
+            CommandKind::Arithmetic(expression) => {
+                self.emit(Step::Arithmetic(expression.clone()));
+            }
+            CommandKind::Condition(condition) => {
                 let start = self.emit(Step::Condition(UNPATCHED));
-                self.extended_test(&test.expr);
+                self.test(condition);
                 self.patch(start);
                 self.emit(Step::CheckStatus);
+            }
+            CommandKind::Function(name, body) => {
+                if name.contains(['$', '`', '\'', '"', '\\']) {
+                    return Err(Unsupported("quotes or expansions in a function's name"));
+                }
+                let script = self.nested(|compiler| compiler.command(body))?;
+                self.emit(Step::DefineFunction(name.clone(), script));
             }
         }
         Ok(())
     }
 
-    fn extended_test(&mut self, test: &ExtendedTestExpr) {
-        match test {
-            ExtendedTestExpr::And(left, right) | ExtendedTestExpr::Or(left, right) => {
-                let needs_success = matches!(test, ExtendedTestExpr::And(..));
-                self.extended_test(left);
-                let skip = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
-                self.extended_test(right);
-                self.patch(skip);
-            }
-            ExtendedTestExpr::Not(inner) => {
-                self.extended_test(inner);
+    fn test(&mut self, condition: &Condition) {
+        match condition {
+            Condition::Test(words) => _ = self.emit(Step::Test(words.clone())),
+            Condition::Not(inner) => {
+                self.test(inner);
                 self.emit(Step::Not);
             }
-            ExtendedTestExpr::Parenthesized(inner) => self.extended_test(inner),
-            ExtendedTestExpr::UnaryTest(operator, word) => {
-                self.emit(Step::Test(vec![operator.to_string(), source_text(word)]));
-            }
-            ExtendedTestExpr::BinaryTest(operator, left, right) => {
-                let words = vec![source_text(left), operator.to_string(), source_text(right)];
-                self.emit(Step::Test(words));
+            Condition::Joined(connective, terms) => {
+                self.test(&terms[0]);
+                for term in &terms[1..] {
+                    let skip =
+                        self.emit(Step::JumpUnless(*connective == Connective::And, UNPATCHED));
+                    self.test(term);
+                    self.patch(skip);
+                }
             }
         }
     }
 
-    fn compound_command(&mut self, compound: &CompoundCommand) -> Result<(), ParseError> {
-        match compound {
-            CompoundCommand::BraceGroup(group) => self.list(&group.list),
-            CompoundCommand::IfClause(clause) => self.if_clause(clause),
-            CompoundCommand::WhileClause(clause) => self.conditional_loop(clause, true),
-            CompoundCommand::UntilClause(clause) => self.conditional_loop(clause, false),
-            CompoundCommand::ForClause(clause) => self.for_loop(clause),
-            CompoundCommand::CaseClause(clause) => self.case_clause(clause),
-            CompoundCommand::Arithmetic(arithmetic) => {
-                self.emit(Step::Arithmetic(unmask(&arithmetic.expr.value)));
-                Ok(())
-            }
-            CompoundCommand::Subshell(subshell) => {
-                let script = self.nested(|compiler| compiler.list(&subshell.list))?;
-                self.emit(Step::Subshell(script, Vec::new()));
-                Ok(())
-            }
-            CompoundCommand::ArithmeticForClause(clause) => self.counted_loop(clause),
-            CompoundCommand::Coprocess(_) => Err(ParseError::Unsupported("coproc")),
-        }
-    }
-
-    fn if_clause(&mut self, clause: &IfClauseCommand) -> Result<(), ParseError> {
-        let first = ElseClause {
-            condition: Some(clause.condition.clone()),
-            body: clause.then.clone(),
-        };
-        let branches = std::iter::once(&first).chain(clause.elses.iter().flatten());
-
+    fn if_command(
+        &mut self,
+        branches: &[(List, List)],
+        otherwise: &List,
+    ) -> Result<(), Unsupported> {
         let mut exits = Vec::new();
-        let mut has_else = false;
-        for ElseClause { condition, body } in branches {
-            let skip = if let Some(condition) = condition {
-                self.condition(|compiler| compiler.list(condition))?;
-                Some(self.emit(Step::JumpUnless(true, UNPATCHED)))
-            } else {
-                has_else = true;
-                None
-            };
+        for (condition, body) in branches {
+            self.condition(|compiler| compiler.list(condition))?;
+            let skip = self.emit(Step::JumpUnless(true, UNPATCHED));
             self.list(body)?;
             exits.push(self.emit(Step::Jump(UNPATCHED)));
-            if let Some(skip) = skip {
-                self.patch(skip);
-            }
+            self.patch(skip);
         }
-
-        // If no condition is true and there's no `else`, the exit status is 0.
-        if !has_else {
-            self.emit(Step::SetStatus(0));
-        }
+        self.optional_list(otherwise)?;
+        exits.push(self.emit(Step::Jump(UNPATCHED)));
         for exit in exits {
             self.patch(exit);
         }
@@ -316,91 +281,86 @@ impl Compiler<'_> {
     }
 
     /// Compiles a `while` loop if `needs_success` is `true`, or an `until` loop otherwise.
-    fn conditional_loop(
+    fn while_loop(
         &mut self,
-        clause: &WhileOrUntilClauseCommand,
         needs_success: bool,
-    ) -> Result<(), ParseError> {
-        let WhileOrUntilClauseCommand(condition, body, ..) = clause;
+        condition: &List,
+        body: &List,
+    ) -> Result<(), Unsupported> {
         let start = self.emit(Step::Loop(UNPATCHED));
         self.condition(|compiler| compiler.list(condition))?;
         let exit = self.emit(Step::JumpUnless(needs_success, UNPATCHED));
-        self.list(&body.list)?;
-        self.emit(Step::Repeat);
-        self.patch(start);
-        self.patch(exit);
-        self.emit(Step::EndLoop);
-        Ok(())
+        self.loop_body(body, &[start, exit])
     }
 
-    fn for_loop(&mut self, clause: &ForClauseCommand) -> Result<(), ParseError> {
-        let words = clause
-            .values
-            .as_ref()
-            .map(|words| words.iter().map(source_text).collect());
+    fn for_loop(
+        &mut self,
+        variable: &str,
+        words: Option<Vec<String>>,
+        body: &List,
+    ) -> Result<(), Unsupported> {
         let start = self.emit(Step::For {
-            variable: unmask(&clause.variable_name),
+            variable: variable.to_owned(),
             words,
             end: UNPATCHED,
         });
         self.emit(Step::NextWord);
-        self.list(&clause.body.list)?;
-        self.emit(Step::Repeat);
-        self.patch(start);
-        self.emit(Step::EndLoop);
-        Ok(())
+        self.loop_body(body, &[start])
     }
 
-    fn counted_loop(&mut self, clause: &ArithmeticForClauseCommand) -> Result<(), ParseError> {
+    fn counted_loop(
+        &mut self,
+        header: &[String; 3],
+        body: &List,
+        line: usize,
+    ) -> Result<(), Unsupported> {
         // An omitted expression counts as true.
-        let [initializer, condition, updater] =
-            [&clause.initializer, &clause.condition, &clause.updater].map(|expression| {
-                let text = expression.as_ref().map(|it| it.value.trim());
-                Step::Evaluate(unmask(text.filter(|text| !text.is_empty()).unwrap_or("1")))
-            });
+        let [initializer, condition, update] = header.each_ref().map(|text| match text.trim() {
+            "" => Step::Evaluate("1".to_owned()),
+            expression => Step::Evaluate(expression.to_owned()),
+        });
 
         self.emit(initializer);
         let start = self.emit(Step::CountedLoop {
             first: self.steps.len() + 3,
             end: UNPATCHED,
         });
-        self.emit(Step::Line(clause.loc.start.line));
-        self.emit(updater);
+        self.emit(Step::Line(line));
+        self.emit(update);
         self.emit(condition);
         let exit = self.emit(Step::JumpUnless(true, UNPATCHED));
-        self.list(&clause.body.list)?;
+        self.loop_body(body, &[start, exit])
+    }
+
+    /// Compiles the rest of a loop, and patches the steps in `exits` to jump to its end.
+    fn loop_body(&mut self, body: &List, exits: &[usize]) -> Result<(), Unsupported> {
+        self.list(body)?;
         self.emit(Step::Repeat);
-        self.patch(start);
-        self.patch(exit);
+        for exit in exits {
+            self.patch(*exit);
+        }
         self.emit(Step::EndLoop);
         Ok(())
     }
 
-    fn case_clause(&mut self, clause: &CaseClauseCommand) -> Result<(), ParseError> {
+    fn case_command(&mut self, word: &str, branches: &[CaseBranch]) -> Result<(), Unsupported> {
         let dispatch = self.emit(Step::Case {
-            word: source_text(&clause.value),
+            word: word.to_owned(),
             patterns: Vec::new(),
             end: UNPATCHED,
         });
 
         let mut targets = Vec::new();
         let mut exits = Vec::new();
-        for case in &clause.cases {
-            if matches!(
-                case.post_action,
-                CaseItemPostAction::ContinueEvaluatingCases
-            ) {
-                return Err(ParseError::Unsupported("the ;;& case terminator"));
+        for branch in branches {
+            for pattern in &branch.patterns {
+                targets.push((pattern.clone(), self.steps.len()));
             }
-            for pattern in &case.patterns {
-                targets.push((source_text(pattern), self.steps.len()));
-            }
-            match &case.cmd {
-                Some(body) => self.list(body)?,
-                None => _ = self.emit(Step::SetStatus(0)),
-            }
-            if matches!(case.post_action, CaseItemPostAction::ExitCase) {
-                exits.push(self.emit(Step::Jump(UNPATCHED)));
+            self.optional_list(&branch.body)?;
+            match branch.terminator {
+                ";&" => {}
+                ";;&" => return Err(Unsupported("the ;;& case terminator")),
+                _ => exits.push(self.emit(Step::Jump(UNPATCHED))),
             }
         }
         exits.push(self.emit(Step::Jump(UNPATCHED)));
@@ -417,197 +377,41 @@ impl Compiler<'_> {
         }
         Ok(())
     }
-
-    fn simple_command(&mut self, simple: &SimpleCommand) -> Result<(), ParseError> {
-        let mut command = CommandStep {
-            line: 1,
-            ..CommandStep::default()
-        };
-        for item in simple.prefix.iter().flat_map(|prefix| &prefix.0) {
-            if let CommandPrefixOrSuffixItem::AssignmentWord(assignment, word) = item {
-                command.line = word.loc.as_ref().map_or(command.line, |span| span.end.line);
-                command.assignments.push(convert_assignment(assignment));
-            } else {
-                add_item(&mut command, item, self.source)?;
-            }
-        }
-        if let Some(word) = &simple.word_or_name {
-            // Bash has read one word past the command's name by the time it notes the line.
-            let last_read = match simple.suffix.as_ref().and_then(|suffix| suffix.0.first()) {
-                Some(CommandPrefixOrSuffixItem::Word(argument)) => argument,
-                _ => word,
-            };
-            command.line = last_read.loc.as_ref().map_or(1, |span| span.end.line);
-            command.words.push(source_text(word));
-        }
-        for item in simple.suffix.iter().flat_map(|suffix| &suffix.0) {
-            add_item(&mut command, item, self.source)?;
-        }
-        self.emit(Step::Command(command));
-        Ok(())
-    }
 }
 
-/// Adds an argument or redirection to `command`. A `NAME=value` after the command name, as in
-/// `export A=1`, is added as an ordinary argument.
-fn add_item(
-    command: &mut CommandStep,
-    item: &CommandPrefixOrSuffixItem,
-    source: &[char],
-) -> Result<(), ParseError> {
-    match item {
-        CommandPrefixOrSuffixItem::AssignmentWord(assignment, _)
-            if matches!(assignment.value, AssignmentValue::Array(_)) =>
-        {
-            if !command
-                .words
-                .first()
-                .is_some_and(|name| is_declaration(name))
-            {
-                return Err(ParseError::Unsupported(
-                    "an array literal in this command's arguments",
-                ));
-            }
-            let operator = if assignment.append { "+=" } else { "=" };
-            command
-                .words
-                .push(unmask(&assignment.name.to_string()) + operator);
-            command.arrays.push(convert_assignment(assignment));
+fn convert_redirect(redirect: &Redirect) -> Result<Redirection, Unsupported> {
+    let is_input = redirect.operator.starts_with('<');
+    let stream = match redirect.descriptor.as_deref().map(str::parse) {
+        None | Some(Ok(STDIN)) if is_input => STDIN,
+        None => STDOUT,
+        Some(Ok(stream @ (STDOUT | STDERR))) if !is_input => stream,
+        Some(Ok(STDIN..=STDERR)) => {
+            return Err(Unsupported("reversing a standard stream's direction"));
         }
-        CommandPrefixOrSuffixItem::Word(word)
-        | CommandPrefixOrSuffixItem::AssignmentWord(_, word) => {
-            command.words.push(source_text(word));
-        }
-        CommandPrefixOrSuffixItem::IoRedirect(redirect) => {
-            command
-                .redirections
-                .push(convert_redirection(redirect, source)?);
-        }
-        CommandPrefixOrSuffixItem::ProcessSubstitution(kind, subshell) => {
-            command
-                .words
-                .push(process_substitution(kind, subshell, source));
-        }
-    }
-    Ok(())
-}
-
-/// Returns a word as it appears in the script, including any quotes.
-fn source_text(word: &Word) -> String {
-    unmask(&word.value)
-}
-
-/// Returns the word that stands for `<(...)` or `>(...)`. The expander recognizes it by its first
-/// characters.
-fn process_substitution(
-    kind: &ProcessSubstitutionKind,
-    subshell: &SubshellCommand,
-    source: &[char],
-) -> String {
-    let direction = match kind {
-        ProcessSubstitutionKind::Read => '<',
-        ProcessSubstitutionKind::Write => '>',
+        Some(_) => return Err(UNSUPPORTED_DESCRIPTOR),
     };
-    let range = subshell.loc.start.index + 1..subshell.loc.end.index - 1;
-    let command = String::from_iter(source.get(range).unwrap_or_default());
-    format!("{direction}(\n{command}\n)")
-}
-
-fn convert_assignment(assignment: &ast::Assignment) -> Assignment {
-    let (name, subscript) = match &assignment.name {
-        AssignmentName::VariableName(name) => (name, None),
-        AssignmentName::ArrayElementName(name, subscript) => (name, Some(unmask(subscript))),
-    };
-    let (value, elements) = match &assignment.value {
-        AssignmentValue::Scalar(value) => (source_text(value), None),
-        AssignmentValue::Array(words) => {
-            let words = words.iter();
-            let elements =
-                words.map(|(key, word)| (key.as_ref().map(source_text), source_text(word)));
-            (String::new(), Some(elements.collect()))
+    let word = match &redirect.target {
+        Target::Word(word) => word.clone(),
+        Target::Document(document) => {
+            return Ok(Redirection::HereDocument {
+                text: document.body.get().cloned().unwrap_or_default(),
+                expands: document.expands,
+            });
         }
     };
-    Assignment {
-        name: name.clone(),
-        subscript,
-        value,
-        elements,
-        appends: assignment.append,
-    }
-}
-
-fn convert_redirection(redirect: &IoRedirect, source: &[char]) -> Result<Redirection, ParseError> {
-    match redirect {
-        IoRedirect::OutputAndError(file, appends) => Ok(Redirection::Write {
-            streams: vec![STDOUT, STDERR],
-            file: source_text(file),
-            appends: *appends,
-        }),
-        IoRedirect::HereDocument(descriptor, document) => {
-            if standard_stream(*descriptor, STDIN)? != STDIN {
-                return Err(UNSUPPORTED_DESCRIPTOR);
-            }
-            Ok(Redirection::HereDocument {
-                text: source_text(&document.doc),
-                expands: document.requires_expansion,
-            })
-        }
-        IoRedirect::HereString(_, word) => Ok(Redirection::HereString(source_text(word))),
-        IoRedirect::File(descriptor, kind, target) => {
-            convert_file_redirection(*descriptor, kind, target, source)
-        }
-    }
-}
-
-fn convert_file_redirection(
-    descriptor: Option<i32>,
-    kind: &IoFileRedirectKind,
-    target: &IoFileRedirectTarget,
-    source: &[char],
-) -> Result<Redirection, ParseError> {
-    use IoFileRedirectKind as Kind;
-    use IoFileRedirectTarget as Target;
-
-    match (kind, target) {
-        (Kind::Read, Target::Filename(file)) if standard_stream(descriptor, STDIN)? == STDIN => {
-            Ok(Redirection::Read(source_text(file)))
-        }
-        (Kind::Write | Kind::Clobber | Kind::Append, Target::Filename(file)) => {
-            Ok(Redirection::Write {
-                streams: vec![standard_stream(descriptor, STDOUT)?],
-                file: source_text(file),
-                appends: matches!(kind, Kind::Append),
-            })
-        }
-        (Kind::DuplicateOutput, Target::Fd(target)) => Ok(Redirection::Duplicate {
-            stream: standard_stream(descriptor, STDOUT)?,
-            target: standard_stream(Some(*target), STDOUT)?,
-        }),
-        (Kind::DuplicateOutput, Target::Duplicate(word)) => {
-            let target = match word.value.as_str() {
-                "1" => STDOUT,
-                "2" => STDERR,
-                _ => return Err(UNSUPPORTED_DESCRIPTOR),
-            };
-            Ok(Redirection::Duplicate {
-                stream: standard_stream(descriptor, STDOUT)?,
-                target,
-            })
-        }
-        (_, Target::ProcessSubstitution(direction, subshell)) => {
-            let word = Word::from(process_substitution(direction, subshell, source));
-            convert_file_redirection(descriptor, kind, &Target::Filename(word), source)
-        }
+    let write = |streams, file| Redirection::Write {
+        streams,
+        file,
+        appends: redirect.operator.ends_with(">>"),
+    };
+    let duplicate = |target| Redirection::Duplicate { stream, target };
+    match redirect.operator {
+        "<" => Ok(Redirection::Read(word)),
+        "<<<" => Ok(Redirection::HereString(word)),
+        ">" | ">|" | ">>" => Ok(write(vec![stream], word)),
+        "&>" | "&>>" => Ok(write(vec![STDOUT, STDERR], word)),
+        ">&" if word == "1" => Ok(duplicate(STDOUT)),
+        ">&" if word == "2" => Ok(duplicate(STDERR)),
         _ => Err(UNSUPPORTED_DESCRIPTOR),
-    }
-}
-
-/// Converts a redirection's file descriptor to a stream number, using `default` if there's no
-/// descriptor. Fails for anything other than 0, 1, or 2.
-fn standard_stream(descriptor: Option<i32>, default: u8) -> Result<u8, ParseError> {
-    match descriptor.map(u8::try_from) {
-        None => Ok(default),
-        Some(Ok(stream @ STDIN..=STDERR)) => Ok(stream),
-        Some(_) => Err(UNSUPPORTED_DESCRIPTOR),
     }
 }

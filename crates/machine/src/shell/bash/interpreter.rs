@@ -7,9 +7,8 @@ use dojo_base::{SIMULATOR, program::Outcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Expander, Halt, Shell, Version, extglob,
+    Expander, Halt, Shell, Version,
     loops::Loop,
-    parser,
     script::{Script, Step},
     variables::Variable,
 };
@@ -22,6 +21,9 @@ use crate::kernel::{
 const FOREGROUND_NOTICE: &str = "In a real shell, a trailing & runs the command in the background. \
     In this lab, the command runs in the foreground, so the prompt returns when the command \
     finishes.";
+
+const EXTGLOB_NOTICE: &str = "A pattern such as @(a|b) is a syntax error unless an earlier line has \
+    run shopt -s extglob. To negate a subshell, put a space after the !.";
 
 /// The number of steps that the shell runs before it yields, so that Ctrl-C can stop a busy loop.
 const STEPS_PER_TURN: usize = 500;
@@ -252,10 +254,7 @@ impl Shell {
                 self.abort_with_notice(&reason, context);
             }
             Halt::Bug(feature) => {
-                let reason = format!(
-                    "This machine has Bash 4.2, which mishandles {feature}. {SIMULATOR} doesn't \
-                     simulate that bug."
-                );
+                let reason = Version::of(context).describe_bug(&feature);
                 self.abort_with_notice(&reason, context);
             }
         }
@@ -472,7 +471,7 @@ impl Shell {
                 };
             }
             Step::Evaluate(expression) => {
-                let result = Expander::new(self, context).expand_arithmetic(&expression)?;
+                let result = Expander::new(self, context).arithmetic_command(&expression)?;
                 self.status = i32::from(result == 0);
             }
             Step::DefineFunction(name, script) => {
@@ -487,7 +486,7 @@ impl Shell {
             Step::Unsupported(feature) => return Err(Halt::Unsupported(feature)),
             Step::SyntaxError(text) => self.report_syntax_error(&text, context),
             Step::RequireExtglob if !self.bash.has_named_option("extglob") => {
-                self.abort_with_notice(extglob::NOTICE, context);
+                self.abort_with_notice(EXTGLOB_NOTICE, context);
             }
             Step::Boundary | Step::CheckStatus | Step::RequireExtglob => {}
             Step::Exit => return Ok(Flow::Exit),
@@ -495,16 +494,6 @@ impl Shell {
             Step::ForegroundNotice => context.console.notice(FOREGROUND_NOTICE),
         }
         Ok(Flow::Continue)
-    }
-
-    /// Reports the error that ends the current script, now that the commands before it have run.
-    fn report_syntax_error(&mut self, text: &str, context: &mut ProgramContext) {
-        // The exit status depends on what ran the script, so set its own frame aside.
-        let frame = self.bash.frames.pop_if(|frame| frame.source.is_none());
-        if let Err(error) = parser::parse(text, Version::of(context)) {
-            self.report_parse_error(&error, text, context);
-        }
-        self.bash.frames.extend(frame);
     }
 
     /// Stops the innermost `time` command's timer, and returns the elapsed milliseconds.

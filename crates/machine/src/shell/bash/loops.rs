@@ -40,7 +40,9 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<(), Halt> {
         if !is_identifier(&variable) {
-            return Err(Halt::invalid_identifier(&variable));
+            self.status = self.report_failure("", Halt::invalid_identifier(&variable), context)?;
+            self.current_frame().next = end + 1;
+            return Ok(());
         }
 
         let mut values = VecDeque::new();

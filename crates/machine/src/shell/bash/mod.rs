@@ -17,7 +17,6 @@ mod command;
 mod compiler;
 mod conditional;
 mod expansion;
-mod extglob;
 mod history;
 mod interpreter;
 mod loops;
@@ -29,6 +28,7 @@ mod script;
 mod startup;
 mod subshells;
 mod substitution;
+mod syntax_errors;
 mod trace;
 mod traps;
 mod variables;
@@ -40,7 +40,6 @@ use std::{
 };
 
 use dojo_base::{
-    SIMULATOR,
     clock::LabTime,
     console::Prompt,
     event::ToolEvent,
@@ -53,15 +52,13 @@ pub(super) use self::{
     array::Key,
     assignment::named_key,
     expansion::{Expander, Halt},
-    parser::bracket_depth,
     variables::is_identifier_char,
 };
 use self::{
     built_ins::PendingRead,
     call_stack::Call,
     interpreter::{FRAMES_MAX, Frame},
-    parser::ParseError,
-    script::{Script, Step},
+    script::Script,
     substitution::PendingReader,
     variables::Variable,
 };
@@ -77,14 +74,6 @@ use crate::{
 
 /// The value of `$$` in every shell.
 pub const PROCESS_ID: u32 = 3347;
-
-/// How many lines to search backward from a syntax error for the end of a complete command. The
-/// commands up to that point still run.
-const RECOVERY_LINES_MAX: usize = 50;
-
-/// The maximum script size, in bytes, for syntax error recovery. Finding the commands before an
-/// error takes repeated parsing, so a larger script reports the error without running anything.
-const RECOVERY_BYTES_MAX: usize = 1 << 16;
 
 /// How a shell was started, which determines whether it's interactive and which name it uses in
 /// error messages.
@@ -416,9 +405,10 @@ impl Shell {
         };
 
         // Only the delimiter can end a here-document, so buffer any other line without parsing.
+        // A continuation line could complete the delimiter.
         if let Some(delimiter) = &self.bash.here_delimiter
-            && delimiter != line.trim_start_matches('\t')
-            && !parser::closes_substitution(&line, delimiter)
+            && !line.trim_start_matches('\t').starts_with(delimiter)
+            && !text.ends_with(&format!("\\\n{line}"))
         {
             report_mistyped_delimiter(&text, delimiter, context);
             self.bash.pending_input = Some(text);
@@ -426,24 +416,18 @@ impl Shell {
         }
         self.bash.here_delimiter = None;
 
-        match parser::parse(&text, Version::of(context)) {
-            Err(ParseError::Incomplete) => self.bash.pending_input = Some(text),
-            Err(ParseError::UnterminatedHereDocument { delimiter, .. }) => {
-                report_mistyped_delimiter(&text, &delimiter, context);
-                // `delimiter` is empty if the here-document has no body lines yet.
-                if !delimiter.is_empty() {
-                    self.bash.here_delimiter = Some(delimiter);
-                }
-                self.bash.pending_input = Some(text);
-            }
-            Ok(script) => {
-                self.bash.add_to_history(&text);
-                self.bash.frames.push(Frame::new(script));
-            }
-            Err(error) => {
-                self.bash.add_to_history(&text);
-                self.report_parse_error(&error, &text, context);
-            }
+        let source = format!("{text}\n");
+        let program = parser::parse(&source, Version::of(context));
+        if let Some(document) = &program.open_document {
+            report_mistyped_delimiter(&text, &document.delimiter, context);
+            self.bash.here_delimiter = Some(document.delimiter.clone());
+        }
+        if program.is_incomplete {
+            self.bash.pending_input = Some(text);
+        } else {
+            self.bash.add_to_history(&text);
+            let script = compiler::compile(&program, &source);
+            self.bash.frames.push(Frame::new(script));
         }
         self.resume(context)
     }
@@ -458,36 +442,10 @@ impl Shell {
             return;
         }
 
-        let error = match parser::parse(text, Version::of(context)) {
-            Ok(script) => {
-                self.bash.frames.push(Frame::new(script));
-                return;
-            }
-            Err(error) => error,
-        };
-
-        if let ParseError::UnterminatedHereDocument { delimiter, line } = &error {
-            let warning = format!(
-                "warning: here-document at line {line} delimited by end-of-file \
-                 (wanted `{delimiter}')"
-            );
-            self.print_error(&warning, context);
-            let terminated = format!("{}\n{delimiter}\n", text.trim_end_matches('\n'));
-            if let Ok(script) = parser::parse(&terminated, Version::of(context)) {
-                self.bash.frames.push(Frame::new(script));
-                return;
-            }
-        }
-
-        if let Some(script) = parse_before_error(text, &error, Version::of(context)) {
-            let steps = script
-                .iter()
-                .cloned()
-                .chain([Step::SyntaxError(text.into())]);
-            self.bash.frames.push(Frame::new(steps.collect()));
-        } else {
-            self.report_parse_error(&error, text, context);
-        }
+        let program = parser::parse(text, Version::of(context));
+        self.warn_about_open_document(&program, context);
+        let script = compiler::compile(&program, text);
+        self.bash.frames.push(Frame::new(script));
     }
 
     /// Like [`Self::load_script`], for text that has no line numbers of its own.
@@ -497,44 +455,6 @@ impl Shell {
         self.load_script(text, context);
         if self.bash.frames.len() > depth {
             self.current_frame().line_offset = Some(line.saturating_sub(1));
-        }
-    }
-
-    /// Prints Bash's message for a syntax error in `text`, or a notice for unsupported syntax.
-    fn report_parse_error(&mut self, error: &ParseError, text: &str, context: &mut ProgramContext) {
-        self.status = self.syntax_error_status(context);
-        match error {
-            ParseError::Incomplete | ParseError::UnterminatedHereDocument { .. } => {
-                let line = text.lines().count() + 1;
-                self.print_error_at(line, "syntax error: unexpected end of file", context);
-                context.report_rejection("", "syntax");
-            }
-            ParseError::Unexpected { token, line } => {
-                let message = format!("syntax error near unexpected token `{token}'");
-                self.print_error_at(*line, &message, context);
-                if !self.bash.is_interactive() {
-                    let source = text.lines().nth(line - 1).unwrap_or_default();
-                    self.print_error_at(*line, &format!("`{source}'"), context);
-                }
-                context.report_rejection("", "syntax");
-            }
-            ParseError::Unsupported(feature) => {
-                self.status = 2;
-                context.console.not_simulated(format!(
-                    "{SIMULATOR} doesn't simulate {feature} in Bash. Nothing was run."
-                ));
-                context.report_rejection("", "not-yet");
-            }
-        }
-    }
-
-    /// Returns 2, except that Bash 4.2 uses 1 for `eval`, `source`, and `bash -c`.
-    fn syntax_error_status(&self, context: &ProgramContext) -> i32 {
-        let is_from_string = self.bash.runs_command_string || !self.bash.frames.is_empty();
-        if is_from_string && Version::of(context) == Version::V4_2 {
-            1
-        } else {
-            2
         }
     }
 
@@ -597,25 +517,6 @@ impl Shell {
             _ => "bash",
         }
     }
-}
-
-/// Parses the complete commands that come before a syntax error. Returns `None` if there are none,
-/// if `text` exceeds `RECOVERY_BYTES_MAX`, or if no command ends within `RECOVERY_LINES_MAX` lines
-/// of the error.
-fn parse_before_error(text: &str, error: &ParseError, version: Version) -> Option<Script> {
-    if text.len() > RECOVERY_BYTES_MAX {
-        return None;
-    }
-
-    let lines: Vec<&str> = text.split_inclusive('\n').collect();
-    let error_line = match error {
-        ParseError::Unexpected { line, .. } => *line,
-        _ => lines.len(),
-    };
-    let fewest = error_line.saturating_sub(RECOVERY_LINES_MAX).max(1);
-    (fewest..error_line)
-        .rev()
-        .find_map(|count| parser::parse(&lines[..count].concat(), version).ok())
 }
 
 /// Reports `ToolEvent::DocumentEndMissed` if the last line of an unterminated here-document looks

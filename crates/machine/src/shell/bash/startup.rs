@@ -26,7 +26,7 @@ impl Shell {
             self.reset_variables(context);
         }
 
-        let Some(text) = self.bash.pending_input.take() else {
+        let Some(mut text) = self.bash.pending_input.take() else {
             return;
         };
         if let Some((first_line, _)) = text.split_once('\n')
@@ -34,6 +34,10 @@ impl Shell {
             && first_line.ends_with('\r')
         {
             context.console.notice_once(LINE_ENDINGS_NOTICE);
+        }
+        // At the end of a file, a backslash is a line continuation.
+        if text.ends_with('\\') && !self.bash.runs_command_string {
+            text.push('\n');
         }
         self.bash.arguments = arguments;
         self.set_seconds(0, context);

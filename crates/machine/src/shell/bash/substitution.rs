@@ -6,10 +6,13 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Halt, Shell, Version,
+    Halt, Shell, Version, compiler,
     interpreter::Frame,
-    parser::{self, ParseError},
-    script::{Script, Step},
+    parser::{
+        self, ParseError, Program,
+        syntax::{CommandKind, Redirect},
+    },
+    script::{CommandStep, Script, Step},
 };
 use crate::kernel::{
     context::{Launch, ProgramContext},
@@ -32,35 +35,9 @@ impl Shell {
     /// Launches a command substitution and rewinds the script, so that the current step runs again
     /// once the substitution's output is available.
     pub(super) fn start_substitution(&mut self, command: &str, context: &mut ProgramContext) {
-        let prefix = if is_bare_input(command) {
-            "command cat "
-        } else {
-            ""
-        };
-        let script = match parser::parse(
-            &format!("{prefix}{}", command.trim_start()),
-            Version::of(context),
-        ) {
+        let script = match self.compile_substitution(command, context) {
             Ok(script) => script,
-            Err(ParseError::Unsupported(feature)) => {
-                return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
-            }
-            Err(ParseError::Incomplete | ParseError::UnterminatedHereDocument { .. }) => {
-                // The `)` after a `case` pattern ends the substitution too early.
-                let feature = "case or an unfinished command inside a command substitution";
-                return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
-            }
-            Err(_) => {
-                self.rewind_for_substitution();
-                self.bash.substitutions.push(String::new());
-                self.print_error("command substitution: syntax error", context);
-                context.console.notice_once(
-                    "This lab continues after a syntax error in a command substitution. Real Bash \
-                     stops the script if the error is inside $(…).",
-                );
-                self.status = 2;
-                return;
-            }
+            Err(halt) => return self.handle_halt(halt, context),
         };
         let pipe = context.pipes.open(Vec::new());
         self.bash.capture = Some(pipe);
@@ -73,26 +50,45 @@ impl Shell {
         self.rewind_for_substitution();
     }
 
-    /// Like [`Self::start_substitution`], for `<(...)`. `command` includes the parentheses.
+    fn compile_substitution(
+        &self,
+        text: &str,
+        context: &mut ProgramContext,
+    ) -> Result<Script, Halt> {
+        if text.contains('\n') && text.contains("LINENO") {
+            context
+                .console
+                .notice_once("Inside a multiline substitution, $LINENO might not match real Bash.");
+        }
+        let text = text.trim_start();
+        let mut program = parser::parse(text, Version::of(context));
+        if let Some(step) = bare_input(&mut program) {
+            step.words = vec!["command".to_owned(), "cat".to_owned()];
+        }
+        self.warn_about_open_document(&program, context);
+        match program.error {
+            Some(error @ (ParseError::Unsupported(_) | ParseError::Bug(_))) => Err(error.into()),
+            None if program.statements.is_empty() => Ok([Step::SetStatus(0)].into()),
+            _ => Ok(compiler::compile(&program, text)),
+        }
+    }
+
+    /// Like [`Self::start_substitution`], for `<(...)`.
     pub(super) fn start_file_substitution(&mut self, command: &str, context: &mut ProgramContext) {
-        let inner = command
-            .strip_prefix('(')
-            .and_then(|rest| rest.strip_suffix(')'));
-        let inner = inner.unwrap_or(command);
-        if is_bare_input(inner)
+        if bare_input(&mut parser::parse(command, Version::of(context))).is_some()
             && let Err(halt) = Version::of(context).reject_if_4_2("<(< file)")
         {
             return self.handle_halt(halt, context);
         }
-        self.start_substitution(inner, context);
+        self.start_substitution(command, context);
         self.bash.captures_file = self.bash.capture.is_some();
     }
 
     /// Opens the pipe for a `>(...)`, and reruns the current step with its path.
     pub(super) fn add_reader(&mut self, command: &str, context: &mut ProgramContext) {
-        let Ok(script) = parser::parse(command, Version::of(context)) else {
-            let feature = "this command in a process substitution";
-            return self.handle_halt(Halt::Unsupported(feature.to_owned()), context);
+        let script = match self.compile_substitution(command, context) {
+            Ok(script) => script,
+            Err(halt) => return self.handle_halt(halt, context),
         };
         self.rewind_for_substitution();
         let pipe = context.pipes.open(Vec::new());
@@ -188,11 +184,17 @@ impl Shell {
     }
 }
 
-/// Returns `true` for the command in `$(< file)`, which is short for `$(cat < file)`.
-fn is_bare_input(command: &str) -> bool {
-    command
-        .trim()
-        .strip_prefix('<')
-        .filter(|file| !file.starts_with(['<', '(']))
-        .is_some_and(|file| !file.trim().contains([' ', ';', '\n']) || file.contains('"'))
+/// Returns the command in `$(< file)`, which is short for `$(cat < file)`.
+fn bare_input(program: &mut Program) -> Option<&mut CommandStep> {
+    if let [statement] = &mut program.statements[..]
+        && let [chain] = &mut statement.list[..]
+        && chain.rest.is_empty()
+        && let [command] = &mut chain.first.commands[..]
+        && let [Redirect { operator: "<", .. }] = command.redirects[..]
+        && let CommandKind::Simple(step) = &mut command.kind
+    {
+        (step.words.is_empty() && step.assignments.is_empty()).then_some(step)
+    } else {
+        None
+    }
 }

@@ -1,6 +1,6 @@
 //! The release of Bash that a machine has.
 
-use dojo_base::versions::AmazonLinux;
+use dojo_base::{SIMULATOR, versions::AmazonLinux};
 
 use super::Halt;
 use crate::{Machine, kernel::context::ProgramContext};
@@ -32,6 +32,14 @@ impl Version {
             Self::V4_2 => Err(Halt::Bug(feature.to_owned())),
             Self::V5_2 => Ok(()),
         }
+    }
+
+    pub(super) fn describe_bug(self, feature: &str) -> String {
+        let [major, minor, ..] = self.parts();
+        format!(
+            "This machine has Bash {major}.{minor}, which can mishandle {feature}. {SIMULATOR} \
+             doesn't simulate that bug."
+        )
     }
 
     /// Returns the elements of `BASH_VERSINFO`.

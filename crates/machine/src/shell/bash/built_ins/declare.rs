@@ -9,7 +9,7 @@ use crate::{
             Expander, Halt, Version,
             array::Array,
             assignment::Elements,
-            parser,
+            compiler, parser,
             predefined::report_ignored_value,
             script::Step,
             variables::{Variable, split_reference},
@@ -272,7 +272,8 @@ impl Expander<'_, '_> {
         if !value.starts_with('(') || !value.ends_with(')') {
             return Ok(None);
         }
-        let script = parser::parse(&format!("array={value}"), self.version()).unwrap_or_default();
+        let text = format!("array={value}");
+        let script = compiler::compile(&parser::parse(&text, self.version()), &text);
         if let [Step::Command(command), Step::Boundary] = &*script
             && let [assignment] = command.assignments.as_slice()
             && let Some(words) = &assignment.elements

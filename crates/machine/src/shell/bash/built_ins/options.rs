@@ -44,6 +44,7 @@ impl Shell {
             return Ok(0);
         }
 
+        let original = (self.bash.options.clone(), self.bash.named_options.clone());
         let mut rest = arguments.iter().peekable();
         let mut replaces_arguments = false;
         while let Some(group) = rest.next_if(|argument| argument.starts_with(['-', '+'])) {
@@ -64,6 +65,8 @@ impl Shell {
                         continue;
                     }
                     None => {
+                        // Bash checks every letter before it applies any.
+                        (self.bash.options, self.bash.named_options) = original;
                         let problem = format!("{sign}{letter}: invalid option");
                         return Ok(self.usage_error(&problem, SET_USAGE, context));
                     }

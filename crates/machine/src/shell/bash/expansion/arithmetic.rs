@@ -4,7 +4,7 @@
 use super::{Expander, Halt};
 use crate::shell::{
     arithmetic,
-    bash::{Version, parser::scanner::unquoted},
+    bash::{Version, parser::scanner::units},
 };
 
 impl Expander<'_, '_> {
@@ -14,7 +14,7 @@ impl Expander<'_, '_> {
         arithmetic::evaluate(&text, self)
     }
 
-    /// Evaluates `((...))`, where Bash 4.2 also removes single quotes.
+    /// Evaluates `((...))` or a subscript, where Bash 4.2 also removes single quotes.
     pub fn arithmetic_command(&mut self, expression: &str) -> Result<i64, Halt> {
         let mut text = self.arithmetic_text(expression)?;
         if text.contains("\\]") {
@@ -56,7 +56,7 @@ impl Expander<'_, '_> {
 
 /// Returns `true` if there's a `$'...'` or `$"..."` that isn't inside a command substitution.
 fn has_dollar_quotes(expression: &str) -> bool {
-    unquoted(expression)
+    units(expression)
         .any(|(index, _)| matches!(expression.as_bytes()[index..], [b'$', b'\'' | b'"', ..]))
 }
 

@@ -5,7 +5,7 @@ use std::num::IntErrorKind;
 use super::{EXPANSION_BYTES_MAX, Halt};
 use crate::shell::bash::{
     Version,
-    parser::scanner::{Scope, outer_units},
+    parser::scanner::{first_unit, split_at_close, split_with},
 };
 
 /// Even an empty word counts as this many bytes, which limits the number of words.
@@ -29,7 +29,7 @@ fn expand_within(word: &str, version: Version, bytes_max: usize) -> Result<Vec<S
     if !word.contains('{') || !has_separator {
         return Ok(vec![word.to_owned()]);
     }
-    let starts: Vec<usize> = outer_units(word, Scope::WordWithBraces)
+    let starts: Vec<usize> = split_with(word, first_brace_unit)
         .filter_map(|(index, unit)| (unit == "{").then_some(index))
         .collect();
     if starts.len() > BRACES_MAX {
@@ -66,6 +66,14 @@ fn expand_within(word: &str, version: Version, bytes_max: usize) -> Result<Vec<S
     collect_limited(words, bytes_max)
 }
 
+/// Like [`first_unit`], except that brace expansion also pairs up the plain braces inside `${...}`.
+fn first_brace_unit(text: &str) -> &str {
+    if !text.starts_with("${") {
+        return first_unit(text);
+    }
+    split_at_close(&text[2..], "{", "}").map_or(text, |(_, rest)| &text[..text.len() - rest.len()])
+}
+
 /// Splits the text after a `{` into comma-separated members and whatever follows the closing brace.
 /// As in Bash, a `}` closes the group only after a comma or `..`.
 fn split_group(text: &str) -> Option<(Vec<&str>, &str)> {
@@ -73,7 +81,7 @@ fn split_group(text: &str) -> Option<(Vec<&str>, &str)> {
     let mut member_start = 0;
     let mut depth = 0_usize;
     let mut has_range = false;
-    for (index, unit) in outer_units(text, Scope::WordWithBraces) {
+    for (index, unit) in split_with(text, first_brace_unit) {
         let after = &text[index + unit.len()..];
         match (unit, depth) {
             ("}", 0) if has_range || !members.is_empty() => {

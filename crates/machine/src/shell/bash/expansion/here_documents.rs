@@ -1,11 +1,11 @@
 //! Expands the body of a here-document.
 
-use super::{Expander, Halt, Position, Quoting, join};
+use super::{Expander, Halt, Position, join};
 use crate::shell::bash::{
     Version,
     parser::{
         parameters::Expression,
-        scanner::unquoted,
+        scanner::units,
         words::{Context, Piece},
     },
 };
@@ -13,6 +13,7 @@ use crate::shell::bash::{
 impl Expander<'_, '_> {
     /// Expands the body of a here-document whose delimiter wasn't quoted.
     pub fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
+        // Only a lab saved by an older release can still have continuations here.
         let body = remove_line_continuations(body);
         let pieces = self.parse(&body, Context::HereDocument)?;
         for piece in &pieces {
@@ -22,7 +23,7 @@ impl Expander<'_, '_> {
         }
         let mut segments = Vec::new();
         self.at(Position::HereDocument, |it| {
-            it.push_pieces(pieces, Quoting::Double, &mut segments)
+            it.push_pieces(pieces, Context::HereDocument, &mut segments)
         })?;
         Ok(join(segments).text)
     }
@@ -35,10 +36,10 @@ fn check_operands(expression: &Expression, version: Version) -> Result<(), Halt>
     // it loses the closing parenthesis of `$(...)`.
     let has_own_parser = version == Version::V5_2 && !is_conditional;
     for (position, word) in expression.operands().into_iter().enumerate() {
-        let has_nested = unquoted(word).any(|(_, unit)| unit == "${");
+        let has_nested = units(word).any(|(_, unit)| unit.starts_with("${"));
         let has = |syntax: &str| {
             (has_nested && word.contains(syntax))
-                || unquoted(word).any(|(index, _)| word[index..].starts_with(syntax))
+                || units(word).any(|(index, _)| word[index..].starts_with(syntax))
         };
         if has_own_parser && has("$(") {
             return Err(Halt::unsupported(

@@ -22,10 +22,10 @@ pub(super) use self::braces::has_brace_expansion;
 use self::{
     fields::{Field, Segment, join},
     lists::Position,
-    pieces::Quoting,
 };
 use super::parser::{
-    scanner::{enclosed_length, misread_by_bash_4},
+    ParseError,
+    parameters::Expression,
     words::{self, Context, Piece, WordError},
 };
 use crate::{
@@ -71,7 +71,7 @@ pub enum Halt {
     Fatal(String),
     /// The step uses a feature that isn't simulated. Contains the feature's user-facing name.
     Unsupported(String),
-    /// Like [`Self::Unsupported`], for a feature that works in Bash 5.2 but has a bug in 4.2.
+    /// Like [`Self::Unsupported`], for a feature that this machine's version of Bash mishandles.
     Bug(String),
 }
 
@@ -104,6 +104,16 @@ impl Halt {
 
     fn bad_substitution(word: &str) -> Self {
         Self::Error(format!("{word}: bad substitution"))
+    }
+}
+
+impl From<ParseError> for Halt {
+    fn from(error: ParseError) -> Self {
+        match error {
+            ParseError::Unsupported(feature) => Self::unsupported(feature),
+            ParseError::Bug(feature) => Self::Bug(feature.to_owned()),
+            _ => Self::unsupported("an unclosed quote or a malformed expansion"),
+        }
     }
 }
 
@@ -181,10 +191,6 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     fn fields(&mut self, word: &str, is_argument: bool) -> Result<Vec<String>, Halt> {
-        if word.starts_with("<(") || word.starts_with(">(") {
-            return Ok(vec![self.substitute_process(word)?]);
-        }
-
         let mut fields: Vec<String> = Vec::new();
         let mut total_bytes = 0;
         for alternative in braces::expand(word, self.version())? {
@@ -220,24 +226,6 @@ impl<'a, 'b> Expander<'a, 'b> {
             }
         }
         Ok(fields)
-    }
-
-    /// Returns the path that `<(...)` or `>(...)` expands to.
-    fn substitute_process(&mut self, word: &str) -> Result<String, Halt> {
-        let (direction, command) = word.split_at(1);
-        if let Some(feature) = misread_by_bash_4(command) {
-            self.version().reject_if_4_2(feature)?;
-        }
-        // Bash 4.2 looks for the closing parenthesis without skipping comments or here-documents.
-        let plain = format!("${}", command.replace(['<', '#'], "_"));
-        if enclosed_length(&plain) != Some(plain.len()) {
-            self.version()
-                .reject_if_4_2("an unmatched quote or parenthesis in a process substitution")?;
-        }
-        self.substitute(match direction {
-            "<" => Halt::NeedsFile(command.to_owned()),
-            _ => Halt::NeedsReader(command.to_owned()),
-        })
     }
 
     /// Expands a word into a single string, without brace expansion, field splitting, or globbing.
@@ -341,7 +329,7 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     fn segments_in(&mut self, word: &str, context: Context) -> Result<Vec<Segment>, Halt> {
         let mut segments = Vec::new();
-        self.push_pieces(self.parse(word, context)?, Quoting::None, &mut segments)?;
+        self.push_pieces(self.parse(word, context)?, context, &mut segments)?;
         Ok(segments)
     }
 
@@ -353,19 +341,18 @@ impl<'a, 'b> Expander<'a, 'b> {
                 &self.shell.field_separators(self.context),
             ));
         }
-        let lists = ["$@", "$*", "${@", "${*", "${!", "[@]", "[*]"];
-        if lists.iter().any(|syntax| word.contains(syntax)) {
+        if could_have_list(&self.parse(word, Context::Word)?) {
             return Err(Halt::unsupported(
-                "a list and an unquoted literal $ in the same word",
+                "an unquoted literal $ after a list or a nested expansion",
             ));
         }
         Ok(vec![join(segments)])
     }
 
     fn parse<'w>(&self, word: &'w str, context: Context) -> Result<Vec<Piece<'w>>, Halt> {
-        match words::parse(word, context) {
+        match words::parse(word, context, self.version()) {
             Ok(pieces) => Ok(pieces),
-            Err(WordError::Unclosed) => Err(Halt::unsupported("an unclosed quote or expansion")),
+            Err(WordError::Syntax(error)) => Err(error.into()),
             Err(WordError::BadSubstitution(text)) => {
                 if text.contains(']') {
                     self.version().reject_if_4_2(TEXT_AFTER_SUBSCRIPT)?;
@@ -429,6 +416,15 @@ fn last_dollar_is_literal(pieces: &[Piece]) -> bool {
             )
         })
         .any(|piece| matches!(piece, Piece::Text(text) if text.contains('$')))
+}
+
+fn could_have_list(pieces: &[Piece]) -> bool {
+    pieces.iter().any(|piece| match piece {
+        Piece::DoubleQuoted(inner) => could_have_list(inner),
+        Piece::Parameter(Expression::Conditional(_, it)) if it.word.contains('$') => true,
+        Piece::Parameter(expression) => expression.could_be_list(),
+        _ => false,
+    })
 }
 
 fn within_limit(text: String) -> Result<String, Halt> {

@@ -5,7 +5,7 @@ use brush_parser::word::{Parameter, SpecialParameter};
 use dojo_base::SIMULATOR;
 
 use super::{
-    Expander, Halt, Quoting, Segment,
+    Expander, Halt, Segment,
     lists::{List, Origin, Position},
 };
 use crate::shell::bash::{
@@ -161,16 +161,12 @@ impl Expander<'_, '_> {
         quoted: bool,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
-        if word.contains("$({") {
-            self.version()
-                .reject_if_4_2("a command group inside ${…}")?;
-        }
-        let (context, quoting) = match (self.position, self.version()) {
-            _ if quoted => (Context::QuotedOperand, Quoting::QuotedOperand),
-            (Position::Assignment, Version::V5_2) => (Context::Value, Quoting::Operand),
-            _ => (Context::Word, Quoting::Operand),
+        let context = match (self.position, self.version()) {
+            _ if quoted => Context::QuotedOperand,
+            (Position::Assignment, Version::V5_2) => Context::ValueOperand,
+            _ => Context::Operand,
         };
-        self.push_pieces(self.parse(word, context)?, quoting, segments)
+        self.push_pieces(self.parse(word, context)?, context, segments)
     }
 
     /// Performs the assignment in `${name:=word}` and returns the new value.

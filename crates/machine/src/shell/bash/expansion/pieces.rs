@@ -3,10 +3,10 @@
 use super::{Expander, Halt, Segment};
 use crate::{
     shell::bash::{
-        is_identifier_char,
+        Version, is_identifier_char,
         parser::{
             parameters::Expression,
-            scanner::{enclosed_length, misread_by_bash_4},
+            scanner::first_unit,
             words::{Context, Piece},
         },
     },
@@ -16,24 +16,12 @@ use crate::{
 /// How deeply quotes and expansions can be nested. Each level uses more of the stack.
 const NESTING_MAX: usize = 40;
 
-/// Where the pieces of a word appear, which determines what quotes mean and what's split.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Quoting {
-    None,
-    /// Inside double quotes or a here-document.
-    Double,
-    /// The word in an unquoted `${name:-word}`. Even its plain text is split into fields.
-    Operand,
-    /// The word in `"${name:-word}"`, where single quotes are ordinary characters.
-    QuotedOperand,
-}
-
 impl Expander<'_, '_> {
     /// Expands `pieces` and appends the results to `segments`.
     pub(super) fn push_pieces(
         &mut self,
         pieces: Vec<Piece>,
-        quoting: Quoting,
+        context: Context,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
         if self.nesting_depth > NESTING_MAX {
@@ -42,7 +30,7 @@ impl Expander<'_, '_> {
         self.nesting_depth += 1;
         let result = pieces
             .into_iter()
-            .try_for_each(|piece| self.push_piece(piece, quoting, segments));
+            .try_for_each(|piece| self.push_piece(piece, context, segments));
         self.nesting_depth -= 1;
         result
     }
@@ -50,27 +38,27 @@ impl Expander<'_, '_> {
     fn push_piece(
         &mut self,
         piece: Piece,
-        quoting: Quoting,
+        context: Context,
         segments: &mut Vec<Segment>,
     ) -> Result<(), Halt> {
-        let quoted = matches!(quoting, Quoting::Double | Quoting::QuotedOperand);
+        let quoted = context.is_quoted();
         let segment = match piece {
             Piece::Text(text) => Segment::Text {
                 text: text.to_owned(),
                 quoted,
-                splits: quoting == Quoting::Operand,
+                splits: matches!(context, Context::Operand | Context::ValueOperand),
             },
             // A backslash before a newline is a line continuation.
             Piece::Escaped('\n') => return Ok(()),
             Piece::Escaped(character)
-                if quoting == Quoting::QuotedOperand && !"$`\"\\}".contains(character) =>
+                if context == Context::QuotedOperand && !"$`\"\\}".contains(character) =>
             {
                 Segment::literal(format!("\\{character}"))
             }
             Piece::Escaped(character) => Segment::literal(character.to_string()),
             Piece::SingleQuoted(text) if quoted => {
                 segments.push(Segment::literal("'".to_owned()));
-                self.push_pieces(self.parse(text, Context::QuotedOperand)?, quoting, segments)?;
+                self.push_pieces(self.parse(text, Context::QuotedOperand)?, context, segments)?;
                 Segment::literal("'".to_owned())
             }
             Piece::SingleQuoted(text) => Segment::literal(text.to_owned()),
@@ -87,12 +75,22 @@ impl Expander<'_, '_> {
             Piece::Parameter(expression) => {
                 return self.push_parameter(expression, quoted, segments);
             }
+            // Bash doesn't run an empty command, so `$?` keeps its value.
+            Piece::Command(command) if is_empty_command(&command, self.version()) => {
+                Segment::substituted(String::new(), quoted)
+            }
             Piece::Command(command) => {
-                if let Some(feature) = misread_by_bash_4(&command) {
-                    self.version().reject_if_4_2(feature)?;
-                }
                 let output = self.substitute(Halt::NeedsOutput(command))?;
                 Segment::substituted(output, quoted)
+            }
+            Piece::ProcessOutput(_) | Piece::ProcessInput(_) if quoted => {
+                return Err(Halt::unsupported("a process substitution inside \"${…}\""));
+            }
+            Piece::ProcessOutput(command) => {
+                Segment::literal(self.substitute(Halt::NeedsFile(command.to_owned()))?)
+            }
+            Piece::ProcessInput(command) => {
+                Segment::literal(self.substitute(Halt::NeedsReader(command.to_owned()))?)
             }
             Piece::Arithmetic(expression) => {
                 Segment::substituted(self.arithmetic_in_word(expression)?.to_string(), quoted)
@@ -111,7 +109,7 @@ impl Expander<'_, '_> {
             return Err(Halt::unsupported("this use of $'…' inside \"${…}\""));
         }
         let mut contents = Vec::new();
-        self.push_pieces(pieces, Quoting::Double, &mut contents)?;
+        self.push_pieces(pieces, Context::DoubleQuotes, &mut contents)?;
         // Quotes produce a field even if they're empty, except around an empty list.
         let has_empty_list = contents.iter().any(|it| matches!(it, Segment::EmptyList));
         if !has_empty_list || !contents.iter().all(Segment::is_empty) {
@@ -136,6 +134,13 @@ impl Expander<'_, '_> {
     }
 }
 
+fn is_empty_command(command: &str, version: Version) -> bool {
+    match version {
+        Version::V4_2 => matches!(command, "" | "\n"),
+        Version::V5_2 => command.trim_matches([' ', '\t', '\n']).is_empty(),
+    }
+}
+
 /// Inside `"${...}"`, Bash can decode `$'...'` and then parse the result again. Returns `true` if
 /// that could extend a variable's name, as in `$a$'b'`, or turn a default value into syntax.
 fn has_reparsed_text(piece: &Piece) -> bool {
@@ -148,7 +153,7 @@ fn has_reparsed_text(piece: &Piece) -> bool {
     words.iter().any(|word| {
         word.match_indices("$'").any(|(index, _)| {
             let (before, rest) = word.split_at(index);
-            let text = enclosed_length(rest).map_or("", |length| &rest[2..length - 1]);
+            let text = first_unit(rest)[2..].strip_suffix('\'').unwrap_or_default();
             let follows_name = before.trim_end_matches(is_identifier_char).ends_with('$');
             (follows_name && text.starts_with(is_identifier_char))
                 || (is_conditional && text.contains(['$', '`', '"', '\'', '}']))

@@ -2,7 +2,7 @@
 
 use brush_parser::word::SubstringMatchKind;
 
-use super::{EXPANSION_BYTES_MAX, Expander, Halt, Quoting, Segment, parameter::Value};
+use super::{EXPANSION_BYTES_MAX, Expander, Halt, Segment, parameter::Value};
 use crate::shell::bash::{
     Version,
     parser::{
@@ -106,7 +106,7 @@ impl Expander<'_, '_> {
                 _ => ("", ""),
             };
             segments.push(Segment::literal(before.to_owned()));
-            self.push_pieces(vec![piece], Quoting::QuotedOperand, &mut segments)?;
+            self.push_pieces(vec![piece], Context::QuotedOperand, &mut segments)?;
             segments.push(Segment::literal(after.to_owned()));
         }
         Ok(segments)

@@ -1,87 +1,93 @@
-//! Checks the tokens in `[[ ... ]]` for problems that `brush-parser` doesn't report.
+//! Parses `[[ ... ]]`.
 
-use brush_parser::{ParserOptions, Token, parse_tokens};
+use super::{
+    ParseResult, Parser, Version,
+    lexer::WordKind,
+    syntax::{Condition, Connective},
+};
 
-use super::{ParseError, parenthesis_depth, tokens::is_descriptor};
+/// The letter of each unary operator, such as `-f`.
+const UNARY_LETTERS: &[u8] = b"abcdefghknoprstuvwxzGLNORS";
 
-/// Each unclosed parenthesis in a regular expression doubles the parsing time.
-const PARENTHESIS_DEPTH_MAX: usize = 12;
+const BINARY_OPERATORS: [&str; 15] = [
+    "=", "==", "!=", "=~", "<", ">", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef",
+];
 
-/// Each logical operator adds a level to the syntax tree, which is processed recursively.
-const OPERATORS_MAX: usize = 150;
+impl Parser<'_> {
+    /// Parses everything after `[[`.
+    pub(super) fn condition(&mut self) -> ParseResult<Condition> {
+        self.condition_through("]]")
+            .map_err(|error| error.inside("[[ … ]]"))
+    }
 
-/// Rejects a `[[ ... ]]` that's too complex to parse, even if it's missing its `]]`.
-pub(super) fn check_size(tokens: &[Token]) -> Result<(), ParseError> {
-    for part in tokens.split(|token| token.to_str() == "]]") {
-        let Some(start) = part.iter().position(|token| token.to_str() == "[[") else {
-            continue;
+    fn condition_through(&mut self, end: &str) -> ParseResult<Condition> {
+        let mut alternatives = Vec::new();
+        while alternatives.is_empty() || self.eat("||") {
+            let mut terms = Vec::new();
+            while terms.is_empty() || self.eat("&&") {
+                terms.push(self.nested(Self::term)?);
+                self.skip_newlines();
+            }
+            alternatives.push(Condition::Joined(Connective::And, terms));
+        }
+        self.expect(end)?;
+        Ok(Condition::Joined(Connective::Or, alternatives))
+    }
+
+    fn term(&mut self) -> ParseResult<Condition> {
+        self.skip_newlines();
+        let mut is_negated = false;
+        while self.eat("!") {
+            // In Bash 4.2, a second `!` doesn't cancel the first.
+            is_negated = !is_negated || self.version == Version::V4_2;
+            self.skip_newlines();
+        }
+        if self.cursor.at("!(") {
+            self.reject("!( without a space inside [[ … ]]");
+        }
+        let term = if self.eat("(") {
+            self.condition_through(")")?
+        } else {
+            Condition::Test(self.test()?)
         };
-        let condition = &part[start..];
-        let operators = condition
-            .iter()
-            .filter(|token| matches!(token.to_str(), "!" | "&&" | "||"));
-        if operators.count() > OPERATORS_MAX || parenthesis_depth(condition) > PARENTHESIS_DEPTH_MAX
-        {
-            return Err(ParseError::Unsupported(
-                "a [[ … ]] expression with this many operators or parentheses",
-            ));
+        Ok(if is_negated {
+            Condition::Not(Box::new(term))
+        } else {
+            term
+        })
+    }
+
+    fn test(&mut self) -> ParseResult<Vec<String>> {
+        let first = self.operand(WordKind::Plain)?;
+        if self.is_unary_operator(&first) {
+            return Ok(vec![first, self.operand(WordKind::Plain)?]);
+        }
+        if self.at_any(&["]]", "&&", "||", ")"]) {
+            return Ok(vec!["-n".to_owned(), first]);
+        }
+        let Some(operator) = BINARY_OPERATORS.into_iter().find(|it| self.eat(it)) else {
+            return Err(self.unexpected());
+        };
+        let kind = match operator {
+            "=" | "==" | "!=" => WordKind::Pattern,
+            "=~" => WordKind::Regex,
+            _ => WordKind::Plain,
+        };
+        Ok(vec![first, operator.to_owned(), self.operand(kind)?])
+    }
+
+    fn is_unary_operator(&self, word: &str) -> bool {
+        match word.as_bytes() {
+            b"-R" => self.version == Version::V5_2,
+            [b'-', letter] => UNARY_LETTERS.contains(letter),
+            _ => false,
         }
     }
-    Ok(())
-}
 
-/// Returns `true` if a `[[ ... ]]` in `tokens` has a syntax error.
-pub(super) fn has_syntax_error(tokens: &[Token]) -> bool {
-    conditions(tokens).any(|condition| parse_tokens(condition, &ParserOptions::default()).is_err())
-}
-
-/// Rejects a missing or extra space that the parser would read differently from Bash.
-pub(super) fn check_spacing(tokens: &[Token]) -> Result<(), ParseError> {
-    for condition in conditions(tokens) {
-        for (index, pair) in condition.windows(2).enumerate() {
-            let feature = match pair[0].to_str() {
-                "[[" | "&&" | "||" | "(" | "!" if pair[1].to_str().starts_with("!(") => {
-                    "!( without a space inside [[ … ]]"
-                }
-                "=~" if has_unquoted_space(&condition[index + 1..]) => {
-                    "unquoted spaces in a regular expression"
-                }
-                _ if is_descriptor(&pair[0], &pair[1]) => {
-                    "a number directly before < or > inside [[ … ]]"
-                }
-                _ => continue,
-            };
-            return Err(ParseError::Unsupported(feature));
+    fn operand(&mut self, kind: WordKind) -> ParseResult<String> {
+        if self.at("]]") {
+            return Err(self.unexpected());
         }
+        self.expect_word(kind)
     }
-    Ok(())
-}
-
-/// Returns the tokens of each `[[ ... ]]`, including the brackets.
-fn conditions(tokens: &[Token]) -> impl Iterator<Item = &[Token]> {
-    tokens
-        .split_inclusive(|token| token.to_str() == "]]")
-        .filter(|part| part.last().is_some_and(|last| last.to_str() == "]]"))
-        .filter_map(|part| Some(&part[part.iter().rposition(|token| token.to_str() == "[[")?..]))
-}
-
-/// Checks the regular expression at the start of `tokens`. Bash allows spaces only inside its
-/// parentheses, and the parser keeps only single ones.
-fn has_unquoted_space(tokens: &[Token]) -> bool {
-    let mut depth = 0_usize;
-    for pair in tokens.windows(2) {
-        match pair[0].to_str() {
-            "(" => depth += 1,
-            ")" => depth = depth.saturating_sub(1),
-            _ => {}
-        }
-        if depth == 0 && matches!(pair[1].to_str(), "]]" | "&&" | "||" | ")" | "\n") {
-            break;
-        }
-        let spaces_allowed = usize::from(depth > 0);
-        if pair[1].location().start.index > pair[0].location().end.index + spaces_allowed {
-            return true;
-        }
-    }
-    false
 }

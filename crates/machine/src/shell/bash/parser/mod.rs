@@ -1,216 +1,129 @@
-//! Parses Bash source text into a [`Script`].
+//! A recursive-descent parser for Bash.
 //!
-//! The `brush-parser` crate parses commands. This module screens out input that would make it
-//! hang, panic, or overflow the stack, and translates its errors. Each word is parsed later, by
-//! [`words`], when it's expanded.
+//! There's no separate tokenizer, because where a word ends depends on the grammar around it. The
+//! [`syntax`] tree holds each word as source text, which [`words`] splits up when it's expanded.
 
+mod compound;
 mod conditions;
-mod masks;
+mod cursor;
+mod error;
+mod lexer;
+mod lists;
 pub(super) mod parameters;
-mod reserved_words;
+mod redirections;
 pub(super) mod scanner;
-mod source;
-mod tokens;
+mod simple;
+mod substitutions;
+pub(super) mod syntax;
 pub(super) mod words;
 
-use brush_parser::{ParserOptions, Token, TokenizerError, parse_tokens, tokenize_str};
+use std::{collections::BTreeSet, rc::Rc};
 
-pub(super) use self::masks::unmask;
-use super::{Version, compiler, script::Script};
+pub(super) use self::error::ParseError;
+use self::{
+    cursor::Cursor,
+    syntax::{HereDocument, Statement},
+};
+use super::Version;
 
-/// The maximum nesting depth of brackets or compound commands. The parser recurses for each level,
-/// so this limit prevents a stack overflow.
-const NESTING_MAX: usize = 40;
+/// How deeply commands, quotes, and expansions can be nested. This prevents a stack overflow.
+const NESTING_MAX: usize = 80;
 
-/// Like [`NESTING_MAX`], but allowing for a pair of quotes at each level.
-const SCOPES_MAX: usize = 2 * NESTING_MAX;
+type ParseResult<T> = Result<T, ParseError>;
 
-/// The maximum number of consecutive opening parentheses. `((` can start either an arithmetic
-/// command or two subshells, and the parser tries both, so each extra `(` doubles the parsing time.
-const CONSECUTIVE_PARENTHESES_MAX: usize = 8;
-
-const TOO_DEEP: ParseError = ParseError::Unsupported("commands nested this deeply");
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ParseError {
-    /// The input ends inside a quote, group, or command list. An interactive shell prompts for
-    /// another line.
-    Incomplete,
-    /// The here-document that starts on `line` is missing its closing delimiter.
-    UnterminatedHereDocument {
-        delimiter: String,
-        line: usize,
-    },
-    Unexpected {
-        token: String,
-        line: usize,
-    },
-    /// The text uses a feature that isn't simulated. Contains the feature's user-facing name.
-    Unsupported(&'static str),
+pub struct Program {
+    /// The statements before the first error. Bash runs these before it reports the error.
+    pub statements: Vec<Statement>,
+    pub error: Option<ParseError>,
+    /// The first here-document that's missing its closing delimiter.
+    pub open_document: Option<Rc<HereDocument>>,
+    /// Whether an interactive shell would prompt for another line.
+    pub is_incomplete: bool,
 }
 
-impl ParseError {
-    fn unexpected(token: &Token) -> Self {
-        Self::Unexpected {
-            token: token.to_str().to_owned(),
-            line: token.location().start.line,
+pub fn parse(text: &str, version: Version) -> Program {
+    // Bash supplies a missing newline, but 5.2 doesn't let it turn into a line continuation.
+    let is_terminated = text.ends_with('\n') || (version == Version::V5_2 && text.ends_with('\\'));
+    let text = [text, if is_terminated { "" } else { "\n" }].concat();
+
+    let mut parser = Parser::new(&text, version);
+    let mut statements = Vec::new();
+    parser.cursor.skip_continuations();
+    let error = loop {
+        match parser.statement() {
+            Ok(Some(statement)) if parser.rejection.is_none() => statements.push(statement),
+            result => break result.err(),
         }
-    }
-}
-
-/// Parses and compiles `text`. Input that would hang or crash `brush-parser` is rejected as
-/// `ParseError::Unsupported`.
-pub fn parse(text: &str, version: Version) -> Result<Script, ParseError> {
-    parse_text(text, version).map_err(|error| {
-        // The tokenizer takes the `)` after a `case` pattern for the end of the substitution.
-        let has_case = ["$(", "<("]
-            .into_iter()
-            .any(|opening| text.split(opening).skip(1).any(|it| it.contains("case ")));
-        let is_closed = text
-            .split("esac")
-            .skip(1)
-            .any(|rest| rest.trim_start().starts_with(')'));
-        match error {
-            ParseError::Unexpected { .. } if has_case => {
-                ParseError::Unsupported("case inside a command substitution")
-            }
-            ParseError::Incomplete if has_case && is_closed => {
-                ParseError::Unsupported("case inside a command substitution")
-            }
-            error => error,
-        }
-    })
-}
-
-fn parse_text(text: &str, version: Version) -> Result<Script, ParseError> {
-    if text.contains(masks::is_mask) {
-        return Err(ParseError::Unsupported(
-            "the characters U+FDD0 through U+FDDA",
-        ));
-    }
-    if has_too_many_parentheses(text) {
-        return Err(ParseError::Unsupported("this many nested parentheses"));
-    }
-    if bracket_depth(text, "({", ")}") > NESTING_MAX {
-        return Err(TOO_DEEP);
-    }
-
-    let masked = source::prepare(text)?;
-    let mut tokens =
-        tokenize_str(&masked).map_err(|error| convert_tokenizer_error(&masked, &error))?;
-    for token in &mut tokens {
-        if let Token::Word(word, _) = token {
-            *word = unmask(word);
-        }
-    }
-    let text = unmask(&masked);
-    reserved_words::check(&mut tokens, version)?;
-    check_nesting(&tokens)?;
-    tokens::correct(&mut tokens, &text, version)?;
-
-    match parse_tokens(&tokens, &ParserOptions::default()) {
-        Ok(program) => compiler::compile(&program, &text),
-        Err(_) if conditions::has_syntax_error(&tokens) => Err(ParseError::Unsupported(
-            "the error message for an invalid [[ … ]] expression",
-        )),
-        Err(brush_parser::ParseError::ParsingNear(position)) => {
-            let token = tokens
-                .iter()
-                .find(|token| token.location().start.index >= position.index);
-            let name = match token.map(Token::to_str) {
-                None | Some("\n") => "newline",
-                Some(name) => name,
-            };
-            Err(ParseError::Unexpected {
-                token: unmask(name),
-                line: position.line,
-            })
-        }
-        // The text ends with a redirection operator. Its target must be on the same line, so this
-        // is a syntax error rather than incomplete input.
-        Err(_)
-            if tokens
-                .last()
-                .is_some_and(|last| is_redirection(last.to_str())) =>
-        {
-            Err(ParseError::Unexpected {
-                token: "newline".to_owned(),
-                line: text.lines().count(),
-            })
-        }
-        Err(_) => Err(ParseError::Incomplete),
-    }
-}
-
-fn is_redirection(operator: &str) -> bool {
-    matches!(
-        operator,
-        "<" | ">" | ">>" | "<<" | "<<-" | "<<<" | "<&" | ">&" | "&>" | "&>>" | "<>" | ">|"
-    )
-}
-
-/// Returns the maximum nesting depth of the given brackets in `text`, counting quoted ones too.
-pub fn bracket_depth(text: &str, opening: &str, closing: &str) -> usize {
-    let mut depth = 0_usize;
-    let mut deepest = 0;
-    for character in text.chars() {
-        if opening.contains(character) {
-            depth += 1;
-        } else if closing.contains(character) {
-            depth = depth.saturating_sub(1);
-        }
-        deepest = deepest.max(depth);
-    }
-    deepest
-}
-
-/// Checks the nesting that [`bracket_depth`] can't see until the text is tokenized.
-fn check_nesting(tokens: &[Token]) -> Result<(), ParseError> {
-    if parenthesis_depth(tokens) > NESTING_MAX {
-        return Err(TOO_DEEP);
-    }
-    conditions::check_size(tokens)
-}
-
-fn parenthesis_depth(tokens: &[Token]) -> usize {
-    let parentheses: String = tokens
-        .iter()
-        .map(Token::to_str)
-        .filter(|token| matches!(*token, "(" | ")"))
-        .collect();
-    bracket_depth(&parentheses, "(", ")")
-}
-
-fn has_too_many_parentheses(text: &str) -> bool {
-    text.split(|c: char| c != '(' && c != ' ')
-        .any(|run| run.matches('(').count() > CONSECUTIVE_PARENTHESES_MAX)
-}
-
-/// Returns `true` for a line such as `EOF)`, which ends both a here-document and a `$(...)`.
-pub fn closes_substitution(line: &str, delimiter: &str) -> bool {
-    let rest = line.trim_start_matches('\t').strip_prefix(delimiter);
-    !delimiter.is_empty() && rest.is_some_and(|rest| rest.trim_start().starts_with(')'))
-}
-
-fn convert_tokenizer_error(text: &str, error: &TokenizerError) -> ParseError {
-    let TokenizerError::UnterminatedHereDocuments(delimiter, _) = error else {
-        return ParseError::Incomplete;
     };
-    let delimiter = unmask(delimiter.trim()).replace(['\'', '"', '\\'], "");
-    let is_in_substitution = text.split("$(").skip(1).any(|rest| {
-        rest.split_once("<<")
-            .is_some_and(|(command, _)| !command.contains(')'))
-    });
-    if is_in_substitution
-        && text
-            .lines()
-            .any(|line| closes_substitution(line, &delimiter))
-    {
-        return ParseError::Unsupported("closing $(…) on the line that ends a here-document");
+    Program {
+        statements,
+        is_incomplete: parser.cursor.ended_in_continuation()
+            || parser.open_document.is_some()
+            || error.as_ref().is_some_and(ParseError::is_incomplete),
+        error: parser.rejection.or(error),
+        open_document: parser.open_document,
     }
-    let line = text
-        .lines()
-        .position(|line| line.contains("<<"))
-        .map_or(1, |index| index + 1);
-    ParseError::UnterminatedHereDocument { delimiter, line }
+}
+
+struct Parser<'a> {
+    cursor: Cursor<'a>,
+    version: Version,
+    depth: usize,
+    /// The here-documents whose bodies follow the current line.
+    pending_documents: Vec<Rc<HereDocument>>,
+    /// The line where Bash 4.2 expects those bodies. It reads them as soon as a nested list ends,
+    /// even if the current line is continued.
+    documents_due: Option<usize>,
+    open_document: Option<Rc<HereDocument>>,
+    /// The innermost `$(...)`, `<(...)`, or `>(...)` that's being parsed.
+    substitution: Option<substitutions::Substitution>,
+    /// The offset of each `((` that turned out to open two subshells. Trying each one as arithmetic
+    /// only once keeps nested input from taking exponential time.
+    nested_subshells: BTreeSet<usize>,
+    needs_extglob: bool,
+    rejection: Option<ParseError>,
+}
+
+impl<'a> Parser<'a> {
+    fn new(text: &'a str, version: Version) -> Self {
+        Self {
+            cursor: Cursor::new(text),
+            version,
+            depth: 0,
+            pending_documents: Vec::new(),
+            documents_due: None,
+            open_document: None,
+            substitution: None,
+            nested_subshells: BTreeSet::new(),
+            needs_extglob: false,
+            rejection: None,
+        }
+    }
+
+    /// Calls `parse` one level deeper. Every recursive rule must go through this method.
+    fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
+        if self.depth == NESTING_MAX {
+            return Err(ParseError::Unsupported(
+                "commands or expansions nested this deeply",
+            ));
+        }
+        self.depth += 1;
+        let result = parse(self);
+        self.depth -= 1;
+        result
+    }
+
+    /// Rejects the current statement once it's complete. Failing right away would make the rest of
+    /// a pasted statement run as separate commands.
+    fn reject(&mut self, feature: &'static str) {
+        self.rejection
+            .get_or_insert(ParseError::Unsupported(feature));
+    }
+
+    /// Like [`Self::reject`], for valid syntax that `version` mishandles.
+    fn reject_in(&mut self, version: Version, feature: &'static str) {
+        if self.version == version {
+            self.rejection.get_or_insert(ParseError::Bug(feature));
+        }
+    }
 }

@@ -2,12 +2,12 @@
 
 use brush_parser::{
     ParserOptions,
-    word::{Parameter, SubstringMatchKind, parse_parameter},
+    word::{Parameter, SpecialParameter, SubstringMatchKind, parse_parameter},
 };
 
 use super::{
     super::variables::{is_identifier, is_identifier_char},
-    scanner::{split_at_close, unquoted},
+    scanner::{split_at_close, units},
 };
 use crate::shell::pattern::MatchLength;
 
@@ -33,6 +33,23 @@ pub enum Expression<'a> {
 }
 
 impl Expression<'_> {
+    /// Returns `true` if this could expand to a list, as `$@` does.
+    pub fn could_be_list(&self) -> bool {
+        match self {
+            Self::Plain(subject) | Self::Conditional(subject, _) | Self::Modified(subject, _) => {
+                let (parameter, is_indirect) = subject;
+                *is_indirect
+                    || matches!(
+                        parameter,
+                        Parameter::NamedWithAllIndices { .. }
+                            | Parameter::Special(SpecialParameter::AllPositionalParameters { .. })
+                    )
+            }
+            Self::Length(_) => false,
+            Self::Keys { .. } | Self::Names { .. } => true,
+        }
+    }
+
     /// Returns the unexpanded words that follow the operator.
     pub fn operands(&self) -> Vec<&str> {
         match self {
@@ -243,7 +260,7 @@ fn parse_replacement(text: &str) -> Operator<'_> {
         _ => (SubstringMatchKind::FirstOccurrence, text),
     };
     // In `${name///}`, the third slash is the pattern.
-    let (pattern, replacement) = unquoted(rest)
+    let (pattern, replacement) = units(rest)
         .skip(usize::from(text.starts_with("//")))
         .find(|(_, unit)| *unit == "/")
         .map_or((rest, ""), |(index, _)| {

@@ -1,11 +1,11 @@
 //! Splits a word into text, quotes, and expansions.
 //!
-//! The word grammar in `brush-parser` takes exponential time on nested or malformed expansions, so
-//! it isn't used. Like Bash, this parser finds where each expansion ends and leaves any nested
-//! words unparsed until they're needed.
+//! Like Bash, this parser finds where each expansion ends and leaves any nested words unparsed
+//! until they're needed.
 
 use super::{
     super::variables::is_identifier_char,
+    ParseError, Version,
     parameters::{self, Expression},
     scanner::{enclosed_length, split_at_close},
 };
@@ -24,10 +24,14 @@ pub enum Piece<'a> {
     Tilde(&'a str),
     Parameter(Expression<'a>),
     Command(String),
+    /// `<(...)`.
+    ProcessOutput(&'a str),
+    /// `>(...)`.
+    ProcessInput(&'a str),
     Arithmetic(&'a str),
 }
 
-/// Where text appears, which determines the characters that are special in it.
+/// Where text appears, which determines what's special in it and whether it's split into fields.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Context {
     Word,
@@ -35,42 +39,54 @@ pub enum Context {
     Value,
     DoubleQuotes,
     HereDocument,
-    /// The word in `"${name:-word}"`.
+    /// The word in an unquoted `${name:-word}`. Even its plain text is split into fields.
+    Operand,
+    /// An [`Self::Operand`] whose tildes expand as in a [`Self::Value`].
+    ValueOperand,
+    /// The word in `"${name:-word}"`, where single quotes are kept.
     QuotedOperand,
     /// Double quotes inside a [`Self::QuotedOperand`], where a backslash escapes any character.
     NestedQuotes,
 }
 
 impl Context {
-    fn is_quoted(self) -> bool {
-        matches!(
+    pub fn is_quoted(self) -> bool {
+        !matches!(
             self,
-            Self::DoubleQuotes | Self::HereDocument | Self::NestedQuotes
+            Self::Word | Self::Value | Self::Operand | Self::ValueOperand
         )
+    }
+
+    fn recognizes_quotes(self) -> bool {
+        !self.is_quoted() || self == Self::QuotedOperand
     }
 
     fn can_escape(self, character: char) -> bool {
         match self {
-            Self::Word | Self::Value | Self::QuotedOperand | Self::NestedQuotes => true,
             Self::DoubleQuotes => "$`\\\"".contains(character),
             Self::HereDocument => "$`\\".contains(character),
+            _ => true,
         }
     }
 }
 
 pub enum WordError<'a> {
-    /// A quote or expansion is never closed.
-    Unclosed,
+    /// A quote or expansion can't be parsed.
+    Syntax(ParseError),
     /// Holds the word or quoted string that contains an invalid `${...}`.
     BadSubstitution(&'a str),
 }
 
-pub fn parse(text: &str, context: Context) -> Result<Vec<Piece<'_>>, WordError<'_>> {
+pub fn parse(
+    text: &str,
+    context: Context,
+    version: Version,
+) -> Result<Vec<Piece<'_>>, WordError<'_>> {
     let mut pieces = Vec::new();
     let mut text_start = 0;
     let mut position = 0;
     while let Some(character) = text[position..].chars().next() {
-        let Some((piece, length)) = read_special(text, position, context)? else {
+        let Some((piece, length)) = read_special(text, position, context, version)? else {
             position += character.len_utf8();
             continue;
         };
@@ -92,13 +108,15 @@ fn read_special(
     text: &str,
     position: usize,
     context: Context,
+    version: Version,
 ) -> Result<Option<(Piece<'_>, usize)>, WordError<'_>> {
     let (before, rest) = text.split_at(position);
     let opening_length = match rest.as_bytes() {
         [b'$', b'{' | b'(' | b'[', ..] => 2,
+        [b'<' | b'>', b'(', ..] if !context.is_quoted() => 2,
         [b'`', ..] => 1,
-        [b'$', b'\'' | b'"', ..] if !context.is_quoted() => 2,
-        [b'\'' | b'"', ..] if !context.is_quoted() => 1,
+        [b'$', b'\'' | b'"', ..] if context.recognizes_quotes() => 2,
+        [b'\'' | b'"', ..] if context.recognizes_quotes() => 1,
         [b'$', ..] => {
             let parsed = parameters::parse_unbraced(&rest[1..]);
             return Ok(parsed.map(|(it, length)| (Piece::Parameter(it), 1 + length)));
@@ -113,20 +131,22 @@ fn read_special(
 
     let opening = &rest[..opening_length];
     let start = usize::from(opening == "$\"");
-    let length = start + enclosed_length(&rest[start..]).ok_or(WordError::Unclosed)?;
+    let length = start + enclosed_length(&rest[start..], version).map_err(WordError::Syntax)?;
     let inner = &rest[opening_length..length - 1];
     let piece = match opening {
         "'" => Piece::SingleQuoted(inner),
         "$'" => Piece::AnsiQuoted(inner),
         "`" => Piece::Command(backquoted_command(inner, context)),
+        "<(" => Piece::ProcessOutput(inner),
+        ">(" => Piece::ProcessInput(inner),
         "$[" => Piece::Arithmetic(inner),
         "$(" => arithmetic_expression(inner)
             .map_or_else(|| Piece::Command(inner.to_owned()), Piece::Arithmetic),
         "${" => Piece::Parameter(parameters::parse(inner).ok_or(WordError::BadSubstitution(text))?),
         _ if context == Context::QuotedOperand => {
-            Piece::DoubleQuoted(parse(inner, Context::NestedQuotes)?)
+            Piece::DoubleQuoted(parse(inner, Context::NestedQuotes, version)?)
         }
-        _ => Piece::DoubleQuoted(parse(inner, Context::DoubleQuotes)?),
+        _ => Piece::DoubleQuoted(parse(inner, Context::DoubleQuotes, version)?),
     };
     Ok(Some((piece, length)))
 }
@@ -142,8 +162,8 @@ fn read_tilde<'a>(before: &str, after: &'a str, context: Context) -> Option<(Pie
         .strip_suffix(':')
         .is_some_and(|text| (text.len() - text.trim_end_matches('\\').len()) % 2 == 0);
     let is_special = match context {
-        Context::Word => before.is_empty(),
-        Context::Value => before.is_empty() || follows_colon,
+        Context::Word | Context::Operand => before.is_empty(),
+        Context::Value | Context::ValueOperand => before.is_empty() || follows_colon,
         _ => false,
     };
     let rest = after.trim_start_matches(|c| is_identifier_char(c) || ".+-".contains(c));

@@ -1,0 +1,40 @@
+//! The reasons that parsing can fail.
+
+pub enum ParseError {
+    /// The input ends in the middle of a command.
+    UnexpectedEnd,
+    /// The input ends inside the quotes or brackets that open on `line`.
+    Unclosed {
+        closing: char,
+        line: usize,
+    },
+    Unexpected {
+        token: String,
+        line: usize,
+    },
+    /// A syntax error inside the named construct. Bash has separate error handling for these
+    /// constructs, which isn't simulated.
+    Inside(&'static str, Box<Self>),
+    /// Holds the user-facing name of a feature that isn't simulated.
+    Unsupported(&'static str),
+    /// Like [`Self::Unsupported`], for syntax that this version of Bash mishandles.
+    Bug(&'static str),
+}
+
+impl ParseError {
+    /// Returns `true` if more input could fix the error.
+    pub(super) fn is_incomplete(&self) -> bool {
+        match self {
+            Self::UnexpectedEnd | Self::Unclosed { .. } => true,
+            Self::Inside(_, error) => error.is_incomplete(),
+            _ => false,
+        }
+    }
+
+    pub(super) fn inside(self, construct: &'static str) -> Self {
+        match self {
+            Self::Inside(..) | Self::Unsupported(_) | Self::Bug(_) => self,
+            _ => Self::Inside(construct, Box::new(self)),
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! Tests for Bash syntax that's typed over several lines or that gets a notice.
+
+use hsm_dojo::host::Preset;
+
+use super::helpers::last_output;
+use crate::support::Terminal;
+
+const BASH_4: Preset = Preset::Single;
+const BASH_5: Preset = Preset::ActiveCluster;
+
+/// Types `script` line by line. Returns the last line's output and all of the notices.
+fn type_script(preset: Preset, script: &str) -> (String, String) {
+    let mut terminal = Terminal::sandbox(preset);
+    let output = last_output(&mut terminal, &script.split('\n').collect::<Vec<_>>());
+    (output, terminal.notices.join("\n"))
+}
+
+#[track_caller]
+fn assert_prints_ok(preset: Preset, script: &str) {
+    let expected = ("ok\n".to_owned(), String::new());
+    assert_eq!(type_script(preset, script), expected, "{script}");
+}
+
+#[track_caller]
+fn assert_notice(preset: Preset, script: &str, expected: &str) {
+    let (output, notices) = type_script(preset, script);
+    assert!(notices.contains(expected), "{script}: {notices}");
+    assert!(!output.contains("ok\n"), "{script}: {output}");
+}
+
+#[test]
+fn the_prompt_waits_for_the_rest_of_a_command() {
+    for script in [
+        "echo o\\\nk",
+        "echo ok \\\n",
+        "echo ok # A comment can't be continued. \\",
+        "cat <<< \\\nok",
+        "true &\\\n& echo ok",
+        "a=(\n# it's\nok\n); echo $a",
+        "[[\n-n a\n&& b ]] && echo ok",
+        "echo $(\ncase a in\na) echo ok\nesac\n)",
+        "cat <<A <<B\nB\nA\nok\nB",
+        "cat <<END\nok\nE\\\nND",
+        "cat <<k\no\\\nk\nk",
+        "cat <<''\nok\n",
+        "cat <<E | tee ${name:-$(echo file)}\nok\nE",
+    ] {
+        assert_prints_ok(BASH_4, script);
+        assert_prints_ok(BASH_5, script);
+    }
+}
+
+#[test]
+fn no_part_of_a_rejected_statement_runs() {
+    let script = "select a in b; do\nran=yes\ndone\necho ${ran-no}";
+    let (output, notices) = type_script(BASH_5, script);
+    assert_eq!(output, "no\n");
+    assert!(notices.contains("doesn't simulate select"), "{notices}");
+}
+
+#[test]
+fn nested_syntax_errors_stop_the_line_and_name_their_construct() {
+    for (line, construct) in [
+        ("x=$(pwd; done)", "a substitution"),
+        ("cat <(pwd |)", "a substitution"),
+        ("a=(b=())", "an array literal"),
+        ("[[ -z ]]", "[[ … ]]"),
+        ("[[ 1<2 ]]", "[[ … ]]"),
+        ("[[ a =~ ^[a-z ]+$ ]]", "[[ … ]]"),
+        ("for ((a; b)); do :; done", "for (( … ))"),
+    ] {
+        let expected = format!("The syntax error is inside {construct}.");
+        assert_notice(BASH_5, &format!("echo ok; {line}"), &expected);
+    }
+}
+
+#[test]
+fn syntax_that_bash_4_misreads_gets_a_notice_only_there() {
+    for script in [
+        "cat <(tail -1 <<A\n(\nok\nA\n)",
+        "echo $([[ a =~ (#|a) ]] && echo ok)",
+        "echo $( ((1<<2)) && echo ok\n)",
+        "echo $(case a in a) cat <<E;; esac\nok\nE\n)",
+        "echo $(for i in a; do case a in a) echo ok;; esac; done)",
+        "echo ${a:-$( { echo ok; } )}",
+        "echo ok$(: $$'a')",
+        "if cat <<E; then \\\n:; fi\nok\nE",
+        "if time echo ok; then :; fi 2> /dev/null",
+        "1() { echo ok; }; 1",
+    ] {
+        assert_notice(BASH_4, script, "Bash 4.2, which can mishandle");
+        assert_prints_ok(BASH_5, script);
+    }
+}
+
+#[test]
+fn syntax_that_bash_5_misreads_gets_a_notice_only_there() {
+    for script in [
+        "echo $(: <<E\nE\n:; echo ok)",
+        "echo $(: && cat <<E || :\nok\nE\n)",
+        "echo $(if : <<E\nE\nthen echo ok\nfi)",
+        "echo \"$(a=(\\(); echo ok)\"",
+    ] {
+        assert_notice(BASH_5, script, "Bash 5.2, which can mishandle");
+        assert_prints_ok(BASH_4, script);
+    }
+}
+
+#[test]
+fn unusual_here_documents_in_a_substitution_get_a_notice() {
+    for (script, expected) in [
+        ("cat <(cat <<E)\nok\nE", "outside of its substitution"),
+        ("echo $(cat <<E\nok\nE)", "the line that ends"),
+        ("echo $(cat <<A <<B\nA\nok\nB\n)", "two here-documents"),
+    ] {
+        assert_notice(BASH_5, script, expected);
+    }
+}
+
+#[test]
+fn aws_reads_a_parameter_from_a_process_substitution() {
+    for (state, count) in [("ACTIVE", "1\n"), ("DELETED", "0\n")] {
+        let line = format!(
+            "aws cloudhsmv2 describe-clusters --query 'length(Clusters)' \
+             --filters file://<(echo states={state})"
+        );
+        assert_eq!(type_script(BASH_5, &line).0, count);
+    }
+}
