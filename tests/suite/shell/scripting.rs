@@ -348,6 +348,8 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("exec {fd}> lock", "file descriptors other than"),
     ("{ case a in a|}) ;; esac; }", "as a case pattern"),
     ("echo $((a[$unset]))", "an empty subscript"),
+    (r"r='(a)\1'; [[ aa =~ $r ]]", "backreferences"),
+    ("[[ abc =~ (a)|(ab) ]]", "a longer match"),
     ("a=(b)c", "directly after an array literal"),
     ("a=(1 [a[0]]=2)", "read the same array"),
     ("a[<(pwd)]=1", "in a subscript"),

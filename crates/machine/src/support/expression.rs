@@ -1,4 +1,4 @@
-//! Translates POSIX regular expressions into `regex-lite` syntax for `grep`, `sed`, and `awk`.
+//! Translates POSIX regular expressions into `regex-lite` syntax for `grep`, `sed`, `awk`, and Bash.
 
 use std::{cmp::Reverse, iter::Peekable, str::Chars};
 
@@ -11,6 +11,9 @@ const SIZE_MAX: usize = 100_000;
 /// The largest repetition count allowed in `{…}`.
 const REPEAT_MAX: u32 = 32767;
 
+const NOTHING_TO_REPEAT: PatternError =
+    PatternError::Invalid("Invalid preceding regular expression");
+
 /// The regular expression syntax to use when interpreting a pattern.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Syntax {
@@ -18,6 +21,8 @@ pub enum Syntax {
     Basic,
     /// POSIX extended syntax (ERE), such as `(a|b)+`.
     Extended,
+    /// Like [`Self::Extended`], but a misplaced repetition is an error, as with `=~` in Bash.
+    StrictExtended,
     /// A literal string with no special characters, as with `grep -F`.
     Fixed,
 }
@@ -42,7 +47,8 @@ pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> 
 
     let mut translator = Translator {
         rest: pattern.chars().peekable(),
-        extended: syntax == Syntax::Extended,
+        extended: syntax != Syntax::Basic,
+        strict: syntax == Syntax::StrictExtended,
         groups: vec![Vec::new()],
     };
     translator.start_alternative();
@@ -83,6 +89,7 @@ pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> 
 struct Translator<'a> {
     rest: Peekable<Chars<'a>>,
     extended: bool,
+    strict: bool,
     /// A stack of open groups, each with its translated alternatives. The first entry is the
     /// pattern's top level.
     groups: Vec<Vec<String>>,
@@ -125,6 +132,9 @@ impl Translator<'_> {
             '[' => self.bracket(),
             '^' if !self.extended && !self.output().is_empty() => self.literal('^'),
             '$' if !self.extended && !self.is_at_end() => self.literal('$'),
+            '^' | '$' if self.strict && self.rest.peek().is_some_and(|it| "*+?{".contains(*it)) => {
+                Err(NOTHING_TO_REPEAT)
+            }
             '.' | '^' | '$' => {
                 self.output().push(character);
                 Ok(())
@@ -172,6 +182,7 @@ impl Translator<'_> {
             ')' if self.extended => return self.literal(')'),
             ')' => return Err(PatternError::Invalid(r"Unmatched ) or \)")),
             '|' => self.start_alternative(),
+            _ if is_at_start && self.strict => return Err(NOTHING_TO_REPEAT),
             // These operators have nothing to repeat here. Basic syntax treats them all as
             // literals. Extended syntax treats `{` as a literal and ignores the others.
             '*' | '+' | '?' | '{' if is_at_start => {
@@ -228,9 +239,9 @@ impl Translator<'_> {
     }
 
     /// Handles a `{` that doesn't start a valid interval. It's a literal in extended syntax and an
-    /// error in basic syntax.
+    /// error in basic or strict syntax.
     fn malformed_interval(&mut self, message: &'static str) -> Result<(), PatternError> {
-        if self.extended {
+        if self.extended && !self.strict {
             self.literal('{')
         } else {
             Err(PatternError::Invalid(message))

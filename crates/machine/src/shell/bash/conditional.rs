@@ -1,10 +1,14 @@
 //! The tests in `[[ ... ]]` and `case`.
 
+use regex_lite::Regex;
+
 use super::{
     Expander, Halt, Shell, Version,
     variables::{Variable, split_reference},
 };
-use crate::{kernel::context::ProgramContext, programs::test, shell::arithmetic};
+use crate::{
+    kernel::context::ProgramContext, programs::test, shell::arithmetic, support::expression,
+};
 
 const INVALID_REGEX: i32 = 2;
 
@@ -104,6 +108,12 @@ impl Expander<'_, '_> {
             return Ok(INVALID_REGEX);
         };
         let captures = regex.captures(&text);
+        if has_longer_match(&regex, &text) {
+            self.context.console.notice_once(
+                "Real Bash would store a longer match in BASH_REMATCH. It picks the longest \
+                 alternative that matches, but this lab doesn't always do that.",
+            );
+        }
         let groups = captures.iter().flat_map(regex_lite::Captures::iter);
         let groups = groups.map(|group| group.map_or("", |group| group.as_str()).to_owned());
         let mut variable = Variable::new_array(groups);
@@ -114,4 +124,25 @@ impl Expander<'_, '_> {
             .store("BASH_REMATCH", Some(variable), self.context);
         Ok(i32::from(captures.is_none()))
     }
+}
+
+/// Returns `true` if another alternative in `regex` would extend its match. To keep this fast, only
+/// matches that end within `LOOKAHEAD_MAX` more characters are considered.
+fn has_longer_match(regex: &Regex, text: &str) -> bool {
+    const LOOKAHEAD_MAX: usize = 100;
+
+    if !regex.as_str().contains('|') {
+        return false;
+    }
+    let Some(found) = regex.find(text).filter(|found| found.end() < text.len()) else {
+        return false;
+    };
+    let following: String = text[found.end()..].chars().take(LOOKAHEAD_MAX).collect();
+    let spare = following.chars().count() - 1;
+    let window = &text[..found.end() + following.len()];
+    expression::compile(&format!(r"{regex}(?s:.{{0,{spare}}})\z"), false).is_ok_and(|longer| {
+        longer
+            .find_at(window, found.start())
+            .is_some_and(|it| it.start() == found.start())
+    })
 }

@@ -35,7 +35,7 @@ use crate::{
         bash::{Version, variables::is_identifier},
         pattern::Pattern,
     },
-    support::expression::{self, Syntax},
+    support::expression::{self, PatternError, Syntax},
 };
 
 /// The maximum number of bytes that one word can expand to. A real machine has a similar limit on a
@@ -302,14 +302,14 @@ impl<'a, 'b> Expander<'a, 'b> {
                 source.push(character);
             }
         }
-        // Unlike grep, Bash rejects a repetition with nothing before it.
-        if source.starts_with(['*', '+', '?', '{']) {
-            return Ok(None);
+        match expression::translate(&source, Syntax::StrictExtended) {
+            // The `s` flag lets `.` match a newline.
+            Ok(pattern) => expression::compile(&format!("(?s:{pattern})"), false)
+                .map(Some)
+                .map_err(|_| Halt::unsupported("a regular expression this large")),
+            Err(PatternError::Invalid(_)) => Ok(None),
+            Err(PatternError::Unsupported) => Err(Halt::unsupported(r"backreferences such as \1")),
         }
-        let translated = expression::translate(&source, Syntax::Extended);
-        Ok(translated
-            .and_then(|it| expression::compile(&it, false))
-            .ok())
     }
 
     /// Expands the word after `<<<`. Bash 4.2 splits it into fields and rejoins them with spaces.
