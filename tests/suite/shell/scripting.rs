@@ -352,7 +352,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("[[ abc =~ (a)|(ab) ]]", "a longer match"),
     ("a=(b)c", "directly after an array literal"),
     ("a=(1 [a[0]]=2)", "read the same array"),
-    ("a[<(pwd)]=1", "in a subscript"),
+    ("declare -A a; a[<(pwd)]=1", "in a subscript"),
     ("cat 2<<< a", "a standard stream's direction"),
     ("pwd | time cat", "doesn't simulate the time command"),
     ("a=([1]=~)", "a tilde or braces"),

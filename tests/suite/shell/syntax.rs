@@ -28,6 +28,13 @@ fn assert_notice(preset: Preset, script: &str, expected: &str) {
     assert!(!output.contains("ok\n"), "{script}: {output}");
 }
 
+#[track_caller]
+fn assert_runs_with_warning(preset: Preset, script: &str, expected: &str) {
+    let (output, notices) = type_script(preset, script);
+    assert_eq!(notices.matches(expected).count(), 1, "{script}: {notices}");
+    assert_eq!(output, "ok\n", "{script}");
+}
+
 #[test]
 fn the_prompt_waits_for_the_rest_of_a_command() {
     for script in [
@@ -86,9 +93,10 @@ fn syntax_that_bash_4_misreads_gets_a_notice_only_there() {
         "echo ok$(: $$'a')",
         "if cat <<E; then \\\n:; fi\nok\nE",
         "if time echo ok; then :; fi 2> /dev/null",
+        "cat <<E\n${a:-$( { echo ok; } )}\nE",
         "1() { echo ok; }; 1",
     ] {
-        assert_notice(BASH_4, script, "Bash 4.2, which can mishandle");
+        assert_runs_with_warning(BASH_4, script, "Bash 4.2, which can mishandle");
         assert_prints_ok(BASH_5, script);
     }
 }
@@ -101,7 +109,7 @@ fn syntax_that_bash_5_misreads_gets_a_notice_only_there() {
         "echo $(if : <<E\nE\nthen echo ok\nfi)",
         "echo \"$(a=(\\(); echo ok)\"",
     ] {
-        assert_notice(BASH_5, script, "Bash 5.2, which can mishandle");
+        assert_runs_with_warning(BASH_5, script, "Bash 5.2, which can mishandle");
         assert_prints_ok(BASH_4, script);
     }
 }
@@ -111,10 +119,11 @@ fn unusual_here_documents_in_a_substitution_get_a_notice() {
     for (script, expected) in [
         ("cat <(cat <<E)\nok\nE", "outside of its substitution"),
         ("echo $(cat <<E\nok\nE)", "the line that ends"),
-        ("echo $(cat <<A <<B\nA\nok\nB\n)", "two here-documents"),
     ] {
         assert_notice(BASH_5, script, expected);
     }
+    let script = "echo $(cat <<A <<B\nA\nok\nB\n)";
+    assert_runs_with_warning(BASH_5, script, "two here-documents");
 }
 
 #[test]

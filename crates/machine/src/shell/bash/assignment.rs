@@ -152,7 +152,8 @@ impl Expander<'_, '_> {
 
     /// Expands and evaluates a subscript of the array `name`.
     pub(super) fn expand_key(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
-        if has_process_substitution(subscript) {
+        let is_comparison = self.version() == Version::V5_2 && !self.is_associative(name);
+        if !is_comparison && has_process_substitution(subscript) {
             return Err(Halt::Unsupported("<( or >( in a subscript".to_owned()));
         }
         if self.is_associative(name) {

@@ -29,6 +29,9 @@ pub fn compile(program: &Program, text: &str) -> Script {
     let mut compiler = Compiler::default();
     for statement in &program.statements {
         let start = compiler.steps.len();
+        compiler
+            .steps
+            .extend(statement.warning.clone().map(Step::Notice));
         if statement.needs_extglob {
             compiler.emit(Step::RequireExtglob);
         }
@@ -39,6 +42,9 @@ pub fn compile(program: &Program, text: &str) -> Script {
         compiler.emit(Step::Boundary);
     }
     if program.error.is_some() {
+        compiler
+            .steps
+            .extend(program.warning.clone().map(Step::Notice));
         compiler.emit(Step::SyntaxError(text.to_owned()));
     }
     compiler.steps.into()

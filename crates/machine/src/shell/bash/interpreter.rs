@@ -491,6 +491,7 @@ impl Shell {
             Step::Boundary | Step::CheckStatus | Step::RequireExtglob => {}
             Step::Exit => return Ok(Flow::Exit),
             Step::ExitOnError => return Ok(self.exit_on_error(context)),
+            Step::Notice(text) => context.console.notice_once(text),
             Step::ForegroundNotice => context.console.notice(FOREGROUND_NOTICE),
         }
         Ok(Flow::Continue)

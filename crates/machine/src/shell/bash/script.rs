@@ -89,6 +89,8 @@ pub enum Step {
     /// Shows a notice that the next command runs in the foreground despite its trailing `&`.
     #[serde(rename = "foreground")]
     ForegroundNotice,
+    /// Shows this notice and continues.
+    Notice(String),
     /// Stops the script with a notice that a feature isn't simulated. Holds the feature's name.
     Unsupported(String),
     /// Reports a syntax error. Holds the source text, which is parsed again to get the message.

@@ -67,7 +67,7 @@ impl Shell {
         }
         self.warn_about_open_document(&program, context);
         match program.error {
-            Some(error @ (ParseError::Unsupported(_) | ParseError::Bug(_))) => Err(error.into()),
+            Some(error @ ParseError::Unsupported(_)) => Err(error.into()),
             None if program.statements.is_empty() => Ok([Step::SetStatus(0)].into()),
             _ => Ok(compiler::compile(&program, text)),
         }

@@ -24,7 +24,7 @@ impl Shell {
         // The exit status depends on what ran the script, so set its own frame aside.
         let frame = self.bash.frames.pop_if(|frame| frame.source.is_none());
         self.print_parse_error(&error, text, context);
-        if matches!(error, ParseError::Unsupported(_) | ParseError::Bug(_)) {
+        if matches!(error, ParseError::Unsupported(_)) {
             self.status = SYNTAX_ERROR;
             context.report_rejection("", "not-yet");
         } else {
@@ -76,12 +76,6 @@ impl Shell {
             ParseError::Unsupported(feature) => context.console.not_simulated(format!(
                 "{SIMULATOR} doesn't simulate {feature} in Bash. The command wasn't run."
             )),
-            ParseError::Bug(feature) => {
-                let reason = Version::of(context).describe_bug(feature);
-                context
-                    .console
-                    .not_simulated(format!("{reason} The command wasn't run."));
-            }
         }
     }
 

@@ -4,6 +4,7 @@ use super::{Expander, Halt, Position, join};
 use crate::shell::bash::{
     Version,
     parser::{
+        document_warning,
         parameters::Expression,
         scanner::units,
         words::{Context, Piece},
@@ -15,6 +16,9 @@ impl Expander<'_, '_> {
     pub fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
         // Only a lab saved by an older release can still have continuations here.
         let body = remove_line_continuations(body);
+        if let Some(warning) = document_warning(&body, self.version()) {
+            self.context.console.notice_once(warning);
+        }
         let pieces = self.parse(&body, Context::HereDocument)?;
         for piece in &pieces {
             if let Piece::Parameter(expression) = piece {

@@ -71,7 +71,7 @@ pub enum Halt {
     Fatal(String),
     /// The step uses a feature that isn't simulated. Contains the feature's user-facing name.
     Unsupported(String),
-    /// Like [`Self::Unsupported`], for a feature that this machine's version of Bash mishandles.
+    /// Like [`Self::Unsupported`], for a feature that works in Bash 5.2 but has a bug in 4.2.
     Bug(String),
 }
 
@@ -111,7 +111,6 @@ impl From<ParseError> for Halt {
     fn from(error: ParseError) -> Self {
         match error {
             ParseError::Unsupported(feature) => Self::unsupported(feature),
-            ParseError::Bug(feature) => Self::Bug(feature.to_owned()),
             _ => Self::unsupported("an unclosed quote or a malformed expansion"),
         }
     }
@@ -350,7 +349,7 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     fn parse<'w>(&self, word: &'w str, context: Context) -> Result<Vec<Piece<'w>>, Halt> {
-        match words::parse(word, context, self.version()) {
+        match words::parse(word, context) {
             Ok(pieces) => Ok(pieces),
             Err(WordError::Syntax(error)) => Err(error.into()),
             Err(WordError::BadSubstitution(text)) => {

@@ -86,6 +86,7 @@ impl Expander<'_, '_> {
             Piece::ProcessOutput(_) | Piece::ProcessInput(_) if quoted => {
                 return Err(Halt::unsupported("a process substitution inside \"${…}\""));
             }
+            Piece::ProcessOutput("") | Piece::ProcessInput("") => return Ok(()),
             Piece::ProcessOutput(command) => {
                 Segment::literal(self.substitute(Halt::NeedsFile(command.to_owned()))?)
             }

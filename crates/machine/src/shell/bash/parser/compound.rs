@@ -45,7 +45,7 @@ impl Parser<'_> {
 
     pub(super) fn function_body(&mut self, name: String) -> ParseResult<Command> {
         if name.bytes().all(|byte| byte.is_ascii_digit()) {
-            self.reject_in(Version::V4_2, "a number as a function's name");
+            self.warn_in(Version::V4_2, "a number as a function's name");
         }
         let line = self.cursor.line;
         self.skip_newlines();
@@ -129,7 +129,7 @@ impl Parser<'_> {
 
         // Bash loses track of lines when it rereads the text.
         if self.cursor.at("\n") || (text.contains('\n') && text.contains("<<")) {
-            self.reject("this line break in subshells that open with ((");
+            self.warn("this line break in subshells that open with ((");
         }
         self.nested_subshells.insert(start.offset);
         self.cursor.rewind(start);
@@ -143,7 +143,7 @@ impl Parser<'_> {
             let condition = self.list_through("then")?;
             if self.documents_in_substitution() > documents {
                 let feature = "a here-document in an if condition inside a substitution";
-                self.reject_in(Version::V5_2, feature);
+                self.warn_in(Version::V5_2, feature);
             }
             branches.push((condition, self.list()?));
         }
@@ -185,7 +185,7 @@ impl Parser<'_> {
             self.skip_newlines();
             if self.eat("in") {
                 if self.at("esac") {
-                    self.reject("an unquoted esac as a loop's first word");
+                    self.warn("an unquoted esac as a loop's first word");
                 }
                 let words = words.insert(Vec::new());
                 while let Some(word) = self.word(WordKind::Plain)? {
@@ -223,7 +223,7 @@ impl Parser<'_> {
         self.cursor.eat(end);
         self.check_text_in_substitution(&expression);
         if expression.contains(';') {
-            self.reject_in(Version::V4_2, "a nested ; in for (( … ))");
+            self.warn_in(Version::V4_2, "a nested ; in for (( … ))");
         }
         Ok(expression)
     }
@@ -271,7 +271,7 @@ impl Parser<'_> {
         while patterns.is_empty() || self.eat("|") {
             // Bash can take these for the end of the command or of an enclosing group.
             if self.at_any(&["}", "esac"]) {
-                self.reject("an unquoted } or esac as a case pattern");
+                self.warn("an unquoted } or esac as a case pattern");
             }
             patterns.push(self.expect_word(WordKind::Plain)?);
         }

@@ -17,8 +17,6 @@ pub enum ParseError {
     Inside(&'static str, Box<Self>),
     /// Holds the user-facing name of a feature that isn't simulated.
     Unsupported(&'static str),
-    /// Like [`Self::Unsupported`], for syntax that this version of Bash mishandles.
-    Bug(&'static str),
 }
 
 impl ParseError {
@@ -33,7 +31,7 @@ impl ParseError {
 
     pub(super) fn inside(self, construct: &'static str) -> Self {
         match self {
-            Self::Inside(..) | Self::Unsupported(_) | Self::Bug(_) => self,
+            Self::Inside(..) | Self::Unsupported(_) => self,
             _ => Self::Inside(construct, Box::new(self)),
         }
     }

@@ -139,12 +139,12 @@ impl Parser<'_> {
                 Some('<' | '>') => self.skip_substitution()?,
                 Some('$') if self.cursor.eat("$$") => {
                     if self.cursor.at("'") && self.substitution.is_some() {
-                        self.reject_in(Version::V4_2, "$$'…' inside a substitution");
+                        self.warn_in(Version::V4_2, "$$'…' inside a substitution");
                     }
                 }
                 Some('\\') if kind == WordKind::Element && self.substitution.is_some() => {
                     let feature = "a backslash in an array literal inside a substitution";
-                    self.reject_in(Version::V5_2, feature);
+                    self.warn_in(Version::V5_2, feature);
                     self.skip_character();
                 }
                 _ if self.at_pattern_group() => {
@@ -166,7 +166,7 @@ impl Parser<'_> {
             Some('\'') => self.skip_single_quotes(false),
             Some('$') if self.cursor.at("$'") => {
                 if self.cursor.raw_before().ends_with('$') {
-                    self.reject_in(Version::V4_2, "$$'…' inside an expansion");
+                    self.warn_in(Version::V4_2, "$$'…' inside an expansion");
                 }
                 self.cursor.advance();
                 self.skip_single_quotes(true)
@@ -177,7 +177,7 @@ impl Parser<'_> {
     }
 
     /// Like [`Self::skip_unit`], inside double quotes.
-    fn skip_quoted_unit(&mut self) -> ParseResult<()> {
+    pub(super) fn skip_quoted_unit(&mut self) -> ParseResult<()> {
         match self.cursor.peek() {
             Some('`') => self.skip_enclosed('`', |parser| {
                 parser.skip_character();

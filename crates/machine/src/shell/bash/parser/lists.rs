@@ -30,6 +30,7 @@ impl Parser<'_> {
         Ok((!list.is_empty()).then_some(Statement {
             list,
             needs_extglob,
+            warning: self.warning.take(),
         }))
     }
 
@@ -54,7 +55,7 @@ impl Parser<'_> {
         self.skip_newlines();
         while !self.at_any(&CLOSING_WORDS) && !self.at_any(&CASE_TERMINATORS) && !self.at(")") {
             if has_semicolon && self.documents_in_substitution() > 0 {
-                self.reject_in(Version::V5_2, "a ; after a here-document in a substitution");
+                self.warn_in(Version::V5_2, "a ; after a here-document in a substitution");
             }
             let chain = self.nested(Self::chain)?;
             has_semicolon = !chain.is_background && self.eat(";");
@@ -102,11 +103,11 @@ impl Parser<'_> {
             } else {
                 pipeline.timing = Some(self.time_prefix());
             }
-            if self.at("\n") || (self.at(";") && self.version == Version::V5_2) {
-                return Ok(pipeline);
-            }
             if self.at(";") {
-                self.reject_in(Version::V4_2, "! or time without a command");
+                self.warn_in(Version::V4_2, "! or time without a command");
+            }
+            if self.at_any(&["\n", ";"]) {
+                return Ok(pipeline);
             }
         }
 
@@ -132,7 +133,7 @@ impl Parser<'_> {
         let before = self.cursor.raw_before().trim_end_matches([' ', '\t']);
         let follows = |tokens: &[&str]| tokens.iter().any(|token| before.ends_with(token));
         if follows(&["if", "while", "until", ")"]) {
-            self.reject_in(
+            self.warn_in(
                 Version::V4_2,
                 "time at the start of a condition or case branch",
             );
@@ -147,7 +148,7 @@ impl Parser<'_> {
         self.eat("--");
         if follows(&["$(", "<(", ">("]) && self.at_compound_command() {
             let feature = "timing a compound command at the start of a substitution";
-            self.reject_in(Version::V5_2, feature);
+            self.warn_in(Version::V5_2, feature);
         }
         format
     }

@@ -35,6 +35,8 @@ pub struct Program {
     /// The statements before the first error. Bash runs these before it reports the error.
     pub statements: Vec<Statement>,
     pub error: Option<ParseError>,
+    /// The [`Statement::warning`] for the statement that has the error.
+    pub warning: Option<String>,
     /// The first here-document that's missing its closing delimiter.
     pub open_document: Option<Rc<HereDocument>>,
     /// Whether an interactive shell would prompt for another line.
@@ -61,8 +63,18 @@ pub fn parse(text: &str, version: Version) -> Program {
             || parser.open_document.is_some()
             || error.as_ref().is_some_and(ParseError::is_incomplete),
         error: parser.rejection.or(error),
+        warning: parser.warning,
         open_document: parser.open_document,
     }
+}
+
+/// Returns the [`Statement::warning`] for the expansions in a here-document's `body`.
+pub fn document_warning(body: &str, version: Version) -> Option<String> {
+    let mut parser = Parser::new(body, version);
+    while parser.cursor.peek().is_some() {
+        parser.skip_quoted_unit().ok()?;
+    }
+    parser.warning
 }
 
 struct Parser<'a> {
@@ -81,6 +93,7 @@ struct Parser<'a> {
     /// only once keeps nested input from taking exponential time.
     nested_subshells: BTreeSet<usize>,
     needs_extglob: bool,
+    warning: Option<String>,
     rejection: Option<ParseError>,
 }
 
@@ -96,6 +109,7 @@ impl<'a> Parser<'a> {
             substitution: None,
             nested_subshells: BTreeSet::new(),
             needs_extglob: false,
+            warning: None,
             rejection: None,
         }
     }
@@ -120,10 +134,18 @@ impl<'a> Parser<'a> {
             .get_or_insert(ParseError::Unsupported(feature));
     }
 
-    /// Like [`Self::reject`], for valid syntax that `version` mishandles.
-    fn reject_in(&mut self, version: Version, feature: &'static str) {
+    /// Notes valid syntax that real Bash can misread. The statement still runs, because Bash often
+    /// gets it right.
+    fn warn(&mut self, feature: &'static str) {
+        self.warning.get_or_insert_with(|| {
+            let reason = self.version.describe_bug(feature);
+            format!("{reason} The result might differ on a real machine.")
+        });
+    }
+
+    fn warn_in(&mut self, version: Version, feature: &'static str) {
         if self.version == version {
-            self.rejection.get_or_insert(ParseError::Bug(feature));
+            self.warn(feature);
         }
     }
 }

@@ -60,7 +60,7 @@ impl Parser<'_> {
             return Some(text);
         }
         if text.bytes().all(|byte| byte.is_ascii_digit()) {
-            self.reject_in(Version::V4_2, "a number this large directly before < or >");
+            self.warn_in(Version::V4_2, "a number this large directly before < or >");
         }
         None
     }
@@ -69,10 +69,10 @@ impl Parser<'_> {
         if let Some(substitution) = &mut self.substitution {
             substitution.document_count += 1;
             if !self.pending_documents.is_empty() {
-                self.reject("two here-documents on one line inside a substitution");
+                self.warn("two here-documents on one line inside a substitution");
             }
         }
-        let delimiter = remove_quotes(word, self.version).unwrap_or_else(|| {
+        let delimiter = remove_quotes(word).unwrap_or_else(|| {
             self.reject("this here-document delimiter");
             word.replace(['\'', '"', '\\'], "")
         });
@@ -92,7 +92,7 @@ impl Parser<'_> {
         if let Some(line) = self.documents_due.take()
             && (line < self.cursor.line || self.pending_documents.is_empty())
         {
-            self.reject_in(
+            self.warn_in(
                 Version::V4_2,
                 "this line break before a here-document's body",
             );
@@ -147,11 +147,11 @@ fn closes_substitution(line: &str, delimiter: &str) -> bool {
 }
 
 /// Returns the text of a here-document's delimiter, or `None` if it looks like an expansion.
-fn remove_quotes(word: &str, version: Version) -> Option<String> {
+fn remove_quotes(word: &str) -> Option<String> {
     if word.contains(['$', '(', '\n']) {
         return None;
     }
-    literal_text(words::parse(word, Context::Word, version).ok()?)
+    literal_text(words::parse(word, Context::Word).ok()?)
 }
 
 fn literal_text(pieces: Vec<Piece>) -> Option<String> {

@@ -6,8 +6,8 @@
 use super::{ParseResult, Parser, Version};
 
 /// Returns the length of the quoted string, substitution, or bracketed expansion that starts `text`.
-pub fn enclosed_length(text: &str, version: Version) -> ParseResult<usize> {
-    let mut parser = Parser::new(text, version);
+pub fn enclosed_length(text: &str) -> ParseResult<usize> {
+    let mut parser = Parser::new(text, Version::V5_2);
     let result = if parser.at_process_substitution() {
         parser.skip_substitution()
     } else {

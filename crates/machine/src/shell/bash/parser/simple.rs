@@ -80,7 +80,7 @@ impl Parser<'_> {
             {
                 if !step.assignments.is_empty() {
                     let feature = "declaring an array after a temporary assignment";
-                    self.reject_in(Version::V4_2, feature);
+                    self.warn_in(Version::V4_2, feature);
                 }
                 array.elements = Some(self.array_literal()?);
                 step.arrays.push(array);
@@ -136,7 +136,7 @@ impl Parser<'_> {
         self.cursor.advance();
         while !self.eat(")") {
             if self.at("\n") && !self.pending_documents.is_empty() {
-                self.reject("a multiline array literal on the same line as a here-document");
+                self.warn("a multiline array literal on the same line as a here-document");
             }
             if !self.eat_newline() {
                 let element = self.element();

@@ -36,7 +36,7 @@ impl Parser<'_> {
             self.skip_brackets('(', ')')?;
             let text = self.cursor.text_since(start);
             if text.contains("case ") && text.contains(" in") {
-                self.reject("case in a substitution that opens with ((");
+                self.warn("case in a substitution that opens with ((");
             }
             return Ok(());
         }
@@ -73,7 +73,7 @@ impl Parser<'_> {
         } else {
             return;
         };
-        self.reject_in(Version::V4_2, feature);
+        self.warn_in(Version::V4_2, feature);
     }
 
     /// Checks the `${...}` that began at `start` for a substitution that hides its closing brace.
@@ -82,7 +82,7 @@ impl Parser<'_> {
             let text = self.cursor.text_since(start);
             if text.contains("$(") && !closes_at_end(&text[2..], "${", "}") {
                 let feature = "a brace or an unmatched quote in a substitution inside ${…}";
-                self.reject_in(Version::V4_2, feature);
+                self.warn_in(Version::V4_2, feature);
             }
         }
     }
@@ -103,7 +103,7 @@ impl Parser<'_> {
             follows_separator = unit.len() == 1 && unit.starts_with(METACHARACTERS);
         }
         if has_comment {
-            self.reject_in(Version::V4_2, "this # inside a substitution");
+            self.warn_in(Version::V4_2, "this # inside a substitution");
         }
     }
 
@@ -111,7 +111,7 @@ impl Parser<'_> {
     pub(super) fn check_before_document_body(&mut self) {
         if self.substitution.is_some() && !self.pending_documents.is_empty() {
             let feature = "a complex command on a here-document's line in a substitution";
-            self.reject_in(Version::V5_2, feature);
+            self.warn_in(Version::V5_2, feature);
         }
     }
 

@@ -9,6 +9,8 @@ pub struct Statement {
     pub list: List,
     /// Whether it has a pattern such as `@(a|b)` that's valid only if `extglob` is already on.
     pub needs_extglob: bool,
+    /// A notice about syntax that real Bash can misread.
+    pub warning: Option<String>,
 }
 
 pub type List = Vec<Chain>;

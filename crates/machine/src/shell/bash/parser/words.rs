@@ -5,7 +5,7 @@
 
 use super::{
     super::variables::is_identifier_char,
-    ParseError, Version,
+    ParseError,
     parameters::{self, Expression},
     scanner::{enclosed_length, split_at_close},
 };
@@ -77,16 +77,12 @@ pub enum WordError<'a> {
     BadSubstitution(&'a str),
 }
 
-pub fn parse(
-    text: &str,
-    context: Context,
-    version: Version,
-) -> Result<Vec<Piece<'_>>, WordError<'_>> {
+pub fn parse(text: &str, context: Context) -> Result<Vec<Piece<'_>>, WordError<'_>> {
     let mut pieces = Vec::new();
     let mut text_start = 0;
     let mut position = 0;
     while let Some(character) = text[position..].chars().next() {
-        let Some((piece, length)) = read_special(text, position, context, version)? else {
+        let Some((piece, length)) = read_special(text, position, context)? else {
             position += character.len_utf8();
             continue;
         };
@@ -108,7 +104,6 @@ fn read_special(
     text: &str,
     position: usize,
     context: Context,
-    version: Version,
 ) -> Result<Option<(Piece<'_>, usize)>, WordError<'_>> {
     let (before, rest) = text.split_at(position);
     let opening_length = match rest.as_bytes() {
@@ -131,7 +126,7 @@ fn read_special(
 
     let opening = &rest[..opening_length];
     let start = usize::from(opening == "$\"");
-    let length = start + enclosed_length(&rest[start..], version).map_err(WordError::Syntax)?;
+    let length = start + enclosed_length(&rest[start..]).map_err(WordError::Syntax)?;
     let inner = &rest[opening_length..length - 1];
     let piece = match opening {
         "'" => Piece::SingleQuoted(inner),
@@ -144,9 +139,9 @@ fn read_special(
             .map_or_else(|| Piece::Command(inner.to_owned()), Piece::Arithmetic),
         "${" => Piece::Parameter(parameters::parse(inner).ok_or(WordError::BadSubstitution(text))?),
         _ if context == Context::QuotedOperand => {
-            Piece::DoubleQuoted(parse(inner, Context::NestedQuotes, version)?)
+            Piece::DoubleQuoted(parse(inner, Context::NestedQuotes)?)
         }
-        _ => Piece::DoubleQuoted(parse(inner, Context::DoubleQuotes, version)?),
+        _ => Piece::DoubleQuoted(parse(inner, Context::DoubleQuotes)?),
     };
     Ok(Some((piece, length)))
 }
