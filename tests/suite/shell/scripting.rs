@@ -350,6 +350,8 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("echo $((a[$unset]))", "an empty subscript"),
     (r"r='(a)\1'; [[ aa =~ $r ]]", "backreferences"),
     ("[[ abc =~ (a)|(ab) ]]", "a longer match"),
+    ("((a = 1, 2 +))", "assignments that come before the error"),
+    ("[[ a == @(a|[b) ]]", "an unclosed ["),
     ("a=(b)c", "directly after an array literal"),
     ("a=(1 [a[0]]=2)", "read the same array"),
     ("declare -A a; a[<(pwd)]=1", "in a subscript"),

@@ -60,6 +60,12 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     }
 
     let Ok(expression) = brush_parser::arithmetic::parse(&separate_signs(&source)) else {
+        if expander.shell.flavour == Flavour::Linux && has_assignment(text) {
+            expander.context.console.notice_once(
+                "This lab doesn't evaluate any part of an invalid expression. Real Bash performs \
+                 the assignments that come before the error.",
+            );
+        }
         // Dates and times make it easy to write `08`, which is invalid in octal.
         let mut words = text.split(|c: char| !is_identifier_char(c) && c != '#');
         let is_bad_octal = |word: &&str| {
@@ -84,6 +90,17 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     .evaluate(&expression);
     expander.arithmetic_punctuation -= punctuation;
     result
+}
+
+fn has_assignment(text: &str) -> bool {
+    let comparisons = ["==", "!=", "<=", ">="];
+    let rest = comparisons
+        .iter()
+        .fold(text.to_owned(), |rest, it| rest.replace(it, " "));
+    rest.contains('=')
+        || ["++", "--", "<<=", ">>="]
+            .iter()
+            .any(|it| text.contains(it))
 }
 
 fn subscript_depth(text: &str) -> usize {

@@ -41,6 +41,10 @@ impl Pattern {
         if source.contains("!(") {
             return Err("!(…) patterns");
         }
+        let unescaped = source.replace(r"\[", "");
+        if count_groups(source) > 0 && unescaped.rfind('[') > unescaped.rfind(']') {
+            return Err("an unclosed [ in an extended pattern");
+        }
         if count_groups(source) > GROUPS_MAX {
             return Err("a pattern with this many groups");
         }

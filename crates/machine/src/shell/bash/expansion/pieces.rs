@@ -86,7 +86,12 @@ impl Expander<'_, '_> {
             Piece::ProcessOutput(_) | Piece::ProcessInput(_) if quoted => {
                 return Err(Halt::unsupported("a process substitution inside \"${…}\""));
             }
-            Piece::ProcessOutput("") | Piece::ProcessInput("") => return Ok(()),
+            Piece::ProcessOutput(command) | Piece::ProcessInput(command)
+                if command.is_empty()
+                    || (self.version() == Version::V5_2 && command.trim_ascii().is_empty()) =>
+            {
+                return Ok(());
+            }
             Piece::ProcessOutput(command) => {
                 Segment::literal(self.substitute(Halt::NeedsFile(command.to_owned()))?)
             }
