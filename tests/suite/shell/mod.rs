@@ -9,6 +9,7 @@ mod helpers;
 mod jq_versions;
 mod limits;
 mod openssl;
+mod patterns;
 mod random;
 mod real_shell;
 mod scripting;

@@ -349,7 +349,6 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("{ case a in a|}) ;; esac; }", "as a case pattern"),
     ("echo $((a[$unset]))", "an empty subscript"),
     (r"r='(a)\1'; [[ aa =~ $r ]]", "backreferences"),
-    ("[[ abc =~ (a)|(ab) ]]", "a longer match"),
     ("((a = 1, 2 +))", "assignments that come before the error"),
     ("[[ a == @(a|[b) ]]", "an unclosed ["),
     ("a=(b)c", "directly after an array literal"),

@@ -133,8 +133,8 @@ impl Filter for Grep {
         self.regex_source = match build_regex_source(&patterns.join("\n"), &options) {
             Ok(source) => source,
             Err(PatternError::Invalid(message)) => return Err(report_error(message, context)),
-            Err(PatternError::Unsupported) => {
-                return Err(context.report_unsupported(r"grep backreferences such as \1"));
+            Err(PatternError::Unsupported(feature)) => {
+                return Err(context.report_unsupported(&format!("grep {feature}")));
             }
         };
 

@@ -13,6 +13,7 @@ mod arithmetic;
 mod bash;
 mod cmd;
 mod completion;
+mod longest_match;
 mod pattern;
 mod redirection;
 

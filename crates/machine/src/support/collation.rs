@@ -15,6 +15,23 @@ pub struct CollationKey {
     text: String,
 }
 
+impl CollationKey {
+    /// Returns `false` if the order depends on punctuation or non-ASCII characters, which the key
+    /// only approximates.
+    pub fn compares_exactly_with(&self, other: &Self) -> bool {
+        let mut pairs = self.folded.chars().zip(other.folded.chars());
+        match pairs.find(|(left, right)| left != right) {
+            Some((left, right)) => left.is_ascii() && right.is_ascii(),
+            None => {
+                self.folded != other.folded
+                    || self.text.eq_ignore_ascii_case(&other.text)
+                    || self.text.starts_with(&other.text)
+                    || other.text.starts_with(&self.text)
+            }
+        }
+    }
+}
+
 /// Returns the key for sorting `text` in an English locale.
 pub fn collation_key(text: &str) -> CollationKey {
     let significant = text
@@ -36,7 +53,12 @@ pub fn uses_byte_order(context: &ProgramContext) -> bool {
         .iter()
         .filter_map(|name| context.variable(name))
         .find(|locale| !locale.is_empty())
-        .is_some_and(|locale| locale == "POSIX" || locale.split('.').next() == Some("C"))
+        .is_some_and(|locale| is_byte_order_locale(&locale))
+}
+
+/// Returns `true` for `C`, `POSIX`, and variants such as `C.UTF-8`.
+pub fn is_byte_order_locale(locale: &str) -> bool {
+    locale == "POSIX" || locale.split('.').next() == Some("C")
 }
 
 #[cfg(test)]

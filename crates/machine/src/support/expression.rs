@@ -11,6 +11,18 @@ const SIZE_MAX: usize = 100_000;
 /// The largest repetition count allowed in `{…}`.
 const REPEAT_MAX: u32 = 32767;
 
+/// The names of the POSIX character classes.
+pub const CLASSES: [&str; 12] = [
+    "alnum", "alpha", "blank", "cntrl", "digit", "graph", "lower", "print", "punct", "space",
+    "upper", "xdigit",
+];
+
+const BACKREFERENCE: PatternError = PatternError::Unsupported(r"backreferences such as \1");
+
+const UNCLOSED_SET: PatternError = PatternError::Invalid("Unmatched [ or [^");
+
+const INVALID_RANGE: PatternError = PatternError::Invalid("Invalid range end");
+
 const NOTHING_TO_REPEAT: PatternError =
     PatternError::Invalid("Invalid preceding regular expression");
 
@@ -21,7 +33,8 @@ pub enum Syntax {
     Basic,
     /// POSIX extended syntax (ERE), such as `(a|b)+`.
     Extended,
-    /// Like [`Self::Extended`], but a misplaced repetition is an error, as with `=~` in Bash.
+    /// Like [`Self::Extended`], but a misplaced repetition or `-` is an error, as with `=~`.
+    /// Alternatives aren't sorted, so the caller has to find the longest match.
     StrictExtended,
     /// A literal string with no special characters, as with `grep -F`.
     Fixed,
@@ -32,14 +45,14 @@ pub enum Syntax {
 pub enum PatternError {
     /// The pattern is malformed or too large. Contains the error message that GNU tools print.
     Invalid(&'static str),
-    /// The pattern uses a backreference, which `regex-lite` doesn't support.
-    Unsupported,
+    /// Contains the user-facing name of a feature that `regex-lite` doesn't support.
+    Unsupported(&'static str),
 }
 
 /// Translates a pattern into `regex-lite` syntax.
 ///
 /// # Errors
-/// Fails if the pattern is malformed or uses a backreference.
+/// Fails if the pattern is malformed or uses an unsupported feature.
 pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> {
     if syntax == Syntax::Fixed {
         return Ok(escape(pattern));
@@ -57,9 +70,14 @@ pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> 
     }
 
     match translator.groups.pop() {
-        Some(alternatives) if translator.groups.is_empty() => Ok(any_of(alternatives)),
+        Some(alternatives) if translator.groups.is_empty() => Ok(translator.join(alternatives)),
         _ => Err(PatternError::Invalid(r"Unmatched ( or \(")),
     }
+}
+
+/// Returns `true` if an extended `pattern` ends before the `]` that would close a set.
+pub fn ends_in_set(pattern: &str) -> bool {
+    translate(pattern, Syntax::Extended) == Err(UNCLOSED_SET)
 }
 
 /// Joins translated patterns into an alternation.
@@ -86,6 +104,14 @@ pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> 
         .map_err(|_| PatternError::Invalid("Regular expression too big"))
 }
 
+/// Returns `true` if the range has the same ASCII characters in the C and English locales.
+pub fn is_portable_range(range: (char, char)) -> bool {
+    matches!(
+        range,
+        ('0'..='9', '0'..='9') | ('a'..='z', 'a'..='z') | ('A'..='Z', 'A'..='Z')
+    )
+}
+
 struct Translator<'a> {
     rest: Peekable<Chars<'a>>,
     extended: bool,
@@ -102,6 +128,17 @@ impl Translator<'_> {
             .last_mut()
             .and_then(|group| group.last_mut())
             .expect("every group should have an alternative")
+    }
+
+    fn join(&self, mut alternatives: Vec<String>) -> String {
+        if !self.strict {
+            return any_of(alternatives);
+        }
+        // glibc treats `(|a)` as `(a|)`.
+        if matches!(&alternatives[..], [first, _, ..] if first.is_empty()) {
+            alternatives.swap(0, 1);
+        }
+        alternatives.join("|")
     }
 
     fn start_alternative(&mut self) {
@@ -122,6 +159,12 @@ impl Translator<'_> {
             first
         };
 
+        let anchors = if is_escaped { "bB<>`'" } else { "^$" };
+        let is_repeated = self.rest.peek().is_some_and(|next| "*+?{".contains(*next));
+        if self.strict && is_repeated && anchors.contains(character) {
+            return Err(NOTHING_TO_REPEAT);
+        }
+
         match character {
             // These are operators only if escaped in basic syntax, or unescaped in extended syntax.
             '(' | ')' | '{' | '|' | '+' | '?' if is_escaped != self.extended => {
@@ -132,9 +175,6 @@ impl Translator<'_> {
             '[' => self.bracket(),
             '^' if !self.extended && !self.output().is_empty() => self.literal('^'),
             '$' if !self.extended && !self.is_at_end() => self.literal('$'),
-            '^' | '$' if self.strict && self.rest.peek().is_some_and(|it| "*+?{".contains(*it)) => {
-                Err(NOTHING_TO_REPEAT)
-            }
             '.' | '^' | '$' => {
                 self.output().push(character);
                 Ok(())
@@ -157,7 +197,7 @@ impl Translator<'_> {
 
     fn escaped(&mut self, character: char) -> Result<(), PatternError> {
         match character {
-            '1'..='9' => return Err(PatternError::Unsupported),
+            '1'..='9' => return Err(BACKREFERENCE),
             'w' | 'W' | 's' | 'S' | 'b' | 'B' | '<' | '>' => {
                 self.output().extend(['\\', character]);
             }
@@ -176,7 +216,8 @@ impl Translator<'_> {
                 self.start_alternative();
             }
             ')' if self.groups.len() > 1 => {
-                let group = any_of(self.groups.pop().unwrap_or_default());
+                let alternatives = self.groups.pop().unwrap_or_default();
+                let group = self.join(alternatives);
                 *self.output() += &format!("({group})");
             }
             ')' if self.extended => return self.literal(')'),
@@ -250,8 +291,6 @@ impl Translator<'_> {
 
     /// Translates a bracket expression, starting after the `[`.
     fn bracket(&mut self) -> Result<(), PatternError> {
-        const UNMATCHED: PatternError = PatternError::Invalid("Unmatched [ or [^");
-
         let mut set = String::from("[");
         if self.rest.next_if_eq(&'^').is_some() {
             set.push('^');
@@ -259,7 +298,7 @@ impl Translator<'_> {
 
         let start = set.len();
         loop {
-            let first = self.rest.next().ok_or(UNMATCHED)?;
+            let first = self.rest.next().ok_or(UNCLOSED_SET)?;
             // A `]` is a literal if it's the first character in the set.
             if first == ']' && set.len() > start {
                 break;
@@ -268,21 +307,29 @@ impl Translator<'_> {
                 set += &self
                     .class()
                     .ok_or(PatternError::Invalid("Invalid character class name"))?;
+                self.reject_range()?;
                 continue;
+            }
+            if first == '[' && matches!(self.rest.peek(), Some('.' | '=')) {
+                return Err(PatternError::Unsupported(
+                    "sets that contain [.x.] or [=x=]",
+                ));
             }
             set += &escape(first.encode_utf8(&mut [0; 4]));
 
-            // A `-` forms a range unless it's the last character in the set.
-            let mut ahead = self.rest.clone();
-            if ahead.next() != Some('-') || ahead.next().is_none_or(|next| next == ']') {
+            if !self.at_range_hyphen() {
                 continue;
             }
-            let last = self.rest.nth(1).ok_or(UNMATCHED)?;
+            let last = self.rest.nth(1).ok_or(UNCLOSED_SET)?;
+            if last < first && self.strict && !is_portable_range((first, last)) {
+                return Err(PatternError::Unsupported("this range of characters"));
+            }
             if last < first {
-                return Err(PatternError::Invalid("Invalid range end"));
+                return Err(INVALID_RANGE);
             }
             set.push('-');
             set += &escape(last.encode_utf8(&mut [0; 4]));
+            self.reject_range()?;
         }
 
         *self.output() += &set;
@@ -290,14 +337,23 @@ impl Translator<'_> {
         Ok(())
     }
 
+    /// A `-` forms a range unless it's the last character in the set.
+    fn at_range_hyphen(&self) -> bool {
+        let mut ahead = self.rest.clone();
+        ahead.next() == Some('-') && ahead.next().is_some_and(|next| next != ']')
+    }
+
+    /// Call this after a class or range, which can't start another range as in `[0-9-_]`.
+    fn reject_range(&self) -> Result<(), PatternError> {
+        if self.strict && self.at_range_hyphen() {
+            return Err(INVALID_RANGE);
+        }
+        Ok(())
+    }
+
     /// Translates a character class such as `[:digit:]`, starting after the `[:`. Returns `None` if
     /// the class is unknown or unterminated.
     fn class(&mut self) -> Option<String> {
-        const CLASSES: [&str; 12] = [
-            "alnum", "alpha", "blank", "cntrl", "digit", "graph", "lower", "print", "punct",
-            "space", "upper", "xdigit",
-        ];
-
         let rest: String = self.rest.clone().collect();
         let (name, _) = rest
             .split_once(":]")
@@ -356,7 +412,7 @@ mod tests {
                 "{pattern}"
             );
         }
-        assert_eq!(translate(r"\(a\)\1", Basic), Err(PatternError::Unsupported));
+        assert_eq!(translate(r"\(a\)\1", Basic), Err(BACKREFERENCE));
 
         let unclosed = translate(&"(".repeat(1000), Extended);
         assert_eq!(unclosed, Err(PatternError::Invalid(r"Unmatched ( or \(")));

@@ -19,6 +19,7 @@ pub mod head_tail;
 pub mod options;
 pub mod pair;
 pub mod permissions;
+pub mod regex_tokens;
 pub mod sizes;
 pub mod target;
 pub mod walk;

@@ -780,8 +780,6 @@ pub fn compile_regex(pattern: &str) -> ParseResult<Regex> {
             PatternError::Invalid(message) => ParseError::Unsupported(format!(
                 "how awk handles an invalid regular expression ({message})"
             )),
-            PatternError::Unsupported => {
-                ParseError::Unsupported(r"awk backreferences such as \1".to_owned())
-            }
+            PatternError::Unsupported(feature) => ParseError::Unsupported(format!("awk {feature}")),
         })
 }

@@ -351,9 +351,9 @@ impl Parser {
                 Ok(regex)
             }
             Err(PatternError::Invalid(message)) => self.syntax_error(message),
-            Err(PatternError::Unsupported) => Err(ParseError::Unsupported(
-                r"sed patterns with backreferences such as \1".to_owned(),
-            )),
+            Err(PatternError::Unsupported(feature)) => Err(ParseError::Unsupported(format!(
+                "sed patterns with {feature}"
+            ))),
         }
     }
 

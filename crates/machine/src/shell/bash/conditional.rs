@@ -1,16 +1,7 @@
 //! The tests in `[[ ... ]]` and `case`.
 
-use regex_lite::Regex;
-
-use super::{
-    Expander, Halt, Shell, Version,
-    variables::{Variable, split_reference},
-};
-use crate::{
-    kernel::context::ProgramContext, programs::test, shell::arithmetic, support::expression,
-};
-
-const INVALID_REGEX: i32 = 2;
+use super::{Expander, Halt, Shell, Version, variables::split_reference};
+use crate::{kernel::context::ProgramContext, programs::test, shell::arithmetic};
 
 impl Shell {
     /// Returns the step index of the first `case` branch whose pattern matches `word`, or `None` if
@@ -24,7 +15,10 @@ impl Shell {
         let mut expander = Expander::new(self, context);
         let text = expander.expand_string(word)?;
         for (pattern, target) in patterns {
-            if expander.expand_pattern(pattern)?.matches(&text) {
+            if expander
+                .expand_pattern(pattern, text.is_ascii())?
+                .matches(&text)
+            {
                 return Ok(Some(*target));
             }
         }
@@ -42,10 +36,21 @@ impl Shell {
         let arguments = match words[..] {
             [left, operator @ ("=" | "==" | "!="), pattern] => {
                 let text = expander.expand_string(left)?;
-                let matches = expander.expand_extended_pattern(pattern)?.matches(&text);
+                let matches = expander.matches_extended_pattern(&text, pattern)?;
                 return Ok(i32::from(matches == (operator == "!=")));
             }
             [left, "=~", regex] => return expander.match_regex(left, regex),
+            [left, operator @ ("<" | ">"), right] => {
+                let left = expander.expand_string(left)?;
+                let right = expander.expand_string(right)?;
+                let order = expander.collate(&left, &right);
+                let is_true = if operator == "<" {
+                    order.is_lt()
+                } else {
+                    order.is_gt()
+                };
+                return Ok(i32::from(!is_true));
+            }
             ["-v", word] => {
                 let reference = expander.expand_string(word)?;
                 return Ok(i32::from(!expander.is_set(&reference)?));
@@ -100,49 +105,4 @@ impl Expander<'_, '_> {
                 .is_ok_and(|number: usize| number <= self.shell.bash.arguments.len()),
         })
     }
-
-    /// Implements `=~`, which also stores the match and its groups in `BASH_REMATCH`.
-    fn match_regex(&mut self, word: &str, regex: &str) -> Result<i32, Halt> {
-        let text = self.expand_string(word)?;
-        let Some(regex) = self.expand_regex(regex)? else {
-            return Ok(INVALID_REGEX);
-        };
-        let captures = regex.captures(&text);
-        if has_longer_match(&regex, &text) {
-            self.context.console.notice_once(
-                "Real Bash would store a longer match in BASH_REMATCH. It picks the longest \
-                 alternative that matches, but this lab doesn't always do that.",
-            );
-        }
-        let groups = captures.iter().flat_map(regex_lite::Captures::iter);
-        let groups = groups.map(|group| group.map_or("", |group| group.as_str()).to_owned());
-        let mut variable = Variable::new_array(groups);
-        if self.version() == Version::V4_2 {
-            variable.attributes.push('r');
-        }
-        self.shell
-            .store("BASH_REMATCH", Some(variable), self.context);
-        Ok(i32::from(captures.is_none()))
-    }
-}
-
-/// Returns `true` if another alternative in `regex` would extend its match. To keep this fast, only
-/// matches that end within `LOOKAHEAD_MAX` more characters are considered.
-fn has_longer_match(regex: &Regex, text: &str) -> bool {
-    const LOOKAHEAD_MAX: usize = 100;
-
-    if !regex.as_str().contains('|') {
-        return false;
-    }
-    let Some(found) = regex.find(text).filter(|found| found.end() < text.len()) else {
-        return false;
-    };
-    let following: String = text[found.end()..].chars().take(LOOKAHEAD_MAX).collect();
-    let spare = following.chars().count() - 1;
-    let window = &text[..found.end() + following.len()];
-    expression::compile(&format!(r"{regex}(?s:.{{0,{spare}}})\z"), false).is_ok_and(|longer| {
-        longer
-            .find_at(window, found.start())
-            .is_some_and(|it| it.start() == found.start())
-    })
 }

@@ -57,7 +57,7 @@ pub(super) struct Field {
 impl Field {
     fn push(&mut self, character: char, quoted: bool) {
         self.is_glob |= !quoted && matches!(character, '*' | '?' | '[' | '(');
-        if quoted && "*?[]\\-!^(|)".contains(character) {
+        if quoted && "*?[]\\-!^(|)+@".contains(character) {
             self.pattern.push('\\');
         }
         self.pattern.push(character);

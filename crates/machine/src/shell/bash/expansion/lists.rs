@@ -95,6 +95,21 @@ impl Expander<'_, '_> {
         Ok(())
     }
 
+    /// Shows a notice where Bash would merge the items in an expansion such as `${1+$@}`.
+    pub(super) fn check_lists_in_operand(&mut self, operand: &[Segment]) {
+        let separators = self.shell.field_separators(self.context);
+        let is_merged = |segment: &Segment| match (segment, self.version()) {
+            (Segment::FieldBreak { .. }, Version::V4_2) => separators.is_empty(),
+            (Segment::FieldBreak { quoted: false, .. }, Version::V5_2) => {
+                separators.starts_with(|first| first != ' ')
+            }
+            _ => false,
+        };
+        if operand.iter().any(is_merged) {
+            self.warn("a list inside ${…} after changing IFS");
+        }
+    }
+
     /// Returns `true` if the first character of `IFS` goes between the items, and `false` if a
     /// space does. Fails where Bash 4.2 would also split or merge the items incorrectly.
     fn joins_with_ifs(&self, list: &List) -> Result<bool, Halt> {

@@ -12,11 +12,11 @@ mod here_documents;
 mod lists;
 mod operators;
 mod parameter;
+mod patterns;
 mod pieces;
 mod replacement;
 
-use dojo_base::event::ToolEvent;
-use regex_lite::Regex;
+use dojo_base::{SIMULATOR, event::ToolEvent};
 
 pub(super) use self::braces::has_brace_expansion;
 use self::{
@@ -33,9 +33,7 @@ use crate::{
     shell::{
         Shell,
         bash::{Version, variables::is_identifier},
-        pattern::Pattern,
     },
-    support::expression::{self, PatternError, Syntax},
 };
 
 /// The maximum number of bytes that one word can expand to. A real machine has a similar limit on a
@@ -76,7 +74,7 @@ pub enum Halt {
 }
 
 impl Halt {
-    fn unsupported(feature: &str) -> Self {
+    pub(super) fn unsupported(feature: &str) -> Self {
         Self::Unsupported(feature.to_owned())
     }
 
@@ -200,21 +198,7 @@ impl<'a, 'b> Expander<'a, 'b> {
                 self.segments(&alternative)?
             };
             for field in self.split(&alternative, segments)? {
-                let bash = &self.shell.bash;
-                let glob = pattern(&field.pattern, bash.has_named_option("extglob"))?;
-                if !field.is_glob || bash.has_option('f') || !glob.has_wildcards() {
-                    fields.push(field.text);
-                    continue;
-                }
-                if field.text.split('/').any(|part| part == ".*") && self.version() == Version::V4_2
-                {
-                    self.context.console.notice("In Bash 4.2, the pattern .* also matches . and .., but this lab skips them.");
-                }
-                let paths = glob.glob(self.context);
-                if paths.is_empty() && !bash.has_named_option("nullglob") {
-                    fields.push(field.text);
-                }
-                fields.extend(paths);
+                fields.extend(self.glob(field)?);
             }
 
             for field in &fields[first_new..] {
@@ -274,41 +258,12 @@ impl<'a, 'b> Expander<'a, 'b> {
         self.segments_in(word, Context::Value)
     }
 
-    /// Expands a word into a glob pattern in which the quoted parts match literally.
-    pub fn expand_pattern(&mut self, word: &str) -> Result<Pattern, Halt> {
-        let source = join(self.segments(word)?).pattern;
-        pattern(&source, self.shell.bash.has_named_option("extglob"))
-    }
-
-    /// Like [`Self::expand_pattern`], but always recognizes groups such as `@(a|b)`.
-    pub fn expand_extended_pattern(&mut self, word: &str) -> Result<Pattern, Halt> {
-        let source = join(self.segments(word)?).pattern;
-        pattern(&source, true)
-    }
-
-    /// Expands the right side of `=~` and compiles it as an extended regular expression in which
-    /// the quoted parts match literally. Returns `None` if it's invalid.
-    pub fn expand_regex(&mut self, word: &str) -> Result<Option<Regex>, Halt> {
-        let mut source = String::new();
-        for segment in self.segments(word)? {
-            let is_quoted = matches!(segment, Segment::Text { quoted: true, .. });
-            for character in join(vec![segment]).text.chars() {
-                let is_in_brackets =
-                    source.rfind('[') > source.rfind(']') && !source.contains("\\[");
-                if is_quoted && !is_in_brackets && "\\.[()*+?{|^$".contains(character) {
-                    source.push('\\');
-                }
-                source.push(character);
-            }
-        }
-        match expression::translate(&source, Syntax::StrictExtended) {
-            // The `s` flag lets `.` match a newline.
-            Ok(pattern) => expression::compile(&format!("(?s:{pattern})"), false)
-                .map(Some)
-                .map_err(|_| Halt::unsupported("a regular expression this large")),
-            Err(PatternError::Invalid(_)) => Ok(None),
-            Err(PatternError::Unsupported) => Err(Halt::unsupported(r"backreferences such as \1")),
-        }
+    /// Shows a notice about a `feature` that's only approximated. The command keeps running.
+    pub(super) fn warn(&mut self, feature: &str) {
+        self.context.console.notice_once(format!(
+            "{SIMULATOR} doesn't fully simulate {feature}. The result might differ on a real \
+             machine."
+        ));
     }
 
     /// Expands the word after `<<<`. Bash 4.2 splits it into fields and rejoins them with spaces.
@@ -431,11 +386,4 @@ fn within_limit(text: String) -> Result<String, Halt> {
         return Err(Halt::out_of_memory(text.len()));
     }
     Ok(text)
-}
-
-fn pattern(source: &str, is_extended: bool) -> Result<Pattern, Halt> {
-    if !is_extended {
-        return Ok(Pattern::new(source));
-    }
-    Pattern::extended(source).map_err(Halt::unsupported)
 }

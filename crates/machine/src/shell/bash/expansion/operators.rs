@@ -8,6 +8,7 @@ use crate::shell::{
     bash::{
         Version,
         array::Key,
+        locale::NON_ASCII_IN_C_LOCALE,
         parser::parameters::{Operator, Subject},
         quoting,
     },
@@ -75,19 +76,10 @@ impl Expander<'_, '_> {
 
     /// Fails if `value` isn't ASCII and the locale is C, where Bash works on bytes, not characters.
     pub(super) fn check_locale(&self, value: &Value) -> Result<(), Halt> {
-        if value.items().iter().all(|item| item.is_ascii()) {
-            return Ok(());
+        if !value.is_ascii() && self.uses_single_bytes() {
+            return Err(Halt::unsupported(NON_ASCII_IN_C_LOCALE));
         }
-        let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(|name| {
-            let value = self.shell.variable(name, self.context);
-            value.filter(|value| !value.is_empty())
-        });
-        match locale.as_deref() {
-            None | Some("C" | "POSIX") => Err(Halt::Unsupported(
-                "non-ASCII text in the C locale".to_owned(),
-            )),
-            Some(_) => Ok(()),
-        }
+        Ok(())
     }
 
     pub(super) fn length(&mut self, parameter: Parameter) -> Result<Value, Halt> {
@@ -129,7 +121,7 @@ impl Expander<'_, '_> {
     ) -> Result<Value, Halt> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = self.expand_pattern(pattern)?;
+        let pattern = self.expand_pattern(pattern, value.is_ascii())?;
         Ok(value.map(|text| remove(&pattern, text, length)))
     }
 
@@ -144,7 +136,7 @@ impl Expander<'_, '_> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
         let pattern = (!pattern.is_empty())
-            .then(|| self.expand_pattern(pattern))
+            .then(|| self.expand_pattern(pattern, value.is_ascii()))
             .transpose()?;
         Ok(value.map(|text| {
             let characters = text.chars().map(String::from).enumerate();

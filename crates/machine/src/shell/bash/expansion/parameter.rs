@@ -36,6 +36,10 @@ pub(super) enum Value {
 }
 
 impl Value {
+    pub(super) fn is_ascii(&self) -> bool {
+        self.items().iter().all(|item| item.is_ascii())
+    }
+
     /// Transforms the text, or each item of a list.
     pub fn map(self, transform: impl Fn(&str) -> String) -> Self {
         match self {
@@ -166,7 +170,10 @@ impl Expander<'_, '_> {
             (Position::Assignment, Version::V5_2) => Context::ValueOperand,
             _ => Context::Operand,
         };
-        self.push_pieces(self.parse(word, context)?, context, segments)
+        let start = segments.len();
+        self.push_pieces(self.parse(word, context)?, context, segments)?;
+        self.check_lists_in_operand(&segments[start..]);
+        Ok(())
     }
 
     /// Performs the assignment in `${name:=word}` and returns the new value.

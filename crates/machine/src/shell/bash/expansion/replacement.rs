@@ -15,6 +15,10 @@ use crate::shell::bash::{
 /// is checked against this limit before anything is replaced.
 const REPLACEMENT_BYTES_MAX: usize = EXPANSION_BYTES_MAX * 16;
 
+/// The maximum size of a value in `${name//pattern/replacement}` if the pattern has a group such as
+/// `+(a)`. Finding each of those matches takes a pass over the whole value.
+const GROUP_SEARCH_BYTES_MAX: usize = 2_000;
+
 impl Expander<'_, '_> {
     pub(super) fn replace(
         &mut self,
@@ -30,10 +34,19 @@ impl Expander<'_, '_> {
 
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = self.expand_pattern(pattern)?;
+        let pattern = self.expand_pattern(pattern, value.is_ascii())?;
         if pattern.has_length_bug() {
             return Err(Halt::Unsupported(
                 "replacing a negated set that starts with ]".to_owned(),
+            ));
+        }
+        let is_long = |item: &String| item.len() > GROUP_SEARCH_BYTES_MAX;
+        if matches!(kind, SubstringMatchKind::Anywhere)
+            && pattern.has_groups()
+            && value.items().iter().any(is_long)
+        {
+            return Err(Halt::unsupported(
+                "replacing an extended pattern in a value this long",
             ));
         }
         let parts = self.replacement_parts(replacement, quoted)?;

@@ -1,9 +1,18 @@
 //! Bash's glob patterns (`*`, `?`, and `[...]`), for matching both strings and file names.
 
-use brush_parser::{pattern::pattern_to_regex_str, word::SubstringMatchKind};
-use regex_lite::{Captures, Regex};
+mod sets;
 
-use crate::{kernel::context::ProgramContext, support::collation::collation_key};
+use std::ops::Range;
+
+use brush_parser::{pattern::pattern_to_regex_str, word::SubstringMatchKind};
+use regex_lite::Regex;
+
+pub(super) use self::sets::RangeOrder;
+use super::longest_match::{LongestRegex, compile};
+use crate::{
+    kernel::context::ProgramContext,
+    support::regex_tokens::{empty_groups, tokenize},
+};
 
 /// Each unclosed group doubles the time that `brush-parser` takes to read a pattern.
 const GROUPS_MAX: usize = 16;
@@ -14,6 +23,7 @@ pub struct Pattern {
     source: String,
     /// Whether groups such as `@(a|b)` are recognized.
     is_extended: bool,
+    range_order: RangeOrder,
 }
 
 /// Which match to use when a pattern matches more than one prefix or suffix.
@@ -28,6 +38,7 @@ impl Pattern {
         Self {
             source: source.to_owned(),
             is_extended: false,
+            range_order: RangeOrder::CodePoint,
         }
     }
 
@@ -52,6 +63,35 @@ impl Pattern {
             is_extended: true,
             ..Self::new(source)
         })
+    }
+
+    pub(super) fn with_range_order(self, range_order: RangeOrder) -> Self {
+        Self {
+            range_order,
+            ..self
+        }
+    }
+
+    pub(super) fn rewrite_sets(&self) -> sets::Rewritten {
+        sets::rewrite(&self.source, self.range_order)
+    }
+
+    pub(super) fn has_groups(&self) -> bool {
+        self.is_extended && count_groups(&self.source) > 0
+    }
+
+    pub(super) fn has_optional_group_after_wildcard(&self) -> bool {
+        let mut windows = self.source.as_bytes().windows(3);
+        self.is_extended && windows.any(|it| matches!(it, [b'*' | b'?', b'*' | b'?', b'(']))
+    }
+
+    /// Returns `true` for a pattern such as `*@(a|)`. Bash can miss the group's empty match.
+    pub(super) fn has_star_and_empty_group(&self) -> bool {
+        self.has_groups()
+            && self.source.contains('*')
+            && self.regex_source("", "").is_some_and(|source| {
+                empty_groups(&tokenize(&source)).any(|group| !group.repetition.contains(['?', '*']))
+            })
     }
 
     /// Returns `true` if the pattern could match anything other than its own text.
@@ -109,23 +149,45 @@ impl Pattern {
         kind: &SubstringMatchKind,
         replacement: impl Fn(&str) -> String,
     ) -> String {
-        let (regex, limit) = match kind {
-            SubstringMatchKind::Prefix => (self.regex("^", ""), 1),
-            SubstringMatchKind::Suffix => (self.regex("", "$"), 1),
+        let (source, limit) = match kind {
+            SubstringMatchKind::Suffix => (self.regex_source("", "$"), 1),
+            // Bash only tries a pattern on empty text if it starts with `*`.
+            _ if text.is_empty() && self.source.starts_with(|first| first != '*') => (None, 0),
+            SubstringMatchKind::Prefix => (self.regex_source("^", ""), 1),
             _ if self.source.is_empty() => (None, 0),
-            SubstringMatchKind::FirstOccurrence => (self.regex("", ""), 1),
-            SubstringMatchKind::Anywhere => (self.regex("", ""), usize::MAX),
+            SubstringMatchKind::FirstOccurrence => (self.regex_source("", ""), 1),
+            SubstringMatchKind::Anywhere => (self.regex_source("", ""), usize::MAX),
         };
-        let replace = |captures: &Captures| replacement(&captures[0]);
-        match regex {
-            Some(regex) => regex.replacen(text, limit, replace).into_owned(),
-            None => text.to_owned(),
+        let ranges = source.and_then(|source| {
+            // Without groups, the first match that the regex finds is already the longest.
+            if self.has_groups() {
+                let regex = LongestRegex::new(&source)?;
+                Some(find_all(text, limit, |offset| regex.find_at(text, offset)))
+            } else {
+                let regex = compile(&source)?;
+                Some(find_all(text, limit, |offset| {
+                    Some(regex.find_at(text, offset)?.range())
+                }))
+            }
+        });
+
+        let mut result = String::new();
+        let mut end = 0;
+        for range in ranges.unwrap_or_default() {
+            result += &text[end..range.start];
+            end = range.end;
+            result += &replacement(&text[range]);
         }
+        result + &text[end..]
     }
 
-    /// Returns the matching paths in the order that `ls` would list them. A relative pattern yields
-    /// relative paths, and a trailing slash limits the results to directories.
-    pub fn glob(&self, context: &ProgramContext) -> Vec<String> {
+    /// Returns the matching paths, unsorted, and calls `inspect` with each name that it tries. A
+    /// relative pattern yields relative paths, and a trailing slash limits the results to directories.
+    pub(super) fn glob(
+        &self,
+        context: &ProgramContext,
+        mut inspect: impl FnMut(&str),
+    ) -> Vec<String> {
         let (root, relative) = match self.source.strip_prefix('/') {
             Some(rest) => ("/", rest),
             None => ("", self.source.as_str()),
@@ -135,11 +197,11 @@ impl Pattern {
         for component in relative.split('/').filter(|part| !part.is_empty()) {
             let component = Self {
                 source: component.to_owned(),
-                is_extended: self.is_extended,
+                ..*self
             };
             paths = paths
                 .iter()
-                .flat_map(|parent| glob_component(parent, &component, context))
+                .flat_map(|parent| glob_component(parent, &component, context, &mut inspect))
                 .collect();
         }
 
@@ -154,19 +216,36 @@ impl Pattern {
                 path.push('/');
             }
         }
-        paths.sort_by_cached_key(|path| collation_key(path));
         paths
     }
 
     fn anchored_regex(&self) -> Option<Regex> {
-        self.regex("^", "$")
+        compile(&self.regex_source("^", "$")?)
     }
 
-    fn regex(&self, start: &str, end: &str) -> Option<Regex> {
-        let source = escape_leading_brackets(&self.source);
-        let expression = pattern_to_regex_str(&source, self.is_extended).ok()?;
-        Regex::new(&format!("{start}(?s:{expression}){end}")).ok()
+    fn regex_source(&self, start: &str, end: &str) -> Option<String> {
+        let source = pattern_to_regex_str(&self.rewrite_sets().source, self.is_extended).ok()?;
+        Some(format!("{start}{source}{end}"))
     }
+}
+
+/// Returns up to `limit` matches. Like Bash, it skips a character after an empty match, and stops
+/// when no text is left.
+fn find_all(
+    text: &str,
+    limit: usize,
+    find_at: impl Fn(usize) -> Option<Range<usize>>,
+) -> Vec<Range<usize>> {
+    let mut ranges = Vec::new();
+    let mut offset = 0;
+    while let Some(range) = find_at(offset) {
+        offset = text.ceil_char_boundary(range.end + usize::from(range.is_empty()));
+        ranges.push(range);
+        if ranges.len() == limit || offset == text.len() {
+            break;
+        }
+    }
+    ranges
 }
 
 /// Counts the groups, such as `@(a|b)`, that `text` opens.
@@ -174,31 +253,6 @@ fn count_groups(text: &str) -> usize {
     text.match_indices('(')
         .filter(|(index, _)| text[..*index].ends_with(['?', '*', '+', '@', '!']))
         .count()
-}
-
-/// Escapes a `]` that's the first member of a set, as in `[][]`, where `brush-parser` would take it
-/// for the end of the set.
-fn escape_leading_brackets(source: &str) -> String {
-    let mut escaped = String::with_capacity(source.len());
-    let mut characters = source.chars().peekable();
-    let mut is_in_set = false;
-    while let Some(character) = characters.next() {
-        escaped.push(character);
-        match character {
-            '\\' => escaped.extend(characters.next()),
-            '[' if !is_in_set => {
-                is_in_set = true;
-                escaped.extend(characters.next_if(|next| matches!(next, '!' | '^')));
-                if characters.next_if_eq(&']').is_some() {
-                    escaped.push_str("\\]");
-                }
-            }
-            // The end of a class such as `[:digit:]` isn't the end of the set.
-            ']' if !escaped.ends_with(":]") => is_in_set = false,
-            _ => {}
-        }
-    }
-    escaped
 }
 
 /// Returns every byte offset at which `text` can be split, including both ends.
@@ -209,7 +263,12 @@ fn char_boundaries(text: &str) -> impl DoubleEndedIterator<Item = usize> {
 }
 
 /// Returns the paths in `parent` whose names match `component`, a single path segment of a glob.
-fn glob_component(parent: &str, component: &Pattern, context: &ProgramContext) -> Vec<String> {
+fn glob_component(
+    parent: &str,
+    component: &Pattern,
+    context: &ProgramContext,
+    inspect: &mut impl FnMut(&str),
+) -> Vec<String> {
     let files = context.files();
     let join = |name: &str| match parent {
         "" | "/" => format!("{parent}{name}"),
@@ -237,6 +296,7 @@ fn glob_component(parent: &str, component: &Pattern, context: &ProgramContext) -
         .into_iter()
         .map(|entry| &*entry.name)
         .filter(|name| includes_hidden || !name.starts_with('.'))
+        .inspect(|name| inspect(name))
         .filter(|name| regex.is_match(name))
         .map(join)
         .collect()

@@ -1,0 +1,135 @@
+//! Expands words that are used as glob patterns or regular expressions.
+
+use super::{
+    Expander, Halt,
+    fields::{Field, Segment, join},
+};
+use crate::{
+    shell::{
+        bash::{
+            Version,
+            locale::{NON_ASCII_IN_C_LOCALE, NON_ASCII_IN_SET},
+        },
+        pattern::Pattern,
+    },
+    support::expression::ends_in_set,
+};
+
+/// A longer regex is unlikely to compile, and rescanning it for each quoted part would be slow.
+const REGEX_BYTES_MAX: usize = 5_000;
+
+/// A longer glob pattern could exceed the regex engine's size limit, and then match nothing.
+const PATTERN_BYTES_MAX: usize = 100_000;
+
+impl Expander<'_, '_> {
+    /// Expands a word into a glob pattern in which the quoted parts match literally. `is_ascii`
+    /// describes the text that will be matched.
+    pub fn expand_pattern(&mut self, word: &str, is_ascii: bool) -> Result<Pattern, Halt> {
+        let source = join(self.segments(word)?).pattern;
+        self.checked_pattern(
+            &source,
+            self.shell.bash.has_named_option("extglob"),
+            is_ascii,
+        )
+    }
+
+    /// Implements `==` in `[[ ... ]]`, which always recognizes groups such as `@(a|b)`.
+    pub fn matches_extended_pattern(&mut self, text: &str, word: &str) -> Result<bool, Halt> {
+        let field = join(self.segments(word)?);
+        if !field.is_glob && !field.text.contains('\\') {
+            return Ok(field.text == text);
+        }
+        let pattern = self.checked_pattern(&field.pattern, true, text.is_ascii())?;
+        Ok(pattern.matches(text))
+    }
+
+    /// Expands the right side of `=~` into an extended regular expression in which the quoted parts
+    /// match literally.
+    pub fn expand_regex(&mut self, word: &str) -> Result<String, Halt> {
+        let mut source = String::new();
+        for segment in self.segments(word)? {
+            let is_quoted = matches!(segment, Segment::Text { quoted: true, .. });
+            // Bash 4.2 adds backslashes even inside a set, where they become members.
+            let escapes = is_quoted && (self.version() == Version::V4_2 || !ends_in_set(&source));
+            let text = join(vec![segment]).text;
+            if is_quoted && !escapes && text.contains(']') {
+                self.warn("a quoted ] inside a set in a regular expression");
+            }
+            for character in text.chars() {
+                if escapes && r"\.[()*+?{|^$".contains(character) {
+                    source.push('\\');
+                }
+                source.push(character);
+            }
+            if source.len() > REGEX_BYTES_MAX {
+                return Err(Halt::unsupported("a regular expression this large"));
+            }
+        }
+        Ok(source)
+    }
+
+    /// Returns the paths that `field` matches, or the field itself if it doesn't match any.
+    pub(super) fn glob(&mut self, field: Field) -> Result<Vec<String>, Halt> {
+        if !field.is_glob || self.shell.bash.has_option('f') {
+            return Ok(vec![field.text]);
+        }
+        let pattern = self.pattern(&field.pattern, self.shell.bash.has_named_option("extglob"))?;
+        if !pattern.has_wildcards() {
+            return Ok(vec![field.text]);
+        }
+        if field.text.split('/').any(|part| part == ".*") && self.version() == Version::V4_2 {
+            self.context.console.notice(
+                "In Bash 4.2, the pattern .* also matches . and .., but this lab skips them.",
+            );
+        }
+
+        let mut is_ascii = true;
+        let mut paths = pattern.glob(self.context, |name| is_ascii &= name.is_ascii());
+        self.check_pattern(&pattern, is_ascii);
+        if paths.is_empty() && !self.shell.bash.has_named_option("nullglob") {
+            return Ok(vec![field.text]);
+        }
+        self.sort_paths(&mut paths);
+        Ok(paths)
+    }
+
+    fn checked_pattern(
+        &mut self,
+        source: &str,
+        is_extended: bool,
+        is_ascii: bool,
+    ) -> Result<Pattern, Halt> {
+        if source.len() > PATTERN_BYTES_MAX {
+            return Err(Halt::unsupported("a pattern this long"));
+        }
+        let pattern = self.pattern(source, is_extended)?;
+        self.check_pattern(&pattern, is_ascii);
+        Ok(pattern)
+    }
+
+    /// Shows a notice if real Bash might match `pattern` differently. `is_ascii` describes the text
+    /// that's being matched.
+    fn check_pattern(&mut self, pattern: &Pattern, is_ascii: bool) {
+        let sets = pattern.rewrite_sets();
+        if let Some(feature) = sets.unsupported {
+            self.warn(feature);
+        } else if self.version() == Version::V4_2 && pattern.has_optional_group_after_wildcard() {
+            self.warn("how Bash 4.2 matches ?(…) or *(…) after a wildcard");
+        } else if pattern.has_star_and_empty_group() {
+            self.warn("a pattern with * and a group that can be empty");
+        } else if !is_ascii && sets.source.contains(['?', '[']) && self.uses_single_bytes() {
+            self.warn(NON_ASCII_IN_C_LOCALE);
+        } else if !is_ascii && sets.is_ascii_only {
+            self.warn(NON_ASCII_IN_SET);
+        }
+    }
+
+    fn pattern(&self, source: &str, is_extended: bool) -> Result<Pattern, Halt> {
+        let pattern = if is_extended {
+            Pattern::extended(source).map_err(Halt::unsupported)?
+        } else {
+            Pattern::new(source)
+        };
+        Ok(pattern.with_range_order(self.range_order()))
+    }
+}

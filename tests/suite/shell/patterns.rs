@@ -1,0 +1,81 @@
+//! Tests for Bash patterns that get a notice or that depend on the English locale. The recordings
+//! can't cover these because they use `C.UTF-8`.
+
+use super::helpers::{BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_runs_with_warning};
+
+#[test]
+fn everyday_patterns_match_without_a_notice() {
+    for condition in [
+        r"10.0.1.12 =~ ^([0-9]{1,3}\.){3}[0-9]{1,3}$",
+        "cluster-abc234 =~ ^(cluster|hsm)-[2-7a-zA-Z]+$",
+        r"$'a\nb,c' =~ (^|,)c(,|$)",
+        "'  # text' =~ ^[[:space:]]*(#.*)?$",
+        "yes =~ ^y$|^yes$",
+        "José,1 =~ ^([^,]*),",
+        "José == J*",
+        "a.pem == *@(.crt|.pem)",
+        "12 != *[!0-9]*",
+        "2024-01-31 < 2024-02-01",
+    ] {
+        for preset in [BASH_4, BASH_5] {
+            assert_prints_ok(preset, &format!("[[ {condition} ]] && echo ok"));
+        }
+    }
+}
+
+#[test]
+fn strings_compare_in_dictionary_order() {
+    for preset in [BASH_4, BASH_5] {
+        assert_prints_ok(preset, "[[ a < B && B > b && _z > a ]] && echo ok");
+        assert_prints_ok(preset, r"[ B \< a ] && echo ok");
+    }
+}
+
+#[test]
+fn letter_ranges_mix_cases_only_in_bash_4() {
+    assert_prints_ok(
+        BASH_4,
+        "[[ B == [a-z] && Z != [a-z] && a != [A-Z] ]] && echo ok",
+    );
+    assert_prints_ok(BASH_5, "[[ B != [a-z] && b != [A-Z] ]] && echo ok");
+}
+
+#[test]
+fn approximate_matches_run_with_a_warning() {
+    for (preset, command, expected) in [
+        (BASH_5, "[[ é == [[:alpha:]] ]]", "non-ASCII"),
+        (BASH_5, "[[ é =~ [a-z] ]]", "non-ASCII"),
+        (BASH_5, "touch é; : [[:alpha:]]", "non-ASCII"),
+        (BASH_5, "x=é; : ${x#[[:alpha:]]}", "non-ASCII"),
+        (BASH_5, "LC_ALL=C; case é in ?) esac", "the C locale"),
+        (BASH_5, "LC_ALL=C; [[ é =~ . ]]", "the C locale"),
+        (BASH_5, "[[ a == [[.a.]] ]]", "[.x.]"),
+        (BASH_4, "[[ a == [+-z] ]]", "this range"),
+        (BASH_5, "[[ a =~ [A-z] ]]", "this range"),
+        (BASH_5, "[[ a =~ .^b ]]", "in the middle"),
+        (BASH_5, "[[ a =~ (a$|b)+ ]]", "in the middle"),
+        (BASH_5, "[[ a =~ (a*)+ ]]", "can be empty"),
+        (BASH_5, r"[[ a =~ [a\]] ]]", "a quoted ]"),
+        (BASH_5, "[[ a == *@(b|) ]]", "can be empty"),
+        (BASH_4, "[[ a == *?(b) ]]", "after a wildcard"),
+        (BASH_4, r"p='a\'; [[ a == $p ]]", "ends with a backslash"),
+        (BASH_5, "[[ a-b < a_b ]]", "sort order"),
+    ] {
+        assert_runs_with_warning(preset, &format!("{command}; echo ok"), expected);
+    }
+}
+
+#[test]
+fn unsupported_matches_stop_with_a_notice() {
+    for (command, expected) in [
+        ("[[ a =~ [[=a=]] ]]", "[=x=]"),
+        ("[[ a == *$(seq 30000) ]]", "this long"),
+        ("[[ a =~ $(seq 2000) ]]", "this large"),
+        (
+            "shopt -s extglob\nx=$(seq 1000); : ${x//+(1)/}",
+            "this long",
+        ),
+    ] {
+        assert_notice(BASH_5, &format!("{command}; echo ok"), expected);
+    }
+}
