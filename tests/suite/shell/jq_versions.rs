@@ -109,3 +109,35 @@ fn edge_cases_follow_each_version() {
     let line = r#"jq -nr '"1a" | gsub("[0-9]*(?<x>[a-z]*)"; "Z\(.x)")'"#;
     assert_eq!(run(JQ_1_7, line), "ZaZ\n");
 }
+
+#[test]
+fn regular_expressions_follow_each_version() {
+    for (filter, old, new) in [
+        (r#""007" | gsub("^0"; "")"#, r#""7""#, r#""07""#),
+        (r#""a" | capture("(?<x>b)?")"#, "{}", r#"{"x":""}"#),
+    ] {
+        let line = format!("jq -nc '{filter}'");
+        assert_eq!(run(JQ_1_5, &line).trim_end(), old);
+        assert_eq!(run(JQ_1_7, &line).trim_end(), new);
+    }
+}
+
+#[test]
+fn regular_expressions_that_could_differ_show_a_notice() {
+    for (preset, filter) in [
+        (JQ_1_7, r#""é" | test("\\w")"#),
+        (JQ_1_7, r#""é" | test("É"; "i")"#),
+        (JQ_1_7, r#""é" | test("\\xe9")"#),
+        (JQ_1_7, r#""a" | test("a*+a")"#),
+        (JQ_1_7, r#""a" | test("(?P<x>a)")"#),
+        (JQ_1_7, r#""a" | scan("(a*|b)+")"#),
+        (JQ_1_7, r#""a\n" | test("$\n")"#),
+        (JQ_1_5, r#""a" | gsub("b*"; "")"#),
+    ] {
+        let output = run(preset, &format!("jq -n '{filter}'"));
+        assert!(
+            output.contains("this regular expression"),
+            "{filter}: {output}"
+        );
+    }
+}

@@ -10,7 +10,7 @@ use super::{
         cannot_index, compare, delete_path, describe, index, is_true, resolve_path, set_path,
         split, to_text, type_name,
     },
-    regex,
+    regex::{self, Resume},
     version::Version,
 };
 use crate::support::base64::encode;
@@ -66,7 +66,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     }),
     ("@uri", 0, |input, _| Ok(percent_encode(&input, "-_.~"))),
     ("_match", 2, |input, arguments| {
-        regex::matches(&input, &arguments[0], &arguments[1], Version::V1_7)
+        regex::matches(&input, arguments, Version::V1_7, Resume::InText)
     }),
     ("ascii_downcase", 0, |input, _| {
         let text = input.as_str().ok_or("explode input must be a string")?;
@@ -234,7 +234,10 @@ const FUNCTIONS_IN_1_5: &[(&str, usize, Function)] = &[
         Ok(percent_encode(&input, "-_.~!*'()"))
     }),
     ("_match", 2, |input, arguments| {
-        regex::matches(&input, &arguments[0], &arguments[1], Version::V1_5)
+        regex::matches(&input, arguments, Version::V1_5, Resume::InText)
+    }),
+    ("_rematch", 2, |input, arguments| {
+        regex::matches(&input, arguments, Version::V1_5, Resume::InRemainder)
     }),
 ];
 

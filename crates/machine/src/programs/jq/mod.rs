@@ -10,6 +10,7 @@
 mod filter;
 mod functions;
 mod json;
+mod oniguruma;
 mod operations;
 mod regex;
 mod version;

@@ -47,7 +47,7 @@ def test($re): if $re | type == "array" then test($re[0]; $re[1] // "") else tes
 def capture($re): _match($re; "").found[].names;
 def capture($re; $flags): _match($re; $flags // "").found[].names;
 def scan($re): _match($re; "g").found[] | if .groups == [] then .string else .groups end;
-def sub($re; f; $flags): _match($re; $flags) as $m | reduce $m.found[] as $x (""; . + $x.before + ($x.names | f)) + $m.rest;
+def sub($re; f; $flags): _rematch($re; $flags) as $m | reduce $m.found[] as $x (""; . + $x.before + ($x.names | f)) + $m.rest;
 def sub($re; f): sub($re; f; "");
 def gsub($re; f): sub($re; f; "g");
 def gsub($re; f; $flags): sub($re; f; $flags + "g");

@@ -1,107 +1,126 @@
-//! Regular expression matching for `jq`.
+//! The internal functions that the prelude uses to define `test`, `sub`, and other regex functions.
 
-use regex_lite::{Captures, Regex, RegexBuilder};
+use std::iter;
+
 use serde_json::{Map, Value, json};
 
-use super::{operations::describe, version::Version};
+use super::{
+    oniguruma::{Match, Matcher},
+    operations::describe,
+    version::Version,
+};
 
-/// Returns `false` if the pattern or flags passed to `_match` need a feature that `regex-lite`
-/// lacks, such as lookahead.
-pub fn is_simulated(arguments: &[Value]) -> bool {
-    let text = |position: usize| {
-        arguments
-            .get(position)
-            .and_then(Value::as_str)
-            .unwrap_or("")
-    };
-    text(1).chars().all(|flag| "gix".contains(flag))
-        && RegexBuilder::new(text(0))
-            .ignore_whitespace(text(1).contains('x'))
-            .build()
-            .is_ok()
+/// How to find the next match with the `g` flag.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Resume {
+    /// Keep searching the same text. This is `_match`.
+    InText,
+    /// Search the remaining text on its own, so `^` can match again. This is `_rematch`, which
+    /// jq 1.5 needs for `gsub`.
+    InRemainder,
 }
 
-/// Implements `_match`, which the prelude uses to define `test`, `sub`, and other regex functions.
-///
+/// Returns `false` if real `jq` might return something else for this call to `_match` or `_rematch`.
+pub fn is_simulated(input: &Value, arguments: &[Value], version: Version) -> bool {
+    let Ok((text, pattern, flags)) = read_arguments(input, arguments) else {
+        return true;
+    };
+    let Some(matcher) = Matcher::new(pattern, flags, text) else {
+        return false;
+    };
+    // After an empty match, jq advances by a byte instead of a character. In 1.5, it can also repeat
+    // the match or loop forever.
+    let mishandles_empty_match =
+        flags.contains('g') && (version == Version::V1_5 || !text.is_ascii());
+    !mishandles_empty_match
+        || [Resume::InText, Resume::InRemainder]
+            .into_iter()
+            .flat_map(|resume| find_all(&matcher, text, resume))
+            .all(|found| !found.range.is_empty())
+}
+
 /// Returns an object with two fields. `found` lists each match, along with its groups and the text
 /// before it. `rest` is the text after the last match.
 pub fn matches(
     input: &Value,
-    expression: &Value,
-    flags: &Value,
+    arguments: &[Value],
     version: Version,
+    resume: Resume,
 ) -> Result<Value, String> {
-    let text = input.as_str().ok_or_else(|| {
-        format!(
-            "{} cannot be matched, as it is not a string",
-            describe(input)
-        )
-    })?;
-    let Some((pattern, flags)) = expression
-        .as_str()
-        .zip(flags.as_str().or(flags.is_null().then_some("")))
-    else {
-        return Err(format!(
-            "{} cannot be matched, as it is not a string",
-            describe(expression)
-        ));
-    };
-
-    let regex = RegexBuilder::new(pattern)
-        .case_insensitive(flags.contains('i'))
-        .ignore_whitespace(flags.contains('x'))
-        .build()
-        .map_err(|_| format!("{pattern} (at offset 0) is not a valid regex"))?;
+    let (text, pattern, flags) = read_arguments(input, arguments)?;
+    let matcher = Matcher::new(pattern, flags, text)
+        .ok_or_else(|| format!("{pattern} (at offset 0) is not a valid regex"))?;
 
     let max_matches = if flags.contains('g') { usize::MAX } else { 1 };
-    let mut matches = Vec::new();
+    let mut found = Vec::new();
     let mut last_end = 0;
-    for captures in all_captures(&regex, text, version).take(max_matches) {
-        let range = captures.get(0).map_or(0..0, |found| found.range());
-        let groups: Vec<Value> = captures
+    for Match { range, mut groups } in find_all(&matcher, text, resume).take(max_matches) {
+        // An empty match has no groups in jq 1.5. In 1.7.1, even its unused groups are strings.
+        if range.is_empty() && version == Version::V1_5 {
+            groups.clear();
+        }
+        let unused = range.is_empty().then_some("");
+        let texts: Vec<Value> = groups
             .iter()
-            .skip(1)
-            .map(|group| group.map_or(Value::Null, |group| group.as_str().into()))
+            .map(|group| group.text.or(unused).into())
             .collect();
-        let named_groups: Map<String, Value> = regex
-            .capture_names()
-            .skip(1)
-            .zip(&groups)
-            .filter_map(|(name, group)| Some((name?.to_owned(), group.clone())))
+        let names: Map<String, Value> = groups
+            .iter()
+            .zip(&texts)
+            .filter_map(|(group, text)| Some((group.name?.to_owned(), text.clone())))
             .collect();
 
-        matches.push(json!({
+        found.push(json!({
             "before": text[last_end..range.start],
             "string": text[range.clone()],
-            "groups": groups,
-            "names": named_groups,
+            "groups": texts,
+            "names": names,
         }));
         last_end = range.end;
     }
-    Ok(json!({ "found": matches, "rest": text[last_end..] }))
+    Ok(json!({ "found": found, "rest": text[last_end..] }))
 }
 
-/// Finds each match in `text`. In jq 1.7.1, an empty match can directly follow another match.
-fn all_captures<'t>(
-    regex: &Regex,
-    text: &'t str,
-    version: Version,
-) -> impl Iterator<Item = Captures<'t>> {
-    let mut start = Some(0);
-    let mut last_end = None;
-    let found = std::iter::from_fn(move || {
-        let captures = regex.captures_at(text, start?)?;
-        let range = captures.get(0)?.range();
-        start = if range.is_empty() {
-            let next = text[range.end..].chars().next();
-            next.map(|character| range.end + character.len_utf8())
+/// Returns the text, the pattern, and the flags.
+fn read_arguments<'a>(
+    input: &'a Value,
+    arguments: &'a [Value],
+) -> Result<(&'a str, &'a str, &'a str), String> {
+    let string = |value: &'a Value| {
+        value.as_str().ok_or_else(|| {
+            format!(
+                "{} cannot be matched, as it is not a string",
+                describe(value)
+            )
+        })
+    };
+    let flags = match &arguments[1] {
+        Value::Null => "",
+        flags => string(flags)?,
+    };
+    Ok((string(input)?, string(&arguments[0])?, flags))
+}
+
+fn find_all<'a>(
+    matcher: &'a Matcher,
+    text: &'a str,
+    resume: Resume,
+) -> impl Iterator<Item = Match<'a>> {
+    let mut offset = Some(0);
+    iter::from_fn(move || {
+        let skipped = if resume == Resume::InRemainder {
+            offset?
         } else {
-            Some(range.end)
+            0
         };
-        Some((range, captures))
-    });
-    found.filter_map(move |(range, captures)| {
-        let is_adjacent_and_empty = last_end.replace(range.end) == Some(range.end);
-        (version == Version::V1_7 || !is_adjacent_and_empty).then_some(captures)
+        let mut found = matcher.find_at(&text[skipped..], offset? - skipped)?;
+        let end = found.range.end + skipped;
+        found.range = found.range.start + skipped..end;
+        offset = if found.range.is_empty() {
+            text[end..].chars().next().map(|next| end + next.len_utf8())
+        } else {
+            Some(end)
+        };
+        Some(found)
     })
 }

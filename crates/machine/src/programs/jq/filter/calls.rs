@@ -297,9 +297,13 @@ impl Interpreter<'_> {
         emit: Emit,
     ) -> EvalResult {
         match arguments.split_first() {
-            None if name == "_match" && !regex::is_simulated(&values) => Err(Unwind::Unsupported(
-                "this regular expression or flag in jq".to_owned(),
-            )),
+            None if matches!(name, "_match" | "_rematch")
+                && !regex::is_simulated(&input.value, &values, self.version) =>
+            {
+                Err(Unwind::Unsupported(
+                    "how jq matches this regular expression".to_owned(),
+                ))
+            }
             None => {
                 let result = self.apply_function(name, self.copy(input)?.value, &values)?;
                 if result.is_null() && matches!(name, "pow" | "sqrt") {
