@@ -1,39 +1,8 @@
 //! Tests for Bash syntax that's typed over several lines or that gets a notice.
 
-use hsm_dojo::host::Preset;
-
-use super::helpers::last_output;
-use crate::support::Terminal;
-
-const BASH_4: Preset = Preset::Single;
-const BASH_5: Preset = Preset::ActiveCluster;
-
-/// Types `script` line by line. Returns the last line's output and all of the notices.
-fn type_script(preset: Preset, script: &str) -> (String, String) {
-    let mut terminal = Terminal::sandbox(preset);
-    let output = last_output(&mut terminal, &script.split('\n').collect::<Vec<_>>());
-    (output, terminal.notices.join("\n"))
-}
-
-#[track_caller]
-fn assert_prints_ok(preset: Preset, script: &str) {
-    let expected = ("ok\n".to_owned(), String::new());
-    assert_eq!(type_script(preset, script), expected, "{script}");
-}
-
-#[track_caller]
-fn assert_notice(preset: Preset, script: &str, expected: &str) {
-    let (output, notices) = type_script(preset, script);
-    assert!(notices.contains(expected), "{script}: {notices}");
-    assert!(!output.contains("ok\n"), "{script}: {output}");
-}
-
-#[track_caller]
-fn assert_runs_with_warning(preset: Preset, script: &str, expected: &str) {
-    let (output, notices) = type_script(preset, script);
-    assert_eq!(notices.matches(expected).count(), 1, "{script}: {notices}");
-    assert_eq!(output, "ok\n", "{script}");
-}
+use super::helpers::{
+    BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_runs_with_warning, type_script,
+};
 
 #[test]
 fn the_prompt_waits_for_the_rest_of_a_command() {
@@ -134,5 +103,28 @@ fn aws_reads_a_parameter_from_a_process_substitution() {
              --filters file://<(echo states={state})"
         );
         assert_eq!(type_script(BASH_5, &line).0, count);
+    }
+}
+
+#[test]
+fn input_that_bash_handles_unusually_shows_a_notice() {
+    assert_notice(
+        BASH_4,
+        r"for ((; i\<1; i++)); do echo ok; done",
+        "a backslash",
+    );
+    assert_notice(BASH_5, r"set -e\;; echo ok", "set -;");
+    assert_notice(BASH_5, "[[ @(a) == a ]]; fi", "extglob");
+    assert_runs_with_warning(BASH_5, "set -r && echo ok", "no effect");
+    assert_runs_with_warning(BASH_4, "echo ok$(case a in esac)", "an empty case");
+}
+
+#[test]
+fn a_list_in_an_operand_warns_only_if_bash_could_merge_it() {
+    let script = |ifs, word| format!("set o k; IFS={ifs}; printf '%s%s\\n' {word}");
+    assert_runs_with_warning(BASH_4, &script("", r#"${1+"$@"}"#), "IFS");
+    assert_runs_with_warning(BASH_5, &script(",", "${1+$@}"), "IFS");
+    for preset in [BASH_4, BASH_5] {
+        assert_prints_ok(preset, &script(r"$'\n\t'", r#"${1+"$@"}"#));
     }
 }

@@ -45,6 +45,9 @@ pub fn compile(program: &Program, text: &str) -> Script {
         compiler
             .steps
             .extend(program.warning.clone().map(Step::Notice));
+        if program.needs_extglob {
+            compiler.emit(Step::RequireExtglob);
+        }
         compiler.emit(Step::SyntaxError(text.to_owned()));
     }
     compiler.steps.into()

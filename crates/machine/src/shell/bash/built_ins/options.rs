@@ -23,7 +23,7 @@ const LETTERS: [(char, &str); 6] = [
 ];
 
 /// Bash's other `set` options.
-const UNSIMULATED_LETTERS: &str = "bhkmnptvBCHPT";
+const UNSIMULATED_LETTERS: &str = "bhikmnprtvBCHPT";
 const UNSIMULATED_NAMES: &str = "braceexpand emacs functrace hashall histexpand history ignoreeof \
     interactive-comments keyword monitor noclobber noexec nolog notify onecmd physical posix \
     privileged verbose vi";
@@ -63,6 +63,10 @@ impl Shell {
                     None if UNSIMULATED_LETTERS.contains(letter) => {
                         report_no_effect(&format!("set {sign}{letter}"), context);
                         continue;
+                    }
+                    // These are special to Bash's option parser, so they fail in other ways.
+                    None if matches!(letter, '?' | ';') => {
+                        return Err(Halt::Unsupported(format!("set {sign}{letter}")));
                     }
                     None => {
                         // Bash checks every letter before it applies any.

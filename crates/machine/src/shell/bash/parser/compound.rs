@@ -262,6 +262,9 @@ impl Parser<'_> {
                 terminator,
             });
         }
+        if branches.is_empty() && self.substitution.is_some() {
+            self.warn_in(Version::V4_2, "an empty case inside a substitution");
+        }
         Ok(CommandKind::Case(word, branches))
     }
 

@@ -37,6 +37,8 @@ pub struct Program {
     pub error: Option<ParseError>,
     /// The [`Statement::warning`] for the statement that has the error.
     pub warning: Option<String>,
+    /// Whether that statement needs `extglob` to get as far as the error.
+    pub needs_extglob: bool,
     /// The first here-document that's missing its closing delimiter.
     pub open_document: Option<Rc<HereDocument>>,
     /// Whether an interactive shell would prompt for another line.
@@ -64,6 +66,7 @@ pub fn parse(text: &str, version: Version) -> Program {
             || error.as_ref().is_some_and(ParseError::is_incomplete),
         error: parser.rejection.or(error),
         warning: parser.warning,
+        needs_extglob: parser.needs_extglob,
         open_document: parser.open_document,
     }
 }
