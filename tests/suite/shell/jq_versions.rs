@@ -132,6 +132,7 @@ fn regular_expressions_that_could_differ_show_a_notice() {
         (JQ_1_7, r#""a" | test("(?P<x>a)")"#),
         (JQ_1_7, r#""a" | scan("(a*|b)+")"#),
         (JQ_1_7, r#""a\n" | test("$\n")"#),
+        (JQ_1_5, r#""a – b" | gsub(" "; "_")"#),
         (JQ_1_5, r#""a" | gsub("b*"; "")"#),
     ] {
         let output = run(preset, &format!("jq -n '{filter}'"));

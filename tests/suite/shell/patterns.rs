@@ -12,6 +12,11 @@ fn everyday_patterns_match_without_a_notice() {
         "'  # text' =~ ^[[:space:]]*(#.*)?$",
         "yes =~ ^y$|^yes$",
         "José,1 =~ ^([^,]*),",
+        "José:1 =~ ^([^:]+):",
+        "'✓ 2 HSMs' =~ [[:space:]]([0-9]+)",
+        "'✓ ready' == [![:space:]]*",
+        r"10.0.1.2 =~ ^([0-9]{1,3}(\.|$)){4}$",
+        "a.log == *.log@(|.gz)",
         "José == J*",
         "a.pem == *@(.crt|.pem)",
         "12 != *[!0-9]*",
@@ -19,6 +24,19 @@ fn everyday_patterns_match_without_a_notice() {
     ] {
         for preset in [BASH_4, BASH_5] {
             assert_prints_ok(preset, &format!("[[ {condition} ]] && echo ok"));
+        }
+    }
+}
+
+#[test]
+fn brackets_in_ordinary_words_do_not_cause_a_warning() {
+    for command in [
+        ": [dry-run]",
+        r#"j='{"ids":["hsm-a", "-"]}'; : $j"#,
+        "a=(1 2); unset a[${#a[@]}-1]",
+    ] {
+        for preset in [BASH_4, BASH_5] {
+            assert_prints_ok(preset, &format!("touch résumé; {command}; echo ok"));
         }
     }
 }
@@ -50,15 +68,18 @@ fn approximate_matches_run_with_a_warning() {
         (BASH_5, "LC_ALL=C; case é in ?) esac", "the C locale"),
         (BASH_5, "LC_ALL=C; [[ é =~ . ]]", "the C locale"),
         (BASH_5, "[[ a == [[.a.]] ]]", "[.x.]"),
-        (BASH_4, "[[ a == [+-z] ]]", "this range"),
-        (BASH_5, "[[ a =~ [A-z] ]]", "this range"),
-        (BASH_5, "[[ a =~ .^b ]]", "in the middle"),
-        (BASH_5, "[[ a =~ (a$|b)+ ]]", "in the middle"),
+        (BASH_4, "[[ a == [+-z] ]]", "the range [+-z]"),
+        (BASH_5, "[[ a =~ [A-z] ]]", "the range [A-z]"),
+        (BASH_5, r"[[ $'a\nb' =~ .^b ]]", "in the middle"),
+        (BASH_5, "[[ a =~ (^a|b)+ ]]", "in the middle"),
         (BASH_5, "[[ a =~ (a*)+ ]]", "can be empty"),
         (BASH_5, r"[[ a =~ [a\]] ]]", "a quoted ]"),
         (BASH_5, "[[ a == *@(b|) ]]", "can be empty"),
         (BASH_4, "[[ a == *?(b) ]]", "after a wildcard"),
         (BASH_4, r"p='a\'; [[ a == $p ]]", "ends with a backslash"),
+        (BASH_4, "IFS='*'; case a in *) esac", "also in IFS"),
+        (BASH_5, "r='(a$b)+'; [[ a =~ $r ]]", "in the middle"),
+        (BASH_5, "[[ a =~ ((a?)?b)* ]]", "can be empty"),
         (BASH_5, "[[ a-b < a_b ]]", "sort order"),
     ] {
         assert_runs_with_warning(preset, &format!("{command}; echo ok"), expected);

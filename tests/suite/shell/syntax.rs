@@ -113,6 +113,12 @@ fn input_that_bash_handles_unusually_shows_a_notice() {
         r"for ((; i\<1; i++)); do echo ok; done",
         "a backslash",
     );
+    assert_notice(BASH_4, r"declare -A m; ((m[\$k]++))", "a backslash");
+    assert_runs_with_warning(
+        BASH_5,
+        "declare -A m; let 'm[$k]++'; echo ok",
+        "a subscript",
+    );
     assert_notice(BASH_5, r"set -e\;; echo ok", "set -;");
     assert_notice(BASH_5, "[[ @(a) == a ]]; fi", "extglob");
     assert_runs_with_warning(BASH_5, "set -r && echo ok", "no effect");

@@ -29,6 +29,14 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
         let feature = "command substitution in a stored subscript";
         return Err(Halt::Unsupported(feature.to_owned()));
     }
+    // Bash can expand a subscript again here, as in `let 'counts[$name]++'`.
+    if expander.shell.flavour == Flavour::Linux
+        && text
+            .split_once('[')
+            .is_some_and(|(_, rest)| rest.contains(['$', '`']))
+    {
+        expander.warn("expanding a subscript while evaluating arithmetic");
+    }
     let text = text.trim();
     if text.is_empty() {
         return Ok(0);

@@ -19,6 +19,10 @@ impl CollationKey {
     /// Returns `false` if the order depends on punctuation or non-ASCII characters, which the key
     /// only approximates.
     pub fn compares_exactly_with(&self, other: &Self) -> bool {
+        // Unlike other punctuation, `$` isn't ignored.
+        if self.text.contains('$') || other.text.contains('$') {
+            return self == other;
+        }
         let mut pairs = self.folded.chars().zip(other.folded.chars());
         match pairs.find(|(left, right)| left != right) {
             Some((left, right)) => left.is_ascii() && right.is_ascii(),
@@ -49,11 +53,16 @@ pub fn collation_key(text: &str) -> CollationKey {
 
 /// Returns `true` if the environment selects the C or POSIX locale, which sorts by byte value.
 pub fn uses_byte_order(context: &ProgramContext) -> bool {
-    ["LC_ALL", "LC_COLLATE", "LANG"]
-        .iter()
-        .filter_map(|name| context.variable(name))
+    is_byte_order_locale(&select_locale("LC_COLLATE", |name| context.variable(name)))
+}
+
+/// Returns the locale for a `category` such as `LC_COLLATE`, using `variable` to read the settings.
+pub fn select_locale(category: &str, variable: impl Fn(&str) -> Option<String>) -> String {
+    ["LC_ALL", category, "LANG"]
+        .into_iter()
+        .filter_map(variable)
         .find(|locale| !locale.is_empty())
-        .is_some_and(|locale| is_byte_order_locale(&locale))
+        .unwrap_or_else(|| "C".to_owned())
 }
 
 /// Returns `true` for `C`, `POSIX`, and variants such as `C.UTF-8`.

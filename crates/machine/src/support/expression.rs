@@ -104,12 +104,15 @@ pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> 
         .map_err(|_| PatternError::Invalid("Regular expression too big"))
 }
 
-/// Returns `true` if the range has the same ASCII characters in the C and English locales.
-pub fn is_portable_range(range: (char, char)) -> bool {
+/// Returns `true` if the range has the same ASCII characters in the C and English locales, or is
+/// backward in both.
+pub fn is_portable_range((first, last): (char, char)) -> bool {
+    // An English locale sorts `$` with the currency symbols.
+    let is_punctuation = |it: char| it.is_ascii_punctuation() && it != '$';
     matches!(
-        range,
+        (first, last),
         ('0'..='9', '0'..='9') | ('a'..='z', 'a'..='z') | ('A'..='Z', 'A'..='Z')
-    )
+    ) || (first..=last).chain([first, last]).all(is_punctuation)
 }
 
 struct Translator<'a> {
@@ -310,9 +313,9 @@ impl Translator<'_> {
                 self.reject_range()?;
                 continue;
             }
-            if first == '[' && matches!(self.rest.peek(), Some('.' | '=')) {
+            if self.strict && first == '[' && matches!(self.rest.peek(), Some('.' | '=')) {
                 return Err(PatternError::Unsupported(
-                    "sets that contain [.x.] or [=x=]",
+                    "[.x.] or [=x=] in a bracket expression",
                 ));
             }
             set += &escape(first.encode_utf8(&mut [0; 4]));
@@ -322,7 +325,9 @@ impl Translator<'_> {
             }
             let last = self.rest.nth(1).ok_or(UNCLOSED_SET)?;
             if last < first && self.strict && !is_portable_range((first, last)) {
-                return Err(PatternError::Unsupported("this range of characters"));
+                return Err(PatternError::Unsupported(
+                    "a locale-dependent range such as [a-Z]",
+                ));
             }
             if last < first {
                 return Err(INVALID_RANGE);

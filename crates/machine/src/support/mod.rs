@@ -22,6 +22,7 @@ pub mod permissions;
 pub mod regex_tokens;
 pub mod sizes;
 pub mod target;
+pub mod unicode_classes;
 pub mod walk;
 pub mod wildcards;
 pub mod wording;

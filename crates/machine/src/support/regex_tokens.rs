@@ -52,7 +52,11 @@ pub fn tokenize(source: &str) -> Vec<Token> {
         let mut symbol = first.to_string();
         match first {
             '\\' => symbol.extend(rest.next()),
-            '[' => read_through(']', &mut rest, &mut symbol),
+            '[' => {
+                symbol.extend(rest.next_if_eq(&'^'));
+                symbol.extend(rest.next_if_eq(&']'));
+                read_through(']', &mut rest, &mut symbol);
+            }
             '(' => {
                 symbol.extend(rest.next_if_eq(&'?'));
                 open_groups.push(tokens.len());
@@ -63,6 +67,10 @@ pub fn tokenize(source: &str) -> Vec<Token> {
                 continue;
             }
             _ => {}
+        }
+
+        if symbol == r"\x" && rest.peek() == Some(&'{') {
+            read_through('}', &mut rest, &mut symbol);
         }
 
         let mut repetition = String::new();

@@ -10,7 +10,7 @@ use super::{
         cannot_index, compare, delete_path, describe, index, is_true, resolve_path, set_path,
         split, to_text, type_name,
     },
-    regex::{self, Resume},
+    regex,
     version::Version,
 };
 use crate::support::base64::encode;
@@ -65,8 +65,8 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
         })
     }),
     ("@uri", 0, |input, _| Ok(percent_encode(&input, "-_.~"))),
-    ("_match", 2, |input, arguments| {
-        regex::matches(&input, arguments, Version::V1_7, Resume::InText)
+    ("_match", 3, |input, arguments| {
+        regex::matches(&input, arguments, Version::V1_7)
     }),
     ("ascii_downcase", 0, |input, _| {
         let text = input.as_str().ok_or("explode input must be a string")?;
@@ -233,11 +233,8 @@ const FUNCTIONS_IN_1_5: &[(&str, usize, Function)] = &[
     ("@uri", 0, |input, _| {
         Ok(percent_encode(&input, "-_.~!*'()"))
     }),
-    ("_match", 2, |input, arguments| {
-        regex::matches(&input, arguments, Version::V1_5, Resume::InText)
-    }),
-    ("_rematch", 2, |input, arguments| {
-        regex::matches(&input, arguments, Version::V1_5, Resume::InRemainder)
+    ("_match", 3, |input, arguments| {
+        regex::matches(&input, arguments, Version::V1_5)
     }),
 ];
 

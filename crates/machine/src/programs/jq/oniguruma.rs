@@ -4,12 +4,13 @@ use std::ops::Range;
 
 use regex_lite::{Regex, RegexBuilder};
 
-use crate::support::regex_tokens::{self, Token, has_text_after_dollar};
+use crate::support::{
+    regex_tokens::{self, Token, has_text_after_dollar},
+    unicode_classes::{might_match, token_classes},
+};
 
 /// Syntax that both engines accept, but with different meanings, or that only `regex-lite` accepts.
-const DIFFERENT_SYNTAX: [&str; 9] = [
-    r"\u", r"\U", r"\v", r"\b{", "(?P", "(?U", "(?R", "[]", "[^]",
-];
+const DIFFERENT_SYNTAX: [&str; 7] = [r"\u", r"\U", r"\v", r"\b{", "(?P", "(?U", "(?R"];
 
 /// The name prefix for the groups that stand in for `$`.
 const END_GROUP: &str = "_end.";
@@ -30,14 +31,14 @@ pub struct Group<'a> {
 impl Matcher {
     /// Returns `None` if the pattern is invalid, or if real `jq` might match `text` differently.
     pub fn new(pattern: &str, flags: &str, text: &str) -> Option<Self> {
-        // An escaped backslash or bracket can't start any of the syntax that's checked here.
-        let syntax = pattern.replace(r"\\", "_").replace(r"\[", "_");
+        // An escaped backslash can't start any of the syntax that's checked here.
+        let syntax = pattern.replace(r"\\", "_");
         let mut tokens = regex_tokens::tokenize(pattern);
         if flags.contains(|flag| !"gix".contains(flag))
             || DIFFERENT_SYNTAX.iter().any(|it| syntax.contains(it))
             || has_non_ascii_byte(&syntax)
             || tokens.iter().any(is_possessive)
-            || needs_unicode(&syntax, flags, text)
+            || needs_unicode(&tokens, &syntax, flags, text)
         {
             return None;
         }
@@ -56,8 +57,12 @@ impl Matcher {
             .ignore_whitespace(flags.contains('x'))
             .build()
             .ok()?;
-        let repeats_empty_group = regex_tokens::empty_groups(&tokens).any(Token::repeats);
-        (!repeats_empty_group).then_some(Self(regex))
+        Some(Self(regex))
+    }
+
+    /// Returns `true` if Oniguruma might find a different match or capture different groups.
+    pub fn repeats_empty_group(&self) -> bool {
+        regex_tokens::empty_groups(&regex_tokens::tokenize(self.0.as_str())).any(Token::repeats)
     }
 
     /// Returns the first match that starts at or after byte `offset`.
@@ -125,14 +130,20 @@ fn is_possessive(token: &Token) -> bool {
 }
 
 /// Returns `true` if the result depends on Unicode classes or case folding, which `regex-lite` lacks.
-fn needs_unicode(syntax: &str, flags: &str, text: &str) -> bool {
-    let lowercase = syntax.to_ascii_lowercase();
-    let uses = |class: &str| lowercase.contains(class);
-    let has = |is_member: fn(char) -> bool| text.chars().any(|it| !it.is_ascii() && is_member(it));
+fn needs_unicode(tokens: &[Token], syntax: &str, flags: &str, text: &str) -> bool {
     let ignores_case = flags.contains('i') || has_inline_flag(syntax, 'i');
+    // For example, `ß` matches `ss`.
+    let folds_to_ascii = |it: char| {
+        !it.is_ascii()
+            && it
+                .to_lowercase()
+                .chain(it.to_uppercase())
+                .any(|it| it.is_ascii())
+    };
+    let needs_folding =
+        || !syntax.is_ascii() || syntax.contains(r"\x{") || text.contains(folds_to_ascii);
+    let mut classes = tokens.iter().flat_map(token_classes);
 
-    (uses(r"\s") && has(char::is_whitespace))
-        || (uses(r"\d") && has(char::is_numeric))
-        || ([r"\w", r"\b", ":]"].into_iter().any(uses) && !text.is_ascii())
-        || (ignores_case && has(char::is_alphabetic))
+    (ignores_case && needs_folding())
+        || (!text.is_ascii() && classes.any(|class| might_match(class, text)))
 }

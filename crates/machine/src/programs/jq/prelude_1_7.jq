@@ -7,14 +7,14 @@ def isempty(f): [limit(1; f)] == [];
 def any(g; f): isempty(g | select(f)) | not;
 def all(g; f): isempty(g | select(f | not));
 def scan($re; $flags):
-  _match($re; "g" + $flags).found[] | if .groups == [] then .string else .groups end;
+  _match($re; "g" + $flags; "capture").found[] | if .groups == [] then .string else .groups end;
 def nth($n; f):
   if $n < 0 then error("nth doesn't support negative indices")
   else [limit($n + 1; f)][$n:][] end;
 def walk(f):
   (if type == "object" then map_values(walk(f)) elif type == "array" then map(walk(f)) else . end)
   | f;
-def sub($re; f; $flags): . as $text | _match($re; $flags) as $m
+def sub($re; f; $flags): . as $text | _match($re; $flags; "sub") as $m
   | [$m.found[] | [.before + (.names | f)]] | transpose
   | if . == [] then $text else .[] | add + $m.rest end;
 def sub($re; f): sub($re; f; "");

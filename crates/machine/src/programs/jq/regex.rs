@@ -1,4 +1,5 @@
-//! The internal functions that the prelude uses to define `test`, `sub`, and other regex functions.
+//! `_match(regex; flags; purpose)`, which the prelude uses to define jq's regex functions. The
+//! purpose is `test`, `capture`, `split`, or `sub`.
 
 use std::iter;
 
@@ -10,17 +11,7 @@ use super::{
     version::Version,
 };
 
-/// How to find the next match with the `g` flag.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Resume {
-    /// Keep searching the same text. This is `_match`.
-    InText,
-    /// Search the remaining text on its own, so `^` can match again. This is `_rematch`, which
-    /// jq 1.5 needs for `gsub`.
-    InRemainder,
-}
-
-/// Returns `false` if real `jq` might return something else for this call to `_match` or `_rematch`.
+/// Returns `false` if real `jq` might return something else for this call to `_match`.
 pub fn is_simulated(input: &Value, arguments: &[Value], version: Version) -> bool {
     let Ok((text, pattern, flags)) = read_arguments(input, arguments) else {
         return true;
@@ -28,33 +19,37 @@ pub fn is_simulated(input: &Value, arguments: &[Value], version: Version) -> boo
     let Some(matcher) = Matcher::new(pattern, flags, text) else {
         return false;
     };
+    let purpose = &arguments[2];
+    if purpose == "test" {
+        return true;
+    }
+
+    let is_old = version == Version::V1_5;
     // After an empty match, jq advances by a byte instead of a character. In 1.5, it can also repeat
     // the match or loop forever.
-    let mishandles_empty_match =
-        flags.contains('g') && (version == Version::V1_5 || !text.is_ascii());
-    !mishandles_empty_match
-        || [Resume::InText, Resume::InRemainder]
-            .into_iter()
-            .flat_map(|resume| find_all(&matcher, text, resume))
-            .all(|found| !found.range.is_empty())
+    let allows_empty = !flags.contains('g') || (!is_old && text.is_ascii());
+    // jq 1.5 miscounts offsets after a character of three or more bytes.
+    let reliable_end = text
+        .find(|it: char| it.len_utf8() > 2)
+        .filter(|_| is_old && purpose != "capture")
+        .unwrap_or(text.len());
+    !matcher.repeats_empty_group()
+        && find_all(&matcher, text, flags, restarts(purpose, version)).all(
+            |Match { range, .. }| range.end <= reliable_end && (allows_empty || !range.is_empty()),
+        )
 }
 
 /// Returns an object with two fields. `found` lists each match, along with its groups and the text
 /// before it. `rest` is the text after the last match.
-pub fn matches(
-    input: &Value,
-    arguments: &[Value],
-    version: Version,
-    resume: Resume,
-) -> Result<Value, String> {
+pub fn matches(input: &Value, arguments: &[Value], version: Version) -> Result<Value, String> {
     let (text, pattern, flags) = read_arguments(input, arguments)?;
     let matcher = Matcher::new(pattern, flags, text)
         .ok_or_else(|| format!("{pattern} (at offset 0) is not a valid regex"))?;
 
-    let max_matches = if flags.contains('g') { usize::MAX } else { 1 };
+    let restarts = restarts(&arguments[2], version);
     let mut found = Vec::new();
     let mut last_end = 0;
-    for Match { range, mut groups } in find_all(&matcher, text, resume).take(max_matches) {
+    for Match { range, mut groups } in find_all(&matcher, text, flags, restarts) {
         // An empty match has no groups in jq 1.5. In 1.7.1, even its unused groups are strings.
         if range.is_empty() && version == Version::V1_5 {
             groups.clear();
@@ -101,18 +96,20 @@ fn read_arguments<'a>(
     Ok((string(input)?, string(&arguments[0])?, flags))
 }
 
+/// In jq 1.5, `gsub` searches the text after each match on its own, so `^` can match again.
+fn restarts(purpose: &Value, version: Version) -> bool {
+    purpose == "sub" && version == Version::V1_5
+}
+
 fn find_all<'a>(
     matcher: &'a Matcher,
     text: &'a str,
-    resume: Resume,
+    flags: &str,
+    restarts: bool,
 ) -> impl Iterator<Item = Match<'a>> {
     let mut offset = Some(0);
     iter::from_fn(move || {
-        let skipped = if resume == Resume::InRemainder {
-            offset?
-        } else {
-            0
-        };
+        let skipped = if restarts { offset? } else { 0 };
         let mut found = matcher.find_at(&text[skipped..], offset? - skipped)?;
         let end = found.range.end + skipped;
         found.range = found.range.start + skipped..end;
@@ -123,4 +120,5 @@ fn find_all<'a>(
         };
         Some(found)
     })
+    .take(if flags.contains('g') { usize::MAX } else { 1 })
 }

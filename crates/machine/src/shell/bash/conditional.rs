@@ -15,10 +15,7 @@ impl Shell {
         let mut expander = Expander::new(self, context);
         let text = expander.expand_string(word)?;
         for (pattern, target) in patterns {
-            if expander
-                .expand_pattern(pattern, text.is_ascii())?
-                .matches(&text)
-            {
+            if expander.expand_pattern(pattern, &text)?.matches(&text) {
                 return Ok(Some(*target));
             }
         }

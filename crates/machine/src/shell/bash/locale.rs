@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 use super::{Expander, Version};
 use crate::{
     shell::pattern::RangeOrder,
-    support::collation::{collation_key, is_byte_order_locale},
+    support::collation::{collation_key, is_byte_order_locale, select_locale},
 };
 
 pub(super) const NON_ASCII_IN_C_LOCALE: &str = "non-ASCII text in the C locale";
@@ -25,6 +25,12 @@ impl Expander<'_, '_> {
         } else {
             RangeOrder::Dictionary
         }
+    }
+
+    pub(super) fn warn_about_range(&mut self, (first, last): (char, char)) {
+        self.warn(&format!(
+            "the range [{first}-{last}], which depends on the locale"
+        ));
     }
 
     /// Compares two strings for `<` and `>` in `[[ ... ]]`.
@@ -58,10 +64,6 @@ impl Expander<'_, '_> {
     }
 
     fn locale(&self, category: &str) -> String {
-        ["LC_ALL", category, "LANG"]
-            .into_iter()
-            .filter_map(|name| self.shell.variable(name, self.context))
-            .find(|locale| !locale.is_empty())
-            .unwrap_or_else(|| "C".to_owned())
+        select_locale(category, |name| self.shell.variable(name, self.context))
     }
 }

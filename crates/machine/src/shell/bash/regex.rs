@@ -10,13 +10,11 @@ use crate::{
     support::{
         expression::{self, PatternError, Syntax, is_portable_range},
         regex_tokens::{self, Token, has_text_after_dollar, has_text_before_caret},
+        unicode_classes::{might_match, range_class, token_classes},
     },
 };
 
 const INVALID_REGEX: i32 = 2;
-
-/// The escape sequences that depend on which characters count as letters or spaces.
-const CLASS_ESCAPES: [&str; 8] = [r"\w", r"\W", r"\s", r"\S", r"\b", r"\B", r"\<", r"\>"];
 
 impl Expander<'_, '_> {
     /// Returns the exit status, and stores the match and its groups in `BASH_REMATCH`.
@@ -49,28 +47,47 @@ impl Expander<'_, '_> {
     /// Shows a notice if real Bash might match `text` differently.
     fn check_regex(&mut self, source: &str, text: &str) {
         let tokens = regex_tokens::tokenize(source);
-        // glibc also matches these next to a newline, and can pick different groups around them.
-        if has_text_before_caret(&tokens) || has_text_after_dollar(&tokens) {
+        // In glibc, an anchor also matches next to a newline that's part of the match.
+        let has_inner_anchor = has_text_before_caret(&tokens) || has_text_after_dollar(&tokens);
+        if (has_inner_anchor && text.contains('\n')) || repeats_anchor(&tokens) {
             self.warn("^ or $ in the middle of a regular expression");
         }
-        if !self.uses_byte_order() && !tokens.iter().flat_map(ranges).all(is_portable_range) {
-            self.warn("this range of characters in a regular expression");
+        let ranges: Vec<_> = tokens.iter().flat_map(ranges).collect();
+        if let Some(range) = ranges.iter().find(|range| !is_portable_range(**range))
+            && !self.uses_byte_order()
+        {
+            self.warn_about_range(*range);
         }
-        if regex_tokens::empty_groups(&tokens).any(Token::repeats) {
+        if tokens
+            .iter()
+            .any(|token| token.opens_group() && token.repeats())
+            && regex_tokens::empty_groups(&tokens).any(|group| !group.repetition.is_empty())
+        {
             self.warn("a repeated group that can be empty");
         }
+
+        let mut classes = tokens
+            .iter()
+            .flat_map(token_classes)
+            .chain(ranges.into_iter().map(range_class));
         if !text.is_ascii() && self.uses_single_bytes() {
             self.warn(NON_ASCII_IN_C_LOCALE);
-        } else if !text.is_ascii() && tokens.iter().any(has_class_or_range) {
+        } else if !text.is_ascii() && classes.any(|class| might_match(class, text)) {
             self.warn(NON_ASCII_IN_SET);
         }
     }
 }
 
-fn has_class_or_range(token: &Token) -> bool {
-    CLASS_ESCAPES.contains(&token.symbol.as_str())
-        || token.symbol.contains(":]")
-        || !ranges(token).is_empty()
+/// Returns `true` for a regex such as `(^a|b)+` or `(a$b)+`, which glibc can match incorrectly. A `$`
+/// that ends an alternative is safe.
+fn repeats_anchor(tokens: &[Token]) -> bool {
+    let mut open_groups = Vec::new();
+    tokens.array_windows().any(|[token, next]| {
+        open_groups.extend(token.opens_group().then(|| token.repeats()));
+        open_groups.pop_if(|_| token.symbol == ")");
+        let is_last = matches!(next.symbol.as_str(), "|" | ")");
+        (token.symbol == "^" || (token.symbol == "$" && !is_last)) && open_groups.contains(&true)
+    })
 }
 
 /// Returns the characters on either side of each unescaped `-` in a set.
@@ -81,7 +98,10 @@ fn ranges(token: &Token) -> Vec<(char, char)> {
     while let Some(character) = rest.next() {
         match character {
             '\\' => previous = rest.next(),
-            '-' => ranges.extend(previous.zip(rest.peek().copied())),
+            '-' => {
+                rest.next_if_eq(&'\\');
+                ranges.extend(previous.zip(rest.next()));
+            }
             _ => previous = Some(character),
         }
     }

@@ -46,8 +46,8 @@ impl Pattern {
     ///
     /// # Errors
     ///
-    /// Returns the name of the unsupported feature if there are too many groups, or a negated one,
-    /// which the regular expression engine can't match.
+    /// Returns the name of the unsupported feature if there are too many groups, a negated group, or
+    /// both a group and an unclosed `[`.
     pub(super) fn extended(source: &str) -> Result<Self, &'static str> {
         if source.contains("!(") {
             return Err("!(…) patterns");
@@ -76,6 +76,14 @@ impl Pattern {
         sets::rewrite(&self.source, self.range_order)
     }
 
+    /// Returns a broader pattern in which each set is replaced by `?`.
+    pub(super) fn without_sets(&self) -> Self {
+        Self {
+            source: self.rewrite_sets().without_sets,
+            ..*self
+        }
+    }
+
     pub(super) fn has_groups(&self) -> bool {
         self.is_extended && count_groups(&self.source) > 0
     }
@@ -88,7 +96,9 @@ impl Pattern {
     /// Returns `true` for a pattern such as `*@(a|)`. Bash can miss the group's empty match.
     pub(super) fn has_star_and_empty_group(&self) -> bool {
         self.has_groups()
-            && self.source.contains('*')
+            && ["*@(", "*+(", "?@(", "?+(", ")@(", ")+("]
+                .iter()
+                .any(|it| self.source.contains(it))
             && self.regex_source("", "").is_some_and(|source| {
                 empty_groups(&tokenize(&source)).any(|group| !group.repetition.contains(['?', '*']))
             })

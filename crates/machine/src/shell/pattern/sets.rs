@@ -3,9 +3,9 @@
 //! `brush-parser` copies a set into a regex almost as is, so each one is first rewritten in a form
 //! that means the same thing in both syntaxes.
 
-use std::str::Chars;
+use std::{collections::BTreeSet, str::Chars};
 
-use crate::support::expression::CLASSES;
+use crate::support::{expression::CLASSES, unicode_classes::range_class};
 
 /// The order of digits and letters in an English locale.
 const DICTIONARY: &str = "0123456789aAbBcCdDeEfFgGhHiIjJkKlLmMnNoOpPqQrRsStTuUvVwWxXyYzZ";
@@ -22,8 +22,12 @@ pub enum RangeOrder {
 #[derive(Default)]
 pub struct Rewritten {
     pub source: String,
-    /// Whether a class or range could also match non-ASCII characters in real Bash.
-    pub is_ascii_only: bool,
+    /// The pattern with `?` instead of each set.
+    pub without_sets: String,
+    /// The POSIX classes of the non-ASCII characters that real Bash might also match.
+    pub classes: BTreeSet<&'static str>,
+    /// A range whose members in a real locale aren't known.
+    pub unusual_range: Option<(char, char)>,
     /// The user-facing name of a feature that the rewritten pattern only approximates.
     pub unsupported: Option<&'static str>,
 }
@@ -37,21 +41,22 @@ pub fn rewrite(pattern: &str, order: RangeOrder) -> Rewritten {
             if rest.as_str().is_empty() {
                 result.unsupported = Some("a pattern that ends with a backslash");
             }
-            result.source.push(character);
-            result.source.extend(rest.next());
+            result.push([character].into_iter().chain(rest.next()));
         } else if character != '[' {
-            result.source.push(character);
+            result.push([character]);
         } else if has_unclosed_set && split_class(rest.as_str()).is_none() {
             // Only a class can have a usable `]` now, so don't search for one again.
-            result.source += r"\[";
+            result.push(r"\[".chars());
         } else if let Some((set, after)) = read_set(rest.as_str(), order) {
             result.source += &set.source;
-            result.is_ascii_only |= set.is_ascii_only;
+            result.without_sets.push('?');
+            result.classes.extend(set.classes);
+            result.unusual_range = result.unusual_range.or(set.unusual_range);
             result.unsupported = result.unsupported.or(set.unsupported);
             rest = after.chars();
         } else {
             has_unclosed_set = true;
-            result.source += r"\[";
+            result.push(r"\[".chars());
         }
     }
     result
@@ -77,9 +82,18 @@ fn read_set(text: &str, order: RangeOrder) -> Option<(Rewritten, &str)> {
 }
 
 impl Rewritten {
+    /// Appends text that's outside of any set.
+    fn push(&mut self, text: impl IntoIterator<Item = char>) {
+        for character in text {
+            self.source.push(character);
+            self.without_sets.push(character);
+        }
+    }
+
     fn read_member(&mut self, rest: &mut Chars, order: RangeOrder) -> Option<()> {
         if let Some((members, after)) = rest.as_str().strip_prefix('[').and_then(split_class) {
-            self.is_ascii_only |= !members.contains("digit");
+            self.classes
+                .extend(CLASSES.into_iter().filter(|name| members.contains(name)));
             self.source += &members;
             *rest = after.chars();
             return Some(());
@@ -108,18 +122,22 @@ impl Rewritten {
     }
 
     fn push_range(&mut self, first: char, last: char, order: RangeOrder) {
-        if order == RangeOrder::Dictionary {
-            self.is_ascii_only = true;
-            let bounds = DICTIONARY.find(first).zip(DICTIONARY.find(last));
-            if let Some((start, end)) = bounds.filter(|(start, end)| start <= end) {
-                self.source += &DICTIONARY[start..=end];
-                return;
+        let is_dictionary = order == RangeOrder::Dictionary;
+        self.classes
+            .extend(is_dictionary.then(|| range_class((first, last))));
+        let members = match DICTIONARY.find(first).zip(DICTIONARY.find(last)) {
+            Some((start, end)) if is_dictionary => {
+                (start <= end).then(|| DICTIONARY[start..=end].to_owned())
             }
-        }
-        if order == RangeOrder::Dictionary || first > last || !last.is_ascii() {
-            self.unsupported = Some("this range of characters in a pattern");
-        }
-        self.source += &format!("{}-{}", escape(first), escape(last));
+            _ => {
+                if is_dictionary || !first.is_ascii() || !last.is_ascii() {
+                    self.unusual_range = Some((first, last));
+                }
+                (first <= last).then(|| format!("{}-{}", escape(first), escape(last)))
+            }
+        };
+        // A backward range is empty, but a set can't be. No shell string contains a NUL.
+        self.source += members.as_deref().unwrap_or("\0");
     }
 }
 

@@ -297,7 +297,7 @@ impl Interpreter<'_> {
         emit: Emit,
     ) -> EvalResult {
         match arguments.split_first() {
-            None if matches!(name, "_match" | "_rematch")
+            None if name == "_match"
                 && !regex::is_simulated(&input.value, &values, self.version) =>
             {
                 Err(Unwind::Unsupported(

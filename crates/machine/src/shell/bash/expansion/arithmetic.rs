@@ -21,7 +21,7 @@ impl Expander<'_, '_> {
             self.version()
                 .reject_if_4_2("a key that ends with a backslash")?;
         }
-        if units(expression).any(|(_, unit)| unit.starts_with('\\') && unit != "\\$") {
+        if units(expression).any(|(_, unit)| unit.starts_with('\\')) {
             self.version().reject_if_4_2("a backslash in arithmetic")?;
         }
         if self.version() == Version::V4_2 && expression.contains('\'') {

@@ -101,7 +101,7 @@ impl Expander<'_, '_> {
         let is_merged = |segment: &Segment| match (segment, self.version()) {
             (Segment::FieldBreak { .. }, Version::V4_2) => separators.is_empty(),
             (Segment::FieldBreak { quoted: false, .. }, Version::V5_2) => {
-                separators.starts_with(|first| first != ' ')
+                self.position == Position::Argument && separators.starts_with(|first| first != ' ')
             }
             _ => false,
         };

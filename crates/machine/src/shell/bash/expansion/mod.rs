@@ -259,7 +259,7 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     /// Shows a notice about a `feature` that's only approximated. The command keeps running.
-    pub(super) fn warn(&mut self, feature: &str) {
+    pub fn warn(&mut self, feature: &str) {
         self.context.console.notice_once(format!(
             "{SIMULATOR} doesn't fully simulate {feature}. The result might differ on a real \
              machine."

@@ -121,7 +121,7 @@ impl Expander<'_, '_> {
     ) -> Result<Value, Halt> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = self.expand_pattern(pattern, value.is_ascii())?;
+        let pattern = self.expand_pattern(pattern, &value.items().concat())?;
         Ok(value.map(|text| remove(&pattern, text, length)))
     }
 
@@ -136,7 +136,7 @@ impl Expander<'_, '_> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
         let pattern = (!pattern.is_empty())
-            .then(|| self.expand_pattern(pattern, value.is_ascii()))
+            .then(|| self.expand_pattern(pattern, &value.items().concat()))
             .transpose()?;
         Ok(value.map(|text| {
             let characters = text.chars().map(String::from).enumerate();

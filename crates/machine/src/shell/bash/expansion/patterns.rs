@@ -12,7 +12,7 @@ use crate::{
         },
         pattern::Pattern,
     },
-    support::expression::ends_in_set,
+    support::{expression::ends_in_set, unicode_classes::might_match},
 };
 
 /// A longer regex is unlikely to compile, and rescanning it for each quoted part would be slow.
@@ -22,15 +22,11 @@ const REGEX_BYTES_MAX: usize = 5_000;
 const PATTERN_BYTES_MAX: usize = 100_000;
 
 impl Expander<'_, '_> {
-    /// Expands a word into a glob pattern in which the quoted parts match literally. `is_ascii`
-    /// describes the text that will be matched.
-    pub fn expand_pattern(&mut self, word: &str, is_ascii: bool) -> Result<Pattern, Halt> {
+    /// Expands a word into a glob pattern in which the quoted parts match literally. `text` is
+    /// what the pattern will be matched against.
+    pub fn expand_pattern(&mut self, word: &str, text: &str) -> Result<Pattern, Halt> {
         let source = join(self.segments(word)?).pattern;
-        self.checked_pattern(
-            &source,
-            self.shell.bash.has_named_option("extglob"),
-            is_ascii,
-        )
+        self.checked_pattern(&source, self.shell.bash.has_named_option("extglob"), text)
     }
 
     /// Implements `==` in `[[ ... ]]`, which always recognizes groups such as `@(a|b)`.
@@ -39,7 +35,7 @@ impl Expander<'_, '_> {
         if !field.is_glob && !field.text.contains('\\') {
             return Ok(field.text == text);
         }
-        let pattern = self.checked_pattern(&field.pattern, true, text.is_ascii())?;
+        let pattern = self.checked_pattern(&field.pattern, true, text)?;
         Ok(pattern.matches(text))
     }
 
@@ -53,7 +49,7 @@ impl Expander<'_, '_> {
             let escapes = is_quoted && (self.version() == Version::V4_2 || !ends_in_set(&source));
             let text = join(vec![segment]).text;
             if is_quoted && !escapes && text.contains(']') {
-                self.warn("a quoted ] inside a set in a regular expression");
+                self.warn("a quoted ] in a bracket expression");
             }
             for character in text.chars() {
                 if escapes && r"\.[()*+?{|^$".contains(character) {
@@ -83,9 +79,11 @@ impl Expander<'_, '_> {
             );
         }
 
-        let mut is_ascii = true;
-        let mut paths = pattern.glob(self.context, |name| is_ascii &= name.is_ascii());
-        self.check_pattern(&pattern, is_ascii);
+        let mut names = String::new();
+        let mut paths = pattern.glob(self.context, |name| names += name);
+        if !self.is_clearly_unmatched(&pattern) {
+            self.check_pattern(&pattern, &names);
+        }
         if paths.is_empty() && !self.shell.bash.has_named_option("nullglob") {
             return Ok(vec![field.text]);
         }
@@ -93,33 +91,45 @@ impl Expander<'_, '_> {
         Ok(paths)
     }
 
+    /// Returns `true` if no path could match, whatever the pattern's sets contain. This avoids
+    /// warnings about words such as `[dry-run]`, which aren't meant as patterns.
+    fn is_clearly_unmatched(&self, pattern: &Pattern) -> bool {
+        pattern.rewrite_sets().unsupported.is_none()
+            && !self.uses_single_bytes()
+            && pattern.without_sets().glob(self.context, |_| {}).is_empty()
+    }
+
     fn checked_pattern(
         &mut self,
         source: &str,
         is_extended: bool,
-        is_ascii: bool,
+        text: &str,
     ) -> Result<Pattern, Halt> {
         if source.len() > PATTERN_BYTES_MAX {
             return Err(Halt::unsupported("a pattern this long"));
         }
         let pattern = self.pattern(source, is_extended)?;
-        self.check_pattern(&pattern, is_ascii);
+        self.check_pattern(&pattern, text);
         Ok(pattern)
     }
 
-    /// Shows a notice if real Bash might match `pattern` differently. `is_ascii` describes the text
-    /// that's being matched.
-    fn check_pattern(&mut self, pattern: &Pattern, is_ascii: bool) {
+    /// Shows a notice if real Bash might match `text` differently.
+    fn check_pattern(&mut self, pattern: &Pattern, text: &str) {
         let sets = pattern.rewrite_sets();
-        if let Some(feature) = sets.unsupported {
+        let separators = self.shell.field_separators(self.context);
+        if separators.contains(|it| "*?[]".contains(it) && sets.source.contains(it)) {
+            self.warn("a wildcard that's also in IFS");
+        } else if let Some(feature) = sets.unsupported {
             self.warn(feature);
+        } else if let Some(range) = sets.unusual_range {
+            self.warn_about_range(range);
         } else if self.version() == Version::V4_2 && pattern.has_optional_group_after_wildcard() {
             self.warn("how Bash 4.2 matches ?(…) or *(…) after a wildcard");
         } else if pattern.has_star_and_empty_group() {
             self.warn("a pattern with * and a group that can be empty");
-        } else if !is_ascii && sets.source.contains(['?', '[']) && self.uses_single_bytes() {
+        } else if !text.is_ascii() && sets.source.contains(['?', '[']) && self.uses_single_bytes() {
             self.warn(NON_ASCII_IN_C_LOCALE);
-        } else if !is_ascii && sets.is_ascii_only {
+        } else if sets.classes.iter().any(|class| might_match(class, text)) {
             self.warn(NON_ASCII_IN_SET);
         }
     }

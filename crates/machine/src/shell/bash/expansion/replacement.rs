@@ -34,7 +34,7 @@ impl Expander<'_, '_> {
 
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = self.expand_pattern(pattern, value.is_ascii())?;
+        let pattern = self.expand_pattern(pattern, &value.items().concat())?;
         if pattern.has_length_bug() {
             return Err(Halt::Unsupported(
                 "replacing a negated set that starts with ]".to_owned(),
