@@ -324,6 +324,9 @@ impl Translator<'_> {
                 continue;
             }
             let last = self.rest.nth(1).ok_or(UNCLOSED_SET)?;
+            if self.strict && last == '[' && self.rest.peek() == Some(&':') {
+                return Err(INVALID_RANGE);
+            }
             if last < first && self.strict && !is_portable_range((first, last)) {
                 return Err(PatternError::Unsupported(
                     "a locale-dependent range such as [a-Z]",
