@@ -124,21 +124,58 @@ fn regular_expressions_follow_each_version() {
 
 #[test]
 fn regular_expressions_that_could_differ_show_a_notice() {
-    for (preset, filter) in [
-        (JQ_1_7, r#""é" | test("\\w")"#),
-        (JQ_1_7, r#""é" | test("É"; "i")"#),
-        (JQ_1_7, r#""é" | test("\\xe9")"#),
-        (JQ_1_7, r#""a" | test("a*+a")"#),
-        (JQ_1_7, r#""a" | test("(?P<x>a)")"#),
-        (JQ_1_7, r#""a" | scan("(a*|b)+")"#),
-        (JQ_1_7, r#""a\n" | test("$\n")"#),
-        (JQ_1_5, r#""a – b" | gsub(" "; "_")"#),
-        (JQ_1_5, r#""a" | gsub("b*"; "")"#),
+    for (preset, filter, cause) in [
+        (
+            JQ_1_7,
+            r#""é" | test("\\w")"#,
+            "non-ASCII text with a class",
+        ),
+        (JQ_1_7, r#""é" | test("É"; "i")"#, "ignoring the case"),
+        (JQ_1_7, r#""a" | test("a"; "l")"#, "the l flag"),
+        (JQ_1_7, r#""a" | scan("(a*|b)+")"#, "can be empty"),
+        (JQ_1_7, r#""a\n" | test("$\n")"#, "text after $"),
+        (JQ_1_7, r#""a\n" | test("(?m)\n^")"#, "the final newline"),
+        (JQ_1_7, r#""a" | test("(" * 9999)"#, "nested this deeply"),
+        (JQ_1_5, r#""+" | test("[[:punct:]]")"#, "symbols such as +"),
+        (JQ_1_5, r#""a – b" | gsub(" "; "_")"#, "miscounts"),
+        (JQ_1_5, r#""a" | gsub("b*"; "")"#, "an empty match"),
     ] {
         let output = run(preset, &format!("jq -n '{filter}'"));
-        assert!(
-            output.contains("this regular expression"),
-            "{filter}: {output}"
-        );
+        assert!(output.contains(cause), "{filter}: {output}");
     }
+}
+
+#[test]
+fn the_notice_names_unsupported_regex_syntax() {
+    for (pattern, cause) in [
+        ("(?=a)", "lookahead"),
+        (r"(a)\1", "backreferences"),
+        ("a*+a", "possessive"),
+        ("(?P<x>a)", "the syntax (?P"),
+        ("(?iU)a", "the syntax (?iU"),
+        ("(?m:x)|a$", "the m or x flag"),
+        ("a(?i)b|c", "| after flags"),
+        ("(?<a.b>c)", "a group name"),
+        ("(?<a>b)(?<a>c)", "duplicate"),
+        ("a$?", "a ? with nothing to repeat"),
+        ("(?:a|$)?", "just an anchor"),
+        ("a{,2}", "this form of {…}"),
+        ("(a){0}", "this form of {…}"),
+        (r"\xe9", r"this form of \x"),
+        (r"\p{L}", r"\p"),
+        ("(?i)[Z-a]", "ignoring case in a set"),
+        ("[[:x:]]", "an unknown class"),
+    ] {
+        let output = run(
+            JQ_1_7,
+            &format!(r#"jq -n --arg r '{pattern}' '"a" | test($r)'"#),
+        );
+        assert!(output.contains(cause), "{pattern}: {output}");
+    }
+}
+
+#[test]
+fn a_comma_between_arguments_gets_a_hint() {
+    let output = run(JQ_1_7, r#"jq -n '"a" | sub("a", "b")'"#);
+    assert!(output.contains("semicolons"), "{output}");
 }

@@ -80,6 +80,14 @@ fn approximate_matches_run_with_a_warning() {
         (BASH_4, "IFS='*'; case a in *) esac", "also in IFS"),
         (BASH_5, "r='(a$b)+'; [[ a =~ $r ]]", "in the middle"),
         (BASH_5, "[[ a =~ ((a?)?b)* ]]", "can be empty"),
+        (BASH_5, "x='[a-'; [[ $x == $x ]]", "an unclosed ["),
+        (BASH_5, "[[ a == [[:alpha:] ]]", "an unclosed ["),
+        (BASH_5, r"r='(a\B)|(a)'; [[ ab =~ $r ]]", "a word boundary"),
+        (
+            BASH_5,
+            r"r='(\b|a)(\b|a)'; [[ a =~ $r ]]",
+            "a word boundary",
+        ),
         (BASH_5, "[[ a-b < a_b ]]", "sort order"),
     ] {
         assert_runs_with_warning(preset, &format!("{command}; echo ok"), expected);
@@ -90,6 +98,7 @@ fn approximate_matches_run_with_a_warning() {
 fn unsupported_matches_stop_with_a_notice() {
     for (command, expected) in [
         ("[[ a =~ [[=a=]] ]]", "[=x=]"),
+        ("x=a[bc; : ${x/[*/}", "an unclosed ["),
         ("[[ a == *$(seq 30000) ]]", "this long"),
         ("[[ a =~ $(seq 2000) ]]", "this large"),
         (

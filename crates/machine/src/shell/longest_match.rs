@@ -40,8 +40,10 @@ impl LongestRegex {
     /// Returns the first match, followed by each of its groups. An unused group is empty.
     pub fn captures<'t>(&self, text: &'t str) -> Option<Vec<&'t str>> {
         let range = self.find_at(text, 0)?;
-        // glibc prefers alternatives that don't use `$`, so first try text where it can't match.
-        let padded = format!("{text} ");
+        // glibc prefers alternatives that don't end with an anchor. Repeating the match's last
+        // character keeps `$` and word boundaries from matching there, so try that first.
+        let mut padded = text[..range.end].to_owned();
+        padded.push(padded.chars().next_back().unwrap_or(' '));
         let captures = [&padded, text].into_iter().find_map(|text| {
             let (regex, prefix) = self.forward.ending_at(text, range.end);
             let captures = regex.captures_at(prefix, range.start)?;

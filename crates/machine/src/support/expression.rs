@@ -1,6 +1,6 @@
 //! Translates POSIX regular expressions into `regex-lite` syntax for `grep`, `sed`, `awk`, and Bash.
 
-use std::{cmp::Reverse, iter::Peekable, str::Chars};
+use std::{cmp::Reverse, collections::BTreeSet, iter::Peekable, str::Chars};
 
 use regex_lite::{Regex, RegexBuilder, escape};
 
@@ -49,13 +49,33 @@ pub enum PatternError {
     Unsupported(&'static str),
 }
 
+/// A translated pattern, and the parts of it that a real locale can affect.
+#[derive(Default)]
+pub(crate) struct Translation {
+    pub source: String,
+    pub ranges: Vec<(char, char)>,
+    /// The POSIX classes that the pattern depends on, including through escapes such as `\w`.
+    pub classes: BTreeSet<&'static str>,
+}
+
 /// Translates a pattern into `regex-lite` syntax.
 ///
 /// # Errors
 /// Fails if the pattern is malformed or uses an unsupported feature.
 pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> {
+    Ok(translate_with_details(pattern, syntax)?.source)
+}
+
+/// Like [`translate`], but also returns the pattern's ranges and classes.
+pub(crate) fn translate_with_details(
+    pattern: &str,
+    syntax: Syntax,
+) -> Result<Translation, PatternError> {
     if syntax == Syntax::Fixed {
-        return Ok(escape(pattern));
+        return Ok(Translation {
+            source: escape(pattern),
+            ..Translation::default()
+        });
     }
 
     let mut translator = Translator {
@@ -63,6 +83,8 @@ pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> 
         extended: syntax != Syntax::Basic,
         strict: syntax == Syntax::StrictExtended,
         groups: vec![Vec::new()],
+        ranges: Vec::new(),
+        classes: BTreeSet::new(),
     };
     translator.start_alternative();
     while let Some(character) = translator.rest.next() {
@@ -70,7 +92,11 @@ pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> 
     }
 
     match translator.groups.pop() {
-        Some(alternatives) if translator.groups.is_empty() => Ok(translator.join(alternatives)),
+        Some(alternatives) if translator.groups.is_empty() => Ok(Translation {
+            source: translator.join(alternatives),
+            ranges: translator.ranges,
+            classes: translator.classes,
+        }),
         _ => Err(PatternError::Invalid(r"Unmatched ( or \(")),
     }
 }
@@ -122,6 +148,8 @@ struct Translator<'a> {
     /// A stack of open groups, each with its translated alternatives. The first entry is the
     /// pattern's top level.
     groups: Vec<Vec<String>>,
+    ranges: Vec<(char, char)>,
+    classes: BTreeSet<&'static str>,
 }
 
 impl Translator<'_> {
@@ -202,6 +230,9 @@ impl Translator<'_> {
         match character {
             '1'..='9' => return Err(BACKREFERENCE),
             'w' | 'W' | 's' | 'S' | 'b' | 'B' | '<' | '>' => {
+                let is_space = matches!(character, 's' | 'S');
+                self.classes
+                    .insert(if is_space { "space" } else { "alnum" });
                 self.output().extend(['\\', character]);
             }
             '`' => *self.output() += r"\A",
@@ -335,6 +366,7 @@ impl Translator<'_> {
             if last < first {
                 return Err(INVALID_RANGE);
             }
+            self.ranges.push((first, last));
             set.push('-');
             set += &escape(last.encode_utf8(&mut [0; 4]));
             self.reject_range()?;
@@ -363,9 +395,9 @@ impl Translator<'_> {
     /// the class is unknown or unterminated.
     fn class(&mut self) -> Option<String> {
         let rest: String = self.rest.clone().collect();
-        let (name, _) = rest
-            .split_once(":]")
-            .filter(|(name, _)| CLASSES.contains(name))?;
+        let (name, _) = rest.split_once(":]")?;
+        self.classes
+            .insert(CLASSES.into_iter().find(|class| *class == name)?);
         self.rest.nth(name.len() + 1);
         Some(format!("[:{name}:]"))
     }

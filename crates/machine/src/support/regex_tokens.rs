@@ -27,6 +27,10 @@ impl Token {
         !matches!(self.repetition.as_str(), "" | "?" | "{0,1}")
     }
 
+    pub fn is_anchor(&self) -> bool {
+        ["^", "$", r"\A", r"\z", r"\b", r"\B", r"\<", r"\>"].contains(&self.symbol.as_str())
+    }
+
     pub fn opens_group(&self) -> bool {
         matches!(self.symbol.as_str(), "(" | "(?")
     }
@@ -44,6 +48,7 @@ pub fn join(tokens: &[Token]) -> String {
     source
 }
 
+/// Splits a generated regex, in which every literal `[`, `]`, and `{` is escaped.
 pub fn tokenize(source: &str) -> Vec<Token> {
     let mut tokens: Vec<Token> = Vec::new();
     let mut open_groups = Vec::new();
@@ -52,11 +57,7 @@ pub fn tokenize(source: &str) -> Vec<Token> {
         let mut symbol = first.to_string();
         match first {
             '\\' => symbol.extend(rest.next()),
-            '[' => {
-                symbol.extend(rest.next_if_eq(&'^'));
-                symbol.extend(rest.next_if_eq(&']'));
-                read_through(']', &mut rest, &mut symbol);
-            }
+            '[' => read_through(']', &mut rest, &mut symbol),
             '(' => {
                 symbol.extend(rest.next_if_eq(&'?'));
                 open_groups.push(tokens.len());
@@ -67,10 +68,6 @@ pub fn tokenize(source: &str) -> Vec<Token> {
                 continue;
             }
             _ => {}
-        }
-
-        if symbol == r"\x" && rest.peek() == Some(&'{') {
-            read_through('}', &mut rest, &mut symbol);
         }
 
         let mut repetition = String::new();
@@ -143,15 +140,22 @@ pub fn has_text_before_caret(tokens: &[Token]) -> bool {
     false
 }
 
-/// Returns the closing token of each group whose contents can match empty text. Regex engines
-/// disagree about what such a group captures when it's repeated.
-pub fn empty_groups(tokens: &[Token]) -> impl Iterator<Item = &Token> {
+/// Returns the tokens of each group, from its opening parenthesis up to but not including the closing
+/// one.
+pub fn groups(tokens: &[Token]) -> impl Iterator<Item = &[Token]> {
     let mut starts = Vec::new();
     tokens.iter().enumerate().filter_map(move |(index, token)| {
         starts.extend(token.opens_group().then_some(index));
         let start = starts.pop_if(|_| token.symbol == ")")?;
-        // A word boundary is empty too, but it never matches in empty text.
-        let group = join(&tokens[start..index]).replace(r"\b", "^") + ")";
-        Regex::new(&group).ok()?.is_match("").then_some(token)
+        Some(&tokens[start..index])
     })
+}
+
+/// Returns `true` if the contents of a group from [`groups`] can match empty text. Regex engines
+/// disagree about what such a group captures when it's repeated.
+pub fn can_be_empty(group: &[Token]) -> bool {
+    let mut group = group.to_vec();
+    // A word boundary is empty too, but it never matches in empty text.
+    group.retain(|token| !token.is_anchor());
+    Regex::new(&(join(&group) + ")")).is_ok_and(|regex| regex.is_match(""))
 }

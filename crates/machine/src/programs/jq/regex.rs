@@ -6,45 +6,60 @@ use std::iter;
 use serde_json::{Map, Value, json};
 
 use super::{
-    oniguruma::{Match, Matcher},
+    oniguruma::{Match, Matcher, RegexError},
     operations::describe,
     version::Version,
 };
 
-/// Returns `false` if real `jq` might return something else for this call to `_match`.
-pub fn is_simulated(input: &Value, arguments: &[Value], version: Version) -> bool {
+/// Checks that real `jq` would return the same result for this call to `_match`.
+///
+/// # Errors
+///
+/// Returns the user-facing name of the feature that isn't simulated.
+pub fn check(input: &Value, arguments: &[Value], version: Version) -> Result<(), String> {
     let Ok((text, pattern, flags)) = read_arguments(input, arguments) else {
-        return true;
+        return Ok(());
     };
-    let Some(matcher) = Matcher::new(pattern, flags, text) else {
-        return false;
+    let matcher = match Matcher::new(pattern, flags, text) {
+        Ok(matcher) => matcher,
+        Err(RegexError::Invalid(_)) => return Ok(()),
+        Err(RegexError::Unsupported(feature)) => return Err(feature),
     };
     let purpose = &arguments[2];
     if purpose == "test" {
-        return true;
+        return Ok(());
+    }
+    if matcher.repeats_empty_group() {
+        return Err("a repeated group that can be empty".to_owned());
     }
 
-    let is_old = version == Version::V1_5;
     // After an empty match, jq advances by a byte instead of a character. In 1.5, it can also repeat
     // the match or loop forever.
-    let allows_empty = !flags.contains('g') || (!is_old && text.is_ascii());
+    let allows_empty = !flags.contains('g') || (version != Version::V1_5 && text.is_ascii());
     // jq 1.5 miscounts offsets after a character of three or more bytes.
     let reliable_end = text
         .find(|it: char| it.len_utf8() > 2)
-        .filter(|_| is_old && purpose != "capture")
+        .filter(|_| version == Version::V1_5 && purpose != "capture")
         .unwrap_or(text.len());
-    !matcher.repeats_empty_group()
-        && find_all(&matcher, text, flags, restarts(purpose, version)).all(
-            |Match { range, .. }| range.end <= reliable_end && (allows_empty || !range.is_empty()),
-        )
+    for Match { range, .. } in find_all(&matcher, text, flags, restarts(purpose, version)) {
+        if range.end > reliable_end {
+            return Err("how version 1.5 miscounts non-ASCII text".to_owned());
+        }
+        if range.is_empty() && !allows_empty {
+            return Err("continuing after an empty match".to_owned());
+        }
+    }
+    Ok(())
 }
 
 /// Returns an object with two fields. `found` lists each match, along with its groups and the text
 /// before it. `rest` is the text after the last match.
 pub fn matches(input: &Value, arguments: &[Value], version: Version) -> Result<Value, String> {
     let (text, pattern, flags) = read_arguments(input, arguments)?;
-    let matcher = Matcher::new(pattern, flags, text)
-        .ok_or_else(|| format!("{pattern} (at offset 0) is not a valid regex"))?;
+    let matcher = Matcher::new(pattern, flags, text).map_err(|error| match error {
+        RegexError::Invalid(message) => format!("Regex failure: {message}"),
+        RegexError::Unsupported(feature) => feature,
+    })?;
 
     let restarts = restarts(&arguments[2], version);
     let mut found = Vec::new();

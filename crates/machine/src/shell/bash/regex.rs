@@ -8,9 +8,11 @@ use super::{
 use crate::{
     shell::longest_match::LongestRegex,
     support::{
-        expression::{self, PatternError, Syntax, is_portable_range},
-        regex_tokens::{self, Token, has_text_after_dollar, has_text_before_caret},
-        unicode_classes::{might_match, range_class, token_classes},
+        expression::{self, PatternError, Syntax, Translation, is_portable_range},
+        regex_tokens::{
+            self, Token, can_be_empty, groups, has_text_after_dollar, has_text_before_caret,
+        },
+        unicode_classes::{might_match, range_class},
     },
 };
 
@@ -21,17 +23,18 @@ impl Expander<'_, '_> {
     pub(super) fn match_regex(&mut self, word: &str, regex: &str) -> Result<i32, Halt> {
         let text = self.expand_string(word)?;
         let pattern = self.expand_regex(regex)?;
-        let source = match expression::translate(&pattern, Syntax::StrictExtended) {
-            Ok(source) => source,
+        let translation = match expression::translate_with_details(&pattern, Syntax::StrictExtended)
+        {
+            Ok(translation) => translation,
             Err(PatternError::Invalid(_)) => return Ok(INVALID_REGEX),
             Err(PatternError::Unsupported(feature)) => return Err(Halt::unsupported(feature)),
         };
         // `expression::compile` enforces the size limit.
-        let regex = expression::compile(&source, false)
+        let regex = expression::compile(&translation.source, false)
             .ok()
-            .and_then(|_| LongestRegex::new(&source))
+            .and_then(|_| LongestRegex::new(&translation.source))
             .ok_or_else(|| Halt::unsupported("a regular expression this large"))?;
-        self.check_regex(&source, &text);
+        self.check_regex(&translation, &text);
 
         let captures = regex.captures(&text);
         let groups = captures.iter().flatten().map(|&group| group.to_owned());
@@ -45,14 +48,21 @@ impl Expander<'_, '_> {
     }
 
     /// Shows a notice if real Bash might match `text` differently.
-    fn check_regex(&mut self, source: &str, text: &str) {
+    fn check_regex(&mut self, translation: &Translation, text: &str) {
+        let Translation {
+            source,
+            ranges,
+            classes,
+        } = translation;
         let tokens = regex_tokens::tokenize(source);
         // In glibc, an anchor also matches next to a newline that's part of the match.
         let has_inner_anchor = has_text_before_caret(&tokens) || has_text_after_dollar(&tokens);
         if (has_inner_anchor && text.contains('\n')) || repeats_anchor(&tokens) {
             self.warn("^ or $ in the middle of a regular expression");
         }
-        let ranges: Vec<_> = tokens.iter().flat_map(ranges).collect();
+        if has_ambiguous_boundary(&tokens) {
+            self.warn("which group captures the text next to a word boundary");
+        }
         if let Some(range) = ranges.iter().find(|range| !is_portable_range(**range))
             && !self.uses_byte_order()
         {
@@ -61,15 +71,16 @@ impl Expander<'_, '_> {
         if tokens
             .iter()
             .any(|token| token.opens_group() && token.repeats())
-            && regex_tokens::empty_groups(&tokens).any(|group| !group.repetition.is_empty())
+            && groups(&tokens).any(|group| !group[0].repetition.is_empty() && can_be_empty(group))
         {
             self.warn("a repeated group that can be empty");
         }
 
-        let mut classes = tokens
+        let mut classes = ranges
             .iter()
-            .flat_map(token_classes)
-            .chain(ranges.into_iter().map(range_class));
+            .copied()
+            .map(range_class)
+            .chain(classes.iter().copied());
         if !text.is_ascii() && self.uses_single_bytes() {
             self.warn(NON_ASCII_IN_C_LOCALE);
         } else if !text.is_ascii() && classes.any(|class| might_match(class, text)) {
@@ -90,20 +101,11 @@ fn repeats_anchor(tokens: &[Token]) -> bool {
     })
 }
 
-/// Returns the characters on either side of each unescaped `-` in a set.
-fn ranges(token: &Token) -> Vec<(char, char)> {
-    let mut ranges = Vec::new();
-    let mut previous = None;
-    let mut rest = token.symbol.chars().peekable();
-    while let Some(character) = rest.next() {
-        match character {
-            '\\' => previous = rest.next(),
-            '-' => {
-                rest.next_if_eq(&'\\');
-                ranges.extend(previous.zip(rest.next()));
-            }
-            _ => previous = Some(character),
-        }
-    }
-    ranges
+/// Returns `true` if there's a group along with `\B`, or a group such as `(\b|a)`. In those cases,
+/// glibc's choice between equally long matches isn't simulated.
+fn has_ambiguous_boundary(tokens: &[Token]) -> bool {
+    let has_non_boundary = tokens.iter().any(|token| token.symbol == r"\B");
+    let is_boundary = |token: &Token| matches!(token.symbol.as_str(), r"\b" | r"\<" | r"\>");
+    groups(tokens)
+        .any(|group| has_non_boundary || (group.iter().any(is_boundary) && can_be_empty(group)))
 }

@@ -11,7 +11,7 @@ pub(super) use self::sets::RangeOrder;
 use super::longest_match::{LongestRegex, compile};
 use crate::{
     kernel::context::ProgramContext,
-    support::regex_tokens::{empty_groups, tokenize},
+    support::regex_tokens::{can_be_empty, groups, tokenize},
 };
 
 /// Each unclosed group doubles the time that `brush-parser` takes to read a pattern.
@@ -72,14 +72,14 @@ impl Pattern {
         }
     }
 
-    pub(super) fn rewrite_sets(&self) -> sets::Rewritten {
-        sets::rewrite(&self.source, self.range_order)
+    pub(super) fn normalize(&self) -> sets::NormalizedPattern {
+        sets::normalize(&self.source, self.range_order)
     }
 
     /// Returns a broader pattern in which each set is replaced by `?`.
     pub(super) fn without_sets(&self) -> Self {
         Self {
-            source: self.rewrite_sets().without_sets,
+            source: self.normalize().without_sets,
             ..*self
         }
     }
@@ -93,14 +93,16 @@ impl Pattern {
         self.is_extended && windows.any(|it| matches!(it, [b'*' | b'?', b'*' | b'?', b'(']))
     }
 
-    /// Returns `true` for a pattern such as `*@(a|)`. Bash can miss the group's empty match.
-    pub(super) fn has_star_and_empty_group(&self) -> bool {
+    /// Returns `true` if a group that can be empty follows a wildcard or another group, as in
+    /// `*@(a|)`. Bash can miss the empty match.
+    pub(super) fn has_empty_group_after_wildcard(&self) -> bool {
         self.has_groups()
             && ["*@(", "*+(", "?@(", "?+(", ")@(", ")+("]
                 .iter()
                 .any(|it| self.source.contains(it))
             && self.regex_source("", "").is_some_and(|source| {
-                empty_groups(&tokenize(&source)).any(|group| !group.repetition.contains(['?', '*']))
+                groups(&tokenize(&source))
+                    .any(|group| !group[0].repetition.contains(['?', '*']) && can_be_empty(group))
             })
     }
 
@@ -114,10 +116,18 @@ impl Pattern {
             || (self.is_extended && self.source.contains('('))
     }
 
-    /// Returns `true` if Bash miscounts the pattern's length in `${name/pattern/text}`, and so finds
-    /// the wrong matches. A pattern with a `*` has no fixed length to miscount.
-    pub(super) fn has_length_bug(&self) -> bool {
-        (self.source.contains("[^]") || self.source.contains("[!]")) && !self.source.contains('*')
+    /// Names the feature, if any, that makes Bash miscount the pattern's length in
+    /// `${name/pattern/text}`, and so find the wrong matches.
+    pub(super) fn miscounted_feature(&self) -> Option<&'static str> {
+        let negates_bracket = self.source.contains("[^]") || self.source.contains("[!]");
+        // A pattern with a `*` has no fixed length to miscount.
+        if negates_bracket && !self.source.contains('*') {
+            Some("a negated set that starts with ]")
+        } else if self.normalize().has_special_in_unclosed_set {
+            Some("a pattern with an unclosed [")
+        } else {
+            None
+        }
     }
 
     /// Returns `true` if the pattern matches all of `text`.
@@ -234,7 +244,7 @@ impl Pattern {
     }
 
     fn regex_source(&self, start: &str, end: &str) -> Option<String> {
-        let source = pattern_to_regex_str(&self.rewrite_sets().source, self.is_extended).ok()?;
+        let source = pattern_to_regex_str(&self.normalize().source, self.is_extended).ok()?;
         Some(format!("{start}{source}{end}"))
     }
 }

@@ -18,9 +18,9 @@ pub enum RangeOrder {
     Dictionary,
 }
 
-/// A pattern, or one of its sets, after rewriting.
+/// A pattern, or one of its sets, in a form that `brush-parser` translates correctly.
 #[derive(Default)]
-pub struct Rewritten {
+pub struct NormalizedPattern {
     pub source: String,
     /// The pattern with `?` instead of each set.
     pub without_sets: String,
@@ -28,12 +28,14 @@ pub struct Rewritten {
     pub classes: BTreeSet<&'static str>,
     /// A range whose members in a real locale aren't known.
     pub unusual_range: Option<(char, char)>,
+    /// Whether a `*` or a backslash follows a `[` that is never closed.
+    pub has_special_in_unclosed_set: bool,
     /// The user-facing name of a feature that the rewritten pattern only approximates.
     pub unsupported: Option<&'static str>,
 }
 
-pub fn rewrite(pattern: &str, order: RangeOrder) -> Rewritten {
-    let mut result = Rewritten::default();
+pub fn normalize(pattern: &str, order: RangeOrder) -> NormalizedPattern {
+    let mut result = NormalizedPattern::default();
     let mut rest = pattern.chars();
     let mut has_unclosed_set = false;
     while let Some(character) = rest.next() {
@@ -44,8 +46,8 @@ pub fn rewrite(pattern: &str, order: RangeOrder) -> Rewritten {
             result.push([character].into_iter().chain(rest.next()));
         } else if character != '[' {
             result.push([character]);
-        } else if has_unclosed_set && split_class(rest.as_str()).is_none() {
-            // Only a class can have a usable `]` now, so don't search for one again.
+        } else if has_unclosed_set {
+            // There's no usable `]`, so don't search for one again.
             result.push(r"\[".chars());
         } else if let Some((set, after)) = read_set(rest.as_str(), order) {
             result.source += &set.source;
@@ -55,6 +57,12 @@ pub fn rewrite(pattern: &str, order: RangeOrder) -> Rewritten {
             result.unsupported = result.unsupported.or(set.unsupported);
             rest = after.chars();
         } else {
+            // Bash treats an unclosed `[` as text, unless it fails to read one of the members.
+            let members = rest.as_str();
+            if members.ends_with('-') || ["[.", "[=", "[:"].iter().any(|it| members.contains(it)) {
+                result.unsupported = Some("an unclosed [ before a range or class");
+            }
+            result.has_special_in_unclosed_set = members.contains(['*', '\\']);
             has_unclosed_set = true;
             result.push(r"\[".chars());
         }
@@ -64,12 +72,12 @@ pub fn rewrite(pattern: &str, order: RangeOrder) -> Rewritten {
 
 /// Reads the set that follows a `[`, and returns it along with the remaining text. Returns `None`
 /// if the set isn't closed.
-fn read_set(text: &str, order: RangeOrder) -> Option<(Rewritten, &str)> {
+fn read_set(text: &str, order: RangeOrder) -> Option<(NormalizedPattern, &str)> {
     let (open, mut rest) = match text.strip_prefix(['!', '^']) {
         Some(members) => ("[^", members.chars()),
         None => ("[", text.chars()),
     };
-    let mut set = Rewritten::default();
+    let mut set = NormalizedPattern::default();
     set.source += open;
     loop {
         // The first member can be a `]`.
@@ -81,7 +89,7 @@ fn read_set(text: &str, order: RangeOrder) -> Option<(Rewritten, &str)> {
     }
 }
 
-impl Rewritten {
+impl NormalizedPattern {
     /// Appends text that's outside of any set.
     fn push(&mut self, text: impl IntoIterator<Item = char>) {
         for character in text {

@@ -297,14 +297,12 @@ impl Interpreter<'_> {
         emit: Emit,
     ) -> EvalResult {
         match arguments.split_first() {
-            None if name == "_match"
-                && !regex::is_simulated(&input.value, &values, self.version) =>
-            {
-                Err(Unwind::Unsupported(
-                    "how jq matches this regular expression".to_owned(),
-                ))
-            }
             None => {
+                if name == "_match" {
+                    regex::check(&input.value, &values, self.version).map_err(|feature| {
+                        Unwind::Unsupported(format!("{feature} in a jq regular expression"))
+                    })?;
+                }
                 let result = self.apply_function(name, self.copy(input)?.value, &values)?;
                 if result.is_null() && matches!(name, "pow" | "sqrt") {
                     return Err(Unwind::Unsupported("NaN in jq".to_owned()));

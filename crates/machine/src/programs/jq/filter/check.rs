@@ -71,6 +71,10 @@ impl Filter<'_> {
             || INTERPRETER_FUNCTIONS.split(' ').any(|known| known == name);
         if is_simulated {
             Ok(())
+        } else if self.prelude.iter().any(|function| function.name == name) {
+            Err(Unwind::Unsupported(format!(
+                "calling {name} with this number of arguments (jq separates them with semicolons)"
+            )))
         } else {
             Err(Unwind::Unsupported(format!("the {name} function in jq")))
         }

@@ -94,7 +94,7 @@ impl Expander<'_, '_> {
     /// Returns `true` if no path could match, whatever the pattern's sets contain. This avoids
     /// warnings about words such as `[dry-run]`, which aren't meant as patterns.
     fn is_clearly_unmatched(&self, pattern: &Pattern) -> bool {
-        pattern.rewrite_sets().unsupported.is_none()
+        pattern.normalize().unsupported.is_none()
             && !self.uses_single_bytes()
             && pattern.without_sets().glob(self.context, |_| {}).is_empty()
     }
@@ -115,7 +115,7 @@ impl Expander<'_, '_> {
 
     /// Shows a notice if real Bash might match `text` differently.
     fn check_pattern(&mut self, pattern: &Pattern, text: &str) {
-        let sets = pattern.rewrite_sets();
+        let sets = pattern.normalize();
         let separators = self.shell.field_separators(self.context);
         if separators.contains(|it| "*?[]".contains(it) && sets.source.contains(it)) {
             self.warn("a wildcard that's also in IFS");
@@ -125,8 +125,8 @@ impl Expander<'_, '_> {
             self.warn_about_range(range);
         } else if self.version() == Version::V4_2 && pattern.has_optional_group_after_wildcard() {
             self.warn("how Bash 4.2 matches ?(…) or *(…) after a wildcard");
-        } else if pattern.has_star_and_empty_group() {
-            self.warn("a pattern with * and a group that can be empty");
+        } else if pattern.has_empty_group_after_wildcard() {
+            self.warn("a group that can be empty after a wildcard or another group");
         } else if !text.is_ascii() && sets.source.contains(['?', '[']) && self.uses_single_bytes() {
             self.warn(NON_ASCII_IN_C_LOCALE);
         } else if sets.classes.iter().any(|class| might_match(class, text)) {

@@ -35,10 +35,8 @@ impl Expander<'_, '_> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
         let pattern = self.expand_pattern(pattern, &value.items().concat())?;
-        if pattern.has_length_bug() {
-            return Err(Halt::Unsupported(
-                "replacing a negated set that starts with ]".to_owned(),
-            ));
+        if let Some(feature) = pattern.miscounted_feature() {
+            return Err(Halt::Unsupported(format!("replacing {feature}")));
         }
         let is_long = |item: &String| item.len() > GROUP_SEARCH_BYTES_MAX;
         if matches!(kind, SubstringMatchKind::Anywhere)
