@@ -82,6 +82,8 @@ const LINUX_WORDS: &[&str] = &[
     "command -pv",
     "read -d , -n 2 -a a",
     "mapfile -t a",
+    "let 'a[$x]++'",
+    "a[1+]=1",
     "<(ls)",
     ">(cat)",
     "do",

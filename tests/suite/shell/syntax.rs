@@ -108,17 +108,6 @@ fn aws_reads_a_parameter_from_a_process_substitution() {
 
 #[test]
 fn input_that_bash_handles_unusually_shows_a_notice() {
-    assert_notice(
-        BASH_4,
-        r"for ((; i\<1; i++)); do echo ok; done",
-        "a backslash",
-    );
-    assert_notice(BASH_4, r"declare -A m; ((m[\$k]++))", "a backslash");
-    assert_runs_with_warning(
-        BASH_5,
-        "declare -A m; let 'm[$k]++'; echo ok",
-        "a subscript",
-    );
     assert_notice(BASH_5, r"set -e\;; echo ok", "set -;");
     assert_notice(BASH_5, "[[ @(a) == a ]]; fi", "extglob");
     assert_runs_with_warning(BASH_5, "set -r && echo ok", "no effect");
@@ -132,5 +121,37 @@ fn a_list_in_an_operand_warns_only_if_bash_could_merge_it() {
     assert_runs_with_warning(BASH_5, &script(",", "${1+$@}"), "IFS");
     for preset in [BASH_4, BASH_5] {
         assert_prints_ok(preset, &script(r"$'\n\t'", r#"${1+"$@"}"#));
+    }
+}
+
+#[test]
+fn approximate_subscripts_and_error_handling_run_with_a_warning() {
+    for (preset, command, expected) in [
+        (BASH_4, "declare -A m; ((m[@]++))", "the subscript [@]"),
+        (BASH_5, "declare -A m; let 'm[~]++'", "the subscript [~]"),
+        (
+            BASH_4,
+            "(trap 'true; (exit)' EXIT; exit 3)",
+            "a trap's subshell",
+        ),
+        (BASH_4, "readonly r; ((r = 1))", "a failed assignment"),
+        (BASH_4, "(set -e; (exit 3))", "a subshell's exit status"),
+        (
+            BASH_5,
+            "readonly r; declare r=(1)",
+            "continues after this error",
+        ),
+        (BASH_5, "(set -e; (exit 3) || a[-9]=1)", "the exit status"),
+    ] {
+        let script = format!("{{ {command}; }} 2> /dev/null; echo ok");
+        assert_runs_with_warning(preset, &script, expected);
+    }
+}
+
+#[test]
+fn a_stored_subscript_cannot_run_a_command() {
+    for subscript in ["$(echo 1)", "1 + `echo 1`"] {
+        let script = format!("x='a[{subscript}]'; ((x)); echo ok");
+        assert_notice(BASH_5, &script, "command substitution");
     }
 }

@@ -18,7 +18,10 @@ use crate::{
         streams::{PipeRole, Sink, Source},
     },
     shell::BashVersion,
-    support::permissions::{SETGID, SETUID, STICKY},
+    support::{
+        integer,
+        permissions::{SETGID, SETUID, STICKY},
+    },
 };
 
 /// The maximum number of arguments in a condition. The limit keeps the parser from overflowing the
@@ -236,8 +239,7 @@ fn binary_test(
 }
 
 fn parse_integer(text: &str) -> Result<i64, TestError> {
-    text.trim()
-        .parse()
+    integer::parse_integer(text)
         .map_err(|_| TestError::Invalid(format!("{text}: integer expression expected")))
 }
 

@@ -4,19 +4,20 @@ use brush_parser::ast::{
     ArithmeticExpr, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
 };
 
-use super::bash::{Expander, Halt, Key, Version, is_identifier_char, named_key};
+use super::bash::{Expander, Halt, Key, Version, is_identifier_char, split_at_close};
 use crate::system::flavour::Flavour;
 
 /// The maximum number of opening parentheses in an expression.
 const PARENTHESES_MAX: usize = 12;
 
-/// The parser rereads a subscript for each assignment operator that could follow it, so each level
-/// of nesting multiplies the parsing time.
+/// Each level of subscripts is expanded and evaluated recursively.
 const SUBSCRIPT_DEPTH_MAX: usize = 4;
 
 /// The maximum number of punctuation characters in an expression and the ones that refer to it.
 /// Parsing and evaluation recurse for each operator, so this limit prevents a stack overflow.
 const PUNCTUATION_MAX: usize = 150;
+
+const WHITESPACE: [char; 3] = [' ', '\t', '\n'];
 
 /// Evaluates an expression with 64-bit wrapping arithmetic. An empty expression is 0.
 ///
@@ -25,23 +26,11 @@ const PUNCTUATION_MAX: usize = 150;
 /// Returns [`Halt::Error`] with Bash's message for a syntax error, division by zero, or negative
 /// exponent, and [`Halt::Unsupported`] if the expression is too complex.
 pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
-    if text.contains("[$(") {
-        let feature = "command substitution in a stored subscript";
-        return Err(Halt::Unsupported(feature.to_owned()));
-    }
-    // Bash can expand a subscript again here, as in `let 'counts[$name]++'`.
-    if expander.shell.flavour == Flavour::Linux
-        && text
-            .split_once('[')
-            .is_some_and(|(_, rest)| rest.contains(['$', '`']))
-    {
-        expander.warn("expanding a subscript while evaluating arithmetic");
-    }
-    let text = text.trim();
+    let text = text.trim_matches(WHITESPACE);
     if text.is_empty() {
         return Ok(0);
     }
-    let (mut source, keys) = extract_keys(text, expander);
+    let (mut source, subscripts) = extract_subscripts(text);
     if expander.shell.flavour == Flavour::Linux && expander.version() == Version::V4_2 {
         source = fill_empty_bases(&source);
     }
@@ -50,12 +39,7 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
             "arithmetic with more than {PARENTHESES_MAX} pairs of parentheses or brackets"
         )));
     }
-    if source.contains("[]") {
-        return Err(Halt::Unsupported(
-            "an empty subscript in arithmetic".to_owned(),
-        ));
-    }
-    if subscript_depth(&source) > SUBSCRIPT_DEPTH_MAX {
+    if subscript_depth(text) > SUBSCRIPT_DEPTH_MAX {
         return Err(Halt::Unsupported(format!(
             "arithmetic with more than {SUBSCRIPT_DEPTH_MAX} levels of subscripts"
         )));
@@ -67,8 +51,12 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
         ));
     }
 
-    let Ok(expression) = brush_parser::arithmetic::parse(&separate_signs(&source)) else {
-        if expander.shell.flavour == Flavour::Linux && has_assignment(text) {
+    let parsed = brush_parser::arithmetic::parse(&separate_signs(&source));
+    // The parser skips a carriage return, but Bash doesn't.
+    let Some(expression) = parsed.ok().filter(|_| !source.contains('\r')) else {
+        if expander.shell.flavour == Flavour::Linux
+            && has_assignment(source.trim_start_matches('='))
+        {
             expander.context.console.notice_once(
                 "This lab doesn't evaluate any part of an invalid expression. Real Bash performs \
                  the assignments that come before the error.",
@@ -91,7 +79,7 @@ pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     expander.arithmetic_punctuation += punctuation;
     let result = Evaluator {
         text,
-        keys,
+        subscripts,
         last_index: None,
         expander,
     }
@@ -125,31 +113,23 @@ fn subscript_depth(text: &str) -> usize {
     deepest
 }
 
-/// Replaces each associative array's subscript with its position in the returned list, because the
-/// parser accepts only an expression there.
-fn extract_keys(text: &str, expander: &Expander) -> (String, Vec<String>) {
+/// Replaces each subscript with its position in the returned list. A subscript is a shell word, which
+/// the parser can't read, and it's expanded only if its element is used.
+fn extract_subscripts(text: &str) -> (String, Vec<&str>) {
     let mut source = String::new();
-    let mut keys = Vec::new();
+    let mut subscripts = Vec::new();
     let mut rest = text;
     while let Some((before, after)) = rest.split_once('[') {
         source += before;
-        source.push('[');
+        let Some((subscript, after)) = split_at_close(after, "[", "]") else {
+            // Let the parser report the unclosed bracket.
+            return (source + "[", subscripts);
+        };
+        source += &format!("[{}]", subscripts.len());
+        subscripts.push(subscript);
         rest = after;
-
-        let name = &before[before.trim_end_matches(is_identifier_char).len()..];
-        if expander.is_associative(name)
-            && let Some(end) = after.find(']')
-        {
-            source += &keys.len().to_string();
-            keys.push(after[..end].trim_matches(['\'', '"']).to_owned());
-            rest = &after[end..];
-        } else {
-            rest = rest.trim_start();
-        }
     }
-    source += rest;
-    let parts: Vec<&str> = source.split(']').map(str::trim_end).collect();
-    (parts.join("]"), keys)
+    (source + rest, subscripts)
 }
 
 /// Adds a 0 to the result of `10#$n` when `n` is empty, which Bash 4.2 accepts.
@@ -182,30 +162,32 @@ fn separate_signs(text: &str) -> String {
     separated
 }
 
-/// A variable, or one of its elements.
-type Place<'a> = (&'a str, Option<Key>);
+/// What an expression reads or assigns.
+enum Place<'a> {
+    Variable(&'a str),
+    Element(&'a str, Key),
+    /// An element with a bad subscript. It reads as 0 and ignores assignments.
+    Invalid,
+}
 
 struct Evaluator<'e, 'a, 'b> {
     /// The whole expression, for error messages.
     text: &'e str,
-    /// The subscripts that [`extract_keys`] removed.
-    keys: Vec<String>,
+    /// The subscripts that [`extract_subscripts`] removed.
+    subscripts: Vec<&'e str>,
     /// The index of the array element that was read most recently.
     last_index: Option<u64>,
     expander: &'e mut Expander<'a, 'b>,
 }
 
-impl Evaluator<'_, '_, '_> {
+impl<'a, 'b> Evaluator<'_, 'a, 'b> {
     fn evaluate(&mut self, node: &ArithmeticExpr) -> Result<i64, Halt> {
         Ok(match node {
             ArithmeticExpr::Literal(number) => *number,
-            ArithmeticExpr::Reference(target) => match self.place(target) {
-                Err(Halt::BadSubscript(message)) => {
-                    self.expander.context.print_shell_error(&message);
-                    0
-                }
-                place => self.read(&place?)?,
-            },
+            ArithmeticExpr::Reference(target) => {
+                let place = self.place(target, Expander::expand_key)?;
+                self.read(&place)?
+            }
             ArithmeticExpr::UnaryOp(operator, operand) => {
                 let number = self.evaluate(operand)?;
                 match operator {
@@ -233,13 +215,13 @@ impl Evaluator<'_, '_, '_> {
             }
             ArithmeticExpr::Assignment(target, operand) => self.assign(target, operand)?,
             ArithmeticExpr::BinaryAssignment(operator, target, operand) => {
-                let place = self.place(target)?;
+                let place = self.place(target, Expander::expand_key)?;
                 let left = self.read(&place)?;
                 let number = apply(operator, left, self.evaluate(operand)?, self.text)?;
-                self.write(&place, number)?
+                self.update(target, place, number)?
             }
             ArithmeticExpr::UnaryAssignment(operator, target) => {
-                let place = self.place(target)?;
+                let place = self.place(target, Expander::expand_key)?;
                 let old = self.read(&place)?;
                 let (delta, is_postfix) = match operator {
                     UnaryAssignmentOperator::PrefixIncrement => (1, false),
@@ -247,7 +229,7 @@ impl Evaluator<'_, '_, '_> {
                     UnaryAssignmentOperator::PostfixIncrement => (1, true),
                     UnaryAssignmentOperator::PostfixDecrement => (-1, true),
                 };
-                let new = self.write(&place, old.wrapping_add(delta))?;
+                let new = self.update(target, place, old.wrapping_add(delta))?;
                 if is_postfix { old } else { new }
             }
         })
@@ -256,18 +238,10 @@ impl Evaluator<'_, '_, '_> {
     fn assign(&mut self, target: &ArithmeticTarget, operand: &ArithmeticExpr) -> Result<i64, Halt> {
         let earlier_index = self.last_index;
         let number = self.evaluate(operand)?;
-        let place = self.place(target)?;
+        let place = self.place(target, Expander::expand_key_to_change)?;
 
         let version = self.expander.version();
-        if let ArithmeticTarget::ArrayElement(_, subscript) = target
-            && matches!(
-                **subscript,
-                ArithmeticExpr::UnaryOp(UnaryOperator::UnaryMinus, _)
-            )
-        {
-            version.reject_if_4_2("assigning to a negative index")?;
-        }
-        if let (_, Some(Key::Index(index))) = place
+        if let Place::Element(_, Key::Index(index)) = place
             && earlier_index.is_some_and(|earlier| earlier != index)
         {
             version.reject_if_4_2("arithmetic that reads one element and then assigns another")?;
@@ -275,33 +249,52 @@ impl Evaluator<'_, '_, '_> {
         self.write(&place, number)
     }
 
-    fn place<'t>(&mut self, target: &'t ArithmeticTarget) -> Result<Place<'t>, Halt> {
-        let (name, subscript) = match target {
-            ArithmeticTarget::Variable(name) => return Ok((name, None)),
-            ArithmeticTarget::ArrayElement(name, subscript) => (name, self.evaluate(subscript)?),
+    /// Writes to a place that was just read. Bash remembers an index, but it expands a key again.
+    fn update(
+        &mut self,
+        target: &ArithmeticTarget,
+        place: Place,
+        number: i64,
+    ) -> Result<i64, Halt> {
+        let place = match place {
+            Place::Element(name, _) if self.expander.is_associative(name) => {
+                self.place(target, Expander::expand_key)?
+            }
+            other => other,
         };
-        let key = if self.expander.is_associative(name) {
-            let key = usize::try_from(subscript)
-                .ok()
-                .and_then(|it| self.keys.get(it));
-            named_key(name, key.cloned().unwrap_or_default())?
-        } else {
-            self.expander.index_key(name, subscript)?
+        self.write(&place, number)
+    }
+
+    fn place<'t>(
+        &mut self,
+        target: &'t ArithmeticTarget,
+        expand: fn(&mut Expander<'a, 'b>, &str, &str) -> Result<Key, Halt>,
+    ) -> Result<Place<'t>, Halt> {
+        let (name, position) = match target {
+            ArithmeticTarget::Variable(name) => return Ok(Place::Variable(name)),
+            ArithmeticTarget::ArrayElement(name, position) => (name, self.evaluate(position)?),
         };
-        Ok((name, Some(key)))
+        let subscript = usize::try_from(position)
+            .ok()
+            .and_then(|position| self.subscripts.get(position))
+            .expect("every subscript should have been replaced with its position");
+        let key = self.expander.arithmetic_key(name, subscript, expand)?;
+        Ok(key.map_or(Place::Invalid, |key| Place::Element(name, key)))
     }
 
     /// Evaluates a variable. In Bash, its value can be another expression.
-    fn read(&mut self, (name, key): &Place) -> Result<i64, Halt> {
-        if let Some(Key::Index(index)) = key {
+    fn read(&mut self, place: &Place) -> Result<i64, Halt> {
+        if let Place::Element(_, Key::Index(index)) = place {
             self.last_index = Some(*index);
         }
-        let text = match key {
-            Some(key) => self.expander.element(name, key).or_else(|| {
+        let (name, text) = match place {
+            Place::Variable(name) => (name, self.expander.scalar(name)),
+            Place::Element(name, key) => {
                 // With `set -u`, a missing element is an error only if the array is unset.
-                self.expander.is_declared(name).then(String::new)
-            }),
-            None => self.expander.scalar(name),
+                let default = self.expander.is_array_set(name).then(String::new);
+                (name, self.expander.element(name, key).or(default))
+            }
+            Place::Invalid => return Ok(0),
         };
         let Some(text) = text else {
             return self.expander.check_unset(name).map(|()| 0);
@@ -309,17 +302,25 @@ impl Evaluator<'_, '_, '_> {
 
         // A leading zero makes a number octal.
         let is_decimal = text == "0" || !text.trim_start_matches(['-', '+']).starts_with('0');
-        match text.trim().parse() {
+        match text.trim_matches(WHITESPACE).parse() {
             number if self.expander.shell.flavour == Flavour::Windows => Ok(number.unwrap_or(0)),
             Ok(number) if is_decimal => Ok(number),
             _ => self.expander.nested(|expander| evaluate(&text, expander)),
         }
     }
 
-    fn write(&mut self, (name, key): &Place, number: i64) -> Result<i64, Halt> {
-        self.expander
-            .assign(name, key.as_ref(), &number.to_string(), false)?;
-        Ok(number)
+    fn write(&mut self, place: &Place, number: i64) -> Result<i64, Halt> {
+        let (name, key) = match place {
+            Place::Variable(name) => (name, None),
+            Place::Element(name, key) => (name, Some(key)),
+            Place::Invalid => return Ok(number),
+        };
+        let result = self.expander.assign(name, key, &number.to_string(), false);
+        if matches!(result, Err(Halt::Strict(_))) && self.expander.version() == Version::V4_2 {
+            self.expander
+                .warn("how Bash 4.2 continues after a failed assignment in arithmetic");
+        }
+        result.map(|()| number)
     }
 }
 

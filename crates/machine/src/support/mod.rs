@@ -16,6 +16,7 @@ pub mod escapes;
 pub mod expression;
 pub mod filter;
 pub mod head_tail;
+pub mod integer;
 pub mod options;
 pub mod pair;
 pub mod permissions;

@@ -58,6 +58,17 @@ impl Expander<'_, '_> {
         self.commit(name, variable)
     }
 
+    /// Removes the attributes that convert assigned values, which a temporary variable doesn't inherit.
+    pub(super) fn clear_conversions(&mut self, name: &str) -> Result<(), Halt> {
+        const CONVERSIONS: [char; 3] = ['i', 'l', 'u'];
+        let mut variable = self.writable(name)?;
+        if !variable.attributes.contains(CONVERSIONS) {
+            return Ok(());
+        }
+        variable.attributes = variable.attributes.replace(CONVERSIONS, "");
+        self.commit(name, variable)
+    }
+
     /// Assigns to `reference`, which is `name` or `name[subscript]`, on behalf of a built-in.
     pub(super) fn assign_reference(&mut self, reference: &str, value: &str) -> Result<(), Halt> {
         let (name, subscript) =
@@ -86,7 +97,7 @@ impl Expander<'_, '_> {
         let mut next = array.end();
         for (subscript, value) in elements {
             let key = match subscript {
-                Some(subscript) if array.is_associative() => named_key(name, subscript)?,
+                Some(subscript) if array.is_associative() => named_key(name, subscript),
                 // Bash would read the array while it's only partly assigned.
                 Some(subscript)
                     if subscript
@@ -97,18 +108,21 @@ impl Expander<'_, '_> {
                     return Err(Halt::Unsupported(feature.to_owned()));
                 }
                 Some(subscript) => {
-                    let index = arithmetic::evaluate(&subscript, self)?;
+                    let index = arithmetic::evaluate(&subscript, self).map_err(Halt::escalate)?;
                     if index < 0 {
                         self.version()
                             .reject_if_4_2("a negative index in an array literal")?;
                     }
-                    indexed_key(name, index, array.end())?
+                    indexed_key(name, index, array.end())
                 }
                 None if array.is_associative() => {
                     let feature = "an associative array element with no key";
                     return Err(Halt::Unsupported(feature.to_owned()));
                 }
-                None => Key::Index(next),
+                None => Ok(Key::Index(next)),
+            };
+            let Some(key) = self.report_bad_subscript(key)? else {
+                continue;
             };
             if appends && array.get(&key).is_some() {
                 self.version()
@@ -151,23 +165,12 @@ impl Expander<'_, '_> {
     }
 
     /// Expands and evaluates a subscript of the array `name`.
-    pub(super) fn expand_key(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
-        let is_comparison = self.version() == Version::V5_2 && !self.is_associative(name);
-        if !is_comparison && has_process_substitution(subscript) {
-            return Err(Halt::Unsupported("<( or >( in a subscript".to_owned()));
-        }
+    pub fn expand_key(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
         if self.is_associative(name) {
+            reject_process_substitution(subscript)?;
             return named_key(name, self.expand_string(subscript)?);
         }
-        if subscript.starts_with("~+") {
-            self.version().reject_if_4_2("a tilde in a subscript")?;
-        }
-        let index = self.arithmetic_command(subscript)?;
-        self.index_key(name, index)
-    }
-
-    /// Resolves an index into the array `name`. A negative index counts back from the end.
-    pub fn index_key(&self, name: &str, index: i64) -> Result<Key, Halt> {
+        let index = self.expand_index(subscript)?;
         let variable = self.shell.find_variable(name, self.context);
         let end = variable.map_or(0, |variable| variable.to_array().end());
         indexed_key(name, index, end)
@@ -175,20 +178,29 @@ impl Expander<'_, '_> {
 
     /// Like [`Self::expand_key`], for an element that's being changed. Bash 4.2 accepts a negative
     /// index only when reading.
-    pub(super) fn expand_key_to_change(
-        &mut self,
-        name: &str,
-        subscript: &str,
-    ) -> Result<Key, Halt> {
+    pub fn expand_key_to_change(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
         if self.is_associative(name) || self.version() == Version::V5_2 {
             return self.expand_key(name, subscript);
         }
-        let index = self.arithmetic_command(subscript)?;
+        let index = self.expand_index(subscript)?;
         indexed_key(&format!("{name}[{subscript}]"), index, 0)
     }
 
-    pub fn is_declared(&self, name: &str) -> bool {
-        self.shell.find_variable(name, self.context).is_some()
+    pub(super) fn expand_index(&mut self, subscript: &str) -> Result<i64, Halt> {
+        if self.version() == Version::V4_2 {
+            reject_process_substitution(subscript)?;
+        }
+        if subscript.starts_with("~+") {
+            self.version().reject_if_4_2("a tilde in a subscript")?;
+        }
+        let text = self.expand_arithmetic_command(subscript)?;
+        arithmetic::evaluate(&text, self).map_err(Halt::escalate)
+    }
+
+    /// Returns `true` if `set -u` allows using the array. In Bash 5.2, declaring it isn't enough.
+    pub fn is_array_set(&self, name: &str) -> bool {
+        let variable = self.shell.find_variable(name, self.context);
+        variable.is_some_and(|variable| !variable.is_unset || self.version() == Version::V4_2)
     }
 
     pub fn is_associative(&self, name: &str) -> bool {
@@ -205,7 +217,7 @@ impl Expander<'_, '_> {
     pub(super) fn writable(&self, name: &str) -> Result<Variable, Halt> {
         let variable = self.shell.copy_variable(name, self.context);
         if variable.has('r') {
-            return Err(Halt::Error(format!("{name}: readonly variable")));
+            return Err(Halt::Strict(format!("{name}: readonly variable")));
         }
         Ok(variable)
     }
@@ -219,10 +231,9 @@ impl Expander<'_, '_> {
     ) -> Result<String, Halt> {
         let old = old.unwrap_or_default();
         if variable.has('i') {
-            let old = arithmetic::evaluate(old, self)?;
-            return Ok(old
-                .wrapping_add(arithmetic::evaluate(value, self)?)
-                .to_string());
+            let old = arithmetic::evaluate(old, self).map_err(Halt::escalate)?;
+            let value = arithmetic::evaluate(value, self).map_err(Halt::escalate)?;
+            return Ok(old.wrapping_add(value).to_string());
         }
 
         let text = [old, value].concat();
@@ -279,7 +290,7 @@ fn check_count(count: usize, is_associative: bool) -> Result<(), Halt> {
     Ok(())
 }
 
-pub fn named_key(array: &str, key: String) -> Result<Key, Halt> {
+fn named_key(array: &str, key: String) -> Result<Key, Halt> {
     if key.is_empty() {
         return Err(bad_subscript(array));
     }
@@ -296,4 +307,11 @@ fn indexed_key(array: &str, index: i64, end: u64) -> Result<Key, Halt> {
 
 fn bad_subscript(array: &str) -> Halt {
     Halt::BadSubscript(format!("{array}: bad array subscript"))
+}
+
+fn reject_process_substitution(subscript: &str) -> Result<(), Halt> {
+    if has_process_substitution(subscript) {
+        return Err(Halt::Unsupported("<( or >( in a subscript".to_owned()));
+    }
+    Ok(())
 }

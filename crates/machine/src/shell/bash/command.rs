@@ -357,9 +357,7 @@ fn expand_assignments(
                 ));
             }
             // Unless `set -e` is on, the command still runs, without this assignment.
-            if !expander.shell.bash.has_option('e')
-                && let Err(halt) = expander.writable(name)
-            {
+            if let Err(halt) = expander.writable(name) {
                 expander.shell.report_failure("", halt, expander.context)?;
                 continue;
             }
@@ -377,10 +375,10 @@ fn expand_assignments(
         match (elements, subscript) {
             (Some(_), Some(subscript)) => {
                 let message = format!("{name}[{subscript}]: cannot assign list to array member");
-                return Err(Halt::Error(message));
+                return Err(Halt::Strict(message));
             }
             (None, Some(subscript)) if subscript.is_empty() => {
-                return Err(Halt::Error(format!("{name}[]: bad array subscript")));
+                return Err(Halt::Strict(format!("{name}[]: bad array subscript")));
             }
             (Some(words), None) => {
                 let elements = expander.expand_elements(words)?;
@@ -388,6 +386,9 @@ fn expand_assignments(
             }
             (None, _) => {
                 let value = expander.expand_assigned_value(value)?;
+                if !is_permanent && !appends {
+                    expander.clear_conversions(name)?;
+                }
                 let key = subscript
                     .as_ref()
                     .map(|subscript| expander.expand_key_to_change(name, subscript))

@@ -58,8 +58,8 @@ impl Shell {
                 right,
             ] => {
                 let (left, right) = (
-                    expander.expand_string(left)?,
-                    expander.expand_string(right)?,
+                    expander.expand_numeric_operand(left)?,
+                    expander.expand_numeric_operand(right)?,
                 );
                 let numbers = arithmetic::evaluate(&left, &mut expander)
                     .and_then(|left| Ok((left, arithmetic::evaluate(&right, &mut expander)?)));

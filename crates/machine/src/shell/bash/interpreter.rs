@@ -3,7 +3,7 @@
 
 use std::ops::{Not, Range};
 
-use dojo_base::{SIMULATOR, program::Outcome};
+use dojo_base::program::Outcome;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -17,6 +17,7 @@ use crate::kernel::{
     run::INTERRUPTED,
     streams::{PipeId, Streams},
 };
+use crate::shell::arithmetic;
 
 const FOREGROUND_NOTICE: &str = "In a real shell, a trailing & runs the command in the background. \
     In this lab, the command runs in the foreground, so the prompt returns when the command \
@@ -34,7 +35,7 @@ pub const FRAMES_MAX: usize = 200;
 /// An entry on the call stack: a running script, its position, and what to restore when it ends.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Frame {
-    script: Script,
+    pub script: Script,
     /// The index of the next step to run.
     pub next: usize,
     /// The line number of the current command, for error messages.
@@ -232,96 +233,6 @@ impl Shell {
         }
     }
 
-    /// Handles a step that couldn't finish. Either reports the error, or starts the substitution
-    /// that the step needs and undoes its variable assignments.
-    pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
-        let changes = std::mem::take(&mut self.bash.undo_log);
-        let restarts = halt.restarts_step();
-        match halt {
-            Halt::NeedsOutput(command) => self.start_substitution(&command, context),
-            Halt::NeedsFile(command) => self.start_file_substitution(&command, context),
-            Halt::NeedsReader(command) => self.add_reader(&command, context),
-            Halt::Error(message) | Halt::BadSubscript(message) => {
-                self.print_error(&message, context);
-                self.skip_top_level_command(context);
-            }
-            Halt::Fatal(message) => {
-                self.print_error(&message, context);
-                self.exit_on_fatal_error(context);
-            }
-            Halt::Unsupported(feature) => {
-                let reason = format!("{SIMULATOR} doesn't simulate {feature} in Bash.");
-                self.abort_with_notice(&reason, context);
-            }
-            Halt::Bug(feature) => {
-                let reason = Version::of(context).describe_bug(&feature);
-                self.abort_with_notice(&reason, context);
-            }
-        }
-        // The substitution's subshell has its own copy, so it still sees the step's assignments.
-        if restarts {
-            self.restore_variables(changes, context);
-        }
-    }
-
-    fn abort_with_notice(&mut self, reason: &str, context: &mut ProgramContext) {
-        let notice = format!("{reason} The command wasn't run.");
-        context.console.not_simulated(notice);
-        context.report_rejection("", "not-yet");
-        self.abort(1, context);
-    }
-
-    /// Prints an error that makes only `command` fail, and returns the exit status. Any other kind
-    /// of [`Halt`] is passed on.
-    pub(super) fn report_failure(
-        &self,
-        command: &str,
-        halt: Halt,
-        context: &mut ProgramContext,
-    ) -> Result<i32, Halt> {
-        let (Halt::Error(message) | Halt::BadSubscript(message)) = halt else {
-            return Err(halt);
-        };
-        let separator = if command.is_empty() { "" } else { ": " };
-        self.print_error(&format!("{command}{separator}{message}"), context);
-        Ok(1)
-    }
-
-    /// Sets the exit status to 1 and skips to the end of the current top-level command, breaking
-    /// out of any active functions and loops.
-    pub(super) fn skip_top_level_command(&mut self, context: &mut ProgramContext) {
-        // An error in `eval` or a sourced file doesn't affect the script that ran it.
-        let is_outermost = |frame: &Frame| frame.source.is_some() || frame.line_offset.is_some();
-        while self.bash.frames.len() > 1 && !is_outermost(self.current_frame()) {
-            self.pop_frame(context);
-        }
-        self.status = 1;
-        self.bash.substitutions.clear();
-
-        if let Some(frame) = self.bash.frames.last_mut() {
-            let end = frame.script.len();
-            frame.next = (frame.next..end)
-                .find(|&index| matches!(frame.script[index], Step::Boundary))
-                .unwrap_or(end);
-            frame.loops.clear();
-        }
-    }
-
-    /// Abandons every running script and sets the exit status.
-    pub(super) fn abort(&mut self, status: i32, context: &mut ProgramContext) {
-        while !self.bash.frames.is_empty() {
-            self.pop_frame(context);
-        }
-        self.status = status;
-        self.bash.pending_read = None;
-        self.bash.capture = None;
-        self.bash.captures_file = false;
-        self.bash.errexit_applies = false;
-        self.bash.has_yielded = false;
-        self.bash.substitutions.clear();
-        self.bash.timers.clear();
-    }
-
     pub(super) fn pop_frame(&mut self, context: &mut ProgramContext) {
         let Some(frame) = self.bash.frames.pop() else {
             return;
@@ -333,7 +244,13 @@ impl Shell {
         {
             caller.line = frame.line;
         }
-        self.bash.errexit_applies |= frame.can_return();
+        let is_eval = frame.line_offset.is_some()
+            && self
+                .bash
+                .frames
+                .last()
+                .is_some_and(|caller| !caller.is_trap);
+        self.bash.errexit_applies |= frame.can_return() || is_eval;
         if let Some(streams) = frame.saved_streams {
             context.streams = streams;
         }
@@ -405,7 +322,7 @@ impl Shell {
                 return Ok(Flow::Wait);
             }
             Step::Subshell(script, redirections) => {
-                if let Some(streams) = self.open_redirections(&redirections, 0, context)? {
+                if let Some(streams) = self.open_for_program(&redirections, 0, context)? {
                     self.start_subshell(script, streams, context);
                     return Ok(Flow::Wait);
                 }
@@ -465,15 +382,10 @@ impl Shell {
             }
             Step::Test(words) => self.status = self.run_test(&words, context)?,
             Step::Arithmetic(expression) => {
-                self.status = match Expander::new(self, context).arithmetic_command(&expression) {
-                    Ok(result) => i32::from(result == 0),
-                    Err(halt) => self.report_failure("((", halt, context)?,
-                };
+                let result = self.run_arithmetic(&expression, context)?;
+                self.status = i32::from(result.unwrap_or(0) == 0);
             }
-            Step::Evaluate(expression) => {
-                let result = Expander::new(self, context).arithmetic_command(&expression)?;
-                self.status = i32::from(result == 0);
-            }
+            Step::Evaluate(expression) => self.evaluate_loop_header(&expression, context)?,
             Step::DefineFunction(name, script) => {
                 self.bash
                     .define_function(name, script, Version::of(context));
@@ -495,6 +407,20 @@ impl Shell {
             Step::ForegroundNotice => context.console.notice(FOREGROUND_NOTICE),
         }
         Ok(Flow::Continue)
+    }
+
+    /// Runs `((...))`. If the expanded expression is invalid, this prints an error and returns `None`.
+    pub(super) fn run_arithmetic(
+        &mut self,
+        expression: &str,
+        context: &mut ProgramContext,
+    ) -> Result<Option<i64>, Halt> {
+        let mut expander = Expander::new(self, context);
+        let text = expander.expand_arithmetic_command(expression)?;
+        match arithmetic::evaluate(&text, &mut expander) {
+            Ok(result) => Ok(Some(result)),
+            Err(halt) => self.report_failure("((", halt, context).map(|_| None),
+        }
     }
 
     /// Stops the innermost `time` command's timer, and returns the elapsed milliseconds.

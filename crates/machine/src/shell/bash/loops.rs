@@ -4,7 +4,9 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Expander, Halt, Shell, Version, interpreter::Frame, variables::is_identifier};
+use super::{
+    Expander, Halt, Shell, Version, interpreter::Frame, script::Step, variables::is_identifier,
+};
 use crate::kernel::context::ProgramContext;
 
 /// A running `for`, `while`, or `until` loop.
@@ -78,7 +80,37 @@ impl Shell {
             return Ok(());
         };
         let variable = variable.clone();
-        Expander::new(self, context).assign(&variable, None, &word, false)
+        if let Err(halt) = Expander::new(self, context).assign(&variable, None, &word, false) {
+            self.report_failure("", halt, context)?;
+            self.fail_loop();
+        }
+        Ok(())
+    }
+
+    /// Evaluates one of the three expressions in `for ((...))`.
+    pub(super) fn evaluate_loop_header(
+        &mut self,
+        expression: &str,
+        context: &mut ProgramContext,
+    ) -> Result<(), Halt> {
+        match self.run_arithmetic(expression, context)? {
+            Some(result) => self.status = i32::from(result == 0),
+            None => self.fail_loop(),
+        }
+        Ok(())
+    }
+
+    /// Ends the loop whose header just failed, with status 1.
+    fn fail_loop(&mut self) {
+        self.status = 1;
+        let frame = self.current_frame();
+        // The first expression in `for ((...))` runs before the loop starts.
+        if let Some(Step::CountedLoop { end, .. }) = frame.script.get(frame.next) {
+            frame.next = end + 1;
+        } else if let Some(current) = frame.loops.last_mut() {
+            current.status = 1;
+            frame.next = current.end;
+        }
     }
 
     pub(super) fn repeat_loop(&mut self) {

@@ -17,6 +17,7 @@ mod command;
 mod compiler;
 mod conditional;
 mod expansion;
+mod halt;
 mod history;
 mod interpreter;
 mod locale;
@@ -24,6 +25,7 @@ mod loops;
 mod parser;
 mod predefined;
 pub mod quoting;
+mod recovery;
 mod redirections;
 mod regex;
 mod script;
@@ -51,9 +53,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::version::Version;
 pub(super) use self::{
-    array::Key,
-    assignment::named_key,
-    expansion::{Expander, Halt},
+    array::Key, expansion::Expander, halt::Halt, parser::scanner::split_at_close,
     variables::is_identifier_char,
 };
 use self::{
@@ -187,6 +187,12 @@ pub(super) struct Bash {
     readers: Vec<PendingReader>,
     #[serde(skip_serializing_if = "Not::not")]
     is_running_reader: bool,
+    /// Whether this shell runs `(...)`, or a pipeline stage that isn't a simple command.
+    #[serde(skip_serializing_if = "Not::not")]
+    is_compound_subshell: bool,
+    /// In a subshell that a trap started, the value that `$?` had before the trap.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    status_before_parent_trap: Option<i32>,
     /// Whether the learner has been told that `set -x` leaves out some commands.
     #[serde(skip_serializing_if = "Not::not")]
     has_reported_untraced: bool,
@@ -533,4 +539,9 @@ fn report_mistyped_delimiter(text: &str, delimiter: &str, context: &mut ProgramC
     if looks_like_delimiter && text.matches("<<").count() == 1 {
         context.console.report(ToolEvent::DocumentEndMissed);
     }
+}
+
+/// Returns the notice for a command that runs even though it might not match real Bash.
+fn format_warning(reason: &str) -> String {
+    format!("{reason} The result might differ on a real machine.")
 }

@@ -136,7 +136,7 @@ impl Shell {
         Ok(Some(streams))
     }
 
-    /// Like [`Self::open_redirections`], for a program. Real Bash expands these redirections after
+    /// Like [`Self::open_redirections`], for a program or subshell. Real Bash expands these after
     /// it forks, so their errors and assignments don't affect the shell.
     pub(super) fn open_for_program(
         &mut self,
@@ -146,8 +146,15 @@ impl Shell {
     ) -> Result<Option<Streams>, Halt> {
         let earlier_changes = self.bash.undo_log.len();
         let streams = match self.open_redirections(redirections, substitutions_used, context) {
-            Err(Halt::Fatal(message) | Halt::Error(message)) => {
+            Err(
+                Halt::Fatal(message)
+                | Halt::Error(message)
+                | Halt::Strict(message)
+                | Halt::BadSubscript(message)
+                | Halt::Uncaught(message),
+            ) => {
                 self.print_error(&message, context);
+                self.warn_about_previous_status(context);
                 self.status = 1;
                 None
             }

@@ -27,6 +27,10 @@ impl Shell {
         if self.bash.capture.is_some() && !self.bash.has_named_option("inherit_errexit") {
             shell.bash.options.retain(|letter| letter != 'e');
         }
+        shell.bash.is_compound_subshell = false;
+        shell.bash.status_before_parent_trap = self
+            .status_before_trap(|frame| frame.is_trap)
+            .or(self.bash.status_before_parent_trap);
         shell.bash.become_subshell(script);
         PipelineStage {
             program: Program::Shell(shell),
@@ -45,10 +49,11 @@ impl Shell {
     ) {
         let version = Version::of(context);
         let mut stage = self.subshell(script, streams, version);
-        if let Program::Shell(shell) = &mut stage.program
-            && version == Version::V4_2
-        {
-            shell.bash.parent_traps.remove("EXIT");
+        if let Program::Shell(shell) = &mut stage.program {
+            shell.bash.is_compound_subshell = true;
+            if version == Version::V4_2 {
+                shell.bash.parent_traps.remove("EXIT");
+            }
         }
         context.launch = Some(Launch::Programs(vec![stage]));
     }
@@ -79,11 +84,12 @@ impl Shell {
             }
             let is_simple = matches!(*script, [Step::Command(_)]);
             let mut stage = self.subshell(script, streams, Version::of(context));
-            // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
-            if let Program::Shell(shell) = &mut stage.program
-                && is_simple
-            {
-                shell.bash.traps.clear();
+            if let Program::Shell(shell) = &mut stage.program {
+                shell.bash.is_compound_subshell = !is_simple;
+                // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
+                if is_simple {
+                    shell.bash.traps.clear();
+                }
             }
             stages.push(stage);
         }

@@ -31,7 +31,8 @@ impl Shell {
             self.status = self.syntax_error_status(&error, version);
             context.report_rejection("", "syntax");
         }
-        self.bash.errexit_applies = !self.bash.frames.is_empty() && frame.is_some();
+        // `eval` and sourced files are checked when they end, but a trap isn't.
+        self.bash.errexit_applies = self.bash.frames.last().is_some_and(|caller| caller.is_trap);
         self.bash.frames.extend(frame);
     }
 

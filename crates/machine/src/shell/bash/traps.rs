@@ -1,7 +1,7 @@
 //! What happens when a command fails, Ctrl-C is pressed, or the shell exits: `set -e` and traps.
 
 use super::{
-    Mode, Shell, Version,
+    Expander, Mode, Shell, Version,
     interpreter::{Flow, Frame},
     script::Step,
 };
@@ -35,10 +35,15 @@ impl Shell {
 
     /// Exits because of `set -e`. Unlike `exit`, this hides local variables from the `EXIT` trap,
     /// except in a subshell or in a script file that Bash 4.2 runs.
-    pub(super) fn exit_on_error(&mut self, context: &ProgramContext) -> Flow {
-        let is_bash_4_file =
-            Version::of(context) == Version::V4_2 && !self.bash.runs_command_string;
-        if !matches!(self.bash.mode, Mode::Subshell(_)) && !is_bash_4_file {
+    pub(super) fn exit_on_error(&mut self, context: &mut ProgramContext) -> Flow {
+        let is_subshell = matches!(self.bash.mode, Mode::Subshell(_));
+        let is_4_2 = Version::of(context) == Version::V4_2;
+        if is_4_2 && self.bash.is_compound_subshell && self.status > 1 {
+            Expander::new(self, context)
+                .warn("how Bash 4.2 changes a subshell's exit status to 1 with set -e");
+        }
+        let is_bash_4_file = is_4_2 && !self.bash.runs_command_string;
+        if !is_subshell && !is_bash_4_file {
             self.drop_local_variables(context);
         }
         Flow::Exit
@@ -53,17 +58,35 @@ impl Shell {
     }
 
     /// Ends the script after an error such as an unbound variable. In the `EXIT` trap, the script
-    /// keeps its exit status unless `set -e` is on.
+    /// keeps its exit status.
     pub(super) fn exit_on_fatal_error(&mut self, context: &mut ProgramContext) {
-        if self.bash.frames.iter().any(Frame::is_exit_trap) && !self.bash.has_option('e') {
-            while !self.current_frame().is_exit_trap() {
-                self.pop_frame(context);
-            }
-            self.bash.errexit_applies = false;
+        if self.bash.frames.iter().any(Frame::is_exit_trap) {
+            self.leave_exit_trap(context);
         } else if self.bash.is_command_string_shell() {
             self.abort(127, context);
         } else {
             self.abort(1, context);
+        }
+    }
+
+    /// Skips the rest of the running `EXIT` trap. The shell exits with the status it had before.
+    pub(super) fn leave_exit_trap(&mut self, context: &mut ProgramContext) {
+        while !self.current_frame().is_exit_trap() {
+            self.pop_frame(context);
+        }
+        self.bash.errexit_applies = false;
+    }
+
+    /// Applies `set -e` without running the `ERR` trap or checking for a condition.
+    pub(super) fn exit_immediately(&mut self, context: &mut ProgramContext) {
+        if self.bash.is_interactive() {
+            context.console.notice(INTERACTIVE_ERREXIT);
+            return self.abort(1, context);
+        }
+        self.status = 1;
+        self.bash.errexit_applies = false;
+        if !self.start_exit_trap_in_place(context) {
+            self.bash.frames.push(Frame::new([Step::Exit].into()));
         }
     }
 
@@ -85,6 +108,14 @@ impl Shell {
 
     /// Starts the `EXIT` trap, if there is one. The shell exits once the trap has run.
     pub(super) fn start_exit_trap(&mut self, context: &mut ProgramContext) -> bool {
+        if self.bash.is_command_string_shell() && Version::of(context) == Version::V4_2 {
+            self.drop_local_variables(context);
+        }
+        self.start_exit_trap_in_place(context)
+    }
+
+    /// Like [`Self::start_exit_trap`], but the trap always sees the current local variables.
+    fn start_exit_trap_in_place(&mut self, context: &mut ProgramContext) -> bool {
         let Some(command) = self.bash.traps.remove("EXIT") else {
             return false;
         };
@@ -95,9 +126,6 @@ impl Shell {
             if has_left_loops {
                 frame.loops.clear();
             }
-        }
-        if self.bash.is_command_string_shell() && Version::of(context) == Version::V4_2 {
-            self.drop_local_variables(context);
         }
         self.start_trap(&command, Some(Step::Exit), context);
         true
@@ -116,6 +144,33 @@ impl Shell {
                 self.start_trap(&command, None, context);
             }
             _ => self.abort(INTERRUPTED, context),
+        }
+    }
+
+    /// Returns the status for `exit` or `return` without an argument. That's `$?`, except in a trap that
+    /// satisfies `is_wanted`, whose own commands don't count.
+    pub(super) fn implicit_status(
+        &mut self,
+        is_wanted: fn(&Frame) -> bool,
+        context: &mut ProgramContext,
+    ) -> i32 {
+        if self
+            .bash
+            .status_before_parent_trap
+            .is_some_and(|status| status != self.status)
+        {
+            Expander::new(self, context)
+                .warn("exit or return without a status in a trap's subshell");
+        }
+        self.status_before_trap(is_wanted).unwrap_or(self.status)
+    }
+
+    /// Returns the value that `$?` had before the innermost running trap that satisfies `is_wanted`.
+    pub(super) fn status_before_trap(&self, is_wanted: fn(&Frame) -> bool) -> Option<i32> {
+        let frame = self.bash.frames.iter().rfind(|frame| is_wanted(frame))?;
+        match frame.script.first() {
+            Some(Step::SetStatus(status)) => Some(*status),
+            _ => None,
         }
     }
 

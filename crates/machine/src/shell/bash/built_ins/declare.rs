@@ -135,6 +135,14 @@ impl Shell {
                 is_local,
             );
             if let Err(halt) = result {
+                if literal.is_some() && matches!(halt, Halt::Strict(_)) {
+                    Expander::new(self, context).warn("how Bash continues after this error");
+                }
+                let halt = if sets_attribute || declaration.subscript.is_some() {
+                    halt
+                } else {
+                    halt.relax()
+                };
                 let prefix = if sets_attribute { "" } else { command };
                 status = self.report_failure(prefix, halt, context)?;
             }
@@ -181,7 +189,7 @@ impl Shell {
                 }
             };
             if let Err(halt) = result {
-                status = self.report_failure("unset", halt, context)?;
+                status = self.report_failure("unset", halt.relax(), context)?;
             }
         }
         Ok(status)
@@ -303,7 +311,11 @@ impl Expander<'_, '_> {
                 return self.unset(name, None);
             }
             ("@" | "*", Some(Array::Indexed(elements))) => elements.clear(),
-            (_, None) if self.expand_arithmetic(subscript) == Ok(0) => {
+            (_, None)
+                if self.version() == Version::V5_2
+                    && !matches!(subscript, "@" | "*")
+                    && self.expand_index(subscript)? == 0 =>
+            {
                 return self.unset(name, None);
             }
             (_, None) => return Err(Halt::Error(format!("{name}: not an array variable"))),

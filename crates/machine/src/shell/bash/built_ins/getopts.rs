@@ -112,8 +112,13 @@ impl Shell {
             Some(argument) => expander.assign_reference("OPTARG", &argument)?,
             None => expander.shell.unset("OPTARG", expander.context),
         }
-        expander.assign_reference(name, &result.to_string())?;
-        Ok(status)
+        match expander.assign_reference(name, &result.to_string()) {
+            // A read-only variable counts as a usage error.
+            Err(halt @ Halt::Strict(_)) if status == 0 => {
+                self.report_failure("", halt, context).map(|_| 2)
+            }
+            result => result.map(|()| status),
+        }
     }
 
     fn report_bad_option(&self, problem: &str, letter: char, context: &mut ProgramContext) {

@@ -27,7 +27,10 @@ use super::{
     script::Step,
     variables::split_reference,
 };
-use crate::{kernel::context::ProgramContext, programs::printf, shell::arithmetic};
+use crate::{
+    kernel::context::ProgramContext, programs::printf, shell::arithmetic,
+    support::integer::parse_integer,
+};
 
 /// A command whose words have been expanded.
 #[derive(Clone, Copy)]
@@ -121,8 +124,8 @@ impl Shell {
             ("history", _) => self.run_history(arguments, context),
             ("read", _) => return self.run_read(invocation, context),
             ("mapfile" | "readarray", _) => return self.run_mapfile(arguments, context),
-            ("break" | "continue", _) => self.run_break(name, arguments, context),
-            ("return", _) => self.run_return(arguments, context),
+            ("break" | "continue", _) => self.run_break(name, arguments, context)?,
+            ("return", _) => self.run_return(arguments, context)?,
             ("exit" | "logout", _) => return Ok(self.run_exit(name, arguments, context)),
             ("source" | ".", _) => self.run_source(invocation, context)?,
             ("eval", _) => self.run_eval(arguments, context),
@@ -162,24 +165,23 @@ impl Shell {
     }
 
     /// Runs `break` or `continue`. An error also ends the loop, which might have no other way out.
-    fn run_break(&mut self, name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        match number_argument(arguments) {
+    fn run_break(
+        &mut self,
+        name: &str,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        match number_argument(name, arguments) {
             Ok(levels) => {
                 let levels = usize::try_from(levels.unwrap_or(1)).unwrap_or(usize::MAX);
                 self.break_or_continue(levels, name == "continue", context);
             }
             Err(halt) => {
-                _ = self.report_failure(name, halt, context);
-                if arguments.len() > 1 && self.bash.is_command_string_shell() {
-                    self.abort(1, context);
-                } else if arguments.len() > 1 {
-                    self.skip_top_level_command(context);
-                } else {
-                    self.abort(self.status | 128, context);
-                }
+                self.report_failure(name, halt, context)?;
+                self.abort(self.status | 128, context);
             }
         }
-        self.status
+        Ok(self.status)
     }
 
     /// Runs `printf -v`, which assigns its output to the variable or element `reference`.
@@ -199,8 +201,13 @@ impl Shell {
         let (output, status) = printf::format(arguments, context);
         let mut expander = Expander::for_built_in(self, context);
         let text = expander.decode("printf -v", &output);
-        expander.assign_reference(reference, &text)?;
-        Ok(status)
+        match expander.assign_reference(reference, &text) {
+            // Bash 4.2 reports a failed assignment but ignores it in the exit status.
+            Err(halt) if Version::of(context) == Version::V4_2 => {
+                self.report_failure("", halt, context).map(|_| status)
+            }
+            result => result.map(|()| status),
+        }
     }
 
     /// Runs `let`, which evaluates each expression and succeeds if the last result is nonzero.
@@ -221,7 +228,7 @@ impl Shell {
     }
 
     fn run_shift(&mut self, arguments: &[String]) -> Result<i32, Halt> {
-        let count = number_argument(arguments)?.unwrap_or(1);
+        let count = number_argument("shift", arguments)?.unwrap_or(1);
         if count < 0 {
             return Err(Halt::Error(format!("{count}: shift count out of range")));
         }
@@ -258,26 +265,29 @@ impl Shell {
         0
     }
 
-    fn run_return(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+    fn run_return(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
         // Bash 4.2 mistakes a negative status for an option.
         if Version::of(context) == Version::V4_2
             && let Err(status) = self.parse_flags(arguments, "", "return [n]", context)
         {
-            return status;
+            return Ok(status);
         }
         if !self.bash.frames.iter().any(Frame::can_return) {
             let message = "return: can only `return' from a function or sourced script";
             self.print_error(message, context);
-            return if Version::of(context) == Version::V4_2 {
-                1
-            } else {
-                2
-            };
+            let is_4_2 = Version::of(context) == Version::V4_2;
+            return Ok(if is_4_2 { 1 } else { 2 });
         }
-        let status = match number_argument(arguments) {
-            Ok(number) => number.map_or(self.status, |number| (number & 0xff) as i32),
+        let status = match number_argument("return", arguments) {
+            Ok(Some(number)) => (number & 0xff) as i32,
+            Ok(None) if Version::of(context) == Version::V4_2 => self.status,
+            Ok(None) => self.implicit_status(|frame| frame.is_trap, context),
             Err(halt) => {
-                _ = self.report_failure("return", halt, context);
+                self.report_failure("return", halt, context)?;
                 invalid_number_status(context)
             }
         };
@@ -287,11 +297,11 @@ impl Shell {
             self.pop_frame(context);
         }
         self.pop_frame(context);
-        status
+        Ok(status)
     }
 
     /// Runs `exit` or `logout`. Without an argument, the shell exits with the last command's
-    /// status.
+    /// status. Commands in the `EXIT` trap don't count.
     fn run_exit(&mut self, name: &str, arguments: &[String], context: &mut ProgramContext) -> Flow {
         if name == "logout" && !self.can_log_out() {
             self.print_error("logout: not login shell: use `exit'", context);
@@ -301,9 +311,10 @@ impl Shell {
 
         self.print_exit_message(context);
         let Some((argument, extra)) = operands(arguments).split_first() else {
+            self.status = self.implicit_status(Frame::is_exit_trap, context);
             return Flow::Exit;
         };
-        let Ok(status) = argument.trim().parse::<i64>() else {
+        let Ok(status) = parse_integer::<i64>(argument) else {
             self.print_error(
                 &format!("exit: {argument}: numeric argument required"),
                 context,
@@ -314,6 +325,7 @@ impl Shell {
         if !extra.is_empty() {
             self.print_error("exit: too many arguments", context);
             self.reject("exit", "usage", 1, context);
+            self.unwind_to_top_level(context);
             return Flow::Continue;
         }
 
@@ -352,16 +364,16 @@ fn operands(arguments: &[String]) -> &[String] {
 }
 
 /// Parses the optional number that a built-in such as `shift` takes.
-fn number_argument(arguments: &[String]) -> Result<Option<i64>, Halt> {
-    match operands(arguments) {
-        [] => Ok(None),
-        [text] => text
-            .trim()
-            .parse()
-            .map(Some)
-            .map_err(|_| Halt::Error(format!("{text}: numeric argument required"))),
-        _ => Err(Halt::Error("too many arguments".to_owned())),
+fn number_argument(command: &str, arguments: &[String]) -> Result<Option<i64>, Halt> {
+    let Some((text, extra)) = operands(arguments).split_first() else {
+        return Ok(None);
+    };
+    let number = parse_integer(text)
+        .map_err(|_| Halt::Error(format!("{text}: numeric argument required")))?;
+    if !extra.is_empty() {
+        return Err(Halt::Uncaught(format!("{command}: too many arguments")));
     }
+    Ok(Some(number))
 }
 
 /// Returns the exit status of `exit` or `return` when its argument isn't a number.

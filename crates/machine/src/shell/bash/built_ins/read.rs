@@ -22,6 +22,7 @@ use crate::{
             variables::{is_identifier, split_reference},
         },
     },
+    support::integer::parse_integer,
 };
 
 const READ_USAGE: &str = "read [-ers] [-a array] [-d delim] [-i text] [-n nchars] [-N nchars] \
@@ -415,7 +416,7 @@ fn request(flags: &Flags) -> Result<Request, Halt> {
 /// Parses an option's argument. `meaning` describes it in Bash's error message.
 fn number(flags: &Flags, letter: char, meaning: &str) -> Result<Option<usize>, Halt> {
     let parse = |text: &str| {
-        let number: Result<u32, _> = text.trim().parse();
+        let number: Result<u32, _> = parse_integer(text);
         number
             .map(|number| number as usize)
             .map_err(|_| Halt::Error(format!("{text}: invalid {meaning}")))

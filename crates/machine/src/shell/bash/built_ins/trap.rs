@@ -6,6 +6,7 @@ use crate::{
         Shell,
         bash::{Halt, quoting},
     },
+    support::integer::parse_integer,
 };
 
 const USAGE: &str = "trap [-lp] [[arg] signal_spec ...]";
@@ -25,7 +26,7 @@ fn conditions() -> impl Iterator<Item = String> {
 
 /// Converts a number or a name such as `int` to the name that `trap` prints.
 fn condition(text: &str) -> Option<String> {
-    if let Ok(number) = text.trim().parse() {
+    if let Ok(number) = parse_integer(text) {
         let last = SIGNALS.split_ascii_whitespace().count();
         return conditions().take(last + 1).nth(number);
     }

@@ -23,8 +23,8 @@ use self::{
     fields::{Field, Segment, join},
     lists::Position,
 };
+use super::Halt;
 use super::parser::{
-    ParseError,
     parameters::Expression,
     words::{self, Context, Piece, WordError},
 };
@@ -32,7 +32,7 @@ use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Version, variables::is_identifier},
+        bash::{Version, format_warning, variables::is_identifier},
     },
 };
 
@@ -48,71 +48,6 @@ const REFERENCES_MAX: usize = 10_000;
 
 /// Bash 4.2 ignores this text instead of reporting a bad substitution.
 const TEXT_AFTER_SUBSCRIPT: &str = "unexpected text after a subscript in ${…}";
-
-/// Why the interpreter couldn't finish a script step.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Halt {
-    /// The step needs a command substitution's output. Holds the command, which the interpreter
-    /// runs before restarting the step.
-    NeedsOutput(String),
-    /// Like [`Self::NeedsOutput`], for the command in a `<(...)` process substitution.
-    NeedsFile(String),
-    /// The step needs a path to write to. Holds the command in a `>(...)` process substitution.
-    NeedsReader(String),
-    /// An array subscript is out of range or empty. This is an [`Self::Error`] unless the element
-    /// is only being read.
-    BadSubscript(String),
-    /// A recoverable error. The shell prints this message and skips the rest of the top-level
-    /// command.
-    Error(String),
-    /// A fatal error. The shell prints this message and aborts the whole script.
-    Fatal(String),
-    /// The step uses a feature that isn't simulated. Contains the feature's user-facing name.
-    Unsupported(String),
-    /// Like [`Self::Unsupported`], for a feature that works in Bash 5.2 but has a bug in 4.2.
-    Bug(String),
-}
-
-impl Halt {
-    pub(super) fn unsupported(feature: &str) -> Self {
-        Self::Unsupported(feature.to_owned())
-    }
-
-    /// Returns `true` if the step runs again once a substitution is ready.
-    pub fn restarts_step(&self) -> bool {
-        matches!(
-            self,
-            Self::NeedsOutput(_) | Self::NeedsFile(_) | Self::NeedsReader(_)
-        )
-    }
-
-    /// Returns the error for a value that exceeds a size limit. It imitates Bash's message for
-    /// running out of memory.
-    pub fn out_of_memory(bytes: usize) -> Self {
-        Self::Error(format!("xrealloc: cannot allocate {bytes} bytes"))
-    }
-
-    pub fn invalid_identifier(word: &str) -> Self {
-        Self::Error(format!("`{word}': not a valid identifier"))
-    }
-
-    fn argument_list_too_long() -> Self {
-        Self::Error("Argument list too long".to_owned())
-    }
-
-    fn bad_substitution(word: &str) -> Self {
-        Self::Error(format!("{word}: bad substitution"))
-    }
-}
-
-impl From<ParseError> for Halt {
-    fn from(error: ParseError) -> Self {
-        match error {
-            ParseError::Unsupported(feature) => Self::unsupported(feature),
-            _ => Self::unsupported("an unclosed quote or a malformed expansion"),
-        }
-    }
-}
 
 /// Expands the words of one script step.
 ///
@@ -260,10 +195,8 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     /// Shows a notice about a `feature` that's only approximated. The command keeps running.
     pub fn warn(&mut self, feature: &str) {
-        self.context.console.notice_once(format!(
-            "{SIMULATOR} doesn't fully simulate {feature}. The result might differ on a real \
-             machine."
-        ));
+        let reason = format!("{SIMULATOR} doesn't fully simulate {feature}.");
+        self.context.console.notice_once(format_warning(&reason));
     }
 
     /// Expands the word after `<<<`. Bash 4.2 splits it into fields and rejoins them with spaces.

@@ -9,7 +9,10 @@ use crate::shell::{
         Version,
         array::Key,
         locale::NON_ASCII_IN_C_LOCALE,
-        parser::parameters::{Operator, Subject},
+        parser::{
+            parameters::{Operator, Subject},
+            scanner::units,
+        },
         quoting,
     },
     pattern::{MatchLength, Pattern},
@@ -83,12 +86,20 @@ impl Expander<'_, '_> {
     }
 
     pub(super) fn length(&mut self, parameter: Parameter) -> Result<Value, Halt> {
-        if let Parameter::NamedWithAllIndices { name, .. } = &parameter {
-            // In Bash 5.2, an array that has only been declared is still unset.
-            let is_unset = self.shell.copy_variable(name, self.context).is_unset
-                && (self.version() == Version::V5_2 || !self.is_declared(name));
-            if is_unset && self.shell.bash.has_option('u') {
-                return Err(Halt::Error(format!("{name}: unbound variable")));
+        self.check_parameter(&parameter)?;
+        if let Parameter::NamedWithAllIndices { name, .. }
+        | Parameter::NamedWithIndex { name, .. } = &parameter
+        {
+            let is_unset = !self.is_array_set(name);
+            let is_scalar = self
+                .shell
+                .find_variable(name, self.context)
+                .is_some_and(|variable| variable.array.is_none());
+            if (is_unset || is_scalar) && self.shell.bash.has_option('u') {
+                return Err(Halt::Strict(format!("{name}: unbound variable")));
+            }
+            if is_unset {
+                return Ok(Value::Text("0".to_owned()));
             }
         }
         if let Parameter::NamedWithIndex { name, index } = &parameter
@@ -98,10 +109,14 @@ impl Expander<'_, '_> {
             self.version()
                 .reject_if_4_2("the length of an element with a negative index")?;
         }
-        let (_, value) = if matches!(parameter, Parameter::Named(_) | Parameter::Positional(_)) {
-            self.require(parameter, false)?
-        } else {
-            self.resolve(parameter, false)?
+        let value = match &parameter {
+            Parameter::Named(_) | Parameter::Positional(_) => self.require(parameter, false)?.1,
+            // Here a bad subscript stops the command.
+            Parameter::NamedWithIndex { name, index } => {
+                let key = self.expand_key(name, index)?;
+                self.element(name, &key).map_or(Value::Unset, Value::Text)
+            }
+            _ => self.resolve(parameter, false)?.1,
         };
         self.check_locale(&value)?;
         let length = match value {
@@ -186,6 +201,10 @@ impl Expander<'_, '_> {
         self.check_locale(&value)?;
         if matches!(value, Value::Unset) {
             return Ok(value);
+        }
+        if units(offset).any(|(_, unit)| unit.starts_with("${") && unit.contains(':')) {
+            self.version()
+                .reject_if_4_2("a colon in the offset of ${name:offset}")?;
         }
         let offset = self.arithmetic_in_word(offset)?;
         let length = length.map(|it| self.arithmetic_in_word(it)).transpose()?;

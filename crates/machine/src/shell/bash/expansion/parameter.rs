@@ -100,6 +100,9 @@ impl Expander<'_, '_> {
                         self.assign_default(&parameter, word, quoted)?
                     }
                     (Action::Fail, true) => {
+                        if self.version() == Version::V4_2 && self.shell.exits_on_strict_error() {
+                            self.shell.warn_about_previous_status(self.context);
+                        }
                         return Err(missing_value(&parameter, &self.expand_string(word)?));
                     }
                     _ => value,
@@ -194,7 +197,7 @@ impl Expander<'_, '_> {
             }
             _ => {
                 let name = display_name(parameter);
-                return Err(Halt::Error(format!("${name}: cannot assign in this way")));
+                return Err(Halt::Strict(format!("${name}: cannot assign in this way")));
             }
         }
         self.value(parameter)
@@ -234,7 +237,7 @@ impl Expander<'_, '_> {
             None => is_undeclared
                 .then(|| format!("{}: invalid indirect expansion", display_name(&parameter))),
         };
-        problem.map_or(Ok((parameter, Value::Unset)), |it| Err(Halt::Error(it)))
+        problem.map_or(Ok((parameter, Value::Unset)), |it| Err(Halt::Strict(it)))
     }
 
     /// Like [`Self::resolve`], but an unset parameter is an error if `set -u` is on.
@@ -282,8 +285,17 @@ impl Expander<'_, '_> {
         name: &str,
         subscript: &str,
     ) -> Result<Option<Key>, Halt> {
-        match self.expand_key(name, subscript) {
-            Err(Halt::BadSubscript(message)) => {
+        let key = self.expand_key(name, subscript);
+        self.report_bad_subscript(key)
+    }
+
+    /// Prints a [`Halt::BadSubscript`] and returns `None`, unless `set -e` makes it fatal.
+    pub(in crate::shell::bash) fn report_bad_subscript(
+        &mut self,
+        key: Result<Key, Halt>,
+    ) -> Result<Option<Key>, Halt> {
+        match key {
+            Err(Halt::BadSubscript(message)) if !self.shell.exits_on_strict_error() => {
                 self.shell.print_error(&message, self.context);
                 Ok(None)
             }
@@ -298,15 +310,7 @@ impl Expander<'_, '_> {
     }
 
     fn value(&mut self, parameter: &Parameter) -> Result<Value, Halt> {
-        if let Parameter::Named(name)
-        | Parameter::NamedWithIndex { name, .. }
-        | Parameter::NamedWithAllIndices { name, .. } = parameter
-            && predefined::is_unsimulated(name)
-            && !self.shell.bash.variables.contains_key(name)
-        {
-            return Err(Halt::Unsupported(format!("the ${name} variable")));
-        }
-
+        self.check_parameter(parameter)?;
         Ok(match parameter {
             Parameter::Named(name) => self.scalar(name).into(),
             Parameter::Positional(0) => Value::Text(self.shell.script_name().to_owned()),
@@ -315,9 +319,6 @@ impl Expander<'_, '_> {
                 arguments.get(*number as usize - 1).cloned().into()
             }
             Parameter::Special(special) => self.special_value(special),
-            Parameter::NamedWithIndex { index, .. } if index.is_empty() => {
-                return Err(Halt::bad_substitution(&parameter.to_string()));
-            }
             Parameter::NamedWithIndex { name, index } => {
                 let key = self.key_to_read(name, index)?;
                 key.and_then(|key| self.element(name, &key)).into()
@@ -327,6 +328,22 @@ impl Expander<'_, '_> {
                 is_joined: *concatenate,
             },
         })
+    }
+
+    /// Fails if `parameter` isn't simulated or has an empty subscript.
+    pub(super) fn check_parameter(&self, parameter: &Parameter) -> Result<(), Halt> {
+        if let Parameter::Named(name)
+        | Parameter::NamedWithIndex { name, .. }
+        | Parameter::NamedWithAllIndices { name, .. } = parameter
+            && predefined::is_unsimulated(name)
+            && !self.shell.bash.variables.contains_key(name)
+        {
+            return Err(Halt::Unsupported(format!("the ${name} variable")));
+        }
+        if matches!(parameter, Parameter::NamedWithIndex { index, .. } if index.is_empty()) {
+            return Err(Halt::bad_substitution(&parameter.to_string()));
+        }
+        Ok(())
     }
 
     fn special_value(&mut self, parameter: &SpecialParameter) -> Value {

@@ -140,10 +140,8 @@ impl<'a> Parser<'a> {
     /// Notes valid syntax that real Bash can misread. The statement still runs, because Bash often
     /// gets it right.
     fn warn(&mut self, feature: &'static str) {
-        self.warning.get_or_insert_with(|| {
-            let reason = self.version.describe_bug(feature);
-            format!("{reason} The result might differ on a real machine.")
-        });
+        self.warning
+            .get_or_insert_with(|| super::format_warning(&self.version.describe_bug(feature)));
     }
 
     fn warn_in(&mut self, version: Version, feature: &'static str) {

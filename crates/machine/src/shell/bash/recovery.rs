@@ -1,0 +1,169 @@
+//! Decides where a script continues after a step stops early.
+
+use dojo_base::SIMULATOR;
+
+use super::{Expander, Halt, Mode, Shell, Version, interpreter::Frame, script::Step};
+use crate::kernel::context::ProgramContext;
+
+impl Shell {
+    /// Handles a step that couldn't finish. Either reports the error, or starts the substitution
+    /// that the step needs and undoes its variable assignments.
+    pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
+        let changes = std::mem::take(&mut self.bash.undo_log);
+        let restarts = halt.restarts_step();
+        match halt {
+            Halt::NeedsOutput(command) => self.start_substitution(&command, context),
+            Halt::NeedsFile(command) => self.start_file_substitution(&command, context),
+            Halt::NeedsReader(command) => self.add_reader(&command, context),
+            Halt::Strict(message) | Halt::BadSubscript(message) if self.exits_on_strict_error() => {
+                self.print_error(&message, context);
+                self.warn_about_previous_status(context);
+                self.exit_immediately(context);
+            }
+            Halt::Error(message) | Halt::Strict(message) | Halt::BadSubscript(message) => {
+                self.print_error(&message, context);
+                self.skip_top_level_command(context);
+            }
+            Halt::Uncaught(message) => {
+                self.print_error(&message, context);
+                self.unwind_to_top_level(context);
+            }
+            Halt::Fatal(message) if self.exits_on_strict_error() => {
+                self.print_error(&message, context);
+                self.exit_immediately(context);
+            }
+            Halt::Fatal(message) => {
+                self.print_error(&message, context);
+                self.exit_on_fatal_error(context);
+            }
+            Halt::Unsupported(feature) => {
+                let reason = format!("{SIMULATOR} doesn't simulate {feature} in Bash.");
+                self.abort_with_notice(&reason, context);
+            }
+            Halt::Bug(feature) => {
+                let reason = Version::of(context).describe_bug(&feature);
+                self.abort_with_notice(&reason, context);
+            }
+        }
+        // The substitution's subshell has its own copy, so it still sees the step's assignments.
+        if restarts {
+            self.restore_variables(changes, context);
+        }
+    }
+
+    /// Returns `true` if `set -e` applies to a [`Halt::Strict`]. The only exception is in `eval` or a
+    /// sourced file whose own status is being tested.
+    pub(super) fn exits_on_strict_error(&self) -> bool {
+        let frames = &self.bash.frames;
+        let is_guarded = frames
+            .iter()
+            .rposition(is_nested_script)
+            .is_some_and(|index| {
+                index > 0
+                    && (self.bash.is_in_condition
+                        || frames[..index].iter().any(Frame::is_in_condition))
+            });
+        self.bash.has_option('e') && !is_guarded
+    }
+
+    /// Call this before an error ends a process with status 1. Depending on the error and the version,
+    /// real Bash can keep the status of a command that just failed.
+    pub(super) fn warn_about_previous_status(&mut self, context: &mut ProgramContext) {
+        if self.status > 1 {
+            Expander::new(self, context).warn("the exit status after this error");
+        }
+    }
+
+    pub(super) fn abort_with_notice(&mut self, reason: &str, context: &mut ProgramContext) {
+        let notice = format!("{reason} The command wasn't run.");
+        context.console.not_simulated(notice);
+        context.report_rejection("", "not-yet");
+        self.abort(1, context);
+    }
+
+    /// Prints an error that makes only `command` fail, and returns the exit status. Any other kind
+    /// of [`Halt`] is passed on.
+    pub(super) fn report_failure(
+        &self,
+        command: &str,
+        halt: Halt,
+        context: &mut ProgramContext,
+    ) -> Result<i32, Halt> {
+        let message = match halt {
+            Halt::Error(message) => message,
+            Halt::Strict(message) | Halt::BadSubscript(message)
+                if !self.exits_on_strict_error() =>
+            {
+                message
+            }
+            other => return Err(other),
+        };
+        let separator = if command.is_empty() { "" } else { ": " };
+        self.print_error(&format!("{command}{separator}{message}"), context);
+        Ok(1)
+    }
+
+    /// Skips the rest of the current top-level command, breaking out of any functions and loops. An
+    /// error in `eval`, a trap, or a sourced file doesn't affect the script that ran it.
+    fn skip_top_level_command(&mut self, context: &mut ProgramContext) {
+        match self.bash.frames.iter().rposition(is_nested_script) {
+            Some(index) if !matches!(self.bash.mode, Mode::Subshell(_)) => {
+                self.skip_command_in_frame(index, context);
+            }
+            None if self.bash.is_command_string_shell() => {
+                self.skip_command_in_frame(0, context);
+            }
+            _ => self.unwind_to_top_level(context),
+        }
+    }
+
+    /// Like [`Self::skip_top_level_command`], but also breaks out of nested scripts.
+    pub(super) fn unwind_to_top_level(&mut self, context: &mut ProgramContext) {
+        if self.bash.frames.iter().any(Frame::is_exit_trap) {
+            self.leave_exit_trap(context);
+        } else if self.bash.runs_command_string || matches!(self.bash.mode, Mode::Subshell(_)) {
+            self.abort(1, context);
+        } else {
+            self.skip_command_in_frame(0, context);
+        }
+    }
+
+    /// Returns to the frame at `index` and ends its current command with status 1.
+    fn skip_command_in_frame(&mut self, index: usize, context: &mut ProgramContext) {
+        while self.bash.frames.len() > index + 1 {
+            self.pop_frame(context);
+        }
+        self.status = 1;
+        self.bash.errexit_applies = false;
+        self.bash.substitutions.clear();
+
+        let Some(frame) = self.bash.frames.last_mut() else {
+            return;
+        };
+        let end = frame.script.len();
+        frame.next = (frame.next..end)
+            .find(|&index| matches!(frame.script[index], Step::Boundary))
+            .unwrap_or(end);
+        frame.loops.clear();
+    }
+
+    /// Abandons every running script and sets the exit status.
+    pub(super) fn abort(&mut self, status: i32, context: &mut ProgramContext) {
+        while !self.bash.frames.is_empty() {
+            self.pop_frame(context);
+        }
+        self.status = status;
+        self.bash.pending_read = None;
+        self.bash.capture = None;
+        self.bash.captures_file = false;
+        self.bash.errexit_applies = false;
+        self.bash.has_yielded = false;
+        self.bash.substitutions.clear();
+        self.bash.timers.clear();
+    }
+}
+
+/// Returns `true` if `frame` runs `eval`, a trap, or a sourced file.
+fn is_nested_script(frame: &Frame) -> bool {
+    frame.source.is_some() || frame.line_offset.is_some()
+}
