@@ -77,6 +77,7 @@ fn numbers_that_1_7_would_preserve_get_a_notice() {
         ("echo 1.0 | jq .", true),
         ("echo [13911860366432393] | jq .", true),
         ("jq -n 1e2", true),
+        ("jq -n '(1)+1'", false),
         ("jq -n --argjson a 1.50 '$a'", true),
         (
             r#"echo '{"a": "\" 1.0", "b": [-1, 0.5]}' | jq '.b[1]'"#,
@@ -94,7 +95,11 @@ fn edge_cases_follow_each_version() {
         (r#""(a b)" | @uri"#, "(a%20b)", "%28a%20b%29"),
         (r#""a" * 0"#, "null", ""),
         ("try (1 / 0) catch 2", "jq: error: Division by zero?", "2"),
-        ("try {(0): 1} catch 2", "2", "jq: error: Cannot use number"),
+        (
+            "try {(0): 1} catch 2",
+            "[HSM Dojo doesn't simulate an object key that isn't a string in jq. Nothing was run.]",
+            "jq: error: Cannot use number",
+        ),
     ] {
         for (version, expected) in [(JQ_1_5, old), (JQ_1_7, new)] {
             let output = run(version, &format!("jq -nr '{filter}'"));
@@ -157,7 +162,7 @@ fn the_notice_names_unsupported_regex_syntax() {
         ("a(?i)b|c", "| after flags"),
         ("(?<a.b>c)", "a group name"),
         ("(?<a>b)(?<a>c)", "duplicate"),
-        ("a$?", "a ? with nothing to repeat"),
+        ("a$?", "a ? in this position"),
         ("(?:a|$)?", "just an anchor"),
         ("a{,2}", "this form of {…}"),
         ("(a){0}", "this form of {…}"),
@@ -175,7 +180,56 @@ fn the_notice_names_unsupported_regex_syntax() {
 }
 
 #[test]
-fn a_comma_between_arguments_gets_a_hint() {
-    let output = run(JQ_1_7, r#"jq -n '"a" | sub("a", "b")'"#);
-    assert!(output.contains("semicolons"), "{output}");
+fn each_version_has_its_own_grammar() {
+    for (filter, result) in [
+        ("1 as $label | $label", "1"),
+        ("{a: [2]} | .a.[0]", "2"),
+        ("{e2: 3} | .e2", "3"),
+        (r#""a" as $k | {$k: 4} | .a"#, "4"),
+        ("{label: 5} | {label} | .label", "5"),
+    ] {
+        let line = format!("jq -n '{filter}' 2> /dev/null || echo status $?");
+        assert_eq!(run(JQ_1_5, &line), "status 3\n", "{filter}");
+        assert_eq!(run(JQ_1_7, &line).trim_end(), result, "{filter}");
+    }
+}
+
+#[test]
+fn nulls_errors_and_empty_input_follow_each_version() {
+    for (line, old, new) in [
+        ("jq -nc '{a: null} | [paths]'", "[]", r#"[["a"]]"#),
+        (r#"jq -n '(try 1) + "a"' 2> /dev/null; echo $?"#, "0", "5"),
+        ("echo '[1' | jq . 2> /dev/null; echo $?", "0", "5"),
+        ("jq -n '[[1, 1, 0], [2]] | any(.[] == 1)'", "false", "true"),
+        ("echo | jq -e .; echo $?", "0", "4"),
+        ("echo 1 | jq &> /dev/null; echo $?", "2", "0"),
+    ] {
+        assert_eq!(run(JQ_1_5, line).trim_end(), old, "{line}");
+        assert_eq!(run(JQ_1_7, line).trim_end(), new, "{line}");
+    }
+}
+
+#[test]
+fn negative_indexes_can_be_deleted_in_1_7() {
+    let line = "jq -nc '[range(6)] | del(.[0], .[-2], .[-3:], .[0])'";
+    assert_eq!(run(JQ_1_7, line), "[1,2]\n");
+}
+
+#[test]
+fn unusual_arguments_show_a_notice() {
+    for (preset, filter, cause) in [
+        (JQ_1_5, "[1] | del(.[-1])", "a negative index"),
+        (JQ_1_5, "[1] | .[0.5]", "a fractional index"),
+        (JQ_1_5, "[{a: 1}] | del(.[] | select(.a))", "this condition"),
+        (JQ_1_5, "first(1, 2 | tonumber?)", "stopping early"),
+        (JQ_1_7, "reduce 1 as $x (0, 1; .)", "an initial state"),
+        (JQ_1_7, "[range(20000)] | .[.]", "cannot allocate"),
+        (JQ_1_5, "{(null): 1}", "an object key"),
+        (JQ_1_5, "{} | .[try 1]", "hide a later error"),
+        (JQ_1_7, r#"limit("1"; 2)"#, "isn't a number"),
+        (JQ_1_7, "path(. as $x | $x)", "as a path"),
+    ] {
+        let output = run(preset, &format!("jq -n '{filter}'"));
+        assert!(output.contains(cause), "{filter}: {output}");
+    }
 }

@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 use time::OffsetDateTime;
 
 use super::{
-    json::{COMPACT, ReadError, number, parse_first, to_json},
+    json::{COMPACT, ReadError, number, parse_one, to_json},
     operations::{
-        cannot_index, compare, delete_path, describe, index, is_true, resolve_path, set_path,
+        compare, delete_path, describe, find_subarray, index, is_true, resolve_path, set_path,
         split, to_text, type_name,
     },
     regex,
@@ -134,6 +134,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
             .as_f64()
             .is_some_and(|key| key >= 0.0 && key < array.len() as f64)
             .into()),
+        (Value::Null, _) => Ok(false.into()),
         (input, key) => Err(format!(
             "Cannot check whether {} has a {} key",
             type_name(input),
@@ -167,12 +168,11 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     }),
     ("not", 0, |input, _| Ok((!is_true(&input)).into())),
     ("pow", 2, |_, arguments| {
-        map_number(&arguments[0], |base| {
-            base.powf(arguments[1].as_f64().unwrap_or_default())
-        })
+        let exponent = to_f64(&arguments[1])?;
+        map_number(&arguments[0], |base| base.powf(exponent))
     }),
     ("reverse", 0, |input, _| match input {
-        Value::Null => Ok(json!([])),
+        _ if [json!(null), json!(""), json!({}), number(0.0)].contains(&input) => Ok(json!([])),
         Value::Array(mut array) => {
             array.reverse();
             Ok(array.into())
@@ -214,7 +214,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     ("tojson", 0, |input, _| Ok(to_json(&input, COMPACT).into())),
     ("tonumber", 0, |input, _| match &input {
         Value::Number(_) => Ok(input),
-        Value::String(text) => parse(text),
+        Value::String(text) if let number @ Value::Number(_) = parse(text)? => Ok(number),
         _ => Err(format!("{} cannot be parsed as a number", describe(&input))),
     }),
     ("tostring", 0, |input, _| Ok(to_text(&input).into())),
@@ -254,6 +254,42 @@ pub fn find(name: &str, arity: usize, version: Version) -> Option<Function> {
         .map(|(_, _, function)| *function)
 }
 
+/// Checks that a call would have the same result in real jq.
+///
+/// # Errors
+/// Returns the user-facing name of the behavior that isn't simulated.
+pub fn check(
+    name: &str,
+    input: &Value,
+    arguments: &[Value],
+    version: Version,
+) -> Result<(), String> {
+    if name == "_match" {
+        return regex::check(input, arguments, version)
+            .map_err(|feature| format!("{feature} in a jq regular expression"));
+    }
+    let is_negative = |key: &Value| key.as_f64().is_some_and(|index| index < 0.0);
+    let bug = match (name, input, arguments) {
+        _ if version != Version::V1_5 => None,
+        ("delpaths", _, [Value::Array(paths)]) => paths
+            .iter()
+            .any(|path| {
+                path.as_array()
+                    .is_none_or(|keys| keys.last().is_some_and(is_negative))
+            })
+            .then_some("deleting a negative index or an invalid path"),
+        ("delpaths", ..) => Some("delpaths without an array"),
+        ("implode", Value::Array(codes), _) if !codes.iter().all(Value::is_number) => {
+            Some("implode without numbers")
+        }
+        ("indices", Value::String(_), [needle]) if needle == "" => {
+            Some("searching for an empty string")
+        }
+        _ => None,
+    };
+    bug.map_or(Ok(()), |bug| Err(format!("how jq 1.5 mishandles {bug}")))
+}
+
 /// Percent-encodes every byte other than letters, digits, and the characters in `unreserved`.
 fn percent_encode(input: &Value, unreserved: &str) -> Value {
     let escape = |byte: u8| {
@@ -285,19 +321,22 @@ fn implode(input: &Value) -> Result<Value, String> {
 }
 
 fn map_number(value: &Value, function: impl Fn(f64) -> f64) -> Result<Value, String> {
-    let operand = value
+    Ok(number(function(to_f64(value)?)))
+}
+
+fn to_f64(value: &Value) -> Result<f64, String> {
+    value
         .as_f64()
-        .ok_or_else(|| format!("{} number required", describe(value)))?;
-    Ok(number(function(operand)))
+        .ok_or_else(|| format!("{} number required", describe(value)))
 }
 
 fn path_keys(path: &Value) -> Result<&Vec<Value>, &'static str> {
     path.as_array().ok_or("Path must be specified as an array")
 }
 
-/// Parses the first JSON value in `text`, for `fromjson` and `tonumber`.
+/// Parses the only JSON value in `text`, for `fromjson` and `tonumber`.
 fn parse(text: &str) -> Result<Value, String> {
-    parse_first(text).map_err(|error| match error {
+    parse_one(text).map_err(|error| match error {
         ReadError::Incomplete => format!("Expected JSON value (while parsing '{text}')"),
         ReadError::Syntax(message) => format!("{message} (while parsing '{text}')"),
     })
@@ -328,7 +367,6 @@ fn contains(value: &Value, part: &Value) -> bool {
 /// string, the results are byte offsets. If it's an array, `needle` can be an element or subarray.
 fn indices(haystack: &Value, needle: &Value) -> Result<Value, String> {
     match (haystack, needle) {
-        (Value::Null, _) => Ok(Value::Null),
         (Value::String(text), Value::String(needle)) => {
             let offsets = (0..text.len()).filter(|offset| {
                 !needle.is_empty() && text.as_bytes()[*offset..].starts_with(needle.as_bytes())
@@ -339,24 +377,9 @@ fn indices(haystack: &Value, needle: &Value) -> Result<Value, String> {
             let run = needle
                 .as_array()
                 .map_or(std::slice::from_ref(needle), Vec::as_slice);
-            if run.is_empty() {
-                return Ok(json!([]));
-            }
-
-            let is_match = |window: &[Value]| {
-                window
-                    .iter()
-                    .zip(run)
-                    .all(|(left, right)| compare(left, right).is_eq())
-            };
-            Ok(array
-                .windows(run.len())
-                .enumerate()
-                .filter(|(_, window)| is_match(window))
-                .map(|(position, _)| position)
-                .collect())
+            Ok(find_subarray(array, run))
         }
-        _ => Err(cannot_index(haystack, needle)),
+        _ => index(haystack.clone(), needle),
     }
 }
 

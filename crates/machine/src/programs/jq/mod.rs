@@ -1,7 +1,9 @@
 //! `jq`, the JSON processor, modeled on jq 1.5 and 1.7.1 (`docs/reference/host.md` §5).
 //!
-//! [`Jq`] handles the command line, reads input values with [`json`], and runs the [`filter`] on
-//! each one. Built-in functions are written either in Rust ([`functions`]) or in jq's own language
+//! [`Jq`] handles the command line, reads the filter with [`parser`] and input values with [`json`],
+//! and runs the [`filter`] on each value.
+//!
+//! Built-in functions are written either in Rust ([`functions`]) or in jq's own language
 //! (`prelude.jq`), and [`operations`] implements comparison, arithmetic, and indexing.
 //!
 //! A parsed filter can't be serialized, so `Jq` keeps the filter's source and parses it again for
@@ -12,6 +14,7 @@ mod functions;
 mod json;
 mod oniguruma;
 mod operations;
+mod parser;
 mod regex;
 mod version;
 
@@ -27,7 +30,7 @@ use self::{
 };
 use crate::{
     files::FileError,
-    kernel::context::ProgramContext,
+    kernel::{context::ProgramContext, streams::Sink},
     support::{
         filter::{Filter, Wants},
         wording,
@@ -47,6 +50,10 @@ const EXIT_ABORTED: i32 = 134;
 const MAX_INPUT_LEN: usize = 16 << 20;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
+
+/// The start of the help that jq 1.5 prints if it has no filter and its output is redirected.
+const USAGE_IN_1_5: &str =
+    "jq - commandline JSON processor [version 1.5]\nUsage: jq [options] <jq filter> [file...]";
 
 /// The supported long options, with their short forms.
 const LONG_OPTIONS: [(&str, char); 8] = [
@@ -101,8 +108,20 @@ impl Filter for Jq {
     ) -> Result<Vec<String>, i32> {
         let files = self.parse_arguments(arguments, context)?;
         let version = Version::installed(context);
-        let checked = filter::with_parsed(self.filter_source(), version, |filter| filter.check());
-        if let Ok(Err(unwind)) | Err(unwind) = checked {
+        if self.filter.is_none()
+            && version == Version::V1_5
+            && context.streams.output != Sink::Terminal
+        {
+            context.print_error_line(USAGE_IN_1_5);
+            return Err(EXIT_USAGE);
+        }
+        let variables: Vec<_> = self
+            .arguments
+            .iter()
+            .map(|(name, _)| name.as_str())
+            .collect();
+        let parsed = filter::Filter::parse(self.filter_source(), version);
+        if let Err(unwind) = parsed.and_then(|filter| filter.check(&variables)) {
             return Err(self.report_error(unwind, "", context));
         }
 
@@ -142,6 +161,7 @@ impl Filter for Jq {
             return self.status;
         }
         match self.last_was_true {
+            None if Version::installed(context) == Version::V1_5 => 0,
             None => EXIT_NO_JSON,
             Some(is_true) => i32::from(!is_true),
         }
@@ -188,7 +208,7 @@ impl Jq {
                 } else {
                     value.clone()
                 };
-                if json::parse_first(&json).is_err() {
+                if json::parse_one(&json).is_err() {
                     let message = format!("Invalid JSON text passed to --{option}");
                     return Err(report_usage_error(&message, context));
                 }
@@ -257,9 +277,14 @@ impl Jq {
         };
 
         let mut slurped = Vec::new();
+        let last_line = text.rsplit('\n').next().unwrap_or_default();
+        let mut values_on_last_line = 0;
         loop {
             match reader.next() {
-                Ok(value) if self.has_flag('s') => slurped.push(value),
+                Ok(value) if self.has_flag('s') => {
+                    slurped.push(value);
+                    values_on_last_line += usize::from(reader.rest.len() < last_line.len());
+                }
                 Ok(value) => {
                     let line = reader.position.line + usize::from(reader.rest.contains('\n'));
                     let location = format!("{}:{line}", self.file);
@@ -269,7 +294,18 @@ impl Jq {
                     }
                 }
                 Err(ReadError::Incomplete) => break,
+                // jq 1.5 doesn't notice the end of input after a newline, so it ignores a truncated value.
+                Err(ReadError::Syntax(message))
+                    if Version::installed(context) == Version::V1_5
+                        && last_line.is_empty()
+                        && message.starts_with("Unfinished") =>
+                {
+                    break;
+                }
                 Err(ReadError::Syntax(message)) => {
+                    if text.contains(['\0', '\x1f']) {
+                        warn_about_1_5("accepts U+0000 and U+001F in a string", context);
+                    }
                     let (prefix, status) = match Version::installed(context) {
                         Version::V1_5 => ("", EXIT_NO_JSON),
                         Version::V1_7 => ("jq: ", EXIT_RUNTIME_ERROR),
@@ -282,6 +318,9 @@ impl Jq {
         }
         self.report_rounding(&rest[..rest.len() - reader.rest.len()], context);
         if is_eof && self.has_flag('s') && !self.has_flag('n') {
+            if values_on_last_line > 1 {
+                warn_about_1_5("can stop slurping early without a final newline", context);
+            }
             let location = format!("{}:{}", self.file, reader.position.line);
             self.run(slurped.into(), &location, context);
         }
@@ -331,13 +370,13 @@ impl Jq {
         let arguments: Vec<_> = self
             .arguments
             .iter()
-            .map(|(name, text)| (name.clone(), json::parse_first(text).unwrap_or_default()))
+            .map(|(name, text)| (name.clone(), json::parse_one(text).unwrap_or_default()))
             .collect();
 
-        let mut last_was_true = self.last_was_true;
+        let mut last_was_true = None;
         let mut output = String::new();
         let version = Version::installed(context);
-        let outcome = filter::with_parsed(self.filter_source(), version, |filter| {
+        let outcome = filter::Filter::parse(self.filter_source(), version).and_then(|filter| {
             filter.run(value, &arguments, &context.all_variables(), &mut |result| {
                 last_was_true = Some(is_true(&result));
                 output += &match &result {
@@ -347,13 +386,16 @@ impl Jq {
                 output += terminator;
             })
         });
-        self.last_was_true = last_was_true;
+        self.last_was_true = last_was_true.or(self.last_was_true);
         context.print(&output);
 
         self.status = match outcome {
-            Ok(Ok(())) => 0,
-            Ok(Err(Unwind::Error(Value::Null))) if version == Version::V1_5 => 0,
-            Ok(Err(unwind)) | Err(unwind) => self.report_error(unwind, location, context),
+            // jq 1.5 bases `-e` on the last input alone.
+            Ok(()) if version == Version::V1_5 && self.has_flag('e') && last_was_true.is_none() => {
+                EXIT_NO_JSON
+            }
+            Ok(()) => 0,
+            Err(unwind) => self.report_error(unwind, location, context),
         };
     }
 
@@ -416,6 +458,14 @@ fn is_option(argument: &str) -> bool {
     argument
         .strip_prefix('-')
         .is_some_and(|rest| rest.starts_with(|it: char| it == '-' || it.is_ascii_alphabetic()))
+}
+
+fn warn_about_1_5(behavior: &str, context: &mut ProgramContext) {
+    if Version::installed(context) == Version::V1_5 {
+        context.console.not_simulated(format!(
+            "{SIMULATOR} doesn't simulate how jq 1.5 {behavior}. The output might differ."
+        ));
+    }
 }
 
 fn report_usage_error(message: &str, context: &mut ProgramContext) -> i32 {

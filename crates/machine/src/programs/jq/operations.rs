@@ -235,13 +235,33 @@ pub fn index(value: Value, key: &Value) -> Result<Value, String> {
                 .map(Value::take)
                 .unwrap_or_default())
         }
-        (Value::Null, Value::String(_) | Value::Number(_) | Value::Null) => Ok(Value::Null),
+        (Value::Null, Value::String(_) | Value::Number(_)) => Ok(Value::Null),
+        (Value::Array(array), Value::Array(run)) => Ok(find_subarray(&array, run)),
         (value, Value::Object(bounds)) => slice(value, bounds),
         (value, key) => Err(cannot_index(&value, key)),
     }
 }
 
-pub fn cannot_index(value: &Value, key: &Value) -> String {
+/// Returns every index at which `run` appears in `array`.
+pub fn find_subarray(array: &[Value], run: &[Value]) -> Value {
+    if run.is_empty() {
+        return json!([]);
+    }
+    let is_match = |window: &[Value]| {
+        window
+            .iter()
+            .zip(run)
+            .all(|(left, right)| compare(left, right).is_eq())
+    };
+    array
+        .windows(run.len())
+        .enumerate()
+        .filter(|(_, window)| is_match(window))
+        .map(|(position, _)| position)
+        .collect()
+}
+
+fn cannot_index(value: &Value, key: &Value) -> String {
     match key {
         Value::String(key) => format!("Cannot index {} with string \"{key}\"", type_name(value)),
         key => format!("Cannot index {} with {}", type_name(value), type_name(key)),

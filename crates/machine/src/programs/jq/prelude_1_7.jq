@@ -1,3 +1,4 @@
+# A function sees only earlier definitions, so replacing one means repeating its callers.
 def join($s):
   def text: if type == "number" or type == "boolean" then tojson else . end;
   reduce .[] as $x (null; (if . == null then "" else . + $s end) + ($x | text)) // "";
@@ -20,3 +21,9 @@ def sub($re; f; $flags): . as $text | _match($re; $flags; "sub") as $m
 def sub($re; f): sub($re; f; "");
 def gsub($re; f; $flags): sub($re; f; $flags + "g");
 def gsub($re; f): sub($re; f; "g");
+def any(f): any(.[]; f);
+def all(f): all(.[]; f);
+def IN(f): . as $x | any(f; . == $x);
+def IN(f; g): any(f == g; .);
+def INDEX(f; g): [f | {(g | tostring): .}] | add // {};
+def INDEX(f): INDEX(.[]; f);

@@ -24,10 +24,12 @@ impl Interpreter<'_> {
             Pattern::Obj(patterns) => {
                 let mut scope = scope.clone();
                 for (key, pattern) in patterns {
-                    let key = self
-                        .collect_values(key, Item::untracked(value.clone()), &scope)?
-                        .pop()
-                        .unwrap_or_default();
+                    let key = self.only_value(
+                        "a pattern key",
+                        key,
+                        Item::untracked(value.clone()),
+                        &scope,
+                    )?;
                     scope = self.bind(pattern, &index(value.clone(), &key)?, &scope)?;
                 }
                 Ok(scope)
@@ -35,60 +37,88 @@ impl Interpreter<'_> {
         }
     }
 
-    /// Follows the `parts` of a path such as `.a[0][]`, starting from `item`. `origin` is the input
-    /// to the whole path expression. Index expressions, like `f` in `.a[f]`, use it as their input.
-    pub(super) fn follow_path<'t>(
+    /// Evaluates `term` followed by a path, as in `f.a[0]`. Each index runs on the original input, and
+    /// before everything to its left, so `.[][0, 1]` produces all of the first elements first.
+    pub(super) fn eval_path<'t>(
         &self,
+        term: &'t Term<'t>,
         parts: &'t [(Part<Term<'t>>, Opt)],
-        item: Item,
-        origin: &Item,
+        mut input: Item,
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
-        let Some(((part, optional), rest)) = parts.split_first() else {
-            return emit(item);
+        let Some(((part, optional), earlier)) = parts.split_last() else {
+            return self.eval(term, input, scope, emit);
         };
-
-        let is_optional = matches!(optional, Opt::Optional);
-        let eval_bound = |term: &'t Option<Term<'t>>| match term {
-            None => Ok(vec![Value::Null]),
-            Some(term) => self.collect_values(term, self.copy(origin)?, scope),
-        };
-        let keys = match part {
-            Part::Range(None, None) => {
-                if is_optional && !matches!(item.value, Value::Array(_) | Value::Object(_)) {
-                    return Ok(());
-                }
-                return iterate(item, &mut |child| {
-                    self.nested(|| self.follow_path(rest, child, origin, scope, emit))
-                });
-            }
-            Part::Index(term) => self.collect_values(term, self.copy(origin)?, scope)?,
-            Part::Range(start, end) => slice_keys(&eval_bound(start)?, &eval_bound(end)?),
-        };
-
-        let Item { mut value, path } = item;
-        let count = keys.len();
-        for (position, key) in keys.into_iter().enumerate() {
-            if matches!(path, Path::Computed) {
-                return Err(invalid_access_error(&value, Some(&key)));
-            }
-            // Indexing consumes the container, so copy it for every key except the last.
-            let container = if position + 1 == count {
-                value.take()
+        let mut keys = self.keys(part, &input, scope)?.into_iter().peekable();
+        while let Some(key) = keys.next() {
+            // Indexing consumes the input, so copy it for every key except the last.
+            let input = if keys.peek().is_some() {
+                self.copy(&input)?
             } else {
-                self.copy_value(&value)?.value
+                std::mem::take(&mut input)
             };
-            match index(container, &key) {
-                Ok(found) => {
-                    let child = Item::child(&path, &key, found)?;
-                    self.nested(|| self.follow_path(rest, child, origin, scope, emit))?;
-                }
-                Err(_) if is_optional => {}
-                Err(message) => return Err(message.into()),
-            }
+            self.nested(|| {
+                self.eval_path(term, earlier, input, scope, &mut |item| {
+                    self.follow(item, key.as_ref(), matches!(optional, Opt::Optional), emit)
+                })
+            })?;
         }
         Ok(())
+    }
+
+    /// Evaluates one part of a path. `None` stands for `[]`.
+    fn keys<'t>(
+        &self,
+        part: &'t Part<Term<'t>>,
+        input: &Item,
+        scope: &Scope<'t>,
+    ) -> Result<Vec<Option<Value>>, Unwind> {
+        let values = |term| self.collect_values(term, self.input_for(term, input)?, scope);
+        let bound =
+            |term: &'t Option<Term<'t>>| term.as_ref().map_or(Ok(vec![Value::Null]), values);
+        let keys = match part {
+            Part::Range(None, None) => return Ok(vec![None]),
+            Part::Index(term) => values(term)?,
+            Part::Range(start, end) => {
+                let (starts, ends) = (bound(start)?, bound(end)?);
+                self.charge(starts.len().saturating_mul(ends.len()))?;
+                slice_keys(&starts, &ends)
+            }
+        };
+        Ok(keys.into_iter().map(Some).collect())
+    }
+
+    /// Emits the child of `item` at `key`, or every child if there's no key.
+    fn follow(&self, item: Item, key: Option<&Value>, is_optional: bool, emit: Emit) -> EvalResult {
+        if matches!(item.path, Path::Keys(_)) {
+            self.has_followed_path.set(true);
+        }
+        let Some(key) = key else {
+            let is_skipped =
+                is_optional && !matches!(item.value, Value::Array(_) | Value::Object(_));
+            return if is_skipped {
+                Ok(())
+            } else {
+                iterate(item, &mut |child| self.nested(|| emit(child)))
+            };
+        };
+        if matches!(item.path, Path::Computed) {
+            return Err(invalid_access_error(&item.value, Some(key)));
+        }
+        if self.version == Version::V1_5 && key.as_f64().is_some_and(|it| it.fract() != 0.0) {
+            return Err(Unwind::Unsupported(
+                "a fractional index in jq 1.5".to_owned(),
+            ));
+        }
+        if key.is_array() {
+            self.charge_comparisons(&item.value, key)?;
+        }
+        match index(item.value, key) {
+            Ok(found) => emit(Item::child(&item.path, key, found)?),
+            Err(_) if is_optional => Ok(()),
+            Err(message) => Err(message.into()),
+        }
     }
 
     /// Calls the function or filter parameter that matches `name` and the number of `arguments`.
@@ -132,13 +162,30 @@ impl Interpreter<'_> {
     ) -> EvalResult {
         let template = input.template();
         match (name, arguments) {
-            ("null", []) => emit(template),
-            ("true" | "false", []) => emit(template.derive((name == "true").into())),
+            ("null" | "true" | "false", []) => {
+                let value: Value = name.parse::<bool>().ok().into();
+                // `null | path(null)` is valid, because the literal is the same as its input.
+                emit(if input.value == value {
+                    input
+                } else {
+                    template.derive(value)
+                })
+            }
+            // Limits a regex replacement or flags argument to a single result.
+            ("_one", [term]) => {
+                let value = self.only_value(
+                    "a regex argument",
+                    term,
+                    Item::untracked(input.value),
+                    scope,
+                )?;
+                emit(template.derive(value))
+            }
             ("empty", []) => Ok(()),
-            ("error", []) => Err(Unwind::Error(input.value)),
+            ("error", []) => self.raise(input.value),
             ("error", [message]) => {
                 self.eval(message, Item::untracked(input.value), scope, &mut |item| {
-                    Err(Unwind::Error(item.value))
+                    self.raise(item.value)
                 })
             }
             ("env", []) => emit(template.derive(self.environment_object())),
@@ -170,30 +217,7 @@ impl Interpreter<'_> {
             }
             ("limit", [count, term]) => {
                 self.eval(count, self.copy_untracked(&input)?, scope, &mut |count| {
-                    let mut remaining = count.value.as_f64().unwrap_or_default();
-                    if remaining == 0.0 {
-                        return Ok(());
-                    }
-                    // A negative count means no limit.
-                    if remaining < 0.0 {
-                        return self.eval(term, self.copy(&input)?, scope, emit);
-                    }
-
-                    let label = self.new_label();
-                    let result = self.eval(term, self.copy(&input)?, scope, &mut |item| {
-                        remaining -= 1.0;
-                        emit(item)?;
-                        if remaining <= 0.0 {
-                            Err(Unwind::Break(label))
-                        } else {
-                            Ok(())
-                        }
-                    });
-                    if result == Err(Unwind::Break(label)) {
-                        Ok(())
-                    } else {
-                        result
-                    }
+                    self.limit(&count.value, term, &input, scope, emit)
                 })
             }
             // `until` and `while` are Rust loops because defining them recursively in jq would soon
@@ -201,19 +225,19 @@ impl Interpreter<'_> {
             ("until" | "while", [condition, update]) => {
                 let mut state = Item::untracked(input.value);
                 loop {
-                    let is_met = self
-                        .collect_values(condition, self.copy(&state)?, scope)?
-                        .last()
-                        .is_some_and(is_true);
+                    let is_met = is_true(&self.only_value(
+                        "a loop condition",
+                        condition,
+                        self.copy(&state)?,
+                        scope,
+                    )?);
                     match (name, is_met) {
                         ("until", true) => return emit(template.derive(state.value)),
                         ("while", false) => return Ok(()),
                         ("while", true) => emit(template.derive(self.copy(&state)?.value))?,
                         _ => {}
                     }
-                    let Some(next) = self.collect_values(update, state, scope)?.pop() else {
-                        return Ok(());
-                    };
+                    let next = self.only_value("a loop update", update, state, scope)?;
                     check_depth(&next)?;
                     state = Item::untracked(next);
                 }
@@ -233,6 +257,78 @@ impl Interpreter<'_> {
                 self.call_with_values(name, arguments, Vec::new(), &input, scope, emit)
             }
             _ => Err(unknown_function_error(name, arguments.len())),
+        }
+    }
+
+    fn limit<'t>(
+        &self,
+        count: &Value,
+        term: &'t Term<'t>,
+        input: &Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        let mut remaining = count.as_f64().ok_or_else(|| {
+            Unwind::Unsupported("limit with a count that isn't a number in jq".to_owned())
+        })?;
+        if self.version == Version::V1_5 && matches!(input.path, Path::Keys(_)) {
+            return Err(Unwind::Unsupported(
+                "first or limit as a path in jq 1.5".to_owned(),
+            ));
+        }
+        // jq 1.5 doesn't stop until it has computed one result too many.
+        let stops_early = self.version == Version::V1_7;
+        if remaining == 0.0 && stops_early {
+            return Ok(());
+        }
+        // A negative count means no limit.
+        if remaining < 0.0 {
+            return self.eval(term, self.copy(input)?, scope, emit);
+        }
+
+        let label = self.new_label();
+        let result = self.eval(term, self.copy(input)?, scope, &mut |item| {
+            if remaining <= 0.0 {
+                return Err(Unwind::Break(label));
+            }
+            remaining -= 1.0;
+            emit(item)?;
+            if remaining <= 0.0 && stops_early {
+                Err(Unwind::Break(label))
+            } else {
+                Ok(())
+            }
+        });
+        if result == Err(Unwind::Break(label)) {
+            Ok(())
+        } else {
+            result
+        }
+    }
+
+    /// Evaluates a `term` that's simulated only if it has exactly one result. `role` names it in the
+    /// notice.
+    pub(super) fn only_value<'t>(
+        &self,
+        role: &str,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+    ) -> Result<Value, Unwind> {
+        let Ok([value]) = <[Value; 1]>::try_from(self.collect_values(term, input, scope)?) else {
+            return Err(Unwind::Unsupported(format!(
+                "{role} with zero or multiple results in jq"
+            )));
+        };
+        Ok(value)
+    }
+
+    /// In jq 1.5, raising `null` is the same as `empty`.
+    fn raise(&self, error: Value) -> EvalResult {
+        if error.is_null() && self.version == Version::V1_5 {
+            Ok(())
+        } else {
+            Err(Unwind::Error(error))
         }
     }
 
@@ -286,7 +382,7 @@ impl Interpreter<'_> {
     }
 
     /// Calls a built-in from [`functions`] once for each combination of argument values. `values`
-    /// holds the arguments evaluated so far.
+    /// holds the arguments evaluated so far. As in jq, the last one is evaluated first.
     fn call_with_values<'t>(
         &self,
         name: &str,
@@ -296,12 +392,12 @@ impl Interpreter<'_> {
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
-        match arguments.split_first() {
+        match arguments.split_last() {
             None => {
-                if name == "_match" {
-                    regex::check(&input.value, &values, self.version).map_err(|feature| {
-                        Unwind::Unsupported(format!("{feature} in a jq regular expression"))
-                    })?;
+                functions::check(name, &input.value, &values, self.version)
+                    .map_err(Unwind::Unsupported)?;
+                if let ("contains" | "getpath" | "indices", [other]) = (name, &*values) {
+                    self.charge_comparisons(&input.value, other)?;
                 }
                 let result = self.apply_function(name, self.copy(input)?.value, &values)?;
                 if result.is_null() && matches!(name, "pow" | "sqrt") {
@@ -314,7 +410,10 @@ impl Interpreter<'_> {
                 self.input_for(argument, input)?,
                 scope,
                 &mut |item| {
-                    let values = values.iter().cloned().chain([item.value]).collect();
+                    let values = [item.value]
+                        .into_iter()
+                        .chain(values.iter().cloned())
+                        .collect();
                     self.call_with_values(name, rest, values, input, scope, emit)
                 },
             ),
@@ -326,8 +425,8 @@ impl Interpreter<'_> {
 /// objects to represent slices in paths.
 fn slice_keys(starts: &[Value], ends: &[Value]) -> Vec<Value> {
     let mut keys = Vec::new();
-    for end in ends {
-        for start in starts {
+    for start in starts {
+        for end in ends {
             keys.push(serde_json::json!({ "start": start, "end": end }));
         }
     }

@@ -1,59 +1,75 @@
 //! Checks a filter before it runs, so that a missing feature is reported even if no input uses it.
 
-use super::{parsing::unexpected, *};
+use super::*;
 
 /// The built-ins that the interpreter implements directly, in `calls.rs`.
-const INTERPRETER_FUNCTIONS: &str =
-    "empty env error false group_by limit null path range sort_by true until while";
+const INTERPRETER_FUNCTIONS: [Signature; 14] = [
+    ("empty", 0),
+    ("env", 0),
+    ("error", 0),
+    ("error", 1),
+    ("false", 0),
+    ("group_by", 1),
+    ("limit", 2),
+    ("null", 0),
+    ("path", 1),
+    ("range", 2),
+    ("sort_by", 1),
+    ("true", 0),
+    ("until", 2),
+    ("while", 2),
+];
+
+/// A name and its number of arguments. A variable's name starts with `$`, and it has no arguments.
+type Signature<'t> = (&'t str, usize);
+
+type Scoped<'t> = (&'t Term<'t>, Vec<Signature<'t>>);
+
+/// Takes the place of the argument count to tell a label from a variable with the same name.
+const LABEL: usize = usize::MAX;
+
+const MAX_BUILTIN_ARITY: usize = 3;
 
 impl Filter<'_> {
-    /// Fails if the filter uses something that this version lacks or that isn't simulated.
-    ///
-    /// A name that the filter defines anywhere is accepted here, and resolved when it's called.
-    pub fn check(&self) -> EvalResult {
-        let mut pending = vec![self.term];
-        let mut defined = Vec::new();
-        while let Some(term) = pending.pop() {
-            match term {
-                Term::Def(functions, _) => {
-                    for function in functions {
-                        defined.push(function.name);
-                        defined.extend(
-                            function
-                                .args
-                                .iter()
-                                .map(|name| name.trim_start_matches('$')),
-                        );
-                    }
-                }
-                Term::Call(name, arguments) if !defined.contains(name) => {
-                    self.check_call(name, arguments.len())?;
-                }
-                Term::Str(Some(format), _) => self.check_call(format, 0)?,
-                Term::IfThenElse(_, None) if self.version == Version::V1_5 => {
-                    return Err(unexpected("end"));
-                }
-                Term::BinOp(left, BinaryOp::Math(Math::Div), right)
-                    if self.version == Version::V1_5
-                        && literal(left).is_some_and(|dividend| dividend != 0.0)
-                        && literal(right) == Some(0.0) =>
-                {
-                    return Err(Unwind::Compile("Division by zero?".to_owned()));
-                }
-                Term::Obj(entries) if self.version == Version::V1_7 => {
-                    if let Some(key) = entries.iter().find_map(|(key, _)| literal(key)) {
-                        let key = describe(&number(key));
-                        return Err(Unwind::Compile(format!("Cannot use {key} as object key")));
-                    }
-                }
-                Term::Var(name @ ("$__loc__" | "$ARGS")) => {
-                    return Err(Unwind::Unsupported(format!("{name} in jq")));
-                }
-                _ => {}
+    /// Fails if the filter uses something that isn't defined or isn't simulated. `variables` holds the
+    /// names from `--arg` and `--argjson`.
+    pub fn check(&self, variables: &[&str]) -> EvalResult {
+        let mut globals: Vec<_> = variables.iter().map(|name| (*name, 0)).collect();
+        globals.extend((self.version == Version::V1_7).then_some(("$ENV", 0)));
+        let mut pending = vec![(&self.term, globals)];
+        while let Some((term, scope)) = pending.pop() {
+            self.check_term(term, &scope)?;
+            for (child, names) in scoped_children(term).into_iter().rev() {
+                pending.push((child, [scope.clone(), names].concat()));
             }
-            pending.extend(children(term).into_iter().rev());
         }
         Ok(())
+    }
+
+    fn check_term(&self, term: &Term, scope: &[Signature]) -> EvalResult {
+        match term {
+            Term::Call(name, arguments) if !scope.contains(&(name, arguments.len())) => {
+                self.check_call(name, arguments.len())
+            }
+            Term::Str(Some(format), _) => self.check_call(format, 0),
+            Term::BinOp(left, BinaryOp::Math(Math::Div), right)
+                if self.version == Version::V1_5
+                    && literal(left).is_some_and(|dividend| dividend != 0.0)
+                    && literal(right) == Some(0.0) =>
+            {
+                Err(Unwind::Compile("Division by zero?".to_owned()))
+            }
+            Term::Var(name @ ("$__loc__" | "$ARGS")) => {
+                Err(Unwind::Unsupported(format!("{name} in jq")))
+            }
+            Term::Break(name) if !scope.contains(&(name, LABEL)) => {
+                Err(Unwind::Undefined(format!("$*label-{}", &name[1..])))
+            }
+            Term::Var(name) if !scope.contains(&(name, 0)) => {
+                Err(Unwind::Undefined((*name).to_owned()))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn check_call(&self, name: &str, arity: usize) -> EvalResult {
@@ -65,20 +81,99 @@ impl Filter<'_> {
             return Err(Unwind::Undefined(format!("{name}/{arity}")));
         }
 
-        let is_match = |function: &Def<&str>| function.name == name && function.args.len() == arity;
-        let is_simulated = self.prelude.iter().any(is_match)
-            || functions::find(name, arity, self.version).is_some()
-            || INTERPRETER_FUNCTIONS.split(' ').any(|known| known == name);
-        if is_simulated {
+        let is_simulated = |arity| {
+            prelude(self.version)
+                .iter()
+                .any(|function| signature(function) == (name, arity))
+                || functions::find(name, arity, self.version).is_some()
+                || INTERPRETER_FUNCTIONS.contains(&(name, arity))
+        };
+        if is_simulated(arity) {
             Ok(())
-        } else if self.prelude.iter().any(|function| function.name == name) {
-            Err(Unwind::Unsupported(format!(
-                "calling {name} with this number of arguments (jq separates them with semicolons)"
-            )))
+        } else if (0..=MAX_BUILTIN_ARITY).any(is_simulated) {
+            // Every form of a simulated function is available, so real jq lacks this one too.
+            Err(Unwind::Undefined(format!("{name}/{arity}")))
         } else {
             Err(Unwind::Unsupported(format!("the {name} function in jq")))
         }
     }
+}
+
+fn signature<'t>(function: &Def<&'t str>) -> Signature<'t> {
+    (function.name, function.args.len())
+}
+
+/// Returns the terms to check inside `term`, each with the names that `term` defines for it.
+fn scoped_children<'t>(term: &'t Term<'t>) -> Vec<Scoped<'t>> {
+    let mut terms = Vec::new();
+    let mut names = Vec::new();
+    match term {
+        Term::BinOp(source, BinaryOp::Pipe(Some(pattern)), body) => {
+            terms.push((&**source, Vec::new()));
+            visit_pattern(pattern, &mut terms, &mut names);
+            terms.push((body, names));
+        }
+        Term::Fold(_, source, pattern, arguments) => {
+            terms.extend([(&**source, Vec::new()), (&arguments[0], Vec::new())]);
+            visit_pattern(pattern, &mut terms, &mut names);
+            terms.extend(arguments[1..].iter().map(|body| (body, names.clone())));
+        }
+        Term::Label(name, body) => terms.push((body, vec![(*name, LABEL)])),
+        Term::Def(functions, body) => return reachable_bodies(functions, body),
+        _ => terms.extend(children(term).into_iter().map(|child| (child, Vec::new()))),
+    }
+    terms
+}
+
+/// Returns `body` and the functions that it needs. jq discards the others, along with their errors.
+fn reachable_bodies<'t>(functions: &'t [Def<&'t str>], body: &'t Term<'t>) -> Vec<Scoped<'t>> {
+    let mut bodies: Vec<Scoped> = vec![(body, functions.iter().map(signature).collect())];
+    for (index, function) in functions.iter().enumerate().rev() {
+        let is_call = |term: &Term| matches!(term, Term::Call(name, arguments) if (*name, arguments.len()) == signature(function));
+        if bodies
+            .iter()
+            .any(|(body, _)| descendants(body).any(is_call))
+        {
+            let mut names: Vec<_> = functions[..=index].iter().map(signature).collect();
+            for name in &function.args {
+                names.extend([(*name, 0), (name.trim_start_matches('$'), 0)]);
+            }
+            bodies.insert(0, (&function.body, names));
+        }
+    }
+    bodies
+}
+
+/// Adds the pattern's key expressions to `keys`, and its variables to `names`.
+fn visit_pattern<'t>(
+    pattern: &'t Pattern<&'t str>,
+    keys: &mut Vec<Scoped<'t>>,
+    names: &mut Vec<Signature<'t>>,
+) {
+    match pattern {
+        Pattern::Var(name) => names.push((name, 0)),
+        Pattern::Arr(items) => {
+            for item in items {
+                visit_pattern(item, keys, names);
+            }
+        }
+        Pattern::Obj(entries) => {
+            for (key, value) in entries {
+                keys.push((key, Vec::new()));
+                visit_pattern(value, keys, names);
+            }
+        }
+    }
+}
+
+/// Returns `term` and all of the terms inside it.
+fn descendants<'t>(term: &'t Term<'t>) -> impl Iterator<Item = &'t Term<'t>> {
+    let mut pending = vec![term];
+    std::iter::from_fn(move || {
+        let term = pending.pop()?;
+        pending.extend(children(term));
+        Some(term)
+    })
 }
 
 fn literal(term: &Term) -> Option<f64> {

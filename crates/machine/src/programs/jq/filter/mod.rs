@@ -1,6 +1,6 @@
 //! The interpreter for `jq` filters.
 //!
-//! `jaq-core` parses the filter (see [`with_parsed`]). It could run the filter too, but it has no
+//! The syntax tree's types come from `jaq-core`, which could run the filter too. However, it has no
 //! limits on time or memory, and its error messages differ from jq's.
 //!
 //! A filter can produce any number of results, so each evaluation function passes its results to an
@@ -10,9 +10,10 @@
 
 mod calls;
 mod check;
+mod control;
 mod literals;
 mod operators;
-mod parsing;
+mod prelude;
 #[cfg(test)]
 mod prelude_tests;
 
@@ -32,12 +33,12 @@ use jaq_core::{
 };
 use serde_json::{Map, Value};
 
-pub use self::parsing::with_parsed;
+use self::prelude::prelude;
 use super::{
     functions,
     json::{self, number},
     operations::{MAX_EXCERPT_LEN, calculate, compare, describe, excerpt, index, is_true, to_text},
-    regex,
+    parser::parse_filter,
     version::Version,
 };
 use crate::kernel::context::Variables;
@@ -52,10 +53,7 @@ const MAX_DEPTH: usize = 150;
 /// How many bytes of a value appear in an error about an invalid path.
 const PATH_EXCERPT_LEN: usize = 29;
 
-/// The built-in functions that are written in jq's own language.
-const PRELUDE: &str = include_str!("../prelude.jq");
-
-type Term<'t> = parse::Term<&'t str>;
+pub type Term<'t> = parse::Term<&'t str>;
 type EvalResult = Result<(), Unwind>;
 
 /// A callback that receives each result of a filter as it's produced.
@@ -125,6 +123,17 @@ impl Item {
         Self { value, path }
     }
 
+    /// Like [`Self::derive`], for a number or variable. If the value is unchanged, whether real jq
+    /// keeps the path depends on how the value is stored, so that isn't simulated.
+    fn replace(&self, value: Value) -> Result<Self, Unwind> {
+        if matches!(self.path, Path::Keys(_)) && self.value == value {
+            return Err(Unwind::Unsupported(
+                "a number or variable as a path in jq".to_owned(),
+            ));
+        }
+        Ok(self.derive(value))
+    }
+
     /// Returns a cheap placeholder with a `null` value, so that [`derive`](Self::derive) can still
     /// be called after this item has been moved.
     fn template(&self) -> Self {
@@ -184,14 +193,18 @@ fn extend_scope<'t>(name: &'t str, kind: BindingKind<'t>, outer: &Scope<'t>) -> 
     }))
 }
 
-/// A parsed filter, together with the built-in functions defined in `prelude.jq`.
 pub struct Filter<'t> {
-    term: &'t Term<'t>,
-    prelude: &'t [Def<&'t str>],
+    term: Term<'t>,
     version: Version,
 }
 
-impl Filter<'_> {
+impl<'t> Filter<'t> {
+    /// Parses `source`. See [`parse_filter`] for the errors.
+    pub fn parse(source: &'t str, version: Version) -> Result<Self, Unwind> {
+        let term = parse_filter(source, version)?;
+        Ok(Self { term, version })
+    }
+
     /// Runs the filter on `input` and passes each result to `emit` as soon as it's produced.
     ///
     /// `arguments` holds the variables from `--arg` and `--argjson`, and each name includes its
@@ -209,20 +222,29 @@ impl Filter<'_> {
             steps: Cell::default(),
             depth: Cell::default(),
             label_count: Cell::default(),
+            has_open_try: Cell::default(),
+            has_followed_path: Cell::default(),
         };
 
         let mut scope = None;
-        for function in self.prelude {
+        for function in prelude(self.version) {
             scope = extend_scope(function.name, BindingKind::Function(function), &scope);
         }
-        for (name, value) in arguments {
+        // If a name is repeated, the first value wins.
+        for (name, value) in arguments.iter().rev() {
             scope = extend_scope(name, BindingKind::Value(value.clone()), &scope);
         }
 
-        interpreter.eval(self.term, Item::untracked(input), &scope, &mut |item| {
+        let result = interpreter.eval(&self.term, Item::untracked(input), &scope, &mut |item| {
             emit(item.value);
             Ok(())
-        })
+        });
+        match result {
+            Err(Unwind::Error(_)) if interpreter.has_open_try.get() => Err(Unwind::Unsupported(
+                "how try or ? in jq 1.5 can hide a later error".to_owned(),
+            )),
+            result => result,
+        }
     }
 }
 
@@ -234,6 +256,11 @@ struct Interpreter<'r> {
     steps: Cell<usize>,
     depth: Cell<usize>,
     label_count: Cell<usize>,
+    /// Whether a `try` has produced a result in jq 1.5. Some results are collected before they're used,
+    /// so an error that real jq would catch can happen after the `try` has ended here.
+    has_open_try: Cell<bool>,
+    /// Whether a tracked path has been extended since `check_condition` last cleared this.
+    has_followed_path: Cell<bool>,
 }
 
 impl Interpreter<'_> {
@@ -245,6 +272,12 @@ impl Interpreter<'_> {
         } else {
             Ok(())
         }
+    }
+
+    /// Charges for comparing every part of `left` with every part of `right`.
+    fn charge_comparisons(&self, left: &Value, right: &Value) -> EvalResult {
+        const COMPARISONS_PER_STEP: usize = 100;
+        self.charge(weight(left).saturating_mul(weight(right)) / COMPARISONS_PER_STEP)
     }
 
     /// Clones `item` and counts its size toward [`MAX_STEPS`].
@@ -315,7 +348,7 @@ impl Interpreter<'_> {
         match term {
             Term::Id => emit(input),
             Term::Recurse => self.recurse(input, emit),
-            Term::Num(digits) => emit(input.derive(number(digits.parse().unwrap_or_default()))),
+            Term::Num(digits) => emit(input.replace(number(digits.parse().unwrap_or_default()))?),
             Term::Str(format, parts) => self.string(
                 format.unwrap_or("@text"),
                 parts,
@@ -340,14 +373,16 @@ impl Interpreter<'_> {
                 self.operation(left, operator, right, input, scope, emit)
             }
             Term::Label(name, term) => self.label(name, term, input, scope, emit),
-            Term::Break(name) => match self.variable(name, scope)?.as_u64() {
+            Term::Break(name) => match self.variable(&name[1..], scope)?.as_u64() {
                 Some(label) => Err(Unwind::Break(label as usize)),
                 None => Err(Unwind::Undefined(format!("$*label-{}", &name[1..]))),
             },
-            Term::Fold("reduce", source, pattern, arguments) if arguments.len() == 2 => {
+            Term::Fold("foreach", source, pattern, arguments) => {
+                self.foreach(source, pattern, arguments, &input, scope, emit)
+            }
+            Term::Fold(_, source, pattern, arguments) => {
                 self.reduce(source, pattern, arguments, input, scope, emit)
             }
-            Term::Fold(name, ..) => Err(Unwind::Unsupported(format!("{name} in jq"))),
             Term::TryCatch(term, catch) => {
                 self.try_catch(term, catch.as_deref(), input, scope, emit)
             }
@@ -366,7 +401,7 @@ impl Interpreter<'_> {
                 )
             }
             Term::Call(name, arguments) => self.call(name, arguments, input, scope, emit),
-            Term::Var(name) => emit(input.derive(self.variable(name, scope)?)),
+            Term::Var(name) => emit(input.replace(self.variable(name, scope)?)?),
             Term::Path(term, path) => self.eval_path(term, &path.0, input, scope, emit),
         }
     }
@@ -379,10 +414,12 @@ impl Interpreter<'_> {
         emit: Emit,
     ) -> EvalResult {
         let template = input.template();
+        let had_open_try = self.has_open_try.get();
         let values = match term {
             None => Vec::new(),
             Some(term) => self.collect_values(term, Item::untracked(input.value), scope)?,
         };
+        self.has_open_try.set(had_open_try);
         emit(template.derive(values.into()))
     }
 
@@ -400,98 +437,6 @@ impl Interpreter<'_> {
         })
     }
 
-    fn label<'t>(
-        &self,
-        name: &'t str,
-        term: &'t Term<'t>,
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        let label = self.new_label();
-        match self.eval(
-            term,
-            input,
-            &extend_scope(name, BindingKind::Value(label.into()), scope),
-            emit,
-        ) {
-            Err(Unwind::Break(target)) if target == label => Ok(()),
-            other => other,
-        }
-    }
-
-    /// Evaluates `reduce source as pattern (init; update)`, where `arguments` holds `init` and
-    /// `update`.
-    fn reduce<'t>(
-        &self,
-        source: &'t Term<'t>,
-        pattern: &'t Pattern<&'t str>,
-        arguments: &'t [Term<'t>],
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        let source = self.collect_values(source, self.copy_untracked(&input)?, scope)?;
-        let template = input.template();
-        self.eval(
-            &arguments[0],
-            Item::untracked(input.value),
-            scope,
-            &mut |init| {
-                let mut state = init.value;
-                for value in &source {
-                    let scope = self.bind(pattern, value, scope)?;
-                    state = self
-                        .collect_values(&arguments[1], Item::untracked(state), &scope)?
-                        .pop()
-                        .unwrap_or_default();
-                    check_depth(&state)?;
-                }
-                emit(template.derive(state))
-            },
-        )
-    }
-
-    fn try_catch<'t>(
-        &self,
-        term: &'t Term<'t>,
-        catch: Option<&'t Term<'t>>,
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        let template = input.template();
-        match (self.catch_error(term, input, scope, emit)?, catch) {
-            (Some(error), Some(catch)) => self.eval(catch, template.derive(error), scope, emit),
-            _ => Ok(()),
-        }
-    }
-
-    /// Evaluates `term` followed by a path, as in `f.a[0]`.
-    fn eval_path<'t>(
-        &self,
-        term: &'t Term<'t>,
-        parts: &'t [(Part<Term<'t>>, Opt)],
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        // In `.a[f]`, `f` runs on the original input, so keep a copy unless every key is constant.
-        let has_constant_keys = parts.iter().all(|(part, _)| match part {
-            Part::Index(key) => is_constant(key),
-            Part::Range(start, end) => start.iter().chain(end).all(is_constant),
-        });
-        let origin = if has_constant_keys {
-            Item::default()
-        } else {
-            self.copy_untracked(&input)?
-        };
-
-        self.eval(term, input, scope, &mut |item| {
-            self.follow_path(parts, item, &origin, scope, emit)
-        })
-    }
-
     fn collect_values<'t>(
         &self,
         term: &'t Term<'t>,
@@ -504,30 +449,6 @@ impl Interpreter<'_> {
             self.charge(1)
         })?;
         Ok(values)
-    }
-
-    /// Evaluates `term` and catches any error it raises, returning the error's value. Errors from
-    /// `emit` come from a later pipeline stage, so they propagate instead of being caught.
-    fn catch_error<'t>(
-        &self,
-        term: &'t Term<'t>,
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> Result<Option<Value>, Unwind> {
-        let downstream_error = OnceCell::new();
-        let result = self.eval(term, input, scope, &mut |item| {
-            emit(item).map_err(|unwind| {
-                let _ = downstream_error.set(unwind);
-                Unwind::Aborted
-            })
-        });
-
-        match (downstream_error.into_inner(), result) {
-            (Some(unwind), _) => Err(unwind),
-            (None, Err(Unwind::Error(error))) => Ok(Some(error)),
-            (None, result) => result.map(|()| None),
-        }
     }
 
     fn variable(&self, name: &str, scope: &Scope) -> Result<Value, Unwind> {
@@ -569,45 +490,20 @@ impl Interpreter<'_> {
             .collect()
     }
 
-    /// Evaluates `..`, which emits `item` and then everything inside it, depth first.
+    /// Evaluates `..`, which emits `item` and then everything inside it, depth first. jq 1.5 skips
+    /// any `null` inside it.
     fn recurse(&self, item: Item, emit: Emit) -> EvalResult {
         emit(self.copy(&item)?)?;
         match item.value {
-            Value::Array(_) | Value::Object(_) => {
-                iterate(item, &mut |child| self.recurse(child, emit))
-            }
+            Value::Array(_) | Value::Object(_) => iterate(item, &mut |child| {
+                if child.value.is_null() && self.version == Version::V1_5 {
+                    Ok(())
+                } else {
+                    self.recurse(child, emit)
+                }
+            }),
             _ => Ok(()),
         }
-    }
-
-    /// Evaluates an `if` expression. `branches` holds the conditions and bodies of the `if` and
-    /// `elif` clauses that haven't been tried yet.
-    fn branch<'t>(
-        &self,
-        branches: &'t [(Term<'t>, Term<'t>)],
-        otherwise: Option<&'t Term<'t>>,
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        let Some(((condition, then), rest)) = branches.split_first() else {
-            return match otherwise {
-                Some(term) => self.eval(term, input, scope, emit),
-                None => emit(input),
-            };
-        };
-        self.eval(
-            condition,
-            self.copy_untracked(&input)?,
-            scope,
-            &mut |item| {
-                if is_true(&item.value) {
-                    self.eval(then, self.copy(&input)?, scope, emit)
-                } else {
-                    self.branch(rest, otherwise, self.copy(&input)?, scope, emit)
-                }
-            },
-        )
     }
 }
 
@@ -703,17 +599,11 @@ fn operator_symbol(operator: Math) -> char {
 
 #[cfg(test)]
 mod tests {
-    use super::{parsing::MAX_NESTING, *};
+    use super::*;
+    use crate::programs::jq::parser::MAX_NESTING;
 
     fn run(source: &str) -> Result<(), Unwind> {
-        with_parsed(source, Version::V1_7, |filter| {
-            filter.run(Value::Null, &[], &Variables::new(), &mut |_| {})
-        })?
-    }
-
-    #[test]
-    fn prelude_parses() {
-        assert!(jaq_core::load::parse(PRELUDE, |parser| parser.defs()).is_some());
+        Filter::parse(source, Version::V1_7)?.run(Value::Null, &[], &Variables::new(), &mut |_| {})
     }
 
     #[test]

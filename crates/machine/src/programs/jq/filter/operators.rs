@@ -40,7 +40,7 @@ impl Interpreter<'_> {
             }
             BinaryOp::Or | BinaryOp::And => {
                 let short_circuit_value = matches!(operator, BinaryOp::Or);
-                self.eval(left, self.copy_untracked(&input)?, scope, &mut |item| {
+                self.eval(left, self.copy(&input)?, scope, &mut |item| {
                     if is_true(&item.value) == short_circuit_value {
                         return emit(template.derive(short_circuit_value.into()));
                     }
@@ -52,6 +52,9 @@ impl Interpreter<'_> {
             }
             BinaryOp::Math(operator) => {
                 self.for_each_pair(left, right, &input, scope, &mut |left, right| {
+                    if matches!(operator, Math::Sub) {
+                        self.charge_comparisons(&left, &right)?;
+                    }
                     emit(template.derive(calculate_finite(
                         left,
                         operator_symbol(*operator),

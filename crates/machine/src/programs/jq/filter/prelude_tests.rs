@@ -6,11 +6,14 @@ use super::*;
 
 fn results(filter: &str, input: &Value) -> Result<Vec<Value>, Unwind> {
     let mut results = Vec::new();
-    with_parsed(filter, Version::V1_7, |filter| {
-        filter.run(input.clone(), &[], &Variables::new(), &mut |value| {
+    Filter::parse(filter, Version::V1_7)?.run(
+        input.clone(),
+        &[],
+        &Variables::new(),
+        &mut |value| {
             results.push(value);
-        })
-    })??;
+        },
+    )?;
     Ok(results)
 }
 
@@ -28,9 +31,8 @@ fn test_takes_a_pattern_with_or_without_flags() {
 /// definition in the wrong order would go unnoticed until a filter called it.
 #[test]
 fn no_function_calls_one_that_is_defined_later() {
-    let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap();
     let inputs = [json!("abc"), json!([[1], [2]]), json!({ "a": 1 })];
-    for function in &prelude {
+    for function in prelude(Version::V1_7) {
         for argument in [r#""g""#, "1", "empty"] {
             let arguments = vec![argument; function.args.len()].join("; ");
             let call = if arguments.is_empty() {
@@ -41,7 +43,7 @@ fn no_function_calls_one_that_is_defined_later() {
             for input in &inputs {
                 let outcome = results(&format!("limit(3; {call})"), input);
                 assert!(
-                    !matches!(outcome, Err(Unwind::Undefined(_) | Unwind::Unsupported(_))),
+                    !matches!(outcome, Err(Unwind::Undefined(_))),
                     "{call}: {outcome:?}"
                 );
             }

@@ -6,7 +6,7 @@ mod writer;
 use serde_json::{Number, Value};
 
 pub use self::{
-    reader::{Position, ReadError, Reader, parse_first},
+    reader::{Position, ReadError, Reader, parse_one},
     writer::{COMPACT, Style, to_json},
 };
 
@@ -30,9 +30,11 @@ pub fn inexact_numbers(text: &str) -> impl Iterator<Item = &str> {
         is_escaped = character == '\\' && !is_escaped;
         was_in_string || !(character.is_ascii_alphanumeric() || "+-._$".contains(character))
     };
-    text.split(is_separator).filter(|token| {
-        token
-            .parse()
-            .is_ok_and(|value| to_json(&number(value), COMPACT) != *token)
-    })
+    text.split(is_separator)
+        .map(|token| token.trim_start_matches('+'))
+        .filter(|token| {
+            token
+                .parse()
+                .is_ok_and(|value| to_json(&number(value), COMPACT) != *token)
+        })
 }

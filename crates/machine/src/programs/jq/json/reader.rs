@@ -44,14 +44,19 @@ impl ReadError {
     }
 }
 
-/// Parses the first value in `text` and ignores anything after it.
-pub fn parse_first(text: &str) -> Result<Value, ReadError> {
+/// Parses `text`, which must have exactly one value.
+pub fn parse_one(text: &str) -> Result<Value, ReadError> {
     let mut reader = Reader {
         rest: text,
         position: Position::default(),
         is_eof: true,
     };
-    reader.next()
+    let value = reader.next()?;
+    match reader.next() {
+        Ok(_) => Err(ReadError::Syntax("Unexpected extra JSON values".to_owned())),
+        Err(ReadError::Incomplete) => Ok(value),
+        error => error,
+    }
 }
 
 /// Reads consecutive JSON values from input that may still be arriving.
@@ -173,18 +178,14 @@ impl PartialValue {
         }
 
         let start = self.string_start.take().unwrap_or(index);
-        // jq accepts raw control characters in a string, but `serde_json` needs them escaped.
-        let escape = |character: char| match character {
-            '\0'..='\x1f' => format!("\\u{:04x}", u32::from(character)),
-            other => other.to_string(),
-        };
         let token = &text[start..=index];
-        let string = if token.bytes().any(|byte| byte < b' ') {
-            serde_json::from_str(&token.chars().map(escape).collect::<String>())
-        } else {
-            serde_json::from_str(token)
-        };
-        self.set(Value::String(string.map_err(|_| "Invalid escape")?))
+        if token.bytes().any(|byte| byte < b' ') {
+            return Err(
+                "Invalid string: control characters from U+0000 through U+001F must be escaped",
+            );
+        }
+        let string = serde_json::from_str(token).map_err(|_| "Invalid escape")?;
+        self.set(Value::String(string))
     }
 
     /// Finishes parsing the current number or keyword, if any. `end` is the byte offset in `text`

@@ -80,8 +80,8 @@ impl<'a> Translator<'a> {
             '*' | '+' | '?' if self.output.source.is_empty() => {
                 return Err(Invalid("target of repeat operator is not specified"));
             }
-            '*' | '+' | '?' => return Err(format!("a {first} with nothing to repeat").into()),
-            '{' if starts_count(self.rest) => return Err("a {…} with nothing to repeat".into()),
+            '*' | '+' | '?' => return Err(format!("a {first} in this position").into()),
+            '{' if starts_count(self.rest) => return Err("a {…} in this position".into()),
             ')' => {
                 self.depth = self
                     .depth

@@ -1,0 +1,190 @@
+//! The parts of the `jq` interpreter that handle conditions, loops, labels, and errors.
+
+use super::*;
+
+impl Interpreter<'_> {
+    pub(super) fn label<'t>(
+        &self,
+        name: &'t str,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        // A label is bound without its `$`, so it can't hide a variable.
+        let label = self.new_label();
+        match self.eval(
+            term,
+            input,
+            &extend_scope(&name[1..], BindingKind::Value(label.into()), scope),
+            emit,
+        ) {
+            Err(Unwind::Break(target)) if target == label => Ok(()),
+            other => other,
+        }
+    }
+
+    /// Evaluates `reduce source as pattern (init; update)`, where `arguments` holds `init` and
+    /// `update`.
+    pub(super) fn reduce<'t>(
+        &self,
+        source: &'t Term<'t>,
+        pattern: &'t Pattern<&'t str>,
+        arguments: &'t [Term<'t>],
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        let mut state = self.only_value(
+            "an initial state",
+            &arguments[0],
+            self.copy_untracked(&input)?,
+            scope,
+        )?;
+        let template = input.template();
+        for value in self.collect_values(source, Item::untracked(input.value), scope)? {
+            let scope = self.bind(pattern, &value, scope)?;
+            state = self
+                .collect_values(&arguments[1], Item::untracked(state), &scope)?
+                .pop()
+                .unwrap_or_default();
+            check_depth(&state)?;
+        }
+        emit(template.derive(state))
+    }
+
+    /// Evaluates `foreach source as pattern (init; update; extract)`. The last argument is optional.
+    pub(super) fn foreach<'t>(
+        &self,
+        source: &'t Term<'t>,
+        pattern: &'t Pattern<&'t str>,
+        arguments: &'t [Term<'t>],
+        input: &Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        if !matches!(input.path, Path::Untracked) {
+            return Err(Unwind::Unsupported("foreach as a path in jq".to_owned()));
+        }
+        let mut state =
+            self.only_value("an initial state", &arguments[0], self.copy(input)?, scope)?;
+        self.eval(source, self.copy(input)?, scope, &mut |item| {
+            let scope = self.bind(pattern, &item.value, scope)?;
+            self.eval(
+                &arguments[1],
+                Item::untracked(state.take()),
+                &scope,
+                &mut |next| {
+                    check_depth(&next.value)?;
+                    state = self.copy(&next)?.value;
+                    match arguments.get(2) {
+                        Some(extract) => self.eval(extract, next, &scope, emit),
+                        None => emit(next),
+                    }
+                },
+            )
+        })
+    }
+
+    pub(super) fn try_catch<'t>(
+        &self,
+        term: &'t Term<'t>,
+        catch: Option<&'t Term<'t>>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        let template = input.template();
+        match (self.catch_error(term, input, scope, emit)?, catch) {
+            (Some(error), Some(catch)) => self.eval(catch, template.derive(error), scope, emit),
+            _ => Ok(()),
+        }
+    }
+
+    /// Evaluates `term` and catches any error it raises, returning the error's value. An error in a
+    /// later pipeline stage comes back through `emit`, and only jq 1.5 catches it.
+    fn catch_error<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> Result<Option<Value>, Unwind> {
+        let downstream_error = OnceCell::new();
+        let result = self.eval(term, input, scope, &mut |item| {
+            if self.version == Version::V1_5 {
+                self.has_open_try.set(true);
+                return emit(item).map_err(|unwind| match unwind {
+                    Unwind::Break(_) => {
+                        Unwind::Unsupported("stopping early inside try or ? in jq 1.5".to_owned())
+                    }
+                    other => other,
+                });
+            }
+            emit(item).map_err(|unwind| {
+                let _ = downstream_error.set(unwind);
+                Unwind::Aborted
+            })
+        });
+
+        match (downstream_error.into_inner(), result) {
+            (Some(unwind), _) => Err(unwind),
+            (None, Err(Unwind::Error(error))) => Ok(Some(error)),
+            (None, result) => result.map(|()| None),
+        }
+    }
+
+    /// jq 1.5 adds the keys that a condition reads to the path being tracked, which breaks filters such
+    /// as `del(.[] | select(.done))`. The operands of a comparison aren't affected.
+    fn check_condition<'t>(
+        &self,
+        condition: &'t Term<'t>,
+        input: &Item,
+        scope: &Scope<'t>,
+    ) -> EvalResult {
+        if self.version != Version::V1_5 || !matches!(input.path, Path::Keys(_)) {
+            return Ok(());
+        }
+        let outer = self.has_followed_path.replace(false);
+        // The caller evaluates the condition again and reports any error.
+        _ = self.collect_values(condition, self.copy(input)?, scope);
+        if self.has_followed_path.get() {
+            return Err(Unwind::Unsupported(
+                "how jq 1.5 mishandles this condition in del or an assignment".to_owned(),
+            ));
+        }
+        self.has_followed_path.set(outer);
+        Ok(())
+    }
+
+    /// Evaluates an `if` expression. `branches` holds the conditions and bodies of the `if` and
+    /// `elif` clauses that haven't been tried yet.
+    pub(super) fn branch<'t>(
+        &self,
+        branches: &'t [(Term<'t>, Term<'t>)],
+        otherwise: Option<&'t Term<'t>>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        let Some(((condition, then), rest)) = branches.split_first() else {
+            return match otherwise {
+                Some(term) => self.eval(term, input, scope, emit),
+                None => emit(input),
+            };
+        };
+        self.check_condition(condition, &input, scope)?;
+        self.eval(
+            condition,
+            self.copy_untracked(&input)?,
+            scope,
+            &mut |item| {
+                if is_true(&item.value) {
+                    self.eval(then, self.copy(&input)?, scope, emit)
+                } else {
+                    self.branch(rest, otherwise, self.copy(&input)?, scope, emit)
+                }
+            },
+        )
+    }
+}
