@@ -143,6 +143,17 @@ fn modified_lab_with_a_running_command_is_rejected_or_usable() {
     assert_lab_survives(&save_during_delete_user(Fault::Slow, &["server 0"]));
 }
 
+#[test]
+fn modified_lab_with_a_running_trap_is_rejected_or_usable() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    terminal.play(&[
+        "export X=outer",
+        "f() { local X; trap '(read n; printenv X)' ERR; true | false; echo ${PIPESTATUS[@]}; }",
+        "f",
+    ]);
+    assert_lab_survives(&terminal.lab.save());
+}
+
 /// Returns a lab saved partway through `deleteUser`, while CMU waits for input or a slow HSM.
 fn save_during_delete_user(fault: Fault, setup_lines: &[&str]) -> String {
     let mut terminal = Terminal::cmu(Preset::Single);

@@ -42,6 +42,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["deleteUser CU intern"],
         "deleteUser success on server 2(10.0.1.12)",
     ),
+    ("bash-error-trap", &["kim"], "outer\n0 1\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
         "bash-hashed",

@@ -100,6 +100,15 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
         "(set -o pipefail; false | sleep 1; echo $? ${PIPESTATUS[@]})",
         "1 1 0\n",
     ),
+    (
+        "(trap 'sleep 1' ERR; true | false; echo ${PIPESTATUS[@]})",
+        "0 1\n",
+    ),
+    (
+        "(f() { trap 'echo failed' ERR; sleep 1; false; }; f; true)",
+        "failed\n",
+    ),
+    ("(trap 'sleep 1; exit' EXIT; exit 3); echo $?", "3\n"),
 ];
 
 /// Runs `line` and returns its output, with notices in brackets. If `reloads` is set, the lab is
@@ -252,6 +261,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("echo ${!a[@]:1}", "this form of ${…} expansion"),
     ("set -x; ((1))", "set -x for compound commands"),
     ("echo ${#BASH_LINENO[@]}", "$BASH_LINENO"),
+    (r"printf %\'d 1000", "printf %'"),
     ("exec -a name true", "exec -a"),
     ("BASH_ENV=lib bash -c :", "BASH_ENV"),
     (". /dev/stdin", "sourcing input"),

@@ -125,7 +125,7 @@ fn a_list_in_an_operand_warns_only_if_bash_could_merge_it() {
 }
 
 #[test]
-fn approximate_subscripts_and_error_handling_run_with_a_warning() {
+fn approximated_behavior_runs_with_a_warning() {
     for (preset, command, expected) in [
         (BASH_4, "declare -A m; ((m[@]++))", "the subscript [@]"),
         (BASH_5, "declare -A m; let 'm[~]++'", "the subscript [~]"),
@@ -133,6 +133,18 @@ fn approximate_subscripts_and_error_handling_run_with_a_warning() {
             BASH_4,
             "(trap 'true; (exit)' EXIT; exit 3)",
             "a trap's subshell",
+        ),
+        (BASH_4, "true | { trap : EXIT; }", "can skip an EXIT trap"),
+        (
+            BASH_5,
+            "x=$(trap : EXIT; { exit; } > f)",
+            "which redirections",
+        ),
+        (BASH_4, "printf '1 2' | jq -s empty", "stop slurping"),
+        (
+            BASH_5,
+            "export A=1; f() { local A; unset A; }; f",
+            "hides an exported one",
         ),
         (BASH_4, "readonly r; ((r = 1))", "a failed assignment"),
         (BASH_4, "(set -e; (exit 3))", "a subshell's exit status"),

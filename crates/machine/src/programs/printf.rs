@@ -139,6 +139,9 @@ impl Printer<'_> {
             if conversion.is_too_wide() {
                 return Err(Stop::TooWide);
             }
+            if conversion.groups_digits() {
+                return Err(Stop::Unsupported('\''));
+            }
             rest = after;
 
             let formatted = match conversion.specifier {
@@ -266,6 +269,9 @@ impl Printer<'_> {
         }
         if !rest.is_empty() || !argument.bytes().any(|byte| byte.is_ascii_digit()) {
             self.messages.push(format!("{argument}: invalid number"));
+            if self.version == BashVersion::V4_2 {
+                return Ok(decimal::parse_prefix(b"0").0);
+            }
         }
         Ok(number)
     }

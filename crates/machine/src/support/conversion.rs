@@ -64,6 +64,11 @@ impl Conversion {
         self.width.max(self.precision.unwrap_or(0)) > WIDTH_MAX
     }
 
+    /// Returns `true` for a conversion such as `%'d`, whose separators depend on the locale.
+    pub fn groups_digits(&self) -> bool {
+        self.flags.contains('\'')
+    }
+
     /// Formats a string as `%s` does.
     pub fn format_str(&self, text: &str) -> String {
         let end = self

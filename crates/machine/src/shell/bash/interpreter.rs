@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     Expander, Halt, Shell, Version,
     loops::Loop,
-    script::{Script, Step},
+    script::{CommandStep, Script, Step},
     variables::Variable,
 };
 use crate::kernel::{
@@ -77,6 +77,12 @@ pub struct Frame {
     /// Whether the frames above this one are running a trap.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub is_trap: bool,
+    /// The value of `PIPESTATUS` to restore when the trap ends.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub saved_pipe_statuses: Vec<i32>,
+    /// Whether the call that this frame is waiting for began with no `ERR` trap, and so can't trigger one.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub predates_error_trap: bool,
     /// What to add to the script's line numbers. Text from `eval` or a trap starts on the line of
     /// the command that ran it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -101,6 +107,8 @@ impl Frame {
             condition: None,
             process_pipes: Vec::new(),
             is_trap: false,
+            saved_pipe_statuses: Vec::new(),
+            predates_error_trap: false,
             line_offset: None,
         }
     }
@@ -129,6 +137,22 @@ impl Frame {
     /// Returns `true` if the frames above this one are running the `EXIT` trap.
     pub fn is_exit_trap(&self) -> bool {
         self.is_trap && matches!(self.script.last(), Some(Step::Exit))
+    }
+
+    /// Returns the value of `$?` to restore, if this is a trap's frame.
+    pub fn status_before_trap(&self) -> Option<i32> {
+        match self.script.first() {
+            Some(Step::SetStatus(status)) if self.is_trap => Some(*status),
+            _ => None,
+        }
+    }
+
+    /// Returns the step that ran last, if it's a simple command.
+    pub fn last_command(&self) -> Option<&CommandStep> {
+        match self.script.get(self.next.checked_sub(1)?)? {
+            Step::Command(command) => Some(command),
+            _ => None,
+        }
     }
 
     /// Returns `true` if the frame has its own variable called `name`.
@@ -200,6 +224,7 @@ impl Shell {
             return Flow::Continue;
         };
         frame.next += 1;
+        frame.predates_error_trap = false;
         if self.bash.substitutions.is_empty() {
             frame.process_pipes.clear();
         }
@@ -216,7 +241,11 @@ impl Shell {
         );
         self.report_untraced(&step, context);
         let depth = self.bash.frames.len();
+        let had_error_trap = self.bash.traps.contains_key("ERR");
         let result = self.run_step(step, context);
+        if self.bash.frames.len() > depth {
+            self.bash.frames[depth - 1].predates_error_trap = !had_error_trap;
+        }
         // A function or script has no exit status until it ends.
         self.bash.errexit_applies &= self.bash.frames.len() <= depth;
         match result {
@@ -251,14 +280,20 @@ impl Shell {
                 .last()
                 .is_some_and(|caller| !caller.is_trap);
         self.bash.errexit_applies |= frame.can_return() || is_eval;
+        if frame.is_trap {
+            self.bash.pipe_statuses = frame.saved_pipe_statuses;
+        }
         if let Some(streams) = frame.saved_streams {
             context.streams = streams;
         }
         if let Some(arguments) = frame.saved_arguments {
             self.bash.arguments = arguments;
         }
-        if let Some(command) = frame.saved_error_trap {
-            self.bash.traps.entry("ERR".to_owned()).or_insert(command);
+        // Only Bash 5.2 lets a function replace its caller's trap.
+        if let Some(command) = frame.saved_error_trap
+            && (Version::of(context) == Version::V4_2 || !self.bash.traps.contains_key("ERR"))
+        {
+            self.bash.traps.insert("ERR".to_owned(), command);
         }
         self.restore_variables(frame.saved_variables, context);
     }
@@ -400,9 +435,13 @@ impl Shell {
             Step::RequireExtglob if !self.bash.has_named_option("extglob") => {
                 self.abort_with_notice(EXTGLOB_NOTICE, context);
             }
-            Step::Boundary | Step::CheckStatus | Step::RequireExtglob => {}
+            // The `ERR` trap may have turned off `set -e`.
+            Step::ExitOnError if self.bash.has_option('e') => {
+                return Ok(self.exit_on_error(context));
+            }
+            Step::Boundary | Step::CheckStatus | Step::ExitOnError | Step::RequireExtglob => {}
             Step::Exit => return Ok(Flow::Exit),
-            Step::ExitOnError => return Ok(self.exit_on_error(context)),
+
             Step::Notice(text) => context.console.notice_once(text),
             Step::ForegroundNotice => context.console.notice(FOREGROUND_NOTICE),
         }

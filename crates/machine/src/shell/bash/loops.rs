@@ -43,7 +43,7 @@ impl Shell {
     ) -> Result<(), Halt> {
         if !is_identifier(&variable) {
             self.status = self.report_failure("", Halt::invalid_identifier(&variable), context)?;
-            self.current_frame().next = end + 1;
+            self.current_frame().next = end.saturating_add(1);
             return Ok(());
         }
 
@@ -106,7 +106,7 @@ impl Shell {
         let frame = self.current_frame();
         // The first expression in `for ((...))` runs before the loop starts.
         if let Some(Step::CountedLoop { end, .. }) = frame.script.get(frame.next) {
-            frame.next = end + 1;
+            frame.next = end.saturating_add(1);
         } else if let Some(current) = frame.loops.last_mut() {
             current.status = 1;
             frame.next = current.end;
@@ -142,10 +142,17 @@ impl Shell {
         // loop may be in an outer frame.
         let mut levels = levels.max(1);
         while self.current_frame().loops.len() < levels && self.has_outer_loop(version) {
-            // Leaving the `EXIT` trap skips the rest of it, but the shell still exits.
-            if self.current_frame().is_exit_trap() {
+            // Leaving a trap skips the rest of it, but doesn't cancel a pending exit.
+            if matches!(
+                self.current_frame().script.last(),
+                Some(Step::Exit | Step::ExitOnError)
+            ) {
                 return;
             }
+            self.status = self
+                .current_frame()
+                .status_before_trap()
+                .unwrap_or(self.status);
             levels -= self.current_frame().loops.len();
             self.pop_frame(context);
         }
@@ -154,12 +161,16 @@ impl Shell {
             return self.abort(0, context);
         }
 
+        // A status restored from a trap isn't a new failure.
+        self.bash.errexit_applies = false;
+        let status = self.status;
+
         // If `levels` exceeds the number of enclosing loops, target the outermost one.
         let frame = self.current_frame();
         let remaining = frame.loops.len().saturating_sub(levels - 1).max(1);
         frame.loops.truncate(remaining);
         if let Some(target) = frame.loops.last_mut() {
-            target.status = 0;
+            target.status = status;
             frame.next = if is_continue {
                 target.start
             } else {

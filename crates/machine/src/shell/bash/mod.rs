@@ -16,6 +16,7 @@ mod call_stack;
 mod command;
 mod compiler;
 mod conditional;
+mod exit;
 mod expansion;
 mod halt;
 mod history;
@@ -61,6 +62,7 @@ use self::{
     call_stack::Call,
     interpreter::{FRAMES_MAX, Frame},
     script::Script,
+    subshells::SubshellKind,
     substitution::PendingReader,
     variables::Variable,
 };
@@ -187,9 +189,8 @@ pub(super) struct Bash {
     readers: Vec<PendingReader>,
     #[serde(skip_serializing_if = "Not::not")]
     is_running_reader: bool,
-    /// Whether this shell runs `(...)`, or a pipeline stage that isn't a simple command.
-    #[serde(skip_serializing_if = "Not::not")]
-    is_compound_subshell: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    subshell_kind: Option<SubshellKind>,
     /// In a subshell that a trap started, the value that `$?` had before the trap.
     #[serde(skip_serializing_if = "Option::is_none")]
     status_before_parent_trap: Option<i32>,
@@ -297,6 +298,7 @@ impl Bash {
         self.undo_log = Vec::new();
         self.substitutions = Vec::new();
         self.capture = None;
+        self.captures_file = false;
         self.pending_read = None;
         self.has_yielded = false;
     }

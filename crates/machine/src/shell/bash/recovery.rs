@@ -18,7 +18,7 @@ impl Shell {
             Halt::Strict(message) | Halt::BadSubscript(message) if self.exits_on_strict_error() => {
                 self.print_error(&message, context);
                 self.warn_about_previous_status(context);
-                self.exit_immediately(context);
+                self.exit_immediately(1, context);
             }
             Halt::Error(message) | Halt::Strict(message) | Halt::BadSubscript(message) => {
                 self.print_error(&message, context);
@@ -30,7 +30,7 @@ impl Shell {
             }
             Halt::Fatal(message) if self.exits_on_strict_error() => {
                 self.print_error(&message, context);
-                self.exit_immediately(context);
+                self.exit_immediately(1, context);
             }
             Halt::Fatal(message) => {
                 self.print_error(&message, context);
@@ -51,18 +51,14 @@ impl Shell {
         }
     }
 
-    /// Returns `true` if `set -e` applies to a [`Halt::Strict`]. The only exception is in `eval` or a
-    /// sourced file whose own status is being tested.
+    /// Returns `true` if `set -e` applies to a strict or fatal error. The only exception is in `eval` or
+    /// a sourced file whose own status is being tested.
     pub(super) fn exits_on_strict_error(&self) -> bool {
         let frames = &self.bash.frames;
         let is_guarded = frames
             .iter()
             .rposition(is_nested_script)
-            .is_some_and(|index| {
-                index > 0
-                    && (self.bash.is_in_condition
-                        || frames[..index].iter().any(Frame::is_in_condition))
-            });
+            .is_some_and(|index| index > 0 && self.has_condition_in(&frames[..index]));
         self.bash.has_option('e') && !is_guarded
     }
 
@@ -119,7 +115,7 @@ impl Shell {
 
     /// Like [`Self::skip_top_level_command`], but also breaks out of nested scripts.
     pub(super) fn unwind_to_top_level(&mut self, context: &mut ProgramContext) {
-        if self.bash.frames.iter().any(Frame::is_exit_trap) {
+        if self.is_in_exit_trap() {
             self.leave_exit_trap(context);
         } else if self.bash.runs_command_string || matches!(self.bash.mode, Mode::Subshell(_)) {
             self.abort(1, context);
@@ -164,6 +160,6 @@ impl Shell {
 }
 
 /// Returns `true` if `frame` runs `eval`, a trap, or a sourced file.
-fn is_nested_script(frame: &Frame) -> bool {
+pub fn is_nested_script(frame: &Frame) -> bool {
     frame.source.is_some() || frame.line_offset.is_some()
 }

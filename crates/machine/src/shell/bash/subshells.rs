@@ -1,6 +1,7 @@
 //! Starts the copies of the shell that run `(...)` and the stages of a pipeline.
 
 use dojo_base::SIMULATOR;
+use serde::{Deserialize, Serialize};
 
 use super::{
     Shell, Version,
@@ -12,10 +13,31 @@ use crate::kernel::{
     streams::{Sink, Source, Streams},
 };
 
+/// What a subshell is running. Real Bash ends each kind a little differently.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum SubshellKind {
+    Parentheses,
+    CommandSubstitution,
+    ProcessSubstitution,
+    /// A pipeline stage that's a program, built-in, or function.
+    SimpleStage,
+    /// A pipeline stage such as a loop or `{ ...; }`.
+    CompoundStage,
+}
+
 impl Shell {
+    pub(super) fn is_substitution(&self) -> bool {
+        matches!(
+            self.bash.subshell_kind,
+            Some(SubshellKind::CommandSubstitution | SubshellKind::ProcessSubstitution)
+        )
+    }
+
     /// Creates a pipeline stage that runs `script` in a subshell (a copy of this shell).
     pub(super) fn subshell(
         &self,
+        kind: SubshellKind,
         script: Script,
         streams: Streams,
         version: Version,
@@ -24,14 +46,19 @@ impl Shell {
         shell.bash.is_in_condition = self.is_status_tested();
         shell.bash.is_in_parent_loop =
             (version == Version::V4_2 || self.bash.capture.is_some()) && self.is_in_loop(version);
-        if self.bash.capture.is_some() && !self.bash.has_named_option("inherit_errexit") {
+        if kind == SubshellKind::CommandSubstitution
+            && !self.bash.has_named_option("inherit_errexit")
+        {
             shell.bash.options.retain(|letter| letter != 'e');
         }
-        shell.bash.is_compound_subshell = false;
+        shell.bash.subshell_kind = Some(kind);
         shell.bash.status_before_parent_trap = self
             .status_before_trap(|frame| frame.is_trap)
             .or(self.bash.status_before_parent_trap);
         shell.bash.become_subshell(script);
+        if self.is_in_error_or_signal_trap() {
+            shell.bash.traps.remove("ERR");
+        }
         PipelineStage {
             program: Program::Shell(shell),
             arguments: Vec::new(),
@@ -48,12 +75,11 @@ impl Shell {
         context: &mut ProgramContext,
     ) {
         let version = Version::of(context);
-        let mut stage = self.subshell(script, streams, version);
-        if let Program::Shell(shell) = &mut stage.program {
-            shell.bash.is_compound_subshell = true;
-            if version == Version::V4_2 {
-                shell.bash.parent_traps.remove("EXIT");
-            }
+        let mut stage = self.subshell(SubshellKind::Parentheses, script, streams, version);
+        if let Program::Shell(shell) = &mut stage.program
+            && version == Version::V4_2
+        {
+            shell.bash.parent_traps.remove("EXIT");
         }
         context.launch = Some(Launch::Programs(vec![stage]));
     }
@@ -82,14 +108,16 @@ impl Shell {
                 streams.output = Sink::Pipe(pipe);
                 input = Source::Pipe(pipe);
             }
-            let is_simple = matches!(*script, [Step::Command(_)]);
-            let mut stage = self.subshell(script, streams, Version::of(context));
-            if let Program::Shell(shell) = &mut stage.program {
-                shell.bash.is_compound_subshell = !is_simple;
-                // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
-                if is_simple {
-                    shell.bash.traps.clear();
-                }
+            let kind = match *script {
+                [Step::Command(_)] => SubshellKind::SimpleStage,
+                _ => SubshellKind::CompoundStage,
+            };
+            let mut stage = self.subshell(kind, script, streams, Version::of(context));
+            // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
+            if let Program::Shell(shell) = &mut stage.program
+                && kind == SubshellKind::SimpleStage
+            {
+                shell.bash.traps.clear();
             }
             stages.push(stage);
         }

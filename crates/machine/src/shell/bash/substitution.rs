@@ -13,6 +13,7 @@ use super::{
         syntax::{CommandKind, Redirect},
     },
     script::{CommandStep, Script, Step},
+    subshells::SubshellKind,
 };
 use crate::kernel::{
     context::{Launch, ProgramContext},
@@ -45,7 +46,12 @@ impl Shell {
             output: Sink::Pipe(pipe),
             ..context.streams.clone()
         };
-        let stage = self.subshell(script, streams, Version::of(context));
+        let kind = if self.bash.captures_file {
+            SubshellKind::ProcessSubstitution
+        } else {
+            SubshellKind::CommandSubstitution
+        };
+        let stage = self.subshell(kind, script, streams, Version::of(context));
         context.launch = Some(Launch::Programs(vec![stage]));
         self.rewind_for_substitution();
     }
@@ -80,8 +86,8 @@ impl Shell {
         {
             return self.handle_halt(halt, context);
         }
+        self.bash.captures_file = true;
         self.start_substitution(command, context);
-        self.bash.captures_file = self.bash.capture.is_some();
     }
 
     /// Opens the pipe for a `>(...)`, and reruns the current step with its path.
@@ -123,7 +129,12 @@ impl Shell {
                     input: Source::Pipe(reader.pipe),
                     ..reader.streams.clone()
                 };
-                let stage = self.subshell(script, streams, Version::of(context));
+                let stage = self.subshell(
+                    SubshellKind::ProcessSubstitution,
+                    script,
+                    streams,
+                    Version::of(context),
+                );
                 context.background.push((reader.pipe, stage));
             }
         }

@@ -34,6 +34,9 @@ impl Shell {
         // `eval` and sourced files are checked when they end, but a trap isn't.
         self.bash.errexit_applies = self.bash.frames.last().is_some_and(|caller| caller.is_trap);
         self.bash.frames.extend(frame);
+        if self.bash.frames.len() > 1 && self.status != 0 && self.exits_on_strict_error() {
+            self.exit_immediately(self.status, context);
+        }
     }
 
     pub(super) fn warn_about_open_document(&self, program: &Program, context: &mut ProgramContext) {

@@ -6,7 +6,7 @@ use std::{borrow::Cow, ops::Not};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Bash, Shell,
+    Bash, Shell, Version,
     array::{Array, Key},
     interpreter::Frame,
 };
@@ -39,6 +39,9 @@ pub struct Variable {
     /// The letters of the `declare` attributes `i`, `l`, `r`, and `u` that are set.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub attributes: String,
+    /// For a local variable with no value, the outer value that programs still see.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hidden_export: Option<String>,
 }
 
 impl Variable {
@@ -98,7 +101,10 @@ impl Variable {
 
     /// Returns the value that child processes see. Arrays can't be exported.
     fn exported_value(&self) -> Option<&str> {
-        (self.exported && !self.is_unset && self.array.is_none()).then_some(&self.value)
+        if self.is_unset {
+            return self.hidden_export.as_deref();
+        }
+        (self.exported && self.array.is_none()).then_some(&self.value)
     }
 
     /// Like [`Self::exported_value`], but a variable that isn't exported hides the machine's default
@@ -222,8 +228,15 @@ impl Shell {
             return;
         }
 
+        let outer = self.copy_variable(name, context);
+        // Until the local variable has a value, Bash 5.2 keeps exporting the one that it hides.
+        let hidden_export = outer
+            .exported_value()
+            .filter(|_| Version::of(context) == Version::V5_2)
+            .map(str::to_owned);
         let local = Variable {
-            exported: self.copy_variable(name, context).exported,
+            exported: outer.exported,
+            hidden_export,
             ..Variable::without_value()
         };
         let previous = self.store(name, Some(local), context);

@@ -170,8 +170,10 @@ impl Shell {
                 continue;
             }
             let reference = split_reference(operand).filter(|_| !flags.has('f'));
-            let variable =
-                reference.filter(|(name, _)| self.find_variable(name, context).is_some());
+            let variable = reference.filter(|(name, _)| {
+                self.find_variable(name, context).is_some()
+                    || self.bash.frames.iter().any(|frame| frame.shadows(name))
+            });
             let needs_variable_name = flags.has('v') || (is_bash_4 && !flags.has('f'));
             let result = match variable {
                 // This option removes only name references, which can't be created here.
@@ -222,6 +224,9 @@ impl Expander<'_, '_> {
         }
 
         let mut variable = self.shell.copy_variable(name, self.context);
+        if changes.off.contains('x') {
+            self.warn_if_hiding_export(name);
+        }
         apply_changes(
             &mut variable,
             name,
@@ -291,12 +296,24 @@ impl Expander<'_, '_> {
         Err(Halt::Unsupported("this quoted array literal".to_owned()))
     }
 
+    /// Call this when `name` stops being exported. If it's local, real Bash exports the outer value.
+    fn warn_if_hiding_export(&mut self, name: &str) {
+        let frames = self.shell.bash.frames.iter();
+        let mut hidden = frames.flat_map(|frame| &frame.saved_variables);
+        if hidden
+            .any(|(other, outer)| other == name && outer.as_ref().is_some_and(|it| it.exported))
+        {
+            self.warn("unsetting or unexporting a local variable that hides an exported one");
+        }
+    }
+
     fn unset(&mut self, name: &str, subscript: Option<&str>) -> Result<(), Halt> {
         let mut variable = self
             .writable(name)
             .map_err(|_| Halt::Error(format!("{name}: cannot unset: readonly variable")))?;
         let Some(subscript) = subscript else {
             self.shell.unset(name, self.context);
+            self.warn_if_hiding_export(name);
             if self.shell.variable(name, self.context).is_none() {
                 report_ignored_value(name, "", self.context);
             }

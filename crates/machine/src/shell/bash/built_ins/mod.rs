@@ -282,7 +282,7 @@ impl Shell {
             let is_4_2 = Version::of(context) == Version::V4_2;
             return Ok(if is_4_2 { 1 } else { 2 });
         }
-        let status = match number_argument("return", arguments) {
+        let mut status = match number_argument("return", arguments) {
             Ok(Some(number)) => (number & 0xff) as i32,
             Ok(None) if Version::of(context) == Version::V4_2 => self.status,
             Ok(None) => self.implicit_status(|frame| frame.is_trap, context),
@@ -294,6 +294,10 @@ impl Shell {
         while let Some(frame) = self.bash.frames.last()
             && !frame.can_return()
         {
+            // Bash 4.2 ignores the argument when returning out of a trap.
+            if frame.is_trap && Version::of(context) == Version::V4_2 {
+                status = self.status;
+            }
             self.pop_frame(context);
         }
         self.pop_frame(context);

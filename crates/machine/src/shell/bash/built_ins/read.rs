@@ -181,6 +181,7 @@ impl Shell {
             );
         }
         if let Some(timeout) = flags.value('t') {
+            let timeout = if timeout.is_empty() { "0" } else { timeout };
             let seconds = timeout.parse().ok().filter(|seconds: &f64| *seconds >= 0.0);
             match (seconds, context.streams.input) {
                 (None, _) => {

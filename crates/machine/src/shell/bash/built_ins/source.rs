@@ -56,8 +56,12 @@ impl Shell {
                 return Err(Halt::Error(format!("{file}: is a directory")));
             }
             Err(error) => {
-                self.print_error(&format!("{file}: {}", wording::linux_error(error)), context);
+                let message = format!("{file}: {}", wording::linux_error(error));
                 context.report_rejection(name, "no-such-file");
+                if self.bash.has_option('e') && !self.is_status_tested() {
+                    return Err(Halt::Strict(message));
+                }
+                self.print_error(&message, context);
                 return Ok(1);
             }
         };

@@ -79,7 +79,7 @@ impl Shell {
                 (Some(name), Some(_)) if matches!(&*name, "DEBUG" | "RETURN" | "SIGCHLD") => {
                     return Err(Halt::Unsupported(format!("the {name} trap")));
                 }
-                (Some(name), Some(command)) => _ = self.bash.traps.insert(name, command.clone()),
+                (Some(name), Some(command)) => self.set_trap(name, command, context),
             }
         }
         Ok(status)

@@ -41,7 +41,8 @@ impl Expander<'_, '_> {
         }
         let is_special = match subscript.trim() {
             "@" | "*" => self.version() == Version::V4_2 || !self.is_associative(name),
-            "" => self.version() == Version::V4_2 && !self.is_associative(name),
+            "" if self.is_associative(name) => self.shell.exits_on_strict_error(),
+            "" => self.version() == Version::V4_2,
             other => other.starts_with('~'),
         };
         if is_special {

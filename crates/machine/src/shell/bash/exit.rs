@@ -1,0 +1,165 @@
+//! Ends the shell and starts its `EXIT` trap. What that trap sees depends on why the shell is exiting.
+
+use super::{
+    Expander, Mode, Shell, Version,
+    interpreter::{Flow, Frame},
+    recovery::is_nested_script,
+    script::Step,
+    subshells::SubshellKind,
+};
+use crate::kernel::context::ProgramContext;
+
+const INTERACTIVE_ERREXIT: &str = "A real shell would exit here, because a command failed while \
+    set -e is on. This one stays open. Run set +e to turn the option off.";
+
+impl Shell {
+    /// Exits because of `set -e`. Unlike `exit`, this can end the running functions before the `EXIT`
+    /// trap starts.
+    pub(super) fn exit_on_error(&mut self, context: &mut ProgramContext) -> Flow {
+        let is_compound = matches!(
+            self.bash.subshell_kind,
+            Some(SubshellKind::Parentheses | SubshellKind::CompoundStage)
+        );
+        if Version::of(context) == Version::V5_2 {
+            self.leave_redirected_call(context);
+            if !matches!(self.bash.mode, Mode::Subshell(_)) {
+                self.drop_local_variables(context);
+            }
+        } else if is_compound && self.status > 1 {
+            Expander::new(self, context)
+                .warn("how Bash 4.2 changes a subshell's exit status to 1 with set -e");
+        }
+        Flow::Exit
+    }
+
+    /// Ends the innermost function or built-in that has redirections, so they don't apply to the `EXIT`
+    /// trap. A redirected group or loop doesn't count.
+    fn leave_redirected_call(&mut self, context: &mut ProgramContext) {
+        let frames = &self.bash.frames;
+        // This happens only if what failed was a simple command.
+        let failed = frames
+            .iter()
+            .rfind(|frame| !frame.is_trap)
+            .and_then(Frame::last_command);
+        let index = frames.array_windows().rposition(|[caller, callee]| {
+            !callee.is_trap
+                && caller
+                    .last_command()
+                    .is_some_and(|call| !call.redirections.is_empty())
+        });
+        if let Some(index) = index
+            && failed.is_some()
+            && self.bash.traps.contains_key("EXIT")
+        {
+            while self.bash.frames.len() > index + 1 {
+                self.pop_frame(context);
+            }
+        }
+    }
+
+    /// Shows a warning if the `EXIT` trap's output could go elsewhere in real Bash, which undoes only
+    /// some of the active redirections.
+    fn warn_if_exit_trap_is_redirected(&mut self, context: &mut ProgramContext) {
+        let current = &context.streams;
+        let mut saved = self
+            .bash
+            .frames
+            .iter()
+            .flat_map(|frame| &frame.saved_streams);
+        if self.bash.traps.contains_key("EXIT")
+            && saved.any(|it| it.output != current.output || it.errors != current.errors)
+        {
+            Expander::new(self, context).warn("which redirections apply to this EXIT trap");
+        }
+    }
+
+    fn drop_local_variables(&mut self, context: &ProgramContext) {
+        let frames = self.bash.frames.iter_mut();
+        let shadowed = frames
+            .flat_map(|frame| std::mem::take(&mut frame.saved_variables))
+            .collect();
+        self.restore_variables(shadowed, context);
+    }
+
+    /// Ends the script after an error such as an unbound variable. In the `EXIT` trap, the script
+    /// keeps its exit status.
+    pub(super) fn exit_on_fatal_error(&mut self, context: &mut ProgramContext) {
+        if self.bash.frames.iter().any(is_nested_script) {
+            self.warn_if_exit_trap_is_redirected(context);
+        }
+        if self.is_in_exit_trap() {
+            self.leave_exit_trap(context);
+        } else if self.bash.is_command_string_shell() {
+            self.abort(127, context);
+        } else {
+            self.abort(1, context);
+        }
+    }
+
+    /// Skips the rest of the running `EXIT` trap. The shell exits with the status it had before.
+    pub(super) fn leave_exit_trap(&mut self, context: &mut ProgramContext) {
+        while !self.current_frame().is_exit_trap() {
+            self.pop_frame(context);
+        }
+        self.bash.errexit_applies = false;
+    }
+
+    /// Applies `set -e` without running the `ERR` trap or checking for a condition.
+    pub(super) fn exit_immediately(&mut self, status: i32, context: &mut ProgramContext) {
+        if self.bash.is_interactive() {
+            context.console.notice(INTERACTIVE_ERREXIT);
+            return self.abort(status, context);
+        }
+        self.status = status;
+        self.bash.errexit_applies = false;
+        if !self.start_exit_trap_in_place(context) {
+            self.bash.frames.push(Frame::new([Step::Exit].into()));
+        }
+    }
+
+    pub(super) fn is_in_exit_trap(&self) -> bool {
+        self.bash.frames.iter().any(Frame::is_exit_trap)
+    }
+
+    /// Starts the `EXIT` trap, if there is one. The shell exits once the trap has run.
+    pub(super) fn start_exit_trap(&mut self, context: &mut ProgramContext) -> bool {
+        if self.bash.is_command_string_shell() || self.is_substitution() {
+            self.warn_if_exit_trap_is_redirected(context);
+        }
+        if self.bash.is_command_string_shell() && Version::of(context) == Version::V4_2 {
+            self.drop_local_variables(context);
+        }
+        self.start_exit_trap_in_place(context)
+    }
+
+    /// Like [`Self::start_exit_trap`], but the trap always sees the current local variables.
+    fn start_exit_trap_in_place(&mut self, context: &mut ProgramContext) -> bool {
+        if self.is_in_exit_trap() {
+            return false;
+        }
+        let Some(command) = self.bash.traps.remove("EXIT") else {
+            return false;
+        };
+        let hides_failures =
+            self.is_status_tested() && self.bash.has_option('e') && self.is_substitution();
+        let hides_error_trap = (self.is_substitution() || self.bash.is_command_string_shell())
+            && self
+                .bash
+                .frames
+                .iter()
+                .any(|frame| frame.saved_error_trap.is_some());
+        if hides_failures || hides_error_trap {
+            Expander::new(self, context).warn("what happens if a command in this EXIT trap fails");
+        }
+        // This trap counts `LINENO` from its own first line. `bash -c` has left its loops by now.
+        let has_left_loops = self.bash.is_command_string_shell();
+        for frame in &mut self.bash.frames {
+            frame.line = 1;
+            if has_left_loops {
+                frame.loops.clear();
+            }
+        }
+        self.start_trap(&command, Some(Step::Exit), context);
+        true
+    }
+}
