@@ -140,7 +140,7 @@ fn regular_expressions_that_could_differ_show_a_notice() {
         (JQ_1_7, r#""a" | scan("(a*|b)+")"#, "can be empty"),
         (JQ_1_7, r#""a\n" | test("$\n")"#, "text after $"),
         (JQ_1_7, r#""a\n" | test("(?m)\n^")"#, "the final newline"),
-        (JQ_1_7, r#""a" | test("(" * 9999)"#, "nested this deeply"),
+        (JQ_1_7, r#""a" | test("(a?)" * 51)"#, "more than 50 groups"),
         (JQ_1_5, r#""+" | test("[[:punct:]]")"#, "symbols such as +"),
         (JQ_1_5, r#""a – b" | gsub(" "; "_")"#, "miscounts"),
         (JQ_1_5, r#""a" | gsub("b*"; "")"#, "an empty match"),

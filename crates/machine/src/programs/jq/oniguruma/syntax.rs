@@ -13,8 +13,8 @@ use crate::support::expression::CLASSES;
 /// The largest count allowed in `{…}`. Oniguruma rejects anything larger.
 const REPEAT_MAX: u32 = 100_000;
 
-/// `regex-lite` can't compile anything deeper, and inspecting each level would be slow.
-const DEPTH_MAX: usize = 50;
+/// A search needs memory in proportion to the pattern's size times its number of groups.
+const GROUPS_MAX: usize = 50;
 
 #[derive(Default)]
 pub struct Translation {
@@ -38,6 +38,7 @@ pub fn translate(pattern: &str, flags: &str) -> Result<Translation, RegexError> 
         ignores_whitespace: flags.contains('x'),
         has_late_flags: false,
         depth: 0,
+        group_count: 0,
     };
     translator.output.ignores_case = flags.contains('i');
     while let Some(character) = translator.next_token() {
@@ -65,6 +66,7 @@ struct Translator<'a> {
     has_late_flags: bool,
     /// The number of open groups.
     depth: usize,
+    group_count: usize,
 }
 
 impl<'a> Translator<'a> {
@@ -142,8 +144,9 @@ impl<'a> Translator<'a> {
     }
 
     fn open_group(&mut self) -> Result<(), RegexError> {
-        if self.depth == DEPTH_MAX {
-            return Err("groups nested this deeply".into());
+        self.group_count += 1;
+        if self.group_count > GROUPS_MAX {
+            return Err(format!("more than {GROUPS_MAX} groups").into());
         }
         if ["?=", "?!", "?<=", "?<!"].iter().any(|it| self.eat(it)) {
             return Err("lookahead or lookbehind".into());
