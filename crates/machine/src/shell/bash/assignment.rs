@@ -4,16 +4,12 @@
 //! as to wait for a command substitution.
 
 use super::{
-    Expander, Halt, Version,
+    Expander, Halt, Version, arithmetic,
     array::{Array, Key},
     expansion::{EXPANSION_BYTES_MAX, has_brace_expansion},
     parser::scanner::has_process_substitution,
     predefined,
     variables::{Variable, is_identifier_char, split_reference},
-};
-use crate::{
-    shell::{arithmetic, cmd},
-    system::flavour::Flavour,
 };
 
 /// Limits on an array. A change copies the array, so these keep a runaway loop responsive.
@@ -33,10 +29,6 @@ impl Expander<'_, '_> {
         value: &str,
         appends: bool,
     ) -> Result<(), Halt> {
-        if self.shell.flavour == Flavour::Windows {
-            cmd::set_variable(self.shell, name, value, self.context);
-            return Ok(());
-        }
         if name == "SECONDS" && !self.shell.bash.variables.contains_key(name) {
             let seconds = value.trim().parse().unwrap_or(0);
             self.shell.set_seconds(seconds, self.context);

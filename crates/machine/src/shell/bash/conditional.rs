@@ -1,7 +1,7 @@
 //! The tests in `[[ ... ]]` and `case`.
 
-use super::{Expander, Halt, Shell, Version, variables::split_reference};
-use crate::{kernel::context::ProgramContext, programs::test, shell::arithmetic};
+use super::{Expander, Halt, Shell, Version, arithmetic, variables::split_reference};
+use crate::{kernel::context::ProgramContext, programs::test};
 
 impl Shell {
     /// Returns the step index of the first `case` branch whose pattern matches `word`, or `None` if

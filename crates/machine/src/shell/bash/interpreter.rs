@@ -7,7 +7,7 @@ use dojo_base::program::Outcome;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Expander, Halt, Shell, Version,
+    Expander, Halt, Shell, Version, arithmetic,
     loops::Loop,
     script::{CommandStep, Script, Step},
     variables::Variable,
@@ -17,7 +17,6 @@ use crate::kernel::{
     run::INTERRUPTED,
     streams::{PipeId, Streams},
 };
-use crate::shell::arithmetic;
 
 const FOREGROUND_NOTICE: &str = "In a real shell, a trailing & runs the command in the background. \
     In this lab, the command runs in the foreground, so the prompt returns when the command \

@@ -9,6 +9,7 @@
 //!
 //! This file defines the shell's state, handles input, and prints the shell's own error messages.
 
+mod arithmetic;
 mod array;
 mod assignment;
 mod built_ins;
@@ -53,13 +54,12 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::version::Version;
-pub(super) use self::{
-    array::Key, expansion::Expander, halt::Halt, parser::scanner::split_at_close,
-    variables::is_identifier_char,
-};
 use self::{
+    array::Key,
     built_ins::PendingRead,
     call_stack::Call,
+    expansion::Expander,
+    halt::Halt,
     interpreter::{FRAMES_MAX, Frame},
     script::Script,
     subshells::SubshellKind,

@@ -10,13 +10,9 @@ use super::{
     array::{Array, Key},
     interpreter::Frame,
 };
-use crate::{
-    kernel::{
-        context::{ProgramContext, Variables},
-        environment::{UNSET, has_linux_default},
-    },
-    shell::cmd,
-    system::flavour::Flavour,
+use crate::kernel::{
+    context::{ProgramContext, Variables},
+    environment::{UNSET, has_linux_default},
 };
 
 /// The characters that separate fields when `IFS` is unset.
@@ -144,16 +140,8 @@ impl Bash {
 }
 
 impl Shell {
-    /// Returns a variable's value, or `None` if it's unset. On Windows, this reads cmd's variables,
-    /// because cmd's `set /a` uses the same arithmetic evaluator as Bash.
-    pub(in crate::shell) fn variable(
-        &self,
-        name: &str,
-        context: &ProgramContext,
-    ) -> Option<String> {
-        if self.flavour == Flavour::Windows {
-            return cmd::variable(self, name, context);
-        }
+    /// Returns a variable's value, or `None` if it's unset.
+    pub(super) fn variable(&self, name: &str, context: &ProgramContext) -> Option<String> {
         let variable = self.find_variable(name, context)?;
         variable.element(&Key::Index(0)).map(str::to_owned)
     }

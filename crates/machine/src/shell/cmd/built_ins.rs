@@ -14,18 +14,8 @@ use super::{
 };
 use crate::{
     files::FileError,
-    shell::{
-        arithmetic,
-        bash::{Expander, Halt},
-    },
     support::wording::{ACCESS_DENIED, INCORRECT_SYNTAX, PATH_NOT_FOUND},
 };
-
-/// The `%ERRORLEVEL%` after `set /a` divides by zero.
-const DIVIDE_BY_ZERO_STATUS: i32 = 1_073_750_993;
-
-/// The `%ERRORLEVEL%` after any `set /a` error other than division by zero.
-const MISSING_OPERAND_STATUS: i32 = 1_073_750_988;
 
 impl Interpreter<'_, '_> {
     /// Expands a simple command, then runs it as a built-in or an external program.
@@ -188,27 +178,6 @@ impl Interpreter<'_, '_> {
                     Some(PendingPrompt::Variable(name.to_owned(), text));
             }
             _ => self.fail("set", "usage", 1, INCORRECT_SYNTAX),
-        }
-    }
-
-    /// Runs `set /a`, which evaluates an expression. Prints the result, except in a batch file.
-    fn evaluate_arithmetic(&mut self, tail: &str) {
-        let expression = tail.replace('"', "");
-        match arithmetic::evaluate(&expression, &mut Expander::new(self.shell, self.context)) {
-            Ok(number) => {
-                if !self.shell.cmd.is_in_batch() {
-                    self.context.print(&number.to_string());
-                }
-            }
-            Err(Halt::Error(message)) if message.contains("division by 0") => {
-                self.fail(
-                    "set",
-                    "usage",
-                    DIVIDE_BY_ZERO_STATUS,
-                    "Divide by zero error.",
-                );
-            }
-            Err(_) => self.fail("set", "usage", MISSING_OPERAND_STATUS, "Missing operand."),
         }
     }
 

@@ -5,6 +5,7 @@
 //! [`Interpreter`] pops and runs tasks, which can push more, until it has to wait for a program or
 //! for the user. The stack is part of [`Cmd`], so a lab can be saved in the middle of a batch file.
 
+mod arithmetic;
 mod ast;
 mod batch;
 mod built_ins;
@@ -70,7 +71,7 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
 
 /// Returns the value of an environment variable or a dynamic variable such as `%CD%`. Returns
 /// `None` if the variable is unset.
-pub(super) fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> Option<String> {
+fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> Option<String> {
     if let Some(value) = shell.cmd.get(name) {
         return (!value.is_empty()).then(|| value.to_owned());
     }
@@ -85,7 +86,7 @@ pub(super) fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> O
 }
 
 /// Sets an environment variable. An empty value unsets it.
-pub(super) fn set_variable(shell: &mut Shell, name: &str, value: &str, context: &ProgramContext) {
+fn set_variable(shell: &mut Shell, name: &str, value: &str, context: &ProgramContext) {
     shell.cmd.set(name, value);
     shell.update_derived(&name.to_ascii_uppercase(), value, context.world);
 }

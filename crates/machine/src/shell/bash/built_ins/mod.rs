@@ -21,16 +21,13 @@ use std::collections::BTreeMap;
 
 pub use self::{options::report_no_effect, read::PendingRead};
 use super::{
-    Expander, Halt, Shell, Version,
+    Expander, Halt, Shell, Version, arithmetic,
     assignment::Elements,
     interpreter::{Flow, Frame},
     script::Step,
     variables::split_reference,
 };
-use crate::{
-    kernel::context::ProgramContext, programs::printf, shell::arithmetic,
-    support::integer::parse_integer,
-};
+use crate::{kernel::context::ProgramContext, programs::printf, support::integer::parse_integer};
 
 /// A command whose words have been expanded.
 #[derive(Clone, Copy)]

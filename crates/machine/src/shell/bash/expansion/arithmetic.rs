@@ -5,12 +5,9 @@
 //! 5.2 escapes the result of the first expansion to protect it from the second. Bash 4.2 doesn't.
 
 use super::{Expander, Halt, within_limit};
-use crate::shell::{
-    arithmetic,
-    bash::{
-        Key, Version,
-        parser::scanner::{split_at_close, units},
-    },
+use crate::shell::bash::{
+    Key, Version, arithmetic,
+    parser::scanner::{split_at_close, units},
 };
 
 impl Expander<'_, '_> {

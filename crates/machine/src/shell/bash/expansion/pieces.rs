@@ -3,12 +3,13 @@
 use super::{Expander, Halt, Segment};
 use crate::{
     shell::bash::{
-        Version, is_identifier_char,
+        Version,
         parser::{
             parameters::Expression,
             scanner::first_unit,
             words::{Context, Piece},
         },
+        variables::is_identifier_char,
     },
     support::escapes,
 };
