@@ -146,6 +146,7 @@ fn approximated_behavior_runs_with_a_warning() {
             "export A=1; f() { local A; unset A; }; f",
             "hides an exported one",
         ),
+        (BASH_5, "! { :; } < missing", "this failed redirection"),
         (BASH_4, "readonly r; ((r = 1))", "a failed assignment"),
         (BASH_4, "(set -e; (exit 3))", "a subshell's exit status"),
         (

@@ -98,7 +98,6 @@ impl Shell {
         let Some((name, arguments)) = words.split_first() else {
             // With no command name, the exit status comes from the last command substitution, or is
             // 0 if there wasn't one.
-            self.bash.pipe_statuses.clear();
             if substitutions_used == 0 {
                 self.status = 0;
             }
@@ -125,7 +124,6 @@ impl Shell {
             self.call_function(body, &invocation, streams, context);
             return Ok(Flow::Continue);
         }
-        self.bash.pipe_statuses.clear();
         self.run_with_streams(&invocation, streams, context)
     }
 

@@ -174,6 +174,14 @@ impl Compiler {
         if pipeline.is_negated {
             self.emit(Step::Not);
         }
+        if let [command] = pipeline.commands.as_slice()
+            && matches!(
+                command.kind,
+                CommandKind::Arithmetic(_) | CommandKind::Condition(_)
+            )
+        {
+            self.emit(Step::SetPipeStatus);
+        }
         if let Some(format) = pipeline.timing {
             self.emit(match format {
                 TimeFormat::Default => Step::PrintTime,

@@ -212,6 +212,9 @@ impl Shell {
 
     /// Runs one step, or handles the end of a frame or the failure of the previous command.
     fn advance(&mut self, context: &mut ProgramContext) -> Flow {
+        if self.bash.pipe_statuses.is_empty() {
+            self.bash.pipe_statuses.push(self.status);
+        }
         if let Some(flow) = self.handle_failure(context) {
             return flow;
         }
@@ -228,28 +231,28 @@ impl Shell {
             frame.process_pipes.clear();
         }
 
-        self.bash.errexit_applies = matches!(
+        let sets_pipe_status = matches!(
             step,
-            Step::Command(_)
-                | Step::Pipeline(_)
-                | Step::Subshell(..)
-                | Step::Group(..)
-                | Step::Test(_)
-                | Step::CheckStatus
-                | Step::Arithmetic(_)
+            Step::Command(_) | Step::Pipeline(_) | Step::Subshell(..)
         );
+        self.bash.errexit_applies = sets_pipe_status
+            || matches!(
+                step,
+                Step::Group(..) | Step::Test(_) | Step::CheckStatus | Step::Arithmetic(_)
+            );
         self.report_untraced(&step, context);
         let depth = self.bash.frames.len();
         let had_error_trap = self.bash.traps.contains_key("ERR");
         let result = self.run_step(step, context);
         if self.bash.frames.len() > depth {
             self.bash.frames[depth - 1].predates_error_trap = !had_error_trap;
+            // A function or script has no exit status until it ends.
+            self.bash.errexit_applies = false;
+        } else if sets_pipe_status && matches!(result, Ok(Flow::Continue | Flow::Wait)) {
+            self.bash.reset_pipe_statuses();
         }
-        // A function or script has no exit status until it ends.
-        self.bash.errexit_applies &= self.bash.frames.len() <= depth;
         match result {
             Ok(flow) => {
-                self.bash.is_before_first_command &= !self.bash.errexit_applies;
                 self.bash.substitutions.clear();
                 self.bash.undo_log.clear();
                 flow
@@ -278,7 +281,10 @@ impl Shell {
                 .frames
                 .last()
                 .is_some_and(|caller| !caller.is_trap);
-        self.bash.errexit_applies |= frame.can_return() || is_eval;
+        if frame.can_return() || is_eval {
+            self.bash.errexit_applies = true;
+            self.bash.reset_pipe_statuses();
+        }
         if frame.is_trap {
             self.bash.pipe_statuses = frame.saved_pipe_statuses;
         }
@@ -360,13 +366,15 @@ impl Shell {
                     self.start_subshell(script, streams, context);
                     return Ok(Flow::Wait);
                 }
+                self.warn_about_skipped_command(context);
             }
             Step::Group(script, redirections) => {
                 if let Some(streams) = self.open_redirections(&redirections, 0, context)? {
                     let outer = std::mem::replace(&mut context.streams, streams);
                     self.bash.frames.push(Frame::restoring(script, outer));
-                } else if Version::of(context) == Version::V4_2 {
-                    self.bash.errexit_applies = false;
+                } else {
+                    self.warn_about_skipped_command(context);
+                    self.bash.errexit_applies = Version::of(context) == Version::V5_2;
                 }
             }
             Step::Line(line) => self.current_frame().set_line(line),
@@ -426,6 +434,7 @@ impl Shell {
                 self.status = 0;
             }
             Step::SetStatus(status) => self.status = status,
+            Step::SetPipeStatus => self.bash.reset_pipe_statuses(),
             Step::StartTimer => self.bash.timers.push(context.now()),
             Step::PrintTime => self.print_elapsed_time(context),
             Step::PrintPosixTime => self.print_posix_time(context),

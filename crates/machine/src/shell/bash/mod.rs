@@ -213,7 +213,7 @@ pub(super) struct Bash {
     /// the last stage.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub stage_statuses: Vec<(u32, i32)>,
-    /// The value of `PIPESTATUS`, if the last command was a pipeline.
+    /// The value of `PIPESTATUS`. If it's empty, it's set to `$?` before the next step.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pipe_statuses: Vec<i32>,
     /// Whether this is a script that hasn't run a command yet, so `PIPESTATUS` is unset.
@@ -301,6 +301,13 @@ impl Bash {
         self.captures_file = false;
         self.pending_read = None;
         self.has_yielded = false;
+    }
+
+    /// Discards `PIPESTATUS`, so that the current command's exit status replaces it.
+    fn reset_pipe_statuses(&mut self) {
+        self.pipe_statuses.clear();
+        self.variables.remove("PIPESTATUS");
+        self.is_before_first_command = false;
     }
 
     /// Returns `true` if the `set` option `letter` is enabled, such as `'e'` for `set -e`.

@@ -54,11 +54,8 @@ impl Shell {
             "FUNCNAME" => return self.bash.function_names().map(Variable::new_array),
             "PIPESTATUS" if self.bash.is_before_first_command => return None,
             "PIPESTATUS" => {
-                let statuses = match self.bash.pipe_statuses.as_slice() {
-                    [] => &[self.status],
-                    statuses => statuses,
-                };
-                return Some(Variable::new_array(statuses.iter().map(i32::to_string)));
+                let statuses = self.bash.pipe_statuses.iter().map(i32::to_string);
+                return Some(Variable::new_array(statuses));
             }
             "UID" | "EUID" => {
                 return Some(read_only_integer(

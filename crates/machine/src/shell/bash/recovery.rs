@@ -11,6 +11,13 @@ impl Shell {
     pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
         let changes = std::mem::take(&mut self.bash.undo_log);
         let restarts = halt.restarts_step();
+        let sets_pipe_status = match halt {
+            Halt::Uncaught(_) => self.status == 0 && Version::of(context) == Version::V5_2,
+            _ => !restarts,
+        };
+        if sets_pipe_status {
+            self.bash.reset_pipe_statuses();
+        }
         match halt {
             Halt::NeedsOutput(command) => self.start_substitution(&command, context),
             Halt::NeedsFile(command) => self.start_file_substitution(&command, context),
@@ -67,6 +74,18 @@ impl Shell {
     pub(super) fn warn_about_previous_status(&mut self, context: &mut ProgramContext) {
         if self.status > 1 {
             Expander::new(self, context).warn("the exit status after this error");
+        }
+    }
+
+    /// Call this when a compound command's redirection fails. Real Bash then skips the command's own
+    /// `!` and `PIPESTATUS` update, but the steps don't record which command a `!` belongs to.
+    pub(super) fn warn_about_skipped_command(&mut self, context: &mut ProgramContext) {
+        let frame = self.current_frame();
+        if matches!(
+            frame.script.get(frame.next),
+            Some(Step::Not | Step::SetPipeStatus)
+        ) {
+            Expander::new(self, context).warn("the exit status after this failed redirection");
         }
     }
 

@@ -78,6 +78,9 @@ pub enum Step {
     DefineFunction(String, Script),
     #[serde(rename = "status")]
     SetStatus(i32),
+    /// Copies `$?` to `PIPESTATUS` for `[[ ... ]]` or `((...))`. Unlike other commands, they set it
+    /// after any `!` or `ERR` trap.
+    SetPipeStatus,
     /// Records the start time for the `time` keyword.
     #[serde(rename = "timer")]
     StartTimer,
