@@ -154,6 +154,13 @@ fn modified_lab_with_a_running_trap_is_rejected_or_usable() {
     assert_lab_survives(&terminal.lab.save());
 }
 
+#[test]
+fn modified_lab_with_a_running_eval_is_rejected_or_usable() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    terminal.play(&["eval '(set -e; read n; readonly r; let r=1; true | false || ((1)); echo $n ${PIPESTATUS[@]})' || echo failed"]);
+    assert_lab_survives(&terminal.lab.save());
+}
+
 /// Returns a lab saved partway through `deleteUser`, while CMU waits for input or a slow HSM.
 fn save_during_delete_user(fault: Fault, setup_lines: &[&str]) -> String {
     let mut terminal = Terminal::cmu(Preset::Single);

@@ -43,6 +43,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         "deleteUser success on server 2(10.0.1.12)",
     ),
     ("bash-error-trap", &["kim"], "outer\n0 1\n"),
+    ("bash-tested-eval", &["kim"], "kim 0\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
         "bash-hashed",

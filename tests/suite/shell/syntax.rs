@@ -147,6 +147,13 @@ fn approximated_behavior_runs_with_a_warning() {
             "hides an exported one",
         ),
         (BASH_5, "! { :; } < missing", "this failed redirection"),
+        (BASH_4, "eval 'set +e' || :", "set -e when eval or source"),
+        (
+            BASH_5,
+            "eval 'trap - ERR' || :",
+            "the ERR trap when eval or source",
+        ),
+        (BASH_4, "cat <(trap)", "the traps that Bash 4.2 lists"),
         (BASH_4, "readonly r; ((r = 1))", "a failed assignment"),
         (BASH_4, "(set -e; (exit 3))", "a subshell's exit status"),
         (

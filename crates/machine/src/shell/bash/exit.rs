@@ -16,6 +16,10 @@ impl Shell {
     /// Exits because of `set -e`. Unlike `exit`, this can end the running functions before the `EXIT`
     /// trap starts.
     pub(super) fn exit_on_error(&mut self, context: &mut ProgramContext) -> Flow {
+        if self.bash.is_interactive() {
+            self.exit_immediately(self.status, context);
+            return Flow::Continue;
+        }
         let is_compound = matches!(
             self.bash.subshell_kind,
             Some(SubshellKind::Parentheses | SubshellKind::CompoundStage)

@@ -79,7 +79,8 @@ pub struct Frame {
     /// The value of `PIPESTATUS` to restore when the trap ends.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub saved_pipe_statuses: Vec<i32>,
-    /// Whether the call that this frame is waiting for began with no `ERR` trap, and so can't trigger one.
+    /// Whether there was no `ERR` trap when this frame's current call started. If the callee sets one
+    /// and then fails, the call doesn't trigger it.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub predates_error_trap: bool,
     /// What to add to the script's line numbers. Text from `eval` or a trap starts on the line of
@@ -443,7 +444,6 @@ impl Shell {
             Step::RequireExtglob if !self.bash.has_named_option("extglob") => {
                 self.abort_with_notice(EXTGLOB_NOTICE, context);
             }
-            // The `ERR` trap may have turned off `set -e`.
             Step::ExitOnError if self.bash.has_option('e') => {
                 return Ok(self.exit_on_error(context));
             }

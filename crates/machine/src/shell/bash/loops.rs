@@ -143,11 +143,11 @@ impl Shell {
         let mut levels = levels.max(1);
         while self.current_frame().loops.len() < levels && self.has_outer_loop(version) {
             // Leaving a trap skips the rest of it, but doesn't cancel a pending exit.
-            if matches!(
-                self.current_frame().script.last(),
-                Some(Step::Exit | Step::ExitOnError)
-            ) {
-                return;
+            let has_errexit = self.bash.has_option('e');
+            match self.current_frame().script.last() {
+                Some(Step::Exit) => return,
+                Some(Step::ExitOnError) if has_errexit => return,
+                _ => {}
             }
             self.status = self
                 .current_frame()

@@ -203,6 +203,9 @@ pub(super) struct Bash {
     /// Whether this is a subshell that was started as part of a condition.
     #[serde(skip_serializing_if = "Not::not")]
     is_in_condition: bool,
+    /// The parent's [`Shell::is_in_tested_script`] when this subshell started.
+    #[serde(skip_serializing_if = "Not::not")]
+    is_parent_in_tested_script: bool,
     /// Whether this is a subshell that exits on a `break` or `continue` for its parent's loop.
     #[serde(skip_serializing_if = "Not::not")]
     is_in_parent_loop: bool,

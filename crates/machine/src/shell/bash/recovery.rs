@@ -58,15 +58,29 @@ impl Shell {
         }
     }
 
-    /// Returns `true` if `set -e` applies to a strict or fatal error. The only exception is in `eval` or
-    /// a sourced file whose own status is being tested.
+    /// Returns `true` if `set -e` applies to a strict or fatal error.
     pub(super) fn exits_on_strict_error(&self) -> bool {
+        self.bash.has_option('e') && !self.is_in_tested_script()
+    }
+
+    /// Returns `true` inside an `eval` or `source` command whose own status is being tested, as in
+    /// `source lib || exit`. Bash suspends `set -e` and the `ERR` trap until that command ends.
+    pub(super) fn is_in_tested_script(&self) -> bool {
         let frames = &self.bash.frames;
-        let is_guarded = frames
-            .iter()
-            .rposition(is_nested_script)
-            .is_some_and(|index| index > 0 && self.has_condition_in(&frames[..index]));
-        self.bash.has_option('e') && !is_guarded
+        self.bash.is_parent_in_tested_script
+            || frames
+                .iter()
+                .rposition(is_nested_script)
+                .is_some_and(|index| index > 0 && self.has_condition_in(&frames[..index]))
+    }
+
+    /// Call this when a command uses a `setting` that Bash might have suspended.
+    pub(super) fn warn_in_tested_script(&mut self, setting: &str, context: &mut ProgramContext) {
+        if self.is_in_tested_script() {
+            Expander::new(self, context).warn(&format!(
+                "{setting} when eval or source is part of a condition"
+            ));
+        }
     }
 
     /// Call this before an error ends a process with status 1. Depending on the error and the version,

@@ -44,6 +44,7 @@ impl Shell {
     ) -> PipelineStage {
         let mut shell = self.clone();
         shell.bash.is_in_condition = self.is_status_tested();
+        shell.bash.is_parent_in_tested_script = self.is_in_tested_script();
         shell.bash.is_in_parent_loop =
             (version == Version::V4_2 || self.bash.capture.is_some()) && self.is_in_loop(version);
         if kind == SubshellKind::CommandSubstitution

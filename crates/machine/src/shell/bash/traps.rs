@@ -33,17 +33,14 @@ impl Shell {
             return None;
         }
 
-        let exits = self.bash.has_option('e');
-        if let Some(command) = self.error_trap() {
-            let exit = (exits && !self.bash.is_interactive()).then_some(Step::ExitOnError);
-            self.start_trap(&command, exit, context);
-            Some(Flow::Continue)
-        } else if exits && self.bash.is_interactive() {
-            self.exit_immediately(self.status, context);
-            Some(Flow::Continue)
-        } else {
-            exits.then(|| self.exit_on_error(context))
-        }
+        let Some(command) = self.error_trap() else {
+            return self
+                .bash
+                .has_option('e')
+                .then(|| self.exit_on_error(context));
+        };
+        self.start_trap(&command, Some(Step::ExitOnError), context);
+        Some(Flow::Continue)
     }
 
     /// Returns `true` if the current command is part of a condition (`if`, `while`, `&&`, `||`, or
@@ -73,8 +70,8 @@ impl Shell {
     fn error_trap(&self) -> Option<String> {
         let command = self.bash.traps.get("ERR")?;
         let frames = &self.bash.frames;
-        let is_too_new = frames.last().is_some_and(|frame| frame.predates_error_trap);
-        (!self.is_in_error_or_signal_trap() && !is_too_new).then(|| command.clone())
+        let was_set_during_call = frames.last().is_some_and(|frame| frame.predates_error_trap);
+        (!self.is_in_error_or_signal_trap() && !was_set_during_call).then(|| command.clone())
     }
 
     /// Handles Ctrl-C. A script that traps `INT` continues after running the trap.
@@ -93,11 +90,11 @@ impl Shell {
         }
     }
 
-    /// Returns the status for `exit` or `return` without an argument. That's `$?`, except in a trap that
-    /// satisfies `is_wanted`, whose own commands don't count.
+    /// Returns the status for `exit` or `return` without an argument. That's normally `$?`. Inside a trap
+    /// that matches `predicate`, it's the value that `$?` had before the trap started.
     pub(super) fn implicit_status(
         &mut self,
-        is_wanted: fn(&Frame) -> bool,
+        predicate: fn(&Frame) -> bool,
         context: &mut ProgramContext,
     ) -> i32 {
         if self
@@ -108,12 +105,12 @@ impl Shell {
             Expander::new(self, context)
                 .warn("exit or return without a status in a trap's subshell");
         }
-        self.status_before_trap(is_wanted).unwrap_or(self.status)
+        self.status_before_trap(predicate).unwrap_or(self.status)
     }
 
-    /// Returns the value that `$?` had before the innermost running trap that satisfies `is_wanted`.
-    pub(super) fn status_before_trap(&self, is_wanted: fn(&Frame) -> bool) -> Option<i32> {
-        let frame = self.bash.frames.iter().rfind(|frame| is_wanted(frame))?;
+    /// Returns the value that `$?` had before the innermost running trap that satisfies `predicate`.
+    pub(super) fn status_before_trap(&self, predicate: fn(&Frame) -> bool) -> Option<i32> {
+        let frame = self.bash.frames.iter().rfind(|frame| predicate(frame))?;
         frame.status_before_trap()
     }
 

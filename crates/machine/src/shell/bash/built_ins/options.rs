@@ -95,6 +95,10 @@ impl Shell {
         enables: bool,
         context: &mut ProgramContext,
     ) -> Result<bool, Halt> {
+        // Bash 5.2 keeps the option suspended even if it's set again, except in a substitution.
+        if name == "errexit" && (Version::of(context) == Version::V4_2 || self.is_substitution()) {
+            self.warn_in_tested_script("set -e", context);
+        }
         if let Some((letter, _)) = LETTERS.iter().find(|(_, other)| *other == name) {
             self.bash.options.retain(|enabled| enabled != *letter);
             self.bash.options.extend(enables.then_some(letter));

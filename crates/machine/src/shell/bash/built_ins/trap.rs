@@ -4,7 +4,7 @@ use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Halt, quoting},
+        bash::{Expander, Halt, SubshellKind, Version, quoting},
     },
     support::integer::parse_integer,
 };
@@ -47,7 +47,16 @@ impl Shell {
         if flags.has('l') {
             return Err(Halt::Unsupported("trap -l".to_owned()));
         }
+        let is_error_trap = |text: &String| text.eq_ignore_ascii_case("ERR");
+        if flags.operands.is_empty() || flags.operands.iter().any(is_error_trap) {
+            self.warn_in_tested_script("the ERR trap", context);
+        }
         if flags.operands.is_empty() {
+            if self.bash.subshell_kind == Some(SubshellKind::ProcessSubstitution)
+                && Version::of(context) == Version::V4_2
+            {
+                Expander::new(self, context).warn("the traps that Bash 4.2 lists in <(…)");
+            }
             for name in conditions() {
                 self.print_trap(&name, context);
             }
