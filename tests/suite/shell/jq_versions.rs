@@ -201,6 +201,17 @@ fn nulls_errors_and_empty_input_follow_each_version() {
         (r#"jq -n '(try 1) + "a"' 2> /dev/null; echo $?"#, "0", "5"),
         ("echo '[1' | jq . 2> /dev/null; echo $?", "0", "5"),
         ("jq -n '[[1, 1, 0], [2]] | any(.[] == 1)'", "false", "true"),
+        (
+            r#"jq -n '{} | try .[try 1 catch "a"] catch 2'"#,
+            "null",
+            "2",
+        ),
+        ("jq -n 'try ((try .a) |= error(1)) catch 2'", "null", "2"),
+        (
+            "jq -n '[1] | try first(.[0, error(2)]) catch .'",
+            "1\n2",
+            "1",
+        ),
         ("echo | jq -e .; echo $?", "0", "4"),
         ("echo 1 | jq &> /dev/null; echo $?", "2", "0"),
     ] {
@@ -225,7 +236,19 @@ fn unusual_arguments_show_a_notice() {
         (JQ_1_7, "reduce 1 as $x (0, 1; .)", "an initial state"),
         (JQ_1_7, "[range(20000)] | .[.]", "cannot allocate"),
         (JQ_1_5, "{(null): 1}", "an object key"),
-        (JQ_1_5, "{} | .[try 1]", "hide a later error"),
+        (JQ_1_5, "until(try true; .)", "with try or ?"),
+        (
+            JQ_1_7,
+            "until(true, error(1); .)",
+            "an error after its result",
+        ),
+        (JQ_1_7, "label $x | (try break $x), 1", "stopping early"),
+        (JQ_1_7, ". as {(null): $x} | 1", "an object key"),
+        (
+            JQ_1_5,
+            r#""a" | sub("a"; "b"; "", "i")"#,
+            "multiple results",
+        ),
         (JQ_1_7, r#"limit("1"; 2)"#, "isn't a number"),
         (JQ_1_7, "path(. as $x | $x)", "as a path"),
     ] {

@@ -16,7 +16,7 @@ def walk(f):
   (if type == "object" then map_values(walk(f)) elif type == "array" then map(walk(f)) else . end)
   | f;
 def sub($re; f; $flags): . as $text | _match($re; $flags; "sub") as $m
-  | [$m.found[] | [.before + (.names | f)]] | transpose
+  | [$m.found[] | [.before + [.names | f][]]] | transpose
   | if . == [] then $text else .[] | add + $m.rest end;
 def sub($re; f): sub($re; f; "");
 def gsub($re; f; $flags): sub($re; f; $flags + "g");

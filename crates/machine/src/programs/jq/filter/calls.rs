@@ -43,50 +43,54 @@ impl Interpreter<'_> {
         &self,
         term: &'t Term<'t>,
         parts: &'t [(Part<Term<'t>>, Opt)],
-        mut input: Item,
+        input: Item,
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
         let Some(((part, optional), earlier)) = parts.split_last() else {
             return self.eval(term, input, scope, emit);
         };
-        let mut keys = self.keys(part, &input, scope)?.into_iter().peekable();
-        while let Some(key) = keys.next() {
-            // Indexing consumes the input, so copy it for every key except the last.
-            let input = if keys.peek().is_some() {
-                self.copy(&input)?
-            } else {
-                std::mem::take(&mut input)
-            };
+        let mut apply = |input: Item, key: Option<&Value>| {
             self.nested(|| {
                 self.eval_path(term, earlier, input, scope, &mut |item| {
-                    self.follow(item, key.as_ref(), matches!(optional, Opt::Optional), emit)
+                    self.follow(item, key, matches!(optional, Opt::Optional), emit)
                 })
-            })?;
+            })
+        };
+        match part {
+            Part::Range(None, None) => apply(input, None),
+            // Most keys are constants. They have one result, so the input doesn't have to be copied.
+            Part::Index(key) if is_constant(key) => {
+                let key = self.only_value("a key", key, Item::default(), scope)?;
+                apply(input, Some(&key))
+            }
+            Part::Index(key) => self.eval(key, self.copy_untracked(&input)?, scope, &mut |key| {
+                apply(self.copy(&input)?, Some(&key.value))
+            }),
+            Part::Range(start, end) => {
+                self.slice_bound(start.as_ref(), &input, scope, &mut |start| {
+                    self.slice_bound(end.as_ref(), &input, scope, &mut |end| {
+                        // This is how jq represents a slice in a path.
+                        let key = serde_json::json!({ "start": start.value, "end": end.value });
+                        apply(self.copy(&input)?, Some(&key))
+                    })
+                })
+            }
         }
-        Ok(())
     }
 
-    /// Evaluates one part of a path. `None` stands for `[]`.
-    fn keys<'t>(
+    /// Evaluates one side of `[start:end]`. An omitted bound is `null`.
+    fn slice_bound<'t>(
         &self,
-        part: &'t Part<Term<'t>>,
+        bound: Option<&'t Term<'t>>,
         input: &Item,
         scope: &Scope<'t>,
-    ) -> Result<Vec<Option<Value>>, Unwind> {
-        let values = |term| self.collect_values(term, self.input_for(term, input)?, scope);
-        let bound =
-            |term: &'t Option<Term<'t>>| term.as_ref().map_or(Ok(vec![Value::Null]), values);
-        let keys = match part {
-            Part::Range(None, None) => return Ok(vec![None]),
-            Part::Index(term) => values(term)?,
-            Part::Range(start, end) => {
-                let (starts, ends) = (bound(start)?, bound(end)?);
-                self.charge(starts.len().saturating_mul(ends.len()))?;
-                slice_keys(&starts, &ends)
-            }
-        };
-        Ok(keys.into_iter().map(Some).collect())
+        emit: Emit,
+    ) -> EvalResult {
+        match bound {
+            Some(term) => self.eval(term, self.input_for(term, input)?, scope, emit),
+            None => emit(Item::default()),
+        }
     }
 
     /// Emits the child of `item` at `key`, or every child if there's no key.
@@ -189,10 +193,9 @@ impl Interpreter<'_> {
                 })
             }
             ("env", []) => emit(template.derive(self.environment_object())),
-            ("path", [term]) => self
-                .collect_paths(term, input.value, scope)?
-                .into_iter()
-                .try_for_each(|path| emit(template.derive(path))),
+            ("path", [term]) => self.for_each_path(term, input.value, scope, &mut |path| {
+                emit(template.derive(path))
+            }),
             ("getpath", [path]) if !matches!(input.path, Path::Untracked) => {
                 self.eval(path, self.copy_untracked(&input)?, scope, &mut |keys| {
                     let keys = keys.value.as_array().cloned().unwrap_or_default();
@@ -244,6 +247,10 @@ impl Interpreter<'_> {
             }
             ("sort_by" | "group_by", [term]) => {
                 let Value::Array(array) = input.value else {
+                    // jq runs `term` on an object's values before it rejects the object.
+                    for value in input.value.as_object().into_iter().flat_map(Map::values) {
+                        self.collect_values(term, self.copy_value(value)?, scope)?;
+                    }
                     return Err(unsortable_error(&input.value));
                 };
                 let mut keyed = Vec::with_capacity(array.len());
@@ -315,12 +322,26 @@ impl Interpreter<'_> {
         input: Item,
         scope: &Scope<'t>,
     ) -> Result<Value, Unwind> {
-        let Ok([value]) = <[Value; 1]>::try_from(self.collect_values(term, input, scope)?) else {
-            return Err(Unwind::Unsupported(format!(
-                "{role} with zero or multiple results in jq"
-            )));
-        };
-        Ok(value)
+        let unsupported = |problem| Unwind::Unsupported(format!("{role} with {problem} in jq"));
+        let outer_tries = self.open_tries.get();
+        let mut value = None;
+        let result = self.eval(term, input, scope, &mut |item| {
+            // Such a `try` would catch errors that happen after this function returns.
+            if self.open_tries.get() > outer_tries {
+                return Err(unsupported("try or ?"));
+            }
+            match value.replace(item.value) {
+                Some(_) => Err(unsupported("multiple results")),
+                None => Ok(()),
+            }
+        });
+        match (value, result) {
+            (Some(_), Err(Unwind::Error(_) | Unwind::Break(_))) => {
+                Err(unsupported("an error after its result"))
+            }
+            (_, Err(unwind)) => Err(unwind),
+            (value, Ok(())) => value.ok_or_else(|| unsupported("no result")),
+        }
     }
 
     /// In jq 1.5, raising `null` is the same as `empty`.
@@ -419,18 +440,6 @@ impl Interpreter<'_> {
             ),
         }
     }
-}
-
-/// Builds a `{"start": ..., "end": ...}` object for each combination of slice bounds. jq uses these
-/// objects to represent slices in paths.
-fn slice_keys(starts: &[Value], ends: &[Value]) -> Vec<Value> {
-    let mut keys = Vec::new();
-    for start in starts {
-        for end in ends {
-            keys.push(serde_json::json!({ "start": start, "end": end }));
-        }
-    }
-    keys
 }
 
 /// Sorts `(key, value)` pairs by key, and returns an array of the values. If `is_grouped` is set,

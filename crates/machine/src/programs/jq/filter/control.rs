@@ -42,14 +42,18 @@ impl Interpreter<'_> {
             scope,
         )?;
         let template = input.template();
-        for value in self.collect_values(source, Item::untracked(input.value), scope)? {
-            let scope = self.bind(pattern, &value, scope)?;
-            state = self
-                .collect_values(&arguments[1], Item::untracked(state), &scope)?
-                .pop()
-                .unwrap_or_default();
-            check_depth(&state)?;
-        }
+        self.eval(source, Item::untracked(input.value), scope, &mut |item| {
+            let scope = self.bind(pattern, &item.value, scope)?;
+            self.eval(
+                &arguments[1],
+                Item::untracked(state.take()),
+                &scope,
+                &mut |next| {
+                    state = next.value;
+                    check_depth(&state)
+                },
+            )
+        })?;
         emit(template.derive(state))
     }
 
@@ -113,13 +117,10 @@ impl Interpreter<'_> {
         let downstream_error = OnceCell::new();
         let result = self.eval(term, input, scope, &mut |item| {
             if self.version == Version::V1_5 {
-                self.has_open_try.set(true);
-                return emit(item).map_err(|unwind| match unwind {
-                    Unwind::Break(_) => {
-                        Unwind::Unsupported("stopping early inside try or ? in jq 1.5".to_owned())
-                    }
-                    other => other,
-                });
+                self.open_tries.update(|count| count + 1);
+                let result = emit(item);
+                self.open_tries.update(|count| count - 1);
+                return result;
             }
             emit(item).map_err(|unwind| {
                 let _ = downstream_error.set(unwind);
@@ -130,6 +131,10 @@ impl Interpreter<'_> {
         match (downstream_error.into_inner(), result) {
             (Some(unwind), _) => Err(unwind),
             (None, Err(Unwind::Error(error))) => Ok(Some(error)),
+            // Real jq implements `break` as an error with an internal value, which `try` would catch.
+            (None, Err(Unwind::Break(_))) => Err(Unwind::Unsupported(
+                "stopping early inside try or ? in jq".to_owned(),
+            )),
             (None, result) => result.map(|()| None),
         }
     }

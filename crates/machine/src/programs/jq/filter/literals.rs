@@ -53,34 +53,28 @@ impl Interpreter<'_> {
         };
 
         self.eval(key, self.input_for(key, input)?, scope, &mut |key_item| {
-            let (name, variable_value) = match (key, value) {
-                // `{$x}` is short for `{x: $x}`.
-                (Term::Var(name), None) => (name[1..].to_owned(), Some(key_item.value)),
-                _ => match key_item.value {
-                    Value::String(name) => (name, None),
-                    other => {
-                        let message =
-                            format!("Object keys must be strings, not {}", describe(&other));
-                        return Err(message.into());
-                    }
-                },
-            };
-
-            let mut add = |value: Value| {
+            let mut add = |key: &Value, value: Value| {
+                let name = key
+                    .as_str()
+                    .ok_or_else(|| format!("Object keys must be strings, not {}", describe(key)))?;
                 let mut object = partial.clone();
-                object.insert(name.clone(), value);
+                object.insert(name.to_owned(), value);
                 self.charge(object.len())?;
                 self.nested(|| self.object(rest, object, input, scope, emit))
             };
-            match (variable_value, value) {
-                (Some(value), _) => add(value),
-                (None, Some(term)) => {
+            match (key, value) {
+                (_, Some(term)) => {
                     self.eval(term, self.input_for(term, input)?, scope, &mut |item| {
-                        add(item.value)
+                        add(&key_item.value, item.value)
                     })
                 }
+                // `{$x}` is short for `{x: $x}`.
+                (Term::Var(name), None) => add(&name[1..].into(), key_item.value),
                 // `{a}` is short for `{a: .a}`.
-                (None, None) => add(index(self.copy(input)?.value, &name.as_str().into())?),
+                (_, None) => add(
+                    &key_item.value,
+                    index(self.copy(input)?.value, &key_item.value)?,
+                ),
             }
         })
     }

@@ -222,7 +222,7 @@ impl<'t> Filter<'t> {
             steps: Cell::default(),
             depth: Cell::default(),
             label_count: Cell::default(),
-            has_open_try: Cell::default(),
+            open_tries: Cell::default(),
             has_followed_path: Cell::default(),
         };
 
@@ -235,16 +235,10 @@ impl<'t> Filter<'t> {
             scope = extend_scope(name, BindingKind::Value(value.clone()), &scope);
         }
 
-        let result = interpreter.eval(&self.term, Item::untracked(input), &scope, &mut |item| {
+        interpreter.eval(&self.term, Item::untracked(input), &scope, &mut |item| {
             emit(item.value);
             Ok(())
-        });
-        match result {
-            Err(Unwind::Error(_)) if interpreter.has_open_try.get() => Err(Unwind::Unsupported(
-                "how try or ? in jq 1.5 can hide a later error".to_owned(),
-            )),
-            result => result,
-        }
+        })
     }
 }
 
@@ -256,9 +250,8 @@ struct Interpreter<'r> {
     steps: Cell<usize>,
     depth: Cell<usize>,
     label_count: Cell<usize>,
-    /// Whether a `try` has produced a result in jq 1.5. Some results are collected before they're used,
-    /// so an error that real jq would catch can happen after the `try` has ended here.
-    has_open_try: Cell<bool>,
+    /// In jq 1.5, the number of `try` expressions whose results are still being processed.
+    open_tries: Cell<usize>,
     /// Whether a tracked path has been extended since `check_condition` last cleared this.
     has_followed_path: Cell<bool>,
 }
@@ -414,12 +407,10 @@ impl Interpreter<'_> {
         emit: Emit,
     ) -> EvalResult {
         let template = input.template();
-        let had_open_try = self.has_open_try.get();
         let values = match term {
             None => Vec::new(),
             Some(term) => self.collect_values(term, Item::untracked(input.value), scope)?,
         };
-        self.has_open_try.set(had_open_try);
         emit(template.derive(values.into()))
     }
 
@@ -553,6 +544,7 @@ fn iterate(item: Item, emit: Emit) -> EvalResult {
 fn is_constant(term: &Term) -> bool {
     match term {
         Term::Num(_) | Term::Var(_) => true,
+        Term::Neg(term) => is_constant(term),
         Term::Str(_, parts) => !parts.iter().any(|part| matches!(part, StrPart::Term(_))),
         _ => false,
     }

@@ -154,41 +154,38 @@ impl Interpreter<'_> {
     ) -> Result<Value, Unwind> {
         let mut value = self.copy(input)?.value;
         let mut deleted = Vec::new();
-        for path in self.collect_paths(paths, self.copy(input)?.value, scope)? {
-            self.charge(weight(&value))?;
-            let old = self.apply_function("getpath", value.clone(), std::slice::from_ref(&path))?;
-            match transform(old)? {
-                Some(new) => value = self.apply_function("setpath", value, &[path, new])?,
-                None => deleted.push(path),
-            }
-        }
+        self.for_each_path(paths, self.copy(input)?.value, scope, &mut |path| {
+            // If a `try` in `paths` catches an error from here, jq 1.5 continues with `null`.
+            let before = value.take();
+            let copy = self.copy_value(&before)?.value;
+            let old = self.apply_function("getpath", copy, std::slice::from_ref(&path))?;
+            value = if let Some(new) = transform(old)? {
+                self.apply_function("setpath", before, &[path, new])?
+            } else {
+                deleted.push(path);
+                before
+            };
+            Ok(())
+        })?;
         self.apply_function("delpaths", value, &[deleted.into()])
     }
 
-    /// Evaluates `path(term)`. Returns one path per result, each as an array of keys.
-    pub(super) fn collect_paths<'t>(
+    /// Evaluates `path(term)`, and passes each path to `emit` as an array of keys.
+    pub(super) fn for_each_path<'t>(
         &self,
         term: &'t Term<'t>,
-        input: Value,
+        value: Value,
         scope: &Scope<'t>,
-    ) -> Result<Vec<Value>, Unwind> {
-        let mut paths = Vec::new();
-        self.eval(
-            term,
-            Item {
-                value: input,
-                path: Path::Keys(Vec::new()),
-            },
-            scope,
-            &mut |item| match item.path {
-                Path::Keys(keys) => {
-                    paths.push(keys.into());
-                    self.charge(1)
-                }
-                _ => Err(invalid_path_error(&item.value)),
-            },
-        )?;
-        Ok(paths)
+        emit: &mut dyn FnMut(Value) -> EvalResult,
+    ) -> EvalResult {
+        let input = Item {
+            value,
+            path: Path::Keys(Vec::new()),
+        };
+        self.eval(term, input, scope, &mut |item| match item.path {
+            Path::Keys(keys) => self.nested(|| emit(keys.into())),
+            _ => Err(invalid_path_error(&item.value)),
+        })
     }
 }
 

@@ -85,7 +85,6 @@ impl<'t> Parser<'t> {
         let needs_value = self.token.text == "(" || (is_1_5 && self.token.kind == Kind::Keyword);
         let allows_value = !is_1_5 || self.token.kind != Kind::Variable;
         let key = self.key()?;
-        check_key(&key, self.version)?;
         if allows_value && self.eat(":") {
             Ok((key, Some(self.nested(Self::entry_value)?)))
         } else if needs_value {
@@ -102,7 +101,9 @@ impl<'t> Parser<'t> {
             _ if self.token.starts_string() => self.string(),
             _ => {
                 self.expect("(")?;
-                self.expression_until(")")
+                let key = self.expression_until(")")?;
+                check_key(&key, self.version)?;
+                Ok(key)
             }
         }
     }
