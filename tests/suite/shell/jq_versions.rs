@@ -212,6 +212,7 @@ fn nulls_errors_and_empty_input_follow_each_version() {
             "1\n2",
             "1",
         ),
+        ("jq -nc '[1] | try path(getpath([0])) catch 2'", "2", "[0]"),
         ("echo | jq -e .; echo $?", "0", "4"),
         ("echo 1 | jq &> /dev/null; echo $?", "2", "0"),
     ] {
@@ -250,7 +251,12 @@ fn unusual_arguments_show_a_notice() {
             "multiple results",
         ),
         (JQ_1_7, r#"limit("1"; 2)"#, "isn't a number"),
-        (JQ_1_7, "path(. as $x | $x)", "as a path"),
+        (JQ_1_7, "path(. as $x | $x)", "a variable or computed value"),
+        (JQ_1_5, "1 | length |= 2", "a variable or computed value"),
+        (JQ_1_5, "path(.a as $x | .b)", "this condition or variable"),
+        (JQ_1_7, "path(. as [$x] | .)", "destructuring in a jq path"),
+        (JQ_1_7, "[1] | path(index(1))", "indices in a jq path"),
+        (JQ_1_7, "path(until(true; .a))", "until in a jq path"),
     ] {
         let output = run(preset, &format!("jq -n '{filter}'"));
         assert!(output.contains(cause), "{filter}: {output}");

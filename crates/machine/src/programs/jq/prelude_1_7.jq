@@ -13,8 +13,8 @@ def nth($n; f):
   if $n < 0 then error("nth doesn't support negative indices")
   else [limit($n + 1; f)][$n:][] end;
 def walk(f):
-  (if type == "object" then map_values(walk(f)) elif type == "array" then map(walk(f)) else . end)
-  | f;
+  def visit: (if type == "object" then .[] |= visit elif type == "array" then [.[] | visit] end) | f;
+  visit;
 def sub($re; f; $flags): . as $text | _match($re; $flags; "sub") as $m
   | [$m.found[] | [.before + [.names | f][]]] | transpose
   | if . == [] then $text else .[] | add + $m.rest end;

@@ -1,4 +1,4 @@
-//! The parts of the `jq` interpreter that handle destructuring, paths, and function calls.
+//! The parts of the `jq` interpreter that handle destructuring and function calls.
 
 use super::*;
 
@@ -34,94 +34,6 @@ impl Interpreter<'_> {
                 }
                 Ok(scope)
             }
-        }
-    }
-
-    /// Evaluates `term` followed by a path, as in `f.a[0]`. Each index runs on the original input, and
-    /// before everything to its left, so `.[][0, 1]` produces all of the first elements first.
-    pub(super) fn eval_path<'t>(
-        &self,
-        term: &'t Term<'t>,
-        parts: &'t [(Part<Term<'t>>, Opt)],
-        input: Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        let Some(((part, optional), earlier)) = parts.split_last() else {
-            return self.eval(term, input, scope, emit);
-        };
-        let mut apply = |input: Item, key: Option<&Value>| {
-            self.nested(|| {
-                self.eval_path(term, earlier, input, scope, &mut |item| {
-                    self.follow(item, key, matches!(optional, Opt::Optional), emit)
-                })
-            })
-        };
-        match part {
-            Part::Range(None, None) => apply(input, None),
-            // Most keys are constants. They have one result, so the input doesn't have to be copied.
-            Part::Index(key) if is_constant(key) => {
-                let key = self.only_value("a key", key, Item::default(), scope)?;
-                apply(input, Some(&key))
-            }
-            Part::Index(key) => self.eval(key, self.copy_untracked(&input)?, scope, &mut |key| {
-                apply(self.copy(&input)?, Some(&key.value))
-            }),
-            Part::Range(start, end) => {
-                self.slice_bound(start.as_ref(), &input, scope, &mut |start| {
-                    self.slice_bound(end.as_ref(), &input, scope, &mut |end| {
-                        // This is how jq represents a slice in a path.
-                        let key = serde_json::json!({ "start": start.value, "end": end.value });
-                        apply(self.copy(&input)?, Some(&key))
-                    })
-                })
-            }
-        }
-    }
-
-    /// Evaluates one side of `[start:end]`. An omitted bound is `null`.
-    fn slice_bound<'t>(
-        &self,
-        bound: Option<&'t Term<'t>>,
-        input: &Item,
-        scope: &Scope<'t>,
-        emit: Emit,
-    ) -> EvalResult {
-        match bound {
-            Some(term) => self.eval(term, self.input_for(term, input)?, scope, emit),
-            None => emit(Item::default()),
-        }
-    }
-
-    /// Emits the child of `item` at `key`, or every child if there's no key.
-    fn follow(&self, item: Item, key: Option<&Value>, is_optional: bool, emit: Emit) -> EvalResult {
-        if matches!(item.path, Path::Keys(_)) {
-            self.has_followed_path.set(true);
-        }
-        let Some(key) = key else {
-            let is_skipped =
-                is_optional && !matches!(item.value, Value::Array(_) | Value::Object(_));
-            return if is_skipped {
-                Ok(())
-            } else {
-                iterate(item, &mut |child| self.nested(|| emit(child)))
-            };
-        };
-        if matches!(item.path, Path::Computed) {
-            return Err(invalid_access_error(&item.value, Some(key)));
-        }
-        if self.version == Version::V1_5 && key.as_f64().is_some_and(|it| it.fract() != 0.0) {
-            return Err(Unwind::Unsupported(
-                "a fractional index in jq 1.5".to_owned(),
-            ));
-        }
-        if key.is_array() {
-            self.charge_comparisons(&item.value, key)?;
-        }
-        match index(item.value, key) {
-            Ok(found) => emit(Item::child(&item.path, key, found)?),
-            Err(_) if is_optional => Ok(()),
-            Err(message) => Err(message.into()),
         }
     }
 
@@ -196,14 +108,8 @@ impl Interpreter<'_> {
             ("path", [term]) => self.for_each_path(term, input.value, scope, &mut |path| {
                 emit(template.derive(path))
             }),
-            ("getpath", [path]) if !matches!(input.path, Path::Untracked) => {
-                self.eval(path, self.copy_untracked(&input)?, scope, &mut |keys| {
-                    let keys = keys.value.as_array().cloned().unwrap_or_default();
-                    let item = self.copy(&input)?;
-                    emit(keys.iter().try_fold(item, |item, key| {
-                        Item::child(&item.path, key, index(item.value, key)?)
-                    })?)
-                })
+            ("getpath", [path]) if input.is_tracked() && self.version == Version::V1_7 => {
+                self.follow_path(path, &input, scope, emit)
             }
             ("range", [from, to]) => {
                 self.for_each_pair(to, from, &input, scope, &mut |to, from| {
@@ -223,48 +129,48 @@ impl Interpreter<'_> {
                     self.limit(&count.value, term, &input, scope, emit)
                 })
             }
-            // `until` and `while` are Rust loops because defining them recursively in jq would soon
-            // exceed `MAX_DEPTH`.
             ("until" | "while", [condition, update]) => {
-                let mut state = Item::untracked(input.value);
-                loop {
-                    let is_met = is_true(&self.only_value(
-                        "a loop condition",
-                        condition,
-                        self.copy(&state)?,
-                        scope,
-                    )?);
-                    match (name, is_met) {
-                        ("until", true) => return emit(template.derive(state.value)),
-                        ("while", false) => return Ok(()),
-                        ("while", true) => emit(template.derive(self.copy(&state)?.value))?,
-                        _ => {}
-                    }
-                    let next = self.only_value("a loop update", update, state, scope)?;
-                    check_depth(&next)?;
-                    state = Item::untracked(next);
-                }
+                self.run_loop(name, condition, update, input, scope, emit)
             }
             ("sort_by" | "group_by", [term]) => {
-                let Value::Array(array) = input.value else {
-                    // jq runs `term` on an object's values before it rejects the object.
-                    for value in input.value.as_object().into_iter().flat_map(Map::values) {
-                        self.collect_values(term, self.copy_value(value)?, scope)?;
-                    }
-                    return Err(unsortable_error(&input.value));
-                };
-                let mut keyed = Vec::with_capacity(array.len());
-                for value in array {
-                    let key = self.collect_values(term, self.copy_value(&value)?, scope)?;
-                    keyed.push((Value::from(key), value));
-                }
+                let keyed = self.sort_keys(term, input.value, scope)?;
                 emit(template.derive(sort_by_keys(keyed, name == "group_by")))
             }
             _ if functions::find(name, arguments.len(), self.version).is_some() => {
+                // Real jq builds these from filters that index their input, which affects paths.
+                match name {
+                    "ascii_downcase" | "ascii_upcase" | "indices" | "reverse" => {
+                        input.reject_if_tracked(name)?;
+                    }
+                    "_match" => input.reject_if_tracked("a regular expression")?,
+                    _ => {}
+                }
                 self.call_with_values(name, arguments, Vec::new(), &input, scope, emit)
             }
             _ => Err(unknown_function_error(name, arguments.len())),
         }
+    }
+
+    /// Runs `term` on each element of an array, and returns `(results, element)` pairs.
+    fn sort_keys<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Value,
+        scope: &Scope<'t>,
+    ) -> Result<Vec<(Value, Value)>, Unwind> {
+        let Value::Array(array) = input else {
+            // jq runs `term` on an object's values before it rejects the object.
+            for value in input.as_object().into_iter().flat_map(Map::values) {
+                self.collect_values(term, self.copy_value(value)?, scope)?;
+            }
+            return Err(unsortable_error(&input));
+        };
+        let mut keyed = Vec::with_capacity(array.len());
+        for value in array {
+            let key = self.collect_values(term, self.copy_value(&value)?, scope)?;
+            keyed.push((Value::from(key), value));
+        }
+        Ok(keyed)
     }
 
     fn limit<'t>(
@@ -278,7 +184,7 @@ impl Interpreter<'_> {
         let mut remaining = count.as_f64().ok_or_else(|| {
             Unwind::Unsupported("limit with a count that isn't a number in jq".to_owned())
         })?;
-        if self.version == Version::V1_5 && matches!(input.path, Path::Keys(_)) {
+        if self.version == Version::V1_5 && input.is_tracked() {
             return Err(Unwind::Unsupported(
                 "first or limit as a path in jq 1.5".to_owned(),
             ));
@@ -381,6 +287,7 @@ impl Interpreter<'_> {
             return self.call_function(function, rest, input, caller_scope, &body_scope, emit);
         }
 
+        self.check_path_leak(argument, &input, caller_scope)?;
         // A `$` parameter takes a value, so the function runs once for each result of the argument.
         self.eval(
             argument,

@@ -35,14 +35,14 @@ impl Interpreter<'_> {
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
+        input.reject_if_tracked("reduce, or a function built on it,")?;
         let mut state = self.only_value(
             "an initial state",
             &arguments[0],
             self.copy_untracked(&input)?,
             scope,
         )?;
-        let template = input.template();
-        self.eval(source, Item::untracked(input.value), scope, &mut |item| {
+        self.eval(source, input, scope, &mut |item| {
             let scope = self.bind(pattern, &item.value, scope)?;
             self.eval(
                 &arguments[1],
@@ -54,7 +54,7 @@ impl Interpreter<'_> {
                 },
             )
         })?;
-        emit(template.derive(state))
+        emit(Item::untracked(state))
     }
 
     /// Evaluates `foreach source as pattern (init; update; extract)`. The last argument is optional.
@@ -67,9 +67,7 @@ impl Interpreter<'_> {
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
-        if !matches!(input.path, Path::Untracked) {
-            return Err(Unwind::Unsupported("foreach as a path in jq".to_owned()));
-        }
+        input.reject_if_tracked("foreach")?;
         let mut state =
             self.only_value("an initial state", &arguments[0], self.copy(input)?, scope)?;
         self.eval(source, self.copy(input)?, scope, &mut |item| {
@@ -88,6 +86,37 @@ impl Interpreter<'_> {
                 },
             )
         })
+    }
+
+    /// Evaluates `until` or `while`. Defining them recursively in jq would soon exceed [`MAX_DEPTH`].
+    pub(super) fn run_loop<'t>(
+        &self,
+        name: &str,
+        condition: &'t Term<'t>,
+        update: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        input.reject_if_tracked(name)?;
+        let mut state = input;
+        loop {
+            let is_met = is_true(&self.only_value(
+                "a loop condition",
+                condition,
+                self.copy(&state)?,
+                scope,
+            )?);
+            match (name, is_met) {
+                ("until", true) => return emit(state),
+                ("while", false) => return Ok(()),
+                ("while", true) => emit(self.copy(&state)?)?,
+                _ => {}
+            }
+            let next = self.only_value("a loop update", update, state, scope)?;
+            check_depth(&next)?;
+            state = Item::untracked(next);
+        }
     }
 
     pub(super) fn try_catch<'t>(
@@ -139,29 +168,6 @@ impl Interpreter<'_> {
         }
     }
 
-    /// jq 1.5 adds the keys that a condition reads to the path being tracked, which breaks filters such
-    /// as `del(.[] | select(.done))`. The operands of a comparison aren't affected.
-    fn check_condition<'t>(
-        &self,
-        condition: &'t Term<'t>,
-        input: &Item,
-        scope: &Scope<'t>,
-    ) -> EvalResult {
-        if self.version != Version::V1_5 || !matches!(input.path, Path::Keys(_)) {
-            return Ok(());
-        }
-        let outer = self.has_followed_path.replace(false);
-        // The caller evaluates the condition again and reports any error.
-        _ = self.collect_values(condition, self.copy(input)?, scope);
-        if self.has_followed_path.get() {
-            return Err(Unwind::Unsupported(
-                "how jq 1.5 mishandles this condition in del or an assignment".to_owned(),
-            ));
-        }
-        self.has_followed_path.set(outer);
-        Ok(())
-    }
-
     /// Evaluates an `if` expression. `branches` holds the conditions and bodies of the `if` and
     /// `elif` clauses that haven't been tried yet.
     pub(super) fn branch<'t>(
@@ -178,7 +184,7 @@ impl Interpreter<'_> {
                 None => emit(input),
             };
         };
-        self.check_condition(condition, &input, scope)?;
+        self.check_path_leak(condition, &input, scope)?;
         self.eval(
             condition,
             self.copy_untracked(&input)?,

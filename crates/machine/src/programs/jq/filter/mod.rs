@@ -11,8 +11,10 @@
 mod calls;
 mod check;
 mod control;
+mod item;
 mod literals;
 mod operators;
+mod paths;
 mod prelude;
 #[cfg(test)]
 mod prelude_tests;
@@ -33,11 +35,11 @@ use jaq_core::{
 };
 use serde_json::{Map, Value};
 
-use self::prelude::prelude;
+use self::{item::Item, prelude::prelude};
 use super::{
     functions,
     json::{self, number},
-    operations::{MAX_EXCERPT_LEN, calculate, compare, describe, excerpt, index, is_true, to_text},
+    operations::{calculate, compare, describe, index, is_true, to_text},
     parser::parse_filter,
     version::Version,
 };
@@ -49,9 +51,6 @@ const MAX_STEPS: usize = 1_000_000;
 
 /// The maximum number of evaluations that can be in progress at once, which bounds stack use.
 const MAX_DEPTH: usize = 150;
-
-/// How many bytes of a value appear in an error about an invalid path.
-const PATH_EXCERPT_LEN: usize = 29;
 
 pub type Term<'t> = parse::Term<&'t str>;
 type EvalResult = Result<(), Unwind>;
@@ -83,88 +82,6 @@ impl From<String> for Unwind {
     fn from(message: String) -> Self {
         Self::Error(message.into())
     }
-}
-
-/// A value passing through a filter, along with its location in the input.
-#[derive(Clone, Debug, Default)]
-struct Item {
-    value: Value,
-    path: Path,
-}
-
-/// A value's location in the input. It's tracked only inside `path(f)` and on the left side of an
-/// assignment.
-#[derive(Clone, Debug, Default)]
-enum Path {
-    #[default]
-    Untracked,
-    /// The keys and indexes that lead from the input to the value.
-    Keys(Vec<Value>),
-    /// The value has no path because it was computed, not selected from the input.
-    Computed,
-}
-
-impl Item {
-    fn untracked(value: Value) -> Self {
-        Self {
-            value,
-            path: Path::Untracked,
-        }
-    }
-
-    /// Creates an item for `value`, which was computed from this item. The new path is
-    /// `Path::Computed` if paths are being tracked, and `Path::Untracked` otherwise.
-    fn derive(&self, value: Value) -> Self {
-        let path = if matches!(self.path, Path::Untracked) {
-            Path::Untracked
-        } else {
-            Path::Computed
-        };
-        Self { value, path }
-    }
-
-    /// Like [`Self::derive`], for a number or variable. If the value is unchanged, whether real jq
-    /// keeps the path depends on how the value is stored, so that isn't simulated.
-    fn replace(&self, value: Value) -> Result<Self, Unwind> {
-        if matches!(self.path, Path::Keys(_)) && self.value == value {
-            return Err(Unwind::Unsupported(
-                "a number or variable as a path in jq".to_owned(),
-            ));
-        }
-        Ok(self.derive(value))
-    }
-
-    /// Returns a cheap placeholder with a `null` value, so that [`derive`](Self::derive) can still
-    /// be called after this item has been moved.
-    fn template(&self) -> Self {
-        self.derive(Value::Null)
-    }
-
-    /// Creates an item for `value`, which was found at `key` in a container. The item's path is the
-    /// container's path (`parent`) plus `key`. Fails if `parent` is `Path::Computed`.
-    fn child(parent: &Path, key: &Value, value: Value) -> Result<Self, Unwind> {
-        let path = match parent {
-            Path::Untracked => Path::Untracked,
-            Path::Keys(keys) => Path::Keys(keys.iter().chain([key]).cloned().collect()),
-            Path::Computed => return Err(invalid_path_error(&value)),
-        };
-        Ok(Self { value, path })
-    }
-}
-
-fn invalid_path_error(value: &Value) -> Unwind {
-    let result = excerpt(value, PATH_EXCERPT_LEN);
-    format!("Invalid path expression with result {result}").into()
-}
-
-/// Returns the error for indexing a computed value with `key`, or iterating over it, in a path.
-fn invalid_access_error(value: &Value, key: Option<&Value>) -> Unwind {
-    let value = excerpt(value, PATH_EXCERPT_LEN);
-    let attempt = match key {
-        Some(key) => format!("access element {} of", excerpt(key, MAX_EXCERPT_LEN)),
-        None => "iterate through".to_owned(),
-    };
-    format!("Invalid path expression near attempt to {attempt} {value}").into()
 }
 
 /// The variables, labels, and functions in scope, as a linked list from innermost to outermost.
@@ -252,7 +169,7 @@ struct Interpreter<'r> {
     label_count: Cell<usize>,
     /// In jq 1.5, the number of `try` expressions whose results are still being processed.
     open_tries: Cell<usize>,
-    /// Whether a tracked path has been extended since `check_condition` last cleared this.
+    /// Whether a tracked path has been extended since `check_path_leak` last cleared this.
     has_followed_path: Cell<bool>,
 }
 
@@ -341,17 +258,19 @@ impl Interpreter<'_> {
         match term {
             Term::Id => emit(input),
             Term::Recurse => self.recurse(input, emit),
-            Term::Num(digits) => emit(input.replace(number(digits.parse().unwrap_or_default()))?),
+            Term::Num(digits) => emit(input.derive(number(digits.parse().unwrap_or_default()))),
             Term::Str(format, parts) => self.string(
                 format.unwrap_or("@text"),
                 parts,
                 String::new(),
-                &input,
+                &input.into_computed(),
                 scope,
                 emit,
             ),
             Term::Arr(term) => self.array(term.as_deref(), input, scope, emit),
-            Term::Obj(entries) => self.object(entries, Map::new(), &input, scope, emit),
+            Term::Obj(entries) => {
+                self.object(entries, Map::new(), &input.into_computed(), scope, emit)
+            }
             Term::Neg(term) => self.negate(term, input, scope, emit),
             Term::BinOp(left, BinaryOp::Pipe(None), right) => {
                 self.eval(left, input, scope, &mut |item| {
@@ -394,7 +313,7 @@ impl Interpreter<'_> {
                 )
             }
             Term::Call(name, arguments) => self.call(name, arguments, input, scope, emit),
-            Term::Var(name) => emit(input.replace(self.variable(name, scope)?)?),
+            Term::Var(name) => emit(input.derive(self.variable(name, scope)?)),
             Term::Path(term, path) => self.eval_path(term, &path.0, input, scope, emit),
         }
     }
@@ -409,9 +328,9 @@ impl Interpreter<'_> {
         let template = input.template();
         let values = match term {
             None => Vec::new(),
-            Some(term) => self.collect_values(term, Item::untracked(input.value), scope)?,
+            Some(term) => self.collect_values(term, input, scope)?,
         };
-        emit(template.derive(values.into()))
+        emit(template.derive_array(values))
     }
 
     fn negate<'t>(
@@ -480,22 +399,6 @@ impl Interpreter<'_> {
             .map(|(name, value)| (name.clone(), Value::from(&**value)))
             .collect()
     }
-
-    /// Evaluates `..`, which emits `item` and then everything inside it, depth first. jq 1.5 skips
-    /// any `null` inside it.
-    fn recurse(&self, item: Item, emit: Emit) -> EvalResult {
-        emit(self.copy(&item)?)?;
-        match item.value {
-            Value::Array(_) | Value::Object(_) => iterate(item, &mut |child| {
-                if child.value.is_null() && self.version == Version::V1_5 {
-                    Ok(())
-                } else {
-                    self.recurse(child, emit)
-                }
-            }),
-            _ => Ok(()),
-        }
-    }
 }
 
 /// Fails if `value` is nested so deeply that processing it recursively could overflow the stack.
@@ -519,32 +422,13 @@ fn check_depth(value: &Value) -> EvalResult {
     }
 }
 
-/// Evaluates `.[]`, which emits each element of an array or each value of an object.
-fn iterate(item: Item, emit: Emit) -> EvalResult {
-    let path = item.path;
-    match item.value {
-        value if matches!(path, Path::Computed) => Err(invalid_access_error(&value, None)),
-        Value::Array(array) => {
-            for (position, value) in array.into_iter().enumerate() {
-                emit(Item::child(&path, &number(position as f64), value)?)?;
-            }
-            Ok(())
-        }
-        Value::Object(object) => {
-            for (key, value) in object {
-                emit(Item::child(&path, &key.into(), value)?)?;
-            }
-            Ok(())
-        }
-        other => Err(format!("Cannot iterate over {}", describe(&other)).into()),
-    }
-}
-
-/// Returns `true` if `term` is a simple literal or a variable, and so doesn't depend on its input.
+/// Returns `true` if `term` is a simple literal, a variable, or arithmetic on those. Such a term
+/// ignores its input and has one result.
 fn is_constant(term: &Term) -> bool {
     match term {
         Term::Num(_) | Term::Var(_) => true,
         Term::Neg(term) => is_constant(term),
+        Term::BinOp(left, BinaryOp::Math(_), right) => is_constant(right) && is_constant(left),
         Term::Str(_, parts) => !parts.iter().any(|part| matches!(part, StrPart::Term(_))),
         _ => false,
     }
@@ -604,6 +488,9 @@ mod tests {
             "def f: f; f".to_owned(),
             "def f: [f]; f".to_owned(),
             "def f: ., f; f".to_owned(),
+            "def f: .[:f]; f".to_owned(),
+            "def f: . |= f; f".to_owned(),
+            "(reduce range(250) as $i (1; [.])) as $a | def f: $a | .. | numbers | f; f".to_owned(),
             "[range(1e12)]".to_owned(),
             "last(range(1e12))".to_owned(),
             format!("[1,2{}]", "|.,.".repeat(60)),

@@ -17,6 +17,10 @@ impl Interpreter<'_> {
             // Unreachable, because `eval_term` handles `|` and `,` itself.
             BinaryOp::Pipe(None) | BinaryOp::Comma => Ok(()),
             BinaryOp::Pipe(Some(pattern)) => {
+                if !matches!(pattern, Pattern::Var(_)) {
+                    input.reject_if_tracked("destructuring")?;
+                }
+                self.check_path_leak(left, &input, scope)?;
                 let source = self.input_for(left, &input)?;
                 self.eval(left, source, scope, &mut |item| {
                     let scope = self.bind(pattern, &item.value, scope)?;
@@ -44,8 +48,7 @@ impl Interpreter<'_> {
                     if is_true(&item.value) == short_circuit_value {
                         return emit(template.derive(short_circuit_value.into()));
                     }
-                    let input = self.input_for(right, &input)?;
-                    self.eval(right, input, scope, &mut |item| {
+                    self.eval(right, self.copy(&input)?, scope, &mut |item| {
                         emit(template.derive(is_true(&item.value).into()))
                     })
                 })
@@ -152,6 +155,7 @@ impl Interpreter<'_> {
         scope: &Scope<'t>,
         transform: &dyn Fn(Value) -> Result<Option<Value>, Unwind>,
     ) -> Result<Value, Unwind> {
+        input.reject_if_tracked("an assignment")?;
         let mut value = self.copy(input)?.value;
         let mut deleted = Vec::new();
         self.for_each_path(paths, self.copy(input)?.value, scope, &mut |path| {
@@ -168,24 +172,6 @@ impl Interpreter<'_> {
             Ok(())
         })?;
         self.apply_function("delpaths", value, &[deleted.into()])
-    }
-
-    /// Evaluates `path(term)`, and passes each path to `emit` as an array of keys.
-    pub(super) fn for_each_path<'t>(
-        &self,
-        term: &'t Term<'t>,
-        value: Value,
-        scope: &Scope<'t>,
-        emit: &mut dyn FnMut(Value) -> EvalResult,
-    ) -> EvalResult {
-        let input = Item {
-            value,
-            path: Path::Keys(Vec::new()),
-        };
-        self.eval(term, input, scope, &mut |item| match item.path {
-            Path::Keys(keys) => self.nested(|| emit(keys.into())),
-            _ => Err(invalid_path_error(&item.value)),
-        })
     }
 }
 

@@ -181,6 +181,9 @@ fn is_never_string(term: &Term) -> bool {
         | Term::Neg(_)
         | Term::Call("null" | "true" | "false", _)
         | Term::BinOp(_, BinaryOp::Cmp(_), _) => true,
+        Term::BinOp(first, BinaryOp::Pipe(None), last) if matches!(**last, Term::Id) => {
+            is_never_string(first)
+        }
         Term::BinOp(_, BinaryOp::Pipe(_), last) | Term::Def(_, last) => is_never_string(last),
         Term::BinOp(left, BinaryOp::Math(_), right) => {
             is_never_string(left) && is_never_string(right)
