@@ -3,7 +3,7 @@
 use super::*;
 
 /// The built-ins that the interpreter implements directly, in `calls.rs`.
-const INTERPRETER_FUNCTIONS: [Signature; 14] = [
+const INTERPRETER_FUNCTIONS: [(&str, usize); 14] = [
     ("empty", 0),
     ("env", 0),
     ("error", 0),
@@ -20,13 +20,16 @@ const INTERPRETER_FUNCTIONS: [Signature; 14] = [
     ("while", 2),
 ];
 
-/// A name and its number of arguments. A variable's name starts with `$`, and it has no arguments.
-type Signature<'t> = (&'t str, usize);
+/// Something that a filter can define and then refer to.
+#[derive(Clone, Copy, PartialEq)]
+enum Name<'t> {
+    /// A function or filter parameter, and its number of arguments.
+    Function(&'t str, usize),
+    Variable(&'t str),
+    Label(&'t str),
+}
 
-type Scoped<'t> = (&'t Term<'t>, Vec<Signature<'t>>);
-
-/// Takes the place of the argument count to tell a label from a variable with the same name.
-const LABEL: usize = usize::MAX;
+type Scoped<'t> = (&'t Term<'t>, Vec<Name<'t>>);
 
 const MAX_BUILTIN_ARITY: usize = 3;
 
@@ -34,8 +37,8 @@ impl Filter<'_> {
     /// Fails if the filter uses something that isn't defined or isn't simulated. `variables` holds the
     /// names from `--arg` and `--argjson`.
     pub fn check(&self, variables: &[&str]) -> EvalResult {
-        let mut globals: Vec<_> = variables.iter().map(|name| (*name, 0)).collect();
-        globals.extend((self.version == Version::V1_7).then_some(("$ENV", 0)));
+        let mut globals: Vec<_> = variables.iter().map(|name| Name::Variable(name)).collect();
+        globals.extend((self.version == Version::V1_7).then_some(Name::Variable("$ENV")));
         let mut pending = vec![(&self.term, globals)];
         while let Some((term, scope)) = pending.pop() {
             self.check_term(term, &scope)?;
@@ -46,9 +49,11 @@ impl Filter<'_> {
         Ok(())
     }
 
-    fn check_term(&self, term: &Term, scope: &[Signature]) -> EvalResult {
+    fn check_term(&self, term: &Term, scope: &[Name]) -> EvalResult {
         match term {
-            Term::Call(name, arguments) if !scope.contains(&(name, arguments.len())) => {
+            Term::Call(name, arguments)
+                if !scope.contains(&Name::Function(name, arguments.len())) =>
+            {
                 self.check_call(name, arguments.len())
             }
             Term::Str(Some(format), _) => self.check_call(format, 0),
@@ -62,10 +67,10 @@ impl Filter<'_> {
             Term::Var(name @ ("$__loc__" | "$ARGS")) => {
                 Err(Unwind::Unsupported(format!("{name} in jq")))
             }
-            Term::Break(name) if !scope.contains(&(name, LABEL)) => {
+            Term::Break(name) if !scope.contains(&Name::Label(name)) => {
                 Err(Unwind::Undefined(format!("$*label-{}", &name[1..])))
             }
-            Term::Var(name) if !scope.contains(&(name, 0)) => {
+            Term::Var(name) if !scope.contains(&Name::Variable(name)) => {
                 Err(Unwind::Undefined((*name).to_owned()))
             }
             _ => Ok(()),
@@ -84,7 +89,7 @@ impl Filter<'_> {
         let is_simulated = |arity| {
             prelude(self.version)
                 .iter()
-                .any(|function| signature(function) == (name, arity))
+                .any(|function| signature(function) == Name::Function(name, arity))
                 || functions::find(name, arity, self.version).is_some()
                 || INTERPRETER_FUNCTIONS.contains(&(name, arity))
         };
@@ -99,8 +104,8 @@ impl Filter<'_> {
     }
 }
 
-fn signature<'t>(function: &Def<&'t str>) -> Signature<'t> {
-    (function.name, function.args.len())
+fn signature<'t>(function: &Def<&'t str>) -> Name<'t> {
+    Name::Function(function.name, function.args.len())
 }
 
 /// Returns the terms to check inside `term`, each with the names that `term` defines for it.
@@ -118,7 +123,7 @@ fn scoped_children<'t>(term: &'t Term<'t>) -> Vec<Scoped<'t>> {
             visit_pattern(pattern, &mut terms, &mut names);
             terms.extend(arguments[1..].iter().map(|body| (body, names.clone())));
         }
-        Term::Label(name, body) => terms.push((body, vec![(*name, LABEL)])),
+        Term::Label(name, body) => terms.push((body, vec![Name::Label(name)])),
         Term::Def(functions, body) => return reachable_bodies(functions, body),
         _ => terms.extend(children(term).into_iter().map(|child| (child, Vec::new()))),
     }
@@ -129,14 +134,22 @@ fn scoped_children<'t>(term: &'t Term<'t>) -> Vec<Scoped<'t>> {
 fn reachable_bodies<'t>(functions: &'t [Def<&'t str>], body: &'t Term<'t>) -> Vec<Scoped<'t>> {
     let mut bodies: Vec<Scoped> = vec![(body, functions.iter().map(signature).collect())];
     for (index, function) in functions.iter().enumerate().rev() {
-        let is_call = |term: &Term| matches!(term, Term::Call(name, arguments) if (*name, arguments.len()) == signature(function));
+        let is_call = |term: &Term| match term {
+            Term::Call(name, arguments) => {
+                Name::Function(name, arguments.len()) == signature(function)
+            }
+            _ => false,
+        };
         if bodies
             .iter()
             .any(|(body, _)| descendants(body).any(is_call))
         {
             let mut names: Vec<_> = functions[..=index].iter().map(signature).collect();
             for name in &function.args {
-                names.extend([(*name, 0), (name.trim_start_matches('$'), 0)]);
+                names.extend([
+                    Name::Variable(name),
+                    Name::Function(name.trim_start_matches('$'), 0),
+                ]);
             }
             bodies.insert(0, (&function.body, names));
         }
@@ -148,10 +161,10 @@ fn reachable_bodies<'t>(functions: &'t [Def<&'t str>], body: &'t Term<'t>) -> Ve
 fn visit_pattern<'t>(
     pattern: &'t Pattern<&'t str>,
     keys: &mut Vec<Scoped<'t>>,
-    names: &mut Vec<Signature<'t>>,
+    names: &mut Vec<Name<'t>>,
 ) {
     match pattern {
-        Pattern::Var(name) => names.push((name, 0)),
+        Pattern::Var(name) => names.push(Name::Variable(name)),
         Pattern::Arr(items) => {
             for item in items {
                 visit_pattern(item, keys, names);

@@ -45,11 +45,11 @@ impl<'t> Parser<'t> {
                 Ok(Term::Call(self.advance(), Vec::new()))
             }
             _ if self.token.starts_string() => self.string(),
-            _ => self.term_with_fixed_start(),
+            _ => self.punctuation_or_keyword_term(),
         }
     }
 
-    fn term_with_fixed_start(&mut self) -> ParseResult<Term<'t>> {
+    fn punctuation_or_keyword_term(&mut self) -> ParseResult<Term<'t>> {
         let parse: fn(&mut Self) -> ParseResult<Term<'t>> = match self.token.text {
             "." => |_| Ok(Term::Id),
             ".." => |_| Ok(Term::Recurse),
