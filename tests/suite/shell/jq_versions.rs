@@ -262,3 +262,11 @@ fn unusual_arguments_show_a_notice() {
         assert!(output.contains(cause), "{filter}: {output}");
     }
 }
+
+#[test]
+fn a_notice_after_some_output_says_that_it_is_incomplete() {
+    assert_eq!(
+        run(JQ_1_7, "jq -n '1, (-1 | sqrt)'"),
+        "1\n[HSM Dojo doesn't simulate NaN in jq. The output might be incomplete.]\n"
+    );
+}

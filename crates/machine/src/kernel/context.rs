@@ -413,6 +413,15 @@ impl ProgramContext<'_> {
         STATUS_NOT_FOUND
     }
 
+    /// Like [`Self::report_unsupported`], for a program that might have produced some output already.
+    pub fn report_unsupported_midway(&mut self, feature: &str) -> i32 {
+        self.console.not_simulated(format!(
+            "{SIMULATOR} doesn't simulate {feature}. The output might be incomplete."
+        ));
+        self.report_rejection(feature, "not-yet");
+        STATUS_NOT_FOUND
+    }
+
     /// If `bytes` isn't valid UTF-8, shows a notice and returns `true`.
     ///
     /// Call this before decoding input lossily, to warn the learner that the output may differ from

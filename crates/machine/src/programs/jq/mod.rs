@@ -409,7 +409,10 @@ impl Jq {
         let source = self.filter_source();
 
         match unwind {
-            Unwind::Unsupported(feature) => context.report_unsupported(&feature),
+            Unwind::Unsupported(feature) if location.is_empty() => {
+                context.report_unsupported(&feature)
+            }
+            Unwind::Unsupported(feature) => context.report_unsupported_midway(&feature),
             Unwind::Undefined(name) => report_compile_error(
                 format!("{name} is not defined at <top-level>, line 1:\n{source}"),
                 context,
