@@ -62,6 +62,10 @@ fn missing_features_get_a_notice() {
 fn shared_features_follow_1_7() {
     for (line, expected) in [
         ("jq -nc '[nth(3; 1, 2)]'", "[]\n"),
+        (
+            "jq -n 'reduce range(12) as $i (1; {a: .}) | walk(.) | .. | numbers'",
+            "1\n",
+        ),
         ("jq -nc '[range(0, 1; 2, 3)]'", "[0,1,0,1,2,1,1,2]\n"),
         (r#"jq -nr '"xy" | sub("x"; "1", "2")'"#, "1y\n2y\n"),
         ("echo x | jq . 2> /dev/null; echo $?", "5\n"),
@@ -256,6 +260,12 @@ fn unusual_arguments_show_a_notice() {
         (JQ_1_5, "path(.a as $x | .b)", "this condition or variable"),
         (JQ_1_7, "path(. as [$x] | .)", "destructuring in a jq path"),
         (JQ_1_7, "[1] | path(index(1))", "indices in a jq path"),
+        (JQ_1_7, "path(nth(1; .a, .b))", "foreach in a jq path"),
+        (
+            JQ_1_5,
+            "path(range(0; .a) as $i | .)",
+            "this condition or variable",
+        ),
         (JQ_1_7, "path(until(true; .a))", "until in a jq path"),
     ] {
         let output = run(preset, &format!("jq -n '{filter}'"));

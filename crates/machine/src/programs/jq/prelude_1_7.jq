@@ -11,7 +11,7 @@ def scan($re; $flags):
   _match($re; "g" + $flags; "capture").found[] | if .groups == [] then .string else .groups end;
 def nth($n; f):
   if $n < 0 then error("nth doesn't support negative indices")
-  else [limit($n + 1; f)][$n:][] end;
+  else ($n + 1) as $count | first(foreach f as $x (0; . + 1; select(. >= $count) | $x)) end;
 def walk(f):
   def visit: (if type == "object" then .[] |= visit elif type == "array" then [.[] | visit] end) | f;
   visit;

@@ -111,19 +111,7 @@ impl Interpreter<'_> {
             ("getpath", [path]) if input.is_tracked() && self.version == Version::V1_7 => {
                 self.follow_path(path, &input, scope, emit)
             }
-            ("range", [from, to]) => {
-                self.for_each_pair(to, from, &input, scope, &mut |to, from| {
-                    let Some((mut next, end)) = from.as_f64().zip(to.as_f64()) else {
-                        return Err("Range bounds must be numeric".to_owned().into());
-                    };
-                    while next < end {
-                        self.charge(1)?;
-                        emit(template.derive(number(next)))?;
-                        next += 1.0;
-                    }
-                    Ok(())
-                })
-            }
+            ("range", [from, to]) => self.range(from, to, &input, scope, emit),
             ("limit", [count, term]) => {
                 self.eval(count, self.copy_untracked(&input)?, scope, &mut |count| {
                     self.limit(&count.value, term, &input, scope, emit)
@@ -171,6 +159,30 @@ impl Interpreter<'_> {
             keyed.push((Value::from(key), value));
         }
         Ok(keyed)
+    }
+
+    fn range<'t>(
+        &self,
+        from: &'t Term<'t>,
+        to: &'t Term<'t>,
+        input: &Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        self.check_path_leak(from, input, scope)?;
+        self.check_path_leak(to, input, scope)?;
+        let template = input.template();
+        self.for_each_pair(to, from, input, scope, &mut |to, from| {
+            let Some((mut next, end)) = from.as_f64().zip(to.as_f64()) else {
+                return Err("Range bounds must be numeric".to_owned().into());
+            };
+            while next < end {
+                self.charge(1)?;
+                emit(template.derive(number(next)))?;
+                next += 1.0;
+            }
+            Ok(())
+        })
     }
 
     fn limit<'t>(

@@ -24,6 +24,13 @@ impl Interpreter<'_> {
         }
     }
 
+    pub(super) fn break_to(&self, name: &str, scope: &Scope) -> EvalResult {
+        match self.variable(&name[1..], scope)?.as_u64() {
+            Some(label) => Err(Unwind::Break(label as usize)),
+            None => Err(Unwind::Undefined(format!("$*label-{}", &name[1..]))),
+        }
+    }
+
     /// Evaluates `reduce source as pattern (init; update)`, where `arguments` holds `init` and
     /// `update`.
     pub(super) fn reduce<'t>(

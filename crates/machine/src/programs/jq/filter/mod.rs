@@ -50,7 +50,7 @@ use crate::kernel::context::Variables;
 const MAX_STEPS: usize = 1_000_000;
 
 /// The maximum number of evaluations that can be in progress at once, which bounds stack use.
-const MAX_DEPTH: usize = 150;
+const MAX_DEPTH: usize = 175;
 
 pub type Term<'t> = parse::Term<&'t str>;
 type EvalResult = Result<(), Unwind>;
@@ -278,17 +278,13 @@ impl Interpreter<'_> {
                 })
             }
             Term::BinOp(left, BinaryOp::Comma, right) => {
-                self.eval(left, self.copy(&input)?, scope, emit)?;
-                self.eval(right, input, scope, emit)
+                self.comma(left, right, input, scope, emit)
             }
             Term::BinOp(left, operator, right) => {
                 self.operation(left, operator, right, input, scope, emit)
             }
             Term::Label(name, term) => self.label(name, term, input, scope, emit),
-            Term::Break(name) => match self.variable(&name[1..], scope)?.as_u64() {
-                Some(label) => Err(Unwind::Break(label as usize)),
-                None => Err(Unwind::Undefined(format!("$*label-{}", &name[1..]))),
-            },
+            Term::Break(name) => self.break_to(name, scope),
             Term::Fold("foreach", source, pattern, arguments) => {
                 self.foreach(source, pattern, arguments, &input, scope, emit)
             }
@@ -313,7 +309,9 @@ impl Interpreter<'_> {
                 )
             }
             Term::Call(name, arguments) => self.call(name, arguments, input, scope, emit),
-            Term::Var(name) => emit(input.derive(self.variable(name, scope)?)),
+            Term::Var(name) => self
+                .variable(name, scope)
+                .and_then(|value| emit(input.derive(value))),
             Term::Path(term, path) => self.eval_path(term, &path.0, input, scope, emit),
         }
     }

@@ -111,6 +111,18 @@ impl Interpreter<'_> {
         }
     }
 
+    pub(super) fn comma<'t>(
+        &self,
+        left: &'t Term<'t>,
+        right: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        self.eval(left, self.copy(&input)?, scope, emit)?;
+        self.eval(right, input, scope, emit)
+    }
+
     /// Evaluates the right side of `|=` as jq 1.5 does.
     fn last_result<'t>(
         &self,
