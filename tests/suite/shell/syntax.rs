@@ -154,6 +154,28 @@ fn approximated_behavior_runs_with_a_warning() {
             "the ERR trap when eval or source",
         ),
         (BASH_4, "cat <(trap)", "the traps that Bash 4.2 lists"),
+        (
+            BASH_4,
+            "set -E; trap : ERR; x=$(cat nope)",
+            "how many times",
+        ),
+        (BASH_4, "trap : ERR; command false", "how many times"),
+        (BASH_5, "set -E; trap : ERR; (! false)", "( ! … )"),
+        (
+            BASH_5,
+            "set -e; eval '(exit 3)' | cat",
+            "eval or source in a pipeline",
+        ),
+        (
+            BASH_4,
+            ": $({ case a in a) ;; esac; })",
+            "case after another command",
+        ),
+        (
+            BASH_5,
+            "while :; do ! break; done",
+            "break or continue after !",
+        ),
         (BASH_4, "readonly r; ((r = 1))", "a failed assignment"),
         (BASH_4, "(set -e; (exit 3))", "a subshell's exit status"),
         (

@@ -69,7 +69,9 @@ impl Shell {
         let shadowed = self.bind_separators(&words, &variables, context);
         let opened = match words.first() {
             Some(name) if !self.runs_in_shell(name) => {
-                self.open_for_program(&command.redirections, substitutions_used, context)
+                let opened =
+                    self.open_for_program(&command.redirections, substitutions_used, context);
+                opened.inspect(|_| self.drop_error_trap_if_replaced())
             }
             _ => self.open_redirections(&command.redirections, substitutions_used, context),
         };

@@ -216,7 +216,12 @@ impl Compiler {
                 let script = self.nested(|compiler| compiler.redirected(command, Vec::new()))?;
                 self.emit(Step::Group(script, redirections));
             }
-            CommandKind::Group(list) => self.list(list)?,
+            CommandKind::Group(list) => {
+                self.list(list)?;
+                // This marks the `}`, so a surrounding `!` or `|` doesn't apply to the last command.
+                let end = self.emit(Step::Jump(UNPATCHED));
+                self.patch(end);
+            }
             CommandKind::If {
                 branches,
                 otherwise,

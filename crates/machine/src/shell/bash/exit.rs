@@ -33,6 +33,9 @@ impl Shell {
             Expander::new(self, context)
                 .warn("how Bash 4.2 changes a subshell's exit status to 1 with set -e");
         }
+        if self.is_script_stage() && self.status > 1 {
+            Expander::new(self, context).warn("the exit status of eval or source in a pipeline");
+        }
         Flow::Exit
     }
 

@@ -276,13 +276,10 @@ impl Shell {
         {
             caller.line = frame.line;
         }
-        let is_eval = frame.line_offset.is_some()
-            && self
-                .bash
-                .frames
-                .last()
-                .is_some_and(|caller| !caller.is_trap);
-        if frame.can_return() || is_eval {
+        // A subshell's first frame can look like a call, but it has no caller.
+        if let Some(caller) = self.bash.frames.last()
+            && (frame.can_return() || (frame.line_offset.is_some() && !caller.is_trap))
+        {
             self.bash.errexit_applies = true;
             self.bash.reset_pipe_statuses();
         }

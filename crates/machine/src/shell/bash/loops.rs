@@ -161,6 +161,10 @@ impl Shell {
             return self.abort(0, context);
         }
 
+        if self.current_frame().is_negated() {
+            Expander::new(self, context).warn("the exit status of break or continue after !");
+        }
+
         // A status restored from a trap isn't a new failure.
         self.bash.errexit_applies = false;
         let status = self.status;

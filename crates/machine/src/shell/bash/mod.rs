@@ -17,6 +17,7 @@ mod call_stack;
 mod command;
 mod compiler;
 mod conditional;
+mod error_trap;
 mod exit;
 mod expansion;
 mod halt;

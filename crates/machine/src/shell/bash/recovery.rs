@@ -91,8 +91,8 @@ impl Shell {
         }
     }
 
-    /// Call this when a compound command's redirection fails. Real Bash then skips the command's own
-    /// `!` and `PIPESTATUS` update, but the steps don't record which command a `!` belongs to.
+    /// Call this when a compound command's redirection fails. Real Bash then ignores the command's
+    /// `!`, and `PIPESTATUS` depends on the kind of command.
     pub(super) fn warn_about_skipped_command(&mut self, context: &mut ProgramContext) {
         let frame = self.current_frame();
         if matches!(

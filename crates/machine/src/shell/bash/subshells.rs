@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Shell, Version,
+    recovery::is_nested_script,
     script::{Script, Step},
 };
 use crate::kernel::{
@@ -32,6 +33,18 @@ impl Shell {
             self.bash.subshell_kind,
             Some(SubshellKind::CommandSubstitution | SubshellKind::ProcessSubstitution)
         )
+    }
+
+    /// Returns `true` if this subshell is an `eval` or `source` command in a pipeline.
+    pub(super) fn is_script_stage(&self) -> bool {
+        self.bash.subshell_kind == Some(SubshellKind::SimpleStage)
+            && self
+                .bash
+                .frames
+                .iter()
+                .skip(1)
+                .find(|frame| !frame.script.is_empty())
+                .is_some_and(is_nested_script)
     }
 
     /// Creates a pipeline stage that runs `script` in a subshell (a copy of this shell).
@@ -70,11 +83,12 @@ impl Shell {
     }
 
     pub(super) fn start_subshell(
-        &self,
+        &mut self,
         script: Script,
         streams: Streams,
         context: &mut ProgramContext,
     ) {
+        self.warn_about_merged_subshell(&script, context);
         let version = Version::of(context);
         let mut stage = self.subshell(SubshellKind::Parentheses, script, streams, version);
         if let Program::Shell(shell) = &mut stage.program
@@ -113,14 +127,7 @@ impl Shell {
                 [Step::Command(_)] => SubshellKind::SimpleStage,
                 _ => SubshellKind::CompoundStage,
             };
-            let mut stage = self.subshell(kind, script, streams, Version::of(context));
-            // The pipeline as a whole triggers the `ERR` trap, so a simple command in it doesn't.
-            if let Program::Shell(shell) = &mut stage.program
-                && kind == SubshellKind::SimpleStage
-            {
-                shell.bash.traps.clear();
-            }
-            stages.push(stage);
+            stages.push(self.subshell(kind, script, streams, Version::of(context)));
         }
         context.launch = Some(Launch::Programs(stages));
     }

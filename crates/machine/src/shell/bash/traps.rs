@@ -29,7 +29,11 @@ impl Shell {
     /// Returns `None` if there's nothing to do.
     pub(super) fn handle_failure(&mut self, context: &mut ProgramContext) -> Option<Flow> {
         let applies = std::mem::take(&mut self.bash.errexit_applies);
-        if !applies || self.status == 0 || self.is_status_tested() {
+        if !applies || self.status == 0 {
+            return None;
+        }
+        self.warn_about_error_trap_count(context);
+        if self.is_status_tested() {
             return None;
         }
 
@@ -54,7 +58,10 @@ impl Shell {
     /// isn't part of the command that it interrupted.
     pub(super) fn has_condition_in(&self, frames: &[Frame]) -> bool {
         let exit_trap = frames.iter().rposition(Frame::is_exit_trap);
-        (exit_trap.is_none() && self.bash.is_in_condition)
+        // Bash forgets the condition when it runs `eval` or `source` in a pipeline.
+        let is_inherited = self.bash.is_parent_in_tested_script
+            || (self.bash.is_in_condition && !self.is_script_stage());
+        (exit_trap.is_none() && is_inherited)
             || frames[exit_trap.unwrap_or(0)..]
                 .iter()
                 .any(Frame::is_in_condition)
@@ -64,14 +71,6 @@ impl Shell {
         // With `set -e`, a finished `ERR` trap's frame stays on the stack during the `EXIT` trap.
         let is_running = |frame: &Frame| frame.is_trap && !frame.is_exit_trap() && frame.next == 0;
         self.bash.frames.iter().any(is_running)
-    }
-
-    /// Returns the `ERR` trap, if the last command can trigger it.
-    fn error_trap(&self) -> Option<String> {
-        let command = self.bash.traps.get("ERR")?;
-        let frames = &self.bash.frames;
-        let was_set_during_call = frames.last().is_some_and(|frame| frame.predates_error_trap);
-        (!self.is_in_error_or_signal_trap() && !was_set_during_call).then(|| command.clone())
     }
 
     /// Handles Ctrl-C. A script that traps `INT` continues after running the trap.

@@ -47,16 +47,8 @@ impl Shell {
         if flags.has('l') {
             return Err(Halt::Unsupported("trap -l".to_owned()));
         }
-        let is_error_trap = |text: &String| text.eq_ignore_ascii_case("ERR");
-        if flags.operands.is_empty() || flags.operands.iter().any(is_error_trap) {
-            self.warn_in_tested_script("the ERR trap", context);
-        }
+        self.warn_about_trap_command(flags.operands, flags.has('p'), context);
         if flags.operands.is_empty() {
-            if self.bash.subshell_kind == Some(SubshellKind::ProcessSubstitution)
-                && Version::of(context) == Version::V4_2
-            {
-                Expander::new(self, context).warn("the traps that Bash 4.2 lists in <(…)");
-            }
             for name in conditions() {
                 self.print_trap(&name, context);
             }
@@ -73,6 +65,13 @@ impl Shell {
         };
 
         if !flags.has('p') {
+            // In Bash 4.2, changing any trap in a subshell also discards an inherited `ERR` trap.
+            if self.bash.parent_traps.contains_key("ERR")
+                && Version::of(context) == Version::V4_2
+                && self.bash.subshell_kind != Some(SubshellKind::ProcessSubstitution)
+            {
+                self.bash.traps.remove("ERR");
+            }
             self.bash.parent_traps.clear();
         }
         let mut status = 0;
@@ -92,6 +91,23 @@ impl Shell {
             }
         }
         Ok(status)
+    }
+
+    fn warn_about_trap_command(
+        &mut self,
+        operands: &[String],
+        prints: bool,
+        context: &mut ProgramContext,
+    ) {
+        if operands.is_empty() || operands.iter().any(|it| it.eq_ignore_ascii_case("ERR")) {
+            self.warn_in_tested_script("the ERR trap", context);
+        }
+        if (prints || operands.is_empty())
+            && self.bash.subshell_kind == Some(SubshellKind::ProcessSubstitution)
+            && Version::of(context) == Version::V4_2
+        {
+            Expander::new(self, context).warn("the traps that Bash 4.2 lists in <(…)");
+        }
     }
 
     fn print_trap(&self, name: &str, context: &mut ProgramContext) {

@@ -68,6 +68,8 @@ impl Parser<'_> {
             "this << inside a substitution"
         } else if found.has_case && ["<<", "#", "done"].iter().any(|it| text.contains(it)) {
             "case along with a loop, <<, or # inside a substitution"
+        } else if found.has_case && text.trim_start().rfind("case") != Some(0) {
+            "case after another command or keyword in a substitution"
         } else if is_process && !closes_at_end(text, "(", ")") {
             "an unmatched quote or parenthesis in a process substitution"
         } else {

@@ -1,0 +1,89 @@
+//! Decides whether a failure triggers the `ERR` trap.
+//!
+//! Bash avoids starting a process when it can reuse a subshell's, and a subshell that's been replaced
+//! can't run its trap. The simple cases are simulated, and the others get a warning.
+
+use super::{Expander, Shell, Version, script::Step, subshells::SubshellKind};
+use crate::kernel::context::ProgramContext;
+
+impl Shell {
+    /// Returns the `ERR` trap, if the last command can trigger it.
+    pub(super) fn error_trap(&self) -> Option<String> {
+        let command = self.bash.traps.get("ERR")?;
+        let was_set_during_call = self.bash.frames.last()?.predates_error_trap;
+        // A pipeline triggers the trap as a whole, so its stages don't.
+        let is_stage = matches!(
+            self.bash.subshell_kind,
+            Some(SubshellKind::SimpleStage | SubshellKind::CompoundStage)
+        ) && matches!(
+            self.only_step(),
+            Some(Step::Command(_) | Step::Subshell(..))
+        );
+        (!self.is_in_error_or_signal_trap() && !was_set_during_call && !is_stage)
+            .then(|| command.clone())
+    }
+
+    /// Removes the trap if the program that's about to start replaces the subshell, as in `(program)`.
+    pub(super) fn drop_error_trap_if_replaced(&mut self) {
+        if self.bash.subshell_kind == Some(SubshellKind::Parentheses) && self.only_step().is_some()
+        {
+            self.bash.traps.remove("ERR");
+        }
+    }
+
+    /// Shows a warning if real Bash might skip or repeat the trap for the command that just failed.
+    pub(super) fn warn_about_error_trap_count(&mut self, context: &mut ProgramContext) {
+        if !self.bash.traps.contains_key("ERR") || self.has_condition_in(&self.bash.frames) {
+            return;
+        }
+        let Some(frame) = self.bash.frames.last() else {
+            return;
+        };
+        let Some([name, arguments @ ..]) = frame.last_command().map(|command| &*command.words)
+        else {
+            return;
+        };
+        let is_4_2 = Version::of(context) == Version::V4_2;
+        let might_differ = if name == "command" {
+            // Bash 4.2 runs the trap for both `command` and whatever it started.
+            arguments
+                .first()
+                .is_some_and(|it| !it.eq_ignore_ascii_case("-v"))
+                && (is_4_2 || self.only_step().is_some())
+        } else {
+            // In Bash 4.2, the last line of `$(...)` or `bash -c` can replace the shell.
+            let is_last = self.bash.frames.len() == 1
+                && matches!(frame.script.get(frame.next..), Some([Step::Boundary]));
+            let is_text = self.is_substitution() || self.bash.is_command_string_shell();
+            is_4_2 && is_last && is_text && !self.runs_in_shell(name)
+        };
+        if might_differ {
+            Expander::new(self, context).warn("how many times this command triggers the ERR trap");
+        }
+    }
+
+    /// Shows a warning if the body of `(...)` is a single `!` command or another subshell. Bash merges
+    /// the two, which changes when the trap runs.
+    pub(super) fn warn_about_merged_subshell(
+        &mut self,
+        script: &[Step],
+        context: &mut ProgramContext,
+    ) {
+        let is_merged = match script {
+            [Step::Line(_), Step::Subshell(..)] => true,
+            [Step::Negation(end), ..] => *end == script.len(),
+            _ => false,
+        };
+        if is_merged && self.bash.has_option('E') && self.bash.traps.contains_key("ERR") {
+            Expander::new(self, context).warn("the ERR trap in ( (…) ) or ( ! … )");
+        }
+    }
+
+    /// Returns the current step if it's the only thing that this shell runs.
+    fn only_step(&self) -> Option<&Step> {
+        match self.bash.frames.as_slice() {
+            [frame] if frame.script.len() == 1 => frame.script.first(),
+            _ => None,
+        }
+    }
+}
