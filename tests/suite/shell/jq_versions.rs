@@ -217,6 +217,7 @@ fn nulls_errors_and_empty_input_follow_each_version() {
             "1",
         ),
         ("jq -nc '[1] | try path(getpath([0])) catch 2'", "2", "[0]"),
+        ("jq -nc '[limit(1.5; 1, 2, 3)]'", "[1]", "[1,2]"),
         ("echo | jq -e .; echo $?", "0", "4"),
         ("echo 1 | jq &> /dev/null; echo $?", "2", "0"),
     ] {
@@ -237,17 +238,21 @@ fn unusual_arguments_show_a_notice() {
         (JQ_1_5, "[1] | del(.[-1])", "a negative index"),
         (JQ_1_5, "[1] | .[0.5]", "a fractional index"),
         (JQ_1_5, "[{a: 1}] | del(.[] | select(.a))", "this condition"),
-        (JQ_1_5, "first(1, 2 | tonumber?)", "stopping early"),
-        (JQ_1_7, "reduce 1 as $x (0, 1; .)", "an initial state"),
+        (JQ_1_5, "first(1, 2 | tonumber?)", "to leave try"),
+        (
+            JQ_1_7,
+            "reduce 1 as $x (0, 1; .)",
+            "multiple initial values",
+        ),
         (JQ_1_7, "[range(20000)] | .[.]", "cannot allocate"),
         (JQ_1_5, "{(null): 1}", "an object key"),
-        (JQ_1_5, "until(try true; .)", "with try or ?"),
+        (JQ_1_5, "until(try true; .)", "try or ? in"),
         (
             JQ_1_7,
             "until(true, error(1); .)",
-            "an error after its result",
+            "an error after a result",
         ),
-        (JQ_1_7, "label $x | (try break $x), 1", "stopping early"),
+        (JQ_1_7, "label $x | (try break $x), 1", "to leave try"),
         (JQ_1_7, ". as {(null): $x} | 1", "an object key"),
         (
             JQ_1_5,
@@ -257,16 +262,17 @@ fn unusual_arguments_show_a_notice() {
         (JQ_1_7, r#"limit("1"; 2)"#, "isn't a number"),
         (JQ_1_7, "path(. as $x | $x)", "a variable or computed value"),
         (JQ_1_5, "1 | length |= 2", "a variable or computed value"),
-        (JQ_1_5, "path(.a as $x | .b)", "this condition or variable"),
-        (JQ_1_7, "path(. as [$x] | .)", "destructuring in a jq path"),
-        (JQ_1_7, "[1] | path(index(1))", "indices in a jq path"),
-        (JQ_1_7, "path(nth(1; .a, .b))", "foreach in a jq path"),
+        (JQ_1_5, "path(.a as $x | .b)", "this condition or lookup"),
+        (JQ_1_7, "path(. as [$x] | .)", "destructuring in jq's del"),
+        (JQ_1_7, "[1] | path(index(1))", "indices in jq's del"),
+        (JQ_1_7, "path(nth(1; .a, .b))", "such as add and nth"),
         (
             JQ_1_5,
             "path(range(0; .a) as $i | .)",
-            "this condition or variable",
+            "this condition or lookup",
         ),
-        (JQ_1_7, "path(until(true; .a))", "until in a jq path"),
+        (JQ_1_5, "del([1] | any)", "this use of any or all"),
+        (JQ_1_7, "path(until(true; .a))", "until in jq's del"),
     ] {
         let output = run(preset, &format!("jq -n '{filter}'"));
         assert!(output.contains(cause), "{filter}: {output}");

@@ -31,8 +31,9 @@ def with_entries(f): to_entries | map(f) | from_entries;
 def sort: sort_by(.);
 def unique_by(f): [group_by(f)[] | .[0]];
 def unique: unique_by(.);
-def min_by(f): sort_by(f) | .[0];
-def max_by(f): sort_by(f) | .[-1];
+# Adding to null keeps the index out of any path that's being tracked.
+def min_by(f): null + sort_by(f)[0];
+def max_by(f): null + sort_by(f)[-1];
 def min: min_by(.);
 def max: max_by(.);
 def flatten: [.[] | if type == "array" then flatten[] else . end];

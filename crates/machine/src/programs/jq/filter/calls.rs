@@ -25,7 +25,7 @@ impl Interpreter<'_> {
                 let mut scope = scope.clone();
                 for (key, pattern) in patterns {
                     let key = self.only_value(
-                        "a pattern key",
+                        "destructuring keys",
                         key,
                         Item::untracked(value.clone()),
                         &scope,
@@ -90,12 +90,16 @@ impl Interpreter<'_> {
             // Limits a regex replacement or flags argument to a single result.
             ("_one", [term]) => {
                 let value = self.only_value(
-                    "a regex argument",
+                    "regex flags or replacements",
                     term,
                     Item::untracked(input.value),
                     scope,
                 )?;
                 emit(template.derive(value))
+            }
+            ("_check_paths", [term]) => {
+                self.check_paths(term, &input, scope)?;
+                emit(input)
             }
             ("empty", []) => Ok(()),
             ("error", []) => self.raise(input.value),
@@ -109,7 +113,7 @@ impl Interpreter<'_> {
                 emit(template.derive(path))
             }),
             ("getpath", [path]) if input.is_tracked() && self.version == Version::V1_7 => {
-                self.follow_path(path, &input, scope, emit)
+                self.tracked_getpath(path, &input, scope, emit)
             }
             ("range", [from, to]) => self.range(from, to, &input, scope, emit),
             ("limit", [count, term]) => {
@@ -127,9 +131,10 @@ impl Interpreter<'_> {
             _ if functions::find(name, arguments.len(), self.version).is_some() => {
                 // Real jq builds these from filters that index their input, which affects paths.
                 match name {
-                    "ascii_downcase" | "ascii_upcase" | "indices" | "reverse" => {
+                    "ascii_downcase" | "ascii_upcase" | "reverse" => {
                         input.reject_if_tracked(name)?;
                     }
+                    "indices" => input.reject_if_tracked("index, rindex, or indices")?,
                     "_match" => input.reject_if_tracked("a regular expression")?,
                     _ => {}
                 }
@@ -196,10 +201,9 @@ impl Interpreter<'_> {
         let mut remaining = count.as_f64().ok_or_else(|| {
             Unwind::Unsupported("limit with a count that isn't a number in jq".to_owned())
         })?;
-        if self.version == Version::V1_5 && input.is_tracked() {
-            return Err(Unwind::Unsupported(
-                "first or limit as a path in jq 1.5".to_owned(),
-            ));
+        if self.version == Version::V1_5 {
+            input.reject_if_tracked("first or limit")?;
+            remaining = remaining.floor();
         }
         // jq 1.5 doesn't stop until it has computed one result too many.
         let stops_early = self.version == Version::V1_7;
@@ -240,11 +244,11 @@ impl Interpreter<'_> {
         input: Item,
         scope: &Scope<'t>,
     ) -> Result<Value, Unwind> {
-        let unsupported = |problem| Unwind::Unsupported(format!("{role} with {problem} in jq"));
+        let unsupported = |problem| Unwind::Unsupported(format!("{problem} in jq's {role}"));
         let outer_tries = self.open_tries.get();
         let mut value = None;
         let result = self.eval(term, input, scope, &mut |item| {
-            // Such a `try` would catch errors that happen after this function returns.
+            // In jq 1.5, a `try` in `term` would also catch errors raised after this function returns.
             if self.open_tries.get() > outer_tries {
                 return Err(unsupported("try or ?"));
             }
@@ -255,10 +259,10 @@ impl Interpreter<'_> {
         });
         match (value, result) {
             (Some(_), Err(Unwind::Error(_) | Unwind::Break(_))) => {
-                Err(unsupported("an error after its result"))
+                Err(unsupported("an error after a result"))
             }
             (_, Err(unwind)) => Err(unwind),
-            (value, Ok(())) => value.ok_or_else(|| unsupported("no result")),
+            (value, Ok(())) => value.ok_or_else(|| unsupported("an empty result")),
         }
     }
 

@@ -145,6 +145,7 @@ fn reachable_bodies<'t>(functions: &'t [Def<&'t str>], body: &'t Term<'t>) -> Ve
             .any(|(body, _)| descendants(body).any(is_call))
         {
             let mut names: Vec<_> = functions[..=index].iter().map(signature).collect();
+            // A `$x` parameter defines both `$x` and `x`.
             for name in &function.args {
                 names.extend([
                     Name::Variable(name),

@@ -38,30 +38,25 @@ impl Interpreter<'_> {
         source: &'t Term<'t>,
         pattern: &'t Pattern<&'t str>,
         arguments: &'t [Term<'t>],
-        input: Item,
+        input: &Item,
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
-        input.reject_if_tracked("reduce, or a function built on it,")?;
-        let mut state = self.only_value(
-            "an initial state",
-            &arguments[0],
-            self.copy_untracked(&input)?,
-            scope,
-        )?;
-        self.eval(source, input, scope, &mut |item| {
-            let scope = self.bind(pattern, &item.value, scope)?;
-            self.eval(
-                &arguments[1],
-                Item::untracked(state.take()),
-                &scope,
-                &mut |next| {
-                    state = next.value;
-                    check_depth(&state)
-                },
-            )
-        })?;
-        emit(Item::untracked(state))
+        self.with_initial_state(&arguments[0], input, scope, &mut |mut state| {
+            self.eval_buffered(source, input.clone(), scope, &mut |item| {
+                let scope = self.bind(pattern, &item.value, scope)?;
+                self.eval(
+                    &arguments[1],
+                    Item::untracked(state.take()),
+                    &scope,
+                    &mut |next| {
+                        state = next.value;
+                        check_depth(&state)
+                    },
+                )
+            })?;
+            emit(Item::untracked(state))
+        })
     }
 
     /// Evaluates `foreach source as pattern (init; update; extract)`. The last argument is optional.
@@ -74,24 +69,43 @@ impl Interpreter<'_> {
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
-        input.reject_if_tracked("foreach")?;
-        let mut state =
-            self.only_value("an initial state", &arguments[0], self.copy(input)?, scope)?;
-        self.eval(source, self.copy(input)?, scope, &mut |item| {
-            let scope = self.bind(pattern, &item.value, scope)?;
-            self.eval(
-                &arguments[1],
-                Item::untracked(state.take()),
-                &scope,
-                &mut |next| {
-                    check_depth(&next.value)?;
-                    state = self.copy(&next)?.value;
-                    match arguments.get(2) {
-                        Some(extract) => self.eval(extract, next, &scope, emit),
-                        None => emit(next),
-                    }
-                },
-            )
+        self.with_initial_state(&arguments[0], input, scope, &mut |mut state| {
+            self.eval(source, self.copy(input)?, scope, &mut |item| {
+                let scope = self.bind(pattern, &item.value, scope)?;
+                self.eval(
+                    &arguments[1],
+                    Item::untracked(state.take()),
+                    &scope,
+                    &mut |next| {
+                        check_depth(&next.value)?;
+                        state = self.copy(&next)?.value;
+                        match arguments.get(2) {
+                            Some(extract) => self.eval(extract, next, &scope, emit),
+                            None => emit(next),
+                        }
+                    },
+                )
+            })
+        })
+    }
+
+    /// Calls `run` with the initial value of `reduce` or `foreach`.
+    fn with_initial_state<'t>(
+        &self,
+        init: &'t Term<'t>,
+        input: &Item,
+        scope: &Scope<'t>,
+        run: &mut dyn FnMut(Value) -> EvalResult,
+    ) -> EvalResult {
+        input.reject_if_tracked("reduce, foreach, or functions such as add and nth")?;
+        let mut has_run = false;
+        self.eval_buffered(init, self.copy(input)?, scope, &mut |item| {
+            if std::mem::replace(&mut has_run, true) {
+                return Err(Unwind::Unsupported(
+                    "multiple initial values for reduce or foreach in jq".to_owned(),
+                ));
+            }
+            run(item.value)
         })
     }
 
@@ -109,7 +123,7 @@ impl Interpreter<'_> {
         let mut state = input;
         loop {
             let is_met = is_true(&self.only_value(
-                "a loop condition",
+                "loop conditions",
                 condition,
                 self.copy(&state)?,
                 scope,
@@ -120,7 +134,7 @@ impl Interpreter<'_> {
                 ("while", true) => emit(self.copy(&state)?)?,
                 _ => {}
             }
-            let next = self.only_value("a loop update", update, state, scope)?;
+            let next = self.only_value("loop updates", update, state, scope)?;
             check_depth(&next)?;
             state = Item::untracked(next);
         }
@@ -169,7 +183,7 @@ impl Interpreter<'_> {
             (None, Err(Unwind::Error(error))) => Ok(Some(error)),
             // Real jq implements `break` as an error with an internal value, which `try` would catch.
             (None, Err(Unwind::Break(_))) => Err(Unwind::Unsupported(
-                "stopping early inside try or ? in jq".to_owned(),
+                "using break, first, or limit to leave try or ? in jq".to_owned(),
             )),
             (None, result) => result.map(|()| None),
         }

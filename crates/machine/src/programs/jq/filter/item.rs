@@ -53,7 +53,8 @@ impl Item {
         !matches!(self.path, Path::Untracked)
     }
 
-    /// Creates an item for `value`, which was computed from this item and so has no path.
+    /// Creates an item for `value`, which was computed from this item and so has no path. If this item has
+    /// one, its value is cloned.
     pub fn derive(&self, value: Value) -> Self {
         self.compute(value, false)
     }
@@ -135,5 +136,7 @@ impl Item {
 }
 
 fn unsupported_in_path(feature: &str) -> Unwind {
-    Unwind::Unsupported(format!("{feature} in a jq path expression"))
+    Unwind::Unsupported(format!(
+        "{feature} in jq's del or path, or on the left side of an assignment"
+    ))
 }

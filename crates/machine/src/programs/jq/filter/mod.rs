@@ -50,7 +50,7 @@ use crate::kernel::context::Variables;
 const MAX_STEPS: usize = 1_000_000;
 
 /// The maximum number of evaluations that can be in progress at once, which bounds stack use.
-const MAX_DEPTH: usize = 175;
+const MAX_DEPTH: usize = 150;
 
 pub type Term<'t> = parse::Term<&'t str>;
 type EvalResult = Result<(), Unwind>;
@@ -246,6 +246,34 @@ impl Interpreter<'_> {
         self.nested(|| self.eval_term(term, input, scope, emit))
     }
 
+    /// Like [`Self::eval`], but finishes `term` before emitting its results and raising its error. That
+    /// keeps `term` off the stack, so `emit` can recurse further.
+    fn eval_buffered<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        emit: Emit,
+    ) -> EvalResult {
+        let outer_tries = self.open_tries.get();
+        let mut items = Vec::new();
+        let result = self.eval(term, input.clone(), scope, &mut |item| {
+            if self.open_tries.get() > outer_tries {
+                return Err(Unwind::Aborted);
+            }
+            items.push(item);
+            self.charge(1)
+        });
+        // A `try` in jq 1.5 has to stay on the stack to catch errors from `emit`.
+        if result == Err(Unwind::Aborted) {
+            return self.eval(term, input, scope, emit);
+        }
+        for item in items {
+            emit(item)?;
+        }
+        result
+    }
+
     /// Evaluates `term` according to its kind. Complex cases are in separate methods to keep this
     /// function's stack frame small.
     fn eval_term<'t>(
@@ -289,7 +317,7 @@ impl Interpreter<'_> {
                 self.foreach(source, pattern, arguments, &input, scope, emit)
             }
             Term::Fold(_, source, pattern, arguments) => {
-                self.reduce(source, pattern, arguments, input, scope, emit)
+                self.reduce(source, pattern, arguments, &input, scope, emit)
             }
             Term::TryCatch(term, catch) => {
                 self.try_catch(term, catch.as_deref(), input, scope, emit)
@@ -420,12 +448,17 @@ fn check_depth(value: &Value) -> EvalResult {
     }
 }
 
-/// Returns `true` if `term` is a simple literal, a variable, or arithmetic on those. Such a term
-/// ignores its input and has one result.
+/// Returns `true` if `term` clearly ignores its input and has one result, like `"a"` or `$key.id + 1`.
 fn is_constant(term: &Term) -> bool {
     match term {
         Term::Num(_) | Term::Var(_) => true,
         Term::Neg(term) => is_constant(term),
+        Term::Path(term, path) => {
+            is_constant(term)
+                && path.0.iter().all(
+                    |part| matches!(part, (Part::Index(key), Opt::Essential) if is_constant(key)),
+                )
+        }
         Term::BinOp(left, BinaryOp::Math(_), right) => is_constant(right) && is_constant(left),
         Term::Str(_, parts) => !parts.iter().any(|part| matches!(part, StrPart::Term(_))),
         _ => false,

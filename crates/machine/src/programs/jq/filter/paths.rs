@@ -27,12 +27,15 @@ impl Interpreter<'_> {
             Part::Range(None, None) => apply(input, None),
             // Most keys are constants. They have one result, so the input doesn't have to be copied.
             Part::Index(key) if is_constant(key) => {
-                let key = self.only_value("a key", key, Item::default(), scope)?;
+                let key = self.only_value("keys", key, Item::default(), scope)?;
                 apply(input, Some(&key))
             }
-            Part::Index(key) => self.eval(key, self.copy_untracked(&input)?, scope, &mut |key| {
-                apply(self.copy(&input)?, Some(&key.value))
-            }),
+            Part::Index(key) => self.eval(
+                key,
+                Item::untracked(input.value.clone()),
+                scope,
+                &mut |key| apply(self.copy(&input)?, Some(&key.value)),
+            ),
             Part::Range(start, end) => {
                 self.slice_bound(start.as_ref(), &input, scope, &mut |start| {
                     self.slice_bound(end.as_ref(), &input, scope, &mut |end| {
@@ -115,7 +118,7 @@ impl Interpreter<'_> {
     }
 
     /// Evaluates `getpath(path)` inside a path expression.
-    pub(super) fn follow_path<'t>(
+    pub(super) fn tracked_getpath<'t>(
         &self,
         path: &'t Term<'t>,
         input: &Item,
@@ -139,14 +142,30 @@ impl Interpreter<'_> {
         scope: &Scope<'t>,
         emit: &mut dyn FnMut(Value) -> EvalResult,
     ) -> EvalResult {
-        self.eval(term, Item::root(value), scope, &mut |item| {
+        self.eval_buffered(term, Item::root(value), scope, &mut |item| {
             emit(item.into_path()?)
         })
     }
 
-    /// Call this before evaluating a condition or a variable's value. jq 1.5 adds the keys that those read
-    /// to the path being tracked, which breaks filters such as `del(.[] | select(.done))`. The
-    /// operands of a comparison aren't affected.
+    /// Fails with a notice if `term` raises an error while paths are tracked. jq 1.5 keeps tracking them
+    /// inside `any` and `all`, so it can't index a variable or computed value there.
+    pub(super) fn check_paths<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: &Item,
+        scope: &Scope<'t>,
+    ) -> EvalResult {
+        let outer = self.has_followed_path.get();
+        if input.is_tracked() && self.collect_values(term, self.copy(input)?, scope).is_err() {
+            input.reject_if_tracked("this use of any or all")?;
+        }
+        self.has_followed_path.set(outer);
+        Ok(())
+    }
+
+    /// Fails with a notice if `term`, which is a condition or a variable's value, reads a key. jq 1.5
+    /// adds that key to the path being tracked, which breaks filters such as
+    /// `del(.[] | select(.done))`. The operands of a comparison aren't affected.
     pub(super) fn check_path_leak<'t>(
         &self,
         term: &'t Term<'t>,
@@ -161,7 +180,8 @@ impl Interpreter<'_> {
         let result = self.collect_values(term, self.copy(input)?, scope);
         if self.has_followed_path.replace(outer) {
             return Err(Unwind::Unsupported(
-                "how jq 1.5 mishandles this condition or variable in a path expression".to_owned(),
+                "how jq 1.5 mishandles this condition or lookup in del, path, or an assignment"
+                    .to_owned(),
             ));
         }
         match result {
