@@ -7,7 +7,7 @@ use brush_parser::ast::{
     ArithmeticExpr, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
 };
 
-/// The maximum number of opening parentheses in an expression.
+/// The maximum number of opening parentheses and brackets in an expression.
 pub const PARENTHESES_MAX: usize = 12;
 
 /// The maximum number of punctuation characters in an expression and the ones that refer to it.
@@ -34,7 +34,7 @@ pub fn parse(text: &str, outer_punctuation: usize) -> Result<ArithmeticExpr, Par
     if outer_punctuation + count_punctuation(text) > PUNCTUATION_MAX {
         return Err(ParseError::TooManyOperators);
     }
-    // The parser skips a carriage return, but Bash doesn't.
+    // The parser skips a carriage return, which isn't valid in an expression.
     if text.contains('\r') {
         return Err(ParseError::Syntax);
     }
@@ -145,8 +145,8 @@ fn apply(operator: &BinaryOperator, left: i64, right: i64) -> Result<i64, MathEr
     let shift = (right & 63) as u32;
     Ok(match operator {
         BinaryOperator::Power => {
-            let exponent = u32::try_from(right).map_err(|_| MathError::NegativeExponent)?;
-            left.wrapping_pow(exponent)
+            let exponent = u64::try_from(right).map_err(|_| MathError::NegativeExponent)?;
+            wrapping_power(left, exponent)
         }
         BinaryOperator::Multiply => left.wrapping_mul(right),
         BinaryOperator::Divide | BinaryOperator::Modulo if right == 0 => {
@@ -171,4 +171,13 @@ fn apply(operator: &BinaryOperator, left: i64, right: i64) -> Result<i64, MathEr
         BinaryOperator::LogicalAnd => i64::from(left != 0 && right != 0),
         BinaryOperator::LogicalOr => i64::from(left != 0 || right != 0),
     })
+}
+
+/// Like [`i64::wrapping_pow`], for a 64-bit exponent.
+fn wrapping_power(base: i64, exponent: u64) -> i64 {
+    let (high, low) = ((exponent >> 32) as u32, exponent as u32);
+    let high_base = base.wrapping_pow(1 << 16).wrapping_pow(1 << 16);
+    high_base
+        .wrapping_pow(high)
+        .wrapping_mul(base.wrapping_pow(low))
 }

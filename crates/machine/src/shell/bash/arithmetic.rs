@@ -240,11 +240,12 @@ impl<'a, 'b> BashEvaluator<'_, 'a, 'b> {
             return self.expander.check_unset(name).map(|()| 0);
         };
 
+        let text = text.trim_matches(WHITESPACE);
         // A leading zero makes a number octal.
         let is_decimal = text == "0" || !text.trim_start_matches(['-', '+']).starts_with('0');
-        match text.trim_matches(WHITESPACE).parse() {
+        match text.parse() {
             Ok(number) if is_decimal => Ok(number),
-            _ => self.expander.nested(|expander| evaluate(&text, expander)),
+            _ => self.expander.nested(|expander| evaluate(text, expander)),
         }
     }
 
