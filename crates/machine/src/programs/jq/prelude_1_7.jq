@@ -4,7 +4,7 @@ def join($s):
   reduce .[] as $x (null; (if . == null then "" else . + $s end) + ($x | text)) // "";
 def abs: if . >= 0 then . else -. end;
 def pick(f): [path(f) as $p | [$p, getpath($p)]] | reduce .[] as [$p, $v] (null; setpath($p; $v));
-def isempty(f): [limit(1; f)] == [];
+def isempty(f): label $done | (f | false, break $done), true;
 def any(g; f): isempty(g | select(f)) | not;
 def all(g; f): isempty(g | select(f | not));
 def scan($re; $flags):
