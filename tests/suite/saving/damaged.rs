@@ -157,7 +157,7 @@ fn modified_lab_with_a_running_trap_is_rejected_or_usable() {
 #[test]
 fn modified_lab_with_a_running_eval_is_rejected_or_usable() {
     let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
-    terminal.play(&["eval '(set -e; read n; readonly r; let r=1; true | false || ((1)); echo $n ${PIPESTATUS[@]})' || echo failed"]);
+    terminal.play(&["eval '(set -e; trap : ERR; read n; readonly r; let r=1; true | false || ((1)); echo $n ${PIPESTATUS[@]})' || echo failed"]);
     assert_lab_survives(&terminal.lab.save());
 }
 

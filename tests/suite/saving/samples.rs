@@ -44,6 +44,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ),
     ("bash-error-trap", &["kim"], "outer\n0 1\n"),
     ("bash-tested-eval", &["kim"], "kim 0\n"),
+    ("bash-trap-in-eval", &["kim"], "kim 0\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
         "bash-hashed",

@@ -37,6 +37,10 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
         r"bash -c $'sleep 1; echo a\nfi' 2> /dev/null || echo b",
         "a\nb\n",
     ),
+    (
+        "true | false; echo $(sleep 1) ${PIPESTATUS[@]}; ! sleep 1; echo $PIPESTATUS",
+        "0 1\n0\n",
+    ),
     ("cat <(sleep 1; echo a) <(sleep 1; echo b)", "a\nb\n"),
     (
         "{ sleep 1; echo a; false; } > >(sleep 1; cat); echo $?",
@@ -434,4 +438,10 @@ fn sudo_ignores_the_callers_path_unless_env_passes_it_on() {
         let line = format!("{setup}; {command}");
         assert_eq!(run(BASH_5, &line, false), expected, "{command}");
     }
+}
+
+#[test]
+fn a_failure_in_a_tested_eval_warns_after_a_reload() {
+    let output = run(BASH_4, "eval 'set -e; (sleep 1; false; true)' || :", true);
+    assert!(output.contains("part of a condition"), "{output}");
 }

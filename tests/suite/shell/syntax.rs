@@ -147,10 +147,11 @@ fn approximated_behavior_runs_with_a_warning() {
             "hides an exported one",
         ),
         (BASH_5, "! { :; } < missing", "this failed redirection"),
-        (BASH_4, "eval 'set +e' || :", "set -e when eval or source"),
+        (BASH_4, "set -e; eval 'set +e' || :", "part of a condition"),
+        (BASH_4, "eval 'set -e; false' || :", "part of a condition"),
         (
             BASH_5,
-            "eval 'trap - ERR' || :",
+            "trap : ERR; eval 'trap - ERR' || :",
             "the ERR trap when eval or source",
         ),
         (BASH_4, "cat <(trap)", "the traps that Bash 4.2 lists"),

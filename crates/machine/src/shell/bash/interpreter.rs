@@ -283,6 +283,7 @@ impl Shell {
             self.bash.errexit_applies = true;
             self.bash.reset_pipe_statuses();
         }
+        self.bash.has_resumed_error_handling &= self.is_in_tested_script();
         if frame.is_trap {
             self.bash.pipe_statuses = frame.saved_pipe_statuses;
         }
@@ -364,14 +365,14 @@ impl Shell {
                     self.start_subshell(script, streams, context);
                     return Ok(Flow::Wait);
                 }
-                self.warn_about_skipped_command(context);
+                self.warn_about_failed_redirection(context);
             }
             Step::Group(script, redirections) => {
                 if let Some(streams) = self.open_redirections(&redirections, 0, context)? {
                     let outer = std::mem::replace(&mut context.streams, streams);
                     self.bash.frames.push(Frame::restoring(script, outer));
                 } else {
-                    self.warn_about_skipped_command(context);
+                    self.warn_about_failed_redirection(context);
                     self.bash.errexit_applies = Version::of(context) == Version::V5_2;
                 }
             }

@@ -36,6 +36,7 @@ mod startup;
 mod subshells;
 mod substitution;
 mod syntax_errors;
+mod tested_script;
 mod trace;
 mod traps;
 mod variables;
@@ -207,6 +208,9 @@ pub(super) struct Bash {
     /// The parent's [`Shell::is_in_tested_script`] when this subshell started.
     #[serde(skip_serializing_if = "Not::not")]
     is_parent_in_tested_script: bool,
+    /// Whether the running [`tested_script`] has turned on `set -e` or used the `ERR` trap.
+    #[serde(skip_serializing_if = "Not::not")]
+    has_resumed_error_handling: bool,
     /// Whether this is a subshell that exits on a `break` or `continue` for its parent's loop.
     #[serde(skip_serializing_if = "Not::not")]
     is_in_parent_loop: bool,
@@ -310,7 +314,10 @@ impl Bash {
     /// Discards `PIPESTATUS`, so that the current command's exit status replaces it.
     fn reset_pipe_statuses(&mut self) {
         self.pipe_statuses.clear();
-        self.variables.remove("PIPESTATUS");
+        // This undoes an assignment or `unset`, but Bash leaves a local variable alone.
+        if !self.frames.iter().any(|frame| frame.shadows("PIPESTATUS")) {
+            self.variables.remove("PIPESTATUS");
+        }
         self.is_before_first_command = false;
     }
 

@@ -11,6 +11,9 @@ impl Shell {
     pub(super) fn handle_halt(&mut self, halt: Halt, context: &mut ProgramContext) {
         let changes = std::mem::take(&mut self.bash.undo_log);
         let restarts = halt.restarts_step();
+        if !restarts {
+            self.warn_about_ignored_failure(context);
+        }
         let sets_pipe_status = match halt {
             Halt::Uncaught(_) => self.status == 0 && Version::of(context) == Version::V5_2,
             _ => !restarts,
@@ -63,26 +66,6 @@ impl Shell {
         self.bash.has_option('e') && !self.is_in_tested_script()
     }
 
-    /// Returns `true` inside an `eval` or `source` command whose own status is being tested, as in
-    /// `source lib || exit`. Bash suspends `set -e` and the `ERR` trap until that command ends.
-    pub(super) fn is_in_tested_script(&self) -> bool {
-        let frames = &self.bash.frames;
-        self.bash.is_parent_in_tested_script
-            || frames
-                .iter()
-                .rposition(is_nested_script)
-                .is_some_and(|index| index > 0 && self.has_condition_in(&frames[..index]))
-    }
-
-    /// Call this when a command uses a `setting` that Bash might have suspended.
-    pub(super) fn warn_in_tested_script(&mut self, setting: &str, context: &mut ProgramContext) {
-        if self.is_in_tested_script() {
-            Expander::new(self, context).warn(&format!(
-                "{setting} when eval or source is part of a condition"
-            ));
-        }
-    }
-
     /// Call this before an error ends a process with status 1. Depending on the error and the version,
     /// real Bash can keep the status of a command that just failed.
     pub(super) fn warn_about_previous_status(&mut self, context: &mut ProgramContext) {
@@ -91,9 +74,9 @@ impl Shell {
         }
     }
 
-    /// Call this when a compound command's redirection fails. Real Bash then ignores the command's
-    /// `!`, and `PIPESTATUS` depends on the kind of command.
-    pub(super) fn warn_about_skipped_command(&mut self, context: &mut ProgramContext) {
+    /// Shows a warning if a compound command's failed redirection could give a different status. Real Bash
+    /// ignores the command's `!`, and doesn't always update `PIPESTATUS`.
+    pub(super) fn warn_about_failed_redirection(&mut self, context: &mut ProgramContext) {
         let frame = self.current_frame();
         if matches!(
             frame.script.get(frame.next),

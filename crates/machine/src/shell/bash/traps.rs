@@ -32,6 +32,7 @@ impl Shell {
         if !applies || self.status == 0 {
             return None;
         }
+        self.warn_about_ignored_failure(context);
         self.warn_about_error_trap_count(context);
         if self.is_status_tested() {
             return None;

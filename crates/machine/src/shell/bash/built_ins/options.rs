@@ -95,9 +95,8 @@ impl Shell {
         enables: bool,
         context: &mut ProgramContext,
     ) -> Result<bool, Halt> {
-        // Bash 5.2 keeps the option suspended even if it's set again, except in a substitution.
-        if name == "errexit" && (Version::of(context) == Version::V4_2 || self.is_substitution()) {
-            self.warn_in_tested_script("set -e", context);
+        if name == "errexit" {
+            self.track_errexit_change(enables, context);
         }
         if let Some((letter, _)) = LETTERS.iter().find(|(_, other)| *other == name) {
             self.bash.options.retain(|enabled| enabled != *letter);

@@ -100,7 +100,7 @@ impl Shell {
         context: &mut ProgramContext,
     ) {
         if operands.is_empty() || operands.iter().any(|it| it.eq_ignore_ascii_case("ERR")) {
-            self.warn_in_tested_script("the ERR trap", context);
+            self.track_error_trap_use(context);
         }
         if (prints || operands.is_empty())
             && self.bash.subshell_kind == Some(SubshellKind::ProcessSubstitution)

@@ -360,8 +360,12 @@ impl Expander<'_, '_> {
             SpecialParameter::CurrentOptionFlags => {
                 let is_script = matches!(bash.mode.original(), Mode::Script(_));
                 let always_on = if is_script { "hB" } else { "himBH" };
+                let hides_errexit = self.version() == Version::V4_2
+                    && self.shell.is_in_tested_script()
+                    && !bash.has_resumed_error_handling;
                 "aefhimuxBEH"
                     .chars()
+                    .filter(|letter| *letter != 'e' || !hides_errexit)
                     .filter(|letter| always_on.contains(*letter) || bash.has_option(*letter))
                     .chain(bash.runs_command_string.then_some('c'))
                     .collect()
