@@ -177,6 +177,13 @@ fn approximated_behavior_runs_with_a_warning() {
             "while :; do ! break; done",
             "break or continue after !",
         ),
+        (BASH_5, "f() (! return); f", "return in this kind"),
+        (BASH_4, "f() { cat <(return); }; f", "return in this kind"),
+        (
+            BASH_5,
+            "f() { eval return | cat; }; f",
+            "return in this kind",
+        ),
         (BASH_4, "readonly r; ((r = 1))", "a failed assignment"),
         (BASH_4, "(set -e; (exit 3))", "a subshell's exit status"),
         (

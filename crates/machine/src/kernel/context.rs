@@ -413,7 +413,8 @@ impl ProgramContext<'_> {
         STATUS_NOT_FOUND
     }
 
-    /// Like [`Self::report_unsupported`], for a program that might have produced some output already.
+    /// Like [`Self::report_unsupported`], for a program that might have produced some output
+    /// already.
     pub fn report_unsupported_midway(&mut self, feature: &str) -> i32 {
         self.console.not_simulated(format!(
             "{SIMULATOR} doesn't simulate {feature}. The output might be incomplete."

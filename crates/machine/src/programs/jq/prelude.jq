@@ -40,7 +40,7 @@ def flatten: [.[] | if type == "array" then flatten[] else . end];
 def in(xs): . as $x | xs | has($x);
 def inside(xs): . as $x | xs | contains($x);
 def test(re; flags): _match(re; flags; "test").found != [];
-def test($re): if $re | type == "array" then test($re[0]; $re[1] // "") else test($re; "") end;
+def test($re): if $re | type == "array" then test($re[0]; $re[1]) else test($re; "") end;
 def capture(re; flags): _match(re; "" + flags; "capture").found[].names;
 def capture($re): if $re | type == "array" then capture($re[0]; $re[1]) else capture($re; "") end;
 def scan($re): _match($re; "g"; "capture").found[] | if .groups == [] then .string else .groups end;

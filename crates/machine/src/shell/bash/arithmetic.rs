@@ -106,8 +106,8 @@ fn subscript_depth(text: &str) -> usize {
     deepest
 }
 
-/// Replaces each subscript with its position in the returned list. A subscript is a shell word, which
-/// the parser can't read, and it's expanded only if its element is used.
+/// Replaces each subscript with its position in the returned list. A subscript is a shell word,
+/// which the parser can't read, and it's expanded only if its element is used.
 fn extract_subscripts(text: &str) -> (String, Vec<&str>) {
     let mut source = String::new();
     let mut subscripts = Vec::new();

@@ -218,7 +218,8 @@ impl Compiler {
             }
             CommandKind::Group(list) => {
                 self.list(list)?;
-                // This marks the `}`, so a surrounding `!` or `|` doesn't apply to the last command.
+                // This marks the `}`, so a surrounding `!` or `|` doesn't apply to the last
+                // command.
                 let end = self.emit(Step::Jump(UNPATCHED));
                 self.patch(end);
             }

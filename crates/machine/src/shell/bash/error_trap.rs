@@ -1,7 +1,7 @@
 //! Decides whether a failure triggers the `ERR` trap.
 //!
-//! Bash avoids starting a process when it can reuse a subshell's, and a subshell that's been replaced
-//! can't run its trap. The simple cases are simulated, and the others get a warning.
+//! Bash avoids starting a process when it can reuse a subshell's, and a subshell that's been
+//! replaced can't run its trap. The simple cases are simulated, and the others get a warning.
 
 use super::{Expander, Shell, Version, script::Step, subshells::SubshellKind};
 use crate::kernel::context::ProgramContext;
@@ -23,7 +23,8 @@ impl Shell {
             .then(|| command.clone())
     }
 
-    /// Removes the trap if the program that's about to start replaces the subshell, as in `(program)`.
+    /// Removes the trap if the program that's about to start replaces the subshell, as in
+    /// `(program)`.
     pub(super) fn drop_error_trap_if_replaced(&mut self) {
         if self.bash.subshell_kind == Some(SubshellKind::Parentheses) && self.only_step().is_some()
         {
@@ -62,8 +63,8 @@ impl Shell {
         }
     }
 
-    /// Shows a warning if the body of `(...)` is a single `!` command or another subshell. Bash merges
-    /// the two, which changes when the trap runs.
+    /// Shows a warning if the body of `(...)` is a single `!` command or another subshell. Bash
+    /// merges the two, which changes when the trap runs.
     pub(super) fn warn_about_merged_subshell(
         &mut self,
         script: &[Step],

@@ -79,8 +79,8 @@ pub struct Frame {
     /// The value of `PIPESTATUS` to restore when the trap ends.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub saved_pipe_statuses: Vec<i32>,
-    /// Whether there was no `ERR` trap when this frame's current call started. If the callee sets one
-    /// and then fails, the call doesn't trigger it.
+    /// Whether there was no `ERR` trap when this frame's current call started. If the callee sets
+    /// one and then fails, the call doesn't trigger it.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub predates_error_trap: bool,
     /// What to add to the script's line numbers. Text from `eval` or a trap starts on the line of

@@ -14,6 +14,7 @@ impl Shell {
         if !restarts {
             self.warn_about_ignored_failure(context);
         }
+        // After an uncaught error, Bash updates `PIPESTATUS` only if 5.2 has to change `$?`.
         let sets_pipe_status = match halt {
             Halt::Uncaught(_) => self.status == 0 && Version::of(context) == Version::V5_2,
             _ => !restarts,
@@ -74,8 +75,8 @@ impl Shell {
         }
     }
 
-    /// Shows a warning if a compound command's failed redirection could give a different status. Real Bash
-    /// ignores the command's `!`, and doesn't always update `PIPESTATUS`.
+    /// Shows a warning if a compound command's failed redirection could give a different status.
+    /// Real Bash ignores the command's `!`, and doesn't always update `PIPESTATUS`.
     pub(super) fn warn_about_failed_redirection(&mut self, context: &mut ProgramContext) {
         let frame = self.current_frame();
         if matches!(

@@ -103,7 +103,8 @@ pub enum Step {
     /// Exits the shell.
     #[serde(rename = "end")]
     Exit,
-    /// Exits the shell if `set -e` is on. This follows the `ERR` trap, which can change that option.
+    /// Exits the shell if `set -e` is on. This follows the `ERR` trap, which can change that
+    /// option.
     ExitOnError,
     /// Stops the script with a notice unless the `extglob` option is on.
     RequireExtglob,

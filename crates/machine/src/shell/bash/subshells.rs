@@ -4,7 +4,7 @@ use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Shell, Version,
+    Expander, Shell, Version,
     recovery::is_nested_script,
     script::{Script, Step},
 };
@@ -45,6 +45,24 @@ impl Shell {
                 .skip(1)
                 .find(|frame| !frame.script.is_empty())
                 .is_some_and(is_nested_script)
+    }
+
+    /// Shows a warning if `return` is ending a subshell that real Bash would end differently. It
+    /// still applies a `!`, and in 4.2, `<(return)` runs the rest of the script a second time.
+    pub(super) fn warn_about_return_from_subshell(&mut self, context: &mut ProgramContext) {
+        let [frame] = self.bash.frames.as_slice() else {
+            return;
+        };
+        let might_differ = match self.bash.subshell_kind {
+            Some(SubshellKind::Parentheses) => matches!(frame.script.last(), Some(Step::Not)),
+            // Bash 5.2 crashes on `eval return | cat`.
+            Some(SubshellKind::SimpleStage) => Version::of(context) == Version::V5_2,
+            Some(SubshellKind::ProcessSubstitution) => Version::of(context) == Version::V4_2,
+            _ => false,
+        };
+        if might_differ {
+            Expander::new(self, context).warn("return in this kind of subshell");
+        }
     }
 
     /// Creates a pipeline stage that runs `script` in a subshell (a copy of this shell).

@@ -31,6 +31,9 @@ impl Shell {
             self.status = self.syntax_error_status(&error, version);
             context.report_rejection("", "syntax");
         }
+        if version == Version::V5_2 {
+            self.bash.reset_pipe_statuses();
+        }
         // `eval` and sourced files are checked when they end, but a trap isn't.
         self.bash.errexit_applies = self.bash.frames.last().is_some_and(|caller| caller.is_trap);
         self.bash.frames.extend(frame);

@@ -1,7 +1,8 @@
-//! Error handling inside an `eval` or `source` whose exit status is tested, as in `source lib || exit`.
+//! Error handling inside an `eval` or `source` whose exit status is tested, as in
+//! `source lib || exit`.
 //!
-//! Bash suspends `set -e` and the `ERR` trap there and restores them afterward. The simulator treats the
-//! script as part of the condition instead, and warns when that could change the result.
+//! Bash suspends `set -e` and the `ERR` trap there and restores them afterward. The simulator
+//! treats the script as part of the condition instead, and warns when that could change the result.
 
 use super::{Expander, Shell, Version, interpreter::Frame, recovery::is_nested_script};
 use crate::kernel::context::ProgramContext;
@@ -53,8 +54,8 @@ impl Shell {
         self.bash.has_resumed_error_handling |= self.is_in_tested_script();
     }
 
-    /// Shows a warning if real Bash might handle the current failure because the tested script turned on
-    /// `set -e` or set an `ERR` trap.
+    /// Shows a warning if real Bash might handle the current failure because the tested script
+    /// turned on `set -e` or set an `ERR` trap.
     pub(super) fn warn_about_ignored_failure(&mut self, context: &mut ProgramContext) {
         let frames = &self.bash.frames;
         let start = frames.iter().rposition(is_nested_script).unwrap_or(0);

@@ -60,9 +60,9 @@ impl Shell {
     pub(super) fn has_condition_in(&self, frames: &[Frame]) -> bool {
         let exit_trap = frames.iter().rposition(Frame::is_exit_trap);
         // Bash forgets the condition when it runs `eval` or `source` in a pipeline.
-        let is_inherited = self.bash.is_parent_in_tested_script
-            || (self.bash.is_in_condition && !self.is_script_stage());
-        (exit_trap.is_none() && is_inherited)
+        let is_inherited = self.bash.is_in_condition && !self.is_script_stage();
+        self.bash.is_parent_in_tested_script
+            || (exit_trap.is_none() && is_inherited)
             || frames[exit_trap.unwrap_or(0)..]
                 .iter()
                 .any(Frame::is_in_condition)
@@ -90,8 +90,8 @@ impl Shell {
         }
     }
 
-    /// Returns the status for `exit` or `return` without an argument. That's normally `$?`. Inside a trap
-    /// that matches `predicate`, it's the value that `$?` had before the trap started.
+    /// Returns the status for `exit` or `return` without an argument. That's normally `$?`. Inside
+    /// a trap that matches `predicate`, it's the value that `$?` had before the trap started.
     pub(super) fn implicit_status(
         &mut self,
         predicate: fn(&Frame) -> bool,
@@ -108,7 +108,8 @@ impl Shell {
         self.status_before_trap(predicate).unwrap_or(self.status)
     }
 
-    /// Returns the value that `$?` had before the innermost running trap that satisfies `predicate`.
+    /// Returns the value that `$?` had before the innermost running trap that satisfies
+    /// `predicate`.
     pub(super) fn status_before_trap(&self, predicate: fn(&Frame) -> bool) -> Option<i32> {
         let frame = self.bash.frames.iter().rfind(|frame| predicate(frame))?;
         frame.status_before_trap()

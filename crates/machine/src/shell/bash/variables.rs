@@ -35,8 +35,8 @@ pub struct Variable {
     /// The letters of the `declare` attributes `i`, `l`, `r`, and `u` that are set.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub attributes: String,
-    /// The value of the exported variable that this local variable shadows. Child processes inherit it
-    /// until the local variable is assigned.
+    /// The value of the exported variable that this local variable shadows. Child processes inherit
+    /// it until the local variable is assigned.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hidden_export: Option<String>,
 }

@@ -248,7 +248,8 @@ impl Interpreter<'_> {
         let outer_tries = self.open_tries.get();
         let mut value = None;
         let result = self.eval(term, input, scope, &mut |item| {
-            // In jq 1.5, a `try` in `term` would also catch errors raised after this function returns.
+            // In jq 1.5, a `try` in `term` would also catch errors raised after this function
+            // returns.
             if self.open_tries.get() > outer_tries {
                 return Err(unsupported("try or ?"));
             }

@@ -109,7 +109,8 @@ impl Interpreter<'_> {
         })
     }
 
-    /// Evaluates `until` or `while`. Defining them recursively in jq would soon exceed [`MAX_DEPTH`].
+    /// Evaluates `until` or `while`. Defining them recursively in jq would soon exceed
+    /// [`MAX_DEPTH`].
     pub(super) fn run_loop<'t>(
         &self,
         name: &str,
@@ -181,7 +182,8 @@ impl Interpreter<'_> {
         match (downstream_error.into_inner(), result) {
             (Some(unwind), _) => Err(unwind),
             (None, Err(Unwind::Error(error))) => Ok(Some(error)),
-            // Real jq implements `break` as an error with an internal value, which `try` would catch.
+            // Real jq implements `break` as an error with an internal value, which `try` would
+            // catch.
             (None, Err(Unwind::Break(_))) => Err(Unwind::Unsupported(
                 "using break, first, or limit to leave try or ? in jq".to_owned(),
             )),

@@ -53,8 +53,8 @@ impl Item {
         !matches!(self.path, Path::Untracked)
     }
 
-    /// Creates an item for `value`, which was computed from this item and so has no path. If this item has
-    /// one, its value is cloned.
+    /// Creates an item for `value`, which was computed from this item and so has no path. If this
+    /// item has one, its value is cloned.
     pub fn derive(&self, value: Value) -> Self {
         self.compute(value, false)
     }
@@ -82,7 +82,8 @@ impl Item {
         self.derive(Value::Null)
     }
 
-    /// Keeps the value but ends its path, which makes repeated calls to [`derive`](Self::derive) cheap.
+    /// Keeps the value but ends its path, which makes repeated calls to [`derive`](Self::derive)
+    /// cheap.
     pub fn into_computed(self) -> Self {
         self.template().derive(self.value)
     }

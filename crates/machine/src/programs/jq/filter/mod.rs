@@ -246,8 +246,8 @@ impl Interpreter<'_> {
         self.nested(|| self.eval_term(term, input, scope, emit))
     }
 
-    /// Like [`Self::eval`], but finishes `term` before emitting its results and raising its error. That
-    /// keeps `term` off the stack, so `emit` can recurse further.
+    /// Like [`Self::eval`], but finishes `term` before emitting its results and raising its error.
+    /// That keeps `term` off the stack, so `emit` can recurse further.
     fn eval_buffered<'t>(
         &self,
         term: &'t Term<'t>,
@@ -448,7 +448,8 @@ fn check_depth(value: &Value) -> EvalResult {
     }
 }
 
-/// Returns `true` if `term` clearly ignores its input and has one result, like `"a"` or `$key.id + 1`.
+/// Returns `true` if `term` clearly ignores its input and has one result, like `"a"` or
+/// `$key.id + 1`.
 fn is_constant(term: &Term) -> bool {
     match term {
         Term::Num(_) | Term::Var(_) => true,

@@ -3,8 +3,8 @@
 use super::*;
 
 impl Interpreter<'_> {
-    /// Evaluates `term` followed by a path, as in `f.a[0]`. Each index runs on the original input, and
-    /// before everything to its left, so `.[][0, 1]` produces all of the first elements first.
+    /// Evaluates `term` followed by a path, as in `f.a[0]`. Each index runs on the original input,
+    /// and before everything to its left, so `.[][0, 1]` produces all of the first elements first.
     pub(super) fn eval_path<'t>(
         &self,
         term: &'t Term<'t>,
@@ -25,7 +25,8 @@ impl Interpreter<'_> {
         };
         match part {
             Part::Range(None, None) => apply(input, None),
-            // Most keys are constants. They have one result, so the input doesn't have to be copied.
+            // Most keys are constants. They have one result, so the input doesn't have to be
+            // copied.
             Part::Index(key) if is_constant(key) => {
                 let key = self.only_value("keys", key, Item::default(), scope)?;
                 apply(input, Some(&key))
@@ -147,8 +148,8 @@ impl Interpreter<'_> {
         })
     }
 
-    /// Fails with a notice if `term` raises an error while paths are tracked. jq 1.5 keeps tracking them
-    /// inside `any` and `all`, so it can't index a variable or computed value there.
+    /// Fails with a notice if `term` raises an error while paths are tracked. jq 1.5 keeps tracking
+    /// them inside `any` and `all`, so it can't index a variable or computed value there.
     pub(super) fn check_paths<'t>(
         &self,
         term: &'t Term<'t>,
@@ -163,8 +164,8 @@ impl Interpreter<'_> {
         Ok(())
     }
 
-    /// Fails with a notice if `term`, which is a condition or a variable's value, reads a key. jq 1.5
-    /// adds that key to the path being tracked, which breaks filters such as
+    /// Fails with a notice if `term`, which is a condition or a variable's value, reads a key. jq
+    /// 1.5 adds that key to the path being tracked, which breaks filters such as
     /// `del(.[] | select(.done))`. The operands of a comparison aren't affected.
     pub(super) fn check_path_leak<'t>(
         &self,

@@ -297,6 +297,7 @@ impl Shell {
             }
             self.pop_frame(context);
         }
+        self.warn_about_return_from_subshell(context);
         self.pop_frame(context);
         Ok(status)
     }
