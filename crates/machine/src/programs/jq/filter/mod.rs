@@ -49,6 +49,9 @@ use crate::kernel::context::Variables;
 /// one step, and copying a value costs as many steps as its [`weight`].
 const MAX_STEPS: usize = 1_000_000;
 
+/// Reading a variable copies it, but at a discount, so that lookups such as `$table[.id]` stay usable.
+const VARIABLE_UNITS_PER_STEP: usize = 16;
+
 /// The maximum number of evaluations that can be in progress at once, which bounds stack use.
 const MAX_DEPTH: usize = 150;
 
@@ -391,7 +394,10 @@ impl Interpreter<'_> {
         let mut next = scope;
         while let Some(binding) = next {
             match &binding.kind {
-                BindingKind::Value(value) if binding.name == name => return Ok(value.clone()),
+                BindingKind::Value(value) if binding.name == name => {
+                    self.charge(weight(value) / VARIABLE_UNITS_PER_STEP)?;
+                    return Ok(value.clone());
+                }
                 _ => next = &binding.outer,
             }
         }
@@ -523,6 +529,7 @@ mod tests {
             "def f: .[:f]; f".to_owned(),
             "def f: . |= f; f".to_owned(),
             "(reduce range(250) as $i (1; [.])) as $a | def f: $a | .. | numbers | f; f".to_owned(),
+            "[range(50000)] as $a | range(400) | $a[0]".to_owned(),
             "[range(1e12)]".to_owned(),
             "last(range(1e12))".to_owned(),
             format!("[1,2{}]", "|.,.".repeat(60)),
