@@ -218,6 +218,12 @@ fn nulls_errors_and_empty_input_follow_each_version() {
         ),
         ("jq -nc '[1] | try path(getpath([0])) catch 2'", "2", "[0]"),
         ("jq -nc '[limit(1.5; 1, 2, 3)]'", "[1]", "[1,2]"),
+        (
+            "jq -nc '[1] | try (.[0:1] |= (try 2 catch [3])) catch 4'",
+            "[3]",
+            "4",
+        ),
+        ("jq -nc '[1] | try (.[0:1] |= (2, [3])) catch 4'", "4", "4"),
         ("echo | jq -e .; echo $?", "0", "4"),
         ("echo 1 | jq &> /dev/null; echo $?", "2", "0"),
     ] {

@@ -2,6 +2,9 @@
 
 use super::*;
 
+/// A callback that receives each replacement for the value being updated.
+type Store<'s> = &'s mut dyn FnMut(Value) -> EvalResult;
+
 impl Interpreter<'_> {
     pub(super) fn operation<'t>(
         &self,
@@ -73,37 +76,39 @@ impl Interpreter<'_> {
                 })
             }
             BinaryOp::Update if self.version == Version::V1_5 => {
-                let transform = |old: Value| self.last_result(right, old, scope).map(Some);
+                let transform = |old: Value, store: Store| {
+                    self.eval(right, Item::untracked(old), scope, &mut |item| {
+                        store(item.value)
+                    })
+                };
                 emit(template.derive(self.update(left, &input, scope, &transform)?))
             }
             BinaryOp::Update => {
                 // In jq 1.7.1, `|=` uses only the first result of its right side.
-                let transform = |old: Value| {
+                let transform = |old: Value, store: Store| {
                     let mut new = None;
                     let result = self.eval(right, Item::untracked(old), scope, &mut |item| {
                         new = Some(item.value);
                         Err(Unwind::Aborted)
                     });
-                    if new.is_none() {
-                        result.map(|()| None)
-                    } else {
-                        Ok(new)
-                    }
+                    new.map_or(result, store)
                 };
                 emit(template.derive(self.update(left, &input, scope, &transform)?))
             }
             BinaryOp::Assign | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
                 let source = self.input_for(right, &input)?;
                 self.eval(right, source, scope, &mut |item| {
-                    let transform = |old: Value| match operator {
-                        BinaryOp::UpdateMath(operator) => Ok(Some(calculate_finite(
-                            old,
-                            operator_symbol(*operator),
-                            item.value.clone(),
-                            self.version,
-                        )?)),
-                        BinaryOp::UpdateAlt if is_true(&old) => Ok(Some(old)),
-                        _ => Ok(Some(self.copy(&item)?.value)),
+                    let transform = |old: Value, store: Store| {
+                        store(match operator {
+                            BinaryOp::UpdateMath(operator) => calculate_finite(
+                                old,
+                                operator_symbol(*operator),
+                                item.value.clone(),
+                                self.version,
+                            )?,
+                            BinaryOp::UpdateAlt if is_true(&old) => old,
+                            _ => self.copy(&item)?.value,
+                        })
                     };
                     emit(template.derive(self.update(left, &input, scope, &transform)?))
                 })
@@ -121,18 +126,6 @@ impl Interpreter<'_> {
     ) -> EvalResult {
         self.eval(left, self.copy(&input)?, scope, emit)?;
         self.eval(right, input, scope, emit)
-    }
-
-    /// Evaluates the right side of `|=` as jq 1.5 does.
-    fn last_result<'t>(
-        &self,
-        term: &'t Term<'t>,
-        input: Value,
-        scope: &Scope<'t>,
-    ) -> Result<Value, Unwind> {
-        self.collect_values(term, Item::untracked(input), scope)?
-            .pop()
-            .ok_or_else(|| Unwind::Unsupported("|= with no result in jq 1.5".to_owned()))
     }
 
     /// Evaluates both terms on `input` and calls `emit` with every combination of their results.
@@ -159,13 +152,13 @@ impl Interpreter<'_> {
     }
 
     /// Returns a copy of `input` with `transform` applied at each path that `paths` selects. If
-    /// `transform` returns `None`, the path is deleted.
+    /// `transform` stores nothing, the path is deleted.
     fn update<'t>(
         &self,
         paths: &'t Term<'t>,
         input: &Item,
         scope: &Scope<'t>,
-        transform: &dyn Fn(Value) -> Result<Option<Value>, Unwind>,
+        transform: &dyn Fn(Value, Store) -> EvalResult,
     ) -> Result<Value, Unwind> {
         input.reject_if_tracked("an assignment")?;
         let mut value = self.copy(input)?.value;
@@ -173,14 +166,25 @@ impl Interpreter<'_> {
         self.for_each_path(paths, self.copy(input)?.value, scope, &mut |path| {
             // If a `try` in `paths` catches an error from here, jq 1.5 continues with `null`.
             let before = value.take();
-            let copy = self.copy_value(&before)?.value;
-            let old = self.apply_function("getpath", copy, std::slice::from_ref(&path))?;
-            value = if let Some(new) = transform(old)? {
-                self.apply_function("setpath", before, &[path, new])?
-            } else {
+            let old =
+                self.apply_function("getpath", before.clone(), std::slice::from_ref(&path))?;
+            let mut has_result = false;
+            transform(old, &mut |new| {
+                let copy = self.copy_value(&before)?.value;
+                value = self.apply_function("setpath", copy, &[path.clone(), new])?;
+                has_result = true;
+                Ok(())
+            })?;
+            if !has_result {
+                if self.version == Version::V1_5 {
+                    return Err(Unwind::Unsupported(
+                        "|= with no result in jq 1.5".to_owned(),
+                    ));
+                }
+                self.charge(weight(&before))?;
                 deleted.push(path);
-                before
-            };
+                value = before;
+            }
             Ok(())
         })?;
         self.apply_function("delpaths", value, &[deleted.into()])
