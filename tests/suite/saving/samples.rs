@@ -394,6 +394,8 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
                 None if name == "program_user" => None,
                 // The current format stores an optional `-2fa` path instead of this flag.
                 None if name == "two_factor" && *value == Value::Bool(false) => None,
+                // This flag only triggered a warning about behavior that's now simulated.
+                None if name == "has_resumed_error_handling" => None,
                 None => Some(format!("{path}/{name} is missing")),
             })
         }

@@ -441,7 +441,26 @@ fn sudo_ignores_the_callers_path_unless_env_passes_it_on() {
 }
 
 #[test]
-fn a_failure_in_a_tested_eval_warns_after_a_reload() {
-    let output = run(BASH_4, "eval 'set -e; (sleep 1; false; true)' || :", true);
-    assert!(output.contains("part of a condition"), "{output}");
+fn error_handling_is_restored_after_a_reload_in_a_tested_eval() {
+    let line = "(set -e; trap 'echo trap' ERR; eval 'sleep 1; false; echo a' || :; false; echo b)";
+    for preset in [BASH_4, BASH_5] {
+        assert_eq!(run(preset, line, true), "a\ntrap\n");
+    }
+}
+
+#[test]
+fn a_pipeline_replaces_pipestatus_unless_it_is_a_local_scalar() {
+    for (change, expected) in [
+        ("PIPESTATUS=(7 8)", "1 0"),
+        ("unset PIPESTATUS", "1 0"),
+        ("local -a PIPESTATUS", "1 0"),
+        ("local PIPESTATUS=4", "4"),
+    ] {
+        let line = format!("f() {{ {change}; false | true; echo ${{PIPESTATUS[@]}}; }}; f");
+        let output = run(BASH_4, &line, false);
+        assert!(
+            output.ends_with(&format!("]{expected}\n")),
+            "{change}: {output}"
+        );
+    }
 }

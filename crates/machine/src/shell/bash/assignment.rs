@@ -29,7 +29,11 @@ impl Expander<'_, '_> {
         value: &str,
         appends: bool,
     ) -> Result<(), Halt> {
-        if name == "SECONDS" && !self.shell.bash.variables.contains_key(name) {
+        if name == "SECONDS"
+            && key.is_none()
+            && !appends
+            && !self.shell.bash.variables.contains_key(name)
+        {
             let seconds = value.trim().parse().unwrap_or(0);
             self.shell.set_seconds(seconds, self.context);
             return Ok(());
@@ -206,7 +210,8 @@ impl Expander<'_, '_> {
     }
 
     /// Returns a copy of the variable `name` to change, or an error if it's read-only.
-    pub(super) fn writable(&self, name: &str) -> Result<Variable, Halt> {
+    pub(super) fn writable(&mut self, name: &str) -> Result<Variable, Halt> {
+        self.warn_if_maintained(name);
         let variable = self.shell.copy_variable(name, self.context);
         if variable.has('r') {
             return Err(Halt::Strict(format!("{name}: readonly variable")));

@@ -53,6 +53,7 @@ impl Shell {
         }
 
         check_subscripts(&raw_words)?;
+        self.bash.is_expanding_words = true;
         let mut expander = Expander::new(self, context);
         let words = expand_words(&mut expander, &raw_words)?;
         let mut arrays = BTreeMap::new();
@@ -62,6 +63,7 @@ impl Shell {
         }
         let variables = expand_assignments(&mut expander, &command.assignments, words.is_empty())?;
         let substitutions_used = expander.substitutions_used;
+        self.bash.is_expanding_words = false;
         if self.bash.has_option('x') {
             self.trace(&variables, &words, context);
         }
@@ -178,7 +180,7 @@ impl Shell {
         frame.function = Some(invocation.name.to_owned());
         frame.function_file = self.bash.function_files.get(invocation.name).cloned();
         if !self.bash.has_option('E') {
-            frame.saved_error_trap = self.bash.traps.remove("ERR");
+            frame.saved_error_trap = self.take_error_trap();
         }
         self.bash.frames.push(frame);
         self.bind_to_frame(invocation.variables, context);
@@ -195,11 +197,13 @@ impl Shell {
     ) -> Result<Flow, Halt> {
         let outer = std::mem::replace(&mut context.streams, streams);
         let depth = self.bash.frames.len();
+        self.suspend_error_handling(invocation.name, Version::of(context));
         let flow = self.run_built_in_or_program(invocation, context);
 
         if self.bash.frames.len() > depth {
             // The command started a script, which keeps the redirections until it ends.
             self.bash.frames[depth].saved_streams = Some(outer);
+            self.bash.frames[depth].ignores_outer_condition = true;
             self.bind_to_frame(invocation.variables, context);
         } else if invocation.name == "exec" && invocation.arguments.is_empty() {
             // A bare `exec` makes its redirections permanent.

@@ -7,6 +7,19 @@ use super::{Expander, Shell, Version, script::Step, subshells::SubshellKind};
 use crate::kernel::context::ProgramContext;
 
 impl Shell {
+    /// Returns `true` if there's an `ERR` trap. An empty one doesn't count.
+    pub(super) fn has_error_trap(&self) -> bool {
+        self.bash.traps.get("ERR").is_some_and(|it| !it.is_empty())
+    }
+
+    /// Removes and returns the `ERR` trap, unless it's empty.
+    pub(super) fn take_error_trap(&mut self) -> Option<String> {
+        if !self.has_error_trap() {
+            return None;
+        }
+        self.bash.traps.remove("ERR")
+    }
+
     /// Returns the `ERR` trap, if the last command can trigger it.
     pub(super) fn error_trap(&self) -> Option<String> {
         let command = self.bash.traps.get("ERR")?;
@@ -34,29 +47,25 @@ impl Shell {
 
     /// Shows a warning if real Bash might skip or repeat the trap for the command that just failed.
     pub(super) fn warn_about_error_trap_count(&mut self, context: &mut ProgramContext) {
-        if !self.bash.traps.contains_key("ERR") || self.has_condition_in(&self.bash.frames) {
+        if !self.has_error_trap() {
             return;
         }
         let Some(frame) = self.bash.frames.last() else {
             return;
         };
-        let Some([name, arguments @ ..]) = frame.last_command().map(|command| &*command.words)
-        else {
+        let Some([name, ..]) = frame.last_command().map(|command| &*command.words) else {
             return;
         };
         let is_4_2 = Version::of(context) == Version::V4_2;
-        let might_differ = if name == "command" {
+        let might_differ = if frame.used_command_built_in {
             // Bash 4.2 runs the trap for both `command` and whatever it started.
-            arguments
-                .first()
-                .is_some_and(|it| !it.eq_ignore_ascii_case("-v"))
-                && (is_4_2 || self.only_step().is_some())
+            is_4_2 || self.only_step().is_some()
         } else {
             // In Bash 4.2, the last line of `$(...)` or `bash -c` can replace the shell.
             let is_last = self.bash.frames.len() == 1
                 && matches!(frame.script.get(frame.next..), Some([Step::Boundary]));
             let is_text = self.is_substitution() || self.bash.is_command_string_shell();
-            is_4_2 && is_last && is_text && !self.runs_in_shell(name)
+            is_4_2 && is_last && is_text && !self.runs_in_shell(name) && !self.is_in_condition()
         };
         if might_differ {
             Expander::new(self, context).warn("how many times this command triggers the ERR trap");
@@ -64,17 +73,17 @@ impl Shell {
     }
 
     /// Shows a warning if the body of `(...)` is a single `!` command or another subshell. Bash
-    /// merges the two, which changes when the trap runs.
+    /// merges the two, which changes how failures are handled.
     pub(super) fn warn_about_merged_subshell(
         &mut self,
         script: &[Step],
         context: &mut ProgramContext,
     ) {
-        let is_merged = match script {
-            [Step::Line(_), Step::Subshell(..)] => true,
-            [Step::Negation(end), ..] => *end == script.len(),
-            _ => false,
-        };
+        let is_negated = matches!(script, [Step::Negation(end), ..] if *end == script.len());
+        if is_negated && self.bash.exits_on_error() && !self.is_in_condition() {
+            Expander::new(self, context).warn("set -e in ( ! … )");
+        }
+        let is_merged = is_negated || matches!(script, [Step::Line(_), Step::Subshell(..)]);
         if is_merged && self.bash.has_option('E') && self.bash.traps.contains_key("ERR") {
             Expander::new(self, context).warn("the ERR trap in ( (…) ) or ( ! … )");
         }

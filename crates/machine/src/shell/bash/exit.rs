@@ -80,6 +80,18 @@ impl Shell {
         }
     }
 
+    /// Shows a warning if a pipeline stage failed to expand its words. At that point, a real stage
+    /// still has its parent's `EXIT` trap.
+    pub(super) fn warn_about_error_in_stage(&mut self, context: &mut ProgramContext) {
+        if self.is_simple_stage()
+            && self.bash.is_expanding_words
+            && self.bash.parent_traps.contains_key("EXIT")
+        {
+            Expander::new(self, context)
+                .warn("how an error in a pipeline can run the EXIT trap twice");
+        }
+    }
+
     fn drop_local_variables(&mut self, context: &ProgramContext) {
         let frames = self.bash.frames.iter_mut();
         let shadowed = frames
@@ -147,15 +159,14 @@ impl Shell {
         let Some(command) = self.bash.traps.remove("EXIT") else {
             return false;
         };
-        let hides_failures =
-            self.is_status_tested() && self.bash.has_option('e') && self.is_substitution();
-        let hides_error_trap = (self.is_substitution() || self.bash.is_command_string_shell())
-            && self
-                .bash
-                .frames
-                .iter()
-                .any(|frame| frame.saved_error_trap.is_some());
-        if hides_failures || hides_error_trap {
+        // These shells can restore the callers' error handling before they run the trap.
+        let can_unwind = self.is_substitution() || self.bash.is_command_string_shell();
+        let hides_error_trap = self
+            .bash
+            .frames
+            .iter()
+            .any(|frame| frame.saved_error_trap.is_some());
+        if can_unwind && (hides_error_trap || self.has_suspended_error_handling()) {
             Expander::new(self, context).warn("what happens if a command in this EXIT trap fails");
         }
         // This trap counts `LINENO` from its own first line. `bash -c` has left its loops by now.

@@ -10,6 +10,7 @@ use super::{
     Expander, Halt, Shell, Version, arithmetic,
     loops::Loop,
     script::{CommandStep, Script, Step},
+    suspension::Suspension,
     variables::Variable,
 };
 use crate::kernel::{
@@ -70,6 +71,15 @@ pub struct Frame {
     /// The steps of the outermost condition that the frame has entered most recently.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     condition: Option<Range<usize>>,
+    /// Whether this frame's commands are outside of any condition that its caller is in.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub ignores_outer_condition: bool,
+    /// The error handling that the current step has suspended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suspension: Option<Suspension>,
+    /// Whether the current step ran something through the `command` built-in.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub used_command_built_in: bool,
     /// The pipes behind the current step's `<(...)` arguments.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub process_pipes: Vec<PipeId>,
@@ -105,6 +115,9 @@ impl Frame {
             source: None,
             saved_error_trap: None,
             condition: None,
+            ignores_outer_condition: false,
+            suspension: None,
+            used_command_built_in: false,
             process_pipes: Vec::new(),
             is_trap: false,
             saved_pipe_statuses: Vec::new(),
@@ -158,6 +171,17 @@ impl Frame {
     /// Returns `true` if the frame has its own variable called `name`.
     pub fn shadows(&self, name: &str) -> bool {
         self.saved_variables.iter().any(|(other, _)| other == name)
+    }
+
+    /// Marks the steps up to `end` as a condition, unless they're already inside one.
+    fn enter_condition(&mut self, end: usize) {
+        let is_nested = self
+            .condition
+            .as_ref()
+            .is_some_and(|it| it.contains(&self.next));
+        if !is_nested {
+            self.condition = Some(self.next..end);
+        }
     }
 
     /// Returns `true` if the step that ran last is part of a condition.
@@ -219,6 +243,7 @@ impl Shell {
         if let Some(flow) = self.handle_failure(context) {
             return flow;
         }
+        self.restore_error_handling(context);
         let Some(frame) = self.bash.frames.last_mut() else {
             return Flow::Exit;
         };
@@ -228,6 +253,7 @@ impl Shell {
         };
         frame.next += 1;
         frame.predates_error_trap = false;
+        frame.used_command_built_in = false;
         if self.bash.substitutions.is_empty() {
             frame.process_pipes.clear();
         }
@@ -243,7 +269,7 @@ impl Shell {
             );
         self.report_untraced(&step, context);
         let depth = self.bash.frames.len();
-        let had_error_trap = self.bash.traps.contains_key("ERR");
+        let had_error_trap = self.has_error_trap();
         let result = self.run_step(step, context);
         if self.bash.frames.len() > depth {
             self.bash.frames[depth - 1].predates_error_trap = !had_error_trap;
@@ -252,7 +278,7 @@ impl Shell {
         } else if sets_pipe_status && matches!(result, Ok(Flow::Continue | Flow::Wait)) {
             self.bash.reset_pipe_statuses();
         }
-        match result {
+        let flow = match result {
             Ok(flow) => {
                 self.bash.substitutions.clear();
                 self.bash.undo_log.clear();
@@ -262,10 +288,13 @@ impl Shell {
                 self.handle_halt(halt, context);
                 Flow::Continue
             }
-        }
+        };
+        self.bash.is_expanding_words = false;
+        flow
     }
 
     pub(super) fn pop_frame(&mut self, context: &mut ProgramContext) {
+        self.unwind_error_handling(context);
         let Some(frame) = self.bash.frames.pop() else {
             return;
         };
@@ -283,7 +312,6 @@ impl Shell {
             self.bash.errexit_applies = true;
             self.bash.reset_pipe_statuses();
         }
-        self.bash.has_resumed_error_handling &= self.is_in_tested_script();
         if frame.is_trap {
             self.bash.pipe_statuses = frame.saved_pipe_statuses;
         }
@@ -389,17 +417,8 @@ impl Shell {
                 self.push_loop(end, None);
                 self.current_frame().next = first;
             }
-            Step::Negation(_) if !self.bash.has_option('e') => {}
-            Step::Condition(end) | Step::Negation(end) => {
-                let frame = self.current_frame();
-                let is_nested = frame
-                    .condition
-                    .as_ref()
-                    .is_some_and(|it| it.contains(&frame.next));
-                if !is_nested {
-                    frame.condition = Some(frame.next..end);
-                }
-            }
+            Step::Negation(_) if !self.bash.exits_on_error() => {}
+            Step::Condition(end) | Step::Negation(end) => self.current_frame().enter_condition(end),
             Step::For {
                 variable,
                 words,
@@ -421,7 +440,10 @@ impl Shell {
                 let target = self.match_case(&word, &patterns, context)?;
                 self.current_frame().next = target.unwrap_or(end);
             }
-            Step::Test(words) => self.status = self.run_test(&words, context)?,
+            Step::Test(words) => {
+                self.bash.is_expanding_words = true;
+                self.status = self.run_test(&words, context)?;
+            }
             Step::Arithmetic(expression) => {
                 let result = self.run_arithmetic(&expression, context)?;
                 self.status = i32::from(result.unwrap_or(0) == 0);
@@ -442,7 +464,8 @@ impl Shell {
             Step::RequireExtglob if !self.bash.has_named_option("extglob") => {
                 self.abort_with_notice(EXTGLOB_NOTICE, context);
             }
-            Step::ExitOnError if self.bash.has_option('e') => {
+            Step::ExitOnError if self.bash.exits_on_error() => {
+                self.bash.pipe_statuses = self.current_frame().saved_pipe_statuses.clone();
                 return Ok(self.exit_on_error(context));
             }
             Step::Boundary | Step::CheckStatus | Step::ExitOnError | Step::RequireExtglob => {}

@@ -141,9 +141,10 @@ impl Shell {
         // A group with redirections, such as `{ break; } > file`, has its own frame, so the target
         // loop may be in an outer frame.
         let mut levels = levels.max(1);
+        let mut is_negated = self.current_frame().is_negated();
         while self.current_frame().loops.len() < levels && self.has_outer_loop(version) {
             // Leaving a trap skips the rest of it, but doesn't cancel a pending exit.
-            let has_errexit = self.bash.has_option('e');
+            let has_errexit = self.bash.exits_on_error();
             match self.current_frame().script.last() {
                 Some(Step::Exit) => return,
                 Some(Step::ExitOnError) if has_errexit => return,
@@ -155,13 +156,14 @@ impl Shell {
                 .unwrap_or(self.status);
             levels -= self.current_frame().loops.len();
             self.pop_frame(context);
+            is_negated |= self.current_frame().is_negated();
         }
 
         if self.current_frame().loops.len() < levels && self.sees_parent_loop(version) {
             return self.abort(0, context);
         }
 
-        if self.current_frame().is_negated() {
+        if is_negated {
             Expander::new(self, context).warn("the exit status of break or continue after !");
         }
 

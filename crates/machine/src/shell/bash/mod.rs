@@ -35,8 +35,8 @@ mod script;
 mod startup;
 mod subshells;
 mod substitution;
+mod suspension;
 mod syntax_errors;
-mod tested_script;
 mod trace;
 mod traps;
 mod variables;
@@ -186,6 +186,9 @@ pub(super) struct Bash {
     /// The traps of a subshell's parent. They don't run, but `trap` lists them until one changes.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     parent_traps: BTreeMap<String, String>,
+    /// Whether real Bash might list other traps, as it does inside `<(...)` or a redirection.
+    #[serde(skip_serializing_if = "Not::not")]
+    is_trap_list_approximate: bool,
     /// The commands in `>(...)` substitutions that may still get input.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     readers: Vec<PendingReader>,
@@ -205,12 +208,18 @@ pub(super) struct Bash {
     /// Whether this is a subshell that was started as part of a condition.
     #[serde(skip_serializing_if = "Not::not")]
     is_in_condition: bool,
-    /// The parent's [`Shell::is_in_tested_script`] when this subshell started.
+    /// Whether this subshell is inside a substitution in the words of a condition.
     #[serde(skip_serializing_if = "Not::not")]
-    is_parent_in_tested_script: bool,
-    /// Whether the running [`tested_script`] has turned on `set -e` or used the `ERR` trap.
-    #[serde(skip_serializing_if = "Not::not")]
-    has_resumed_error_handling: bool,
+    is_in_tested_substitution: bool,
+    /// Whether the current step is expanding the words of a simple command or `[[ ... ]]`.
+    #[serde(skip)]
+    is_expanding_words: bool,
+    /// Whether Bash 5.2 is ignoring `set -e`. See [`suspension`].
+    #[serde(
+        rename = "is_parent_in_tested_script",
+        skip_serializing_if = "Not::not"
+    )]
+    is_errexit_suspended: bool,
     /// Whether this is a subshell that exits on a `break` or `continue` for its parent's loop.
     #[serde(skip_serializing_if = "Not::not")]
     is_in_parent_loop: bool,
@@ -224,6 +233,9 @@ pub(super) struct Bash {
     /// The value of `PIPESTATUS`. If it's empty, it's set to `$?` before the next step.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pipe_statuses: Vec<i32>,
+    /// Whether `PIPESTATUS` was last set by an error that might not have set it in real Bash.
+    #[serde(skip_serializing_if = "Not::not")]
+    is_pipe_status_approximate: bool,
     /// Whether this is a script that hasn't run a command yet, so `PIPESTATUS` is unset.
     #[serde(skip_serializing_if = "Not::not")]
     is_before_first_command: bool,
@@ -303,6 +315,7 @@ impl Bash {
         self.traps
             .retain(|name, _| name == "ERR" && inherits_error_trap);
         self.errexit_applies = false;
+        self.is_expanding_words = false;
         self.undo_log = Vec::new();
         self.substitutions = Vec::new();
         self.capture = None;
@@ -314,8 +327,13 @@ impl Bash {
     /// Discards `PIPESTATUS`, so that the current command's exit status replaces it.
     fn reset_pipe_statuses(&mut self) {
         self.pipe_statuses.clear();
-        // This undoes an assignment or `unset`, but Bash leaves a local variable alone.
-        if !self.frames.iter().any(|frame| frame.shadows("PIPESTATUS")) {
+        self.is_pipe_status_approximate = false;
+        // This undoes an assignment or `unset`, but Bash leaves a local scalar alone.
+        let is_array = self
+            .variables
+            .get("PIPESTATUS")
+            .is_some_and(|it| it.array.is_some());
+        if is_array || !self.frames.iter().any(|frame| frame.shadows("PIPESTATUS")) {
             self.variables.remove("PIPESTATUS");
         }
         self.is_before_first_command = false;
@@ -324,6 +342,16 @@ impl Bash {
     /// Returns `true` if the `set` option `letter` is enabled, such as `'e'` for `set -e`.
     fn has_option(&self, letter: char) -> bool {
         self.options.contains(letter)
+    }
+
+    fn set_option(&mut self, letter: char, enables: bool) {
+        self.options.retain(|other| other != letter);
+        self.options.extend(enables.then_some(letter));
+    }
+
+    /// Returns `true` if `set -e` is on and isn't suspended.
+    fn exits_on_error(&self) -> bool {
+        self.has_option('e') && !self.is_errexit_suspended
     }
 
     fn has_named_option(&self, name: &str) -> bool {

@@ -1,7 +1,7 @@
 //! The variables that Bash provides, such as `PWD` and `PIPESTATUS`. They're computed on demand.
 
 use super::{
-    Shell, Version,
+    Expander, Shell, Version,
     built_ins::report_no_effect,
     variables::{DEFAULT_IFS, Variable},
 };
@@ -29,6 +29,18 @@ pub fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContex
         );
     } else if !value.is_empty() && IGNORED.split_ascii_whitespace().any(|it| it == name) {
         report_no_effect(&format!("Setting {name}"), context);
+    }
+}
+
+/// Variables that Bash maintains. Each has its own rules for assignments, attributes, and `unset`.
+const MAINTAINED: &str = "BASH_SOURCE BASH_VERSINFO FUNCNAME LINENO PIPESTATUS SECONDS";
+
+impl Expander<'_, '_> {
+    /// Shows a warning if `name`, which is about to change, is a variable that Bash maintains.
+    pub(super) fn warn_if_maintained(&mut self, name: &str) {
+        if MAINTAINED.split_ascii_whitespace().any(|it| it == name) {
+            self.warn(&format!("this change to {name}"));
+        }
     }
 }
 

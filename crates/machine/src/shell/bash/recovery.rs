@@ -12,8 +12,14 @@ impl Shell {
         let changes = std::mem::take(&mut self.bash.undo_log);
         let restarts = halt.restarts_step();
         if !restarts {
-            self.warn_about_ignored_failure(context);
+            self.warn_about_error_in_stage(context);
         }
+        let is_pipe_status_approximate = match halt {
+            Halt::Fatal(_) => true,
+            Halt::Strict(_) | Halt::BadSubscript(_) => self.bash.exits_on_error(),
+            Halt::Uncaught(_) => self.bash.frames.len() > 1,
+            _ => false,
+        };
         // After an uncaught error, Bash updates `PIPESTATUS` only if 5.2 has to change `$?`.
         let sets_pipe_status = match halt {
             Halt::Uncaught(_) => self.status == 0 && Version::of(context) == Version::V5_2,
@@ -26,7 +32,7 @@ impl Shell {
             Halt::NeedsOutput(command) => self.start_substitution(&command, context),
             Halt::NeedsFile(command) => self.start_file_substitution(&command, context),
             Halt::NeedsReader(command) => self.add_reader(&command, context),
-            Halt::Strict(message) | Halt::BadSubscript(message) if self.exits_on_strict_error() => {
+            Halt::Strict(message) | Halt::BadSubscript(message) if self.bash.exits_on_error() => {
                 self.print_error(&message, context);
                 self.warn_about_previous_status(context);
                 self.exit_immediately(1, context);
@@ -37,9 +43,10 @@ impl Shell {
             }
             Halt::Uncaught(message) => {
                 self.print_error(&message, context);
+                self.warn_about_previous_status(context);
                 self.unwind_to_top_level(context);
             }
-            Halt::Fatal(message) if self.exits_on_strict_error() => {
+            Halt::Fatal(message) if self.bash.exits_on_error() => {
                 self.print_error(&message, context);
                 self.exit_immediately(1, context);
             }
@@ -56,15 +63,11 @@ impl Shell {
                 self.abort_with_notice(&reason, context);
             }
         }
+        self.bash.is_pipe_status_approximate |= is_pipe_status_approximate;
         // The substitution's subshell has its own copy, so it still sees the step's assignments.
         if restarts {
             self.restore_variables(changes, context);
         }
-    }
-
-    /// Returns `true` if `set -e` applies to a strict or fatal error.
-    pub(super) fn exits_on_strict_error(&self) -> bool {
-        self.bash.has_option('e') && !self.is_in_tested_script()
     }
 
     /// Call this before an error ends a process with status 1. Depending on the error and the version,
@@ -104,9 +107,7 @@ impl Shell {
     ) -> Result<i32, Halt> {
         let message = match halt {
             Halt::Error(message) => message,
-            Halt::Strict(message) | Halt::BadSubscript(message)
-                if !self.exits_on_strict_error() =>
-            {
+            Halt::Strict(message) | Halt::BadSubscript(message) if !self.bash.exits_on_error() => {
                 message
             }
             other => return Err(other),
@@ -146,6 +147,7 @@ impl Shell {
         while self.bash.frames.len() > index + 1 {
             self.pop_frame(context);
         }
+        self.unwind_error_handling(context);
         self.status = 1;
         self.bash.errexit_applies = false;
         self.bash.substitutions.clear();

@@ -35,6 +35,11 @@ impl Shell {
         )
     }
 
+    /// Returns `true` if the current command is itself a stage of a pipeline.
+    pub(super) fn is_simple_stage(&self) -> bool {
+        self.bash.subshell_kind == Some(SubshellKind::SimpleStage) && self.bash.frames.len() == 1
+    }
+
     /// Returns `true` if this subshell is an `eval` or `source` command in a pipeline.
     pub(super) fn is_script_stage(&self) -> bool {
         self.bash.subshell_kind == Some(SubshellKind::SimpleStage)
@@ -55,8 +60,8 @@ impl Shell {
         };
         let might_differ = match self.bash.subshell_kind {
             Some(SubshellKind::Parentheses) => matches!(frame.script.last(), Some(Step::Not)),
-            // Bash 5.2 crashes on `eval return | cat`.
-            Some(SubshellKind::SimpleStage) => Version::of(context) == Version::V5_2,
+            // On `eval return | cat`, Bash 5.2 crashes and 4.2 can rerun the rest of the script.
+            Some(SubshellKind::SimpleStage) => true,
             Some(SubshellKind::ProcessSubstitution) => Version::of(context) == Version::V4_2,
             _ => false,
         };
@@ -75,15 +80,17 @@ impl Shell {
     ) -> PipelineStage {
         let mut shell = self.clone();
         shell.bash.is_in_condition = self.is_status_tested();
-        shell.bash.is_parent_in_tested_script = self.is_in_tested_script();
         shell.bash.is_in_parent_loop =
             (version == Version::V4_2 || self.bash.capture.is_some()) && self.is_in_loop(version);
         if kind == SubshellKind::CommandSubstitution
             && !self.bash.has_named_option("inherit_errexit")
         {
-            shell.bash.options.retain(|letter| letter != 'e');
+            shell.bash.set_option('e', false);
+            shell.bash.is_errexit_suspended = false;
         }
         shell.bash.subshell_kind = Some(kind);
+        shell.bash.is_trap_list_approximate |= kind == SubshellKind::ProcessSubstitution
+            || (kind == SubshellKind::CommandSubstitution && !self.bash.is_expanding_words);
         shell.bash.status_before_parent_trap = self
             .status_before_trap(|frame| frame.is_trap)
             .or(self.bash.status_before_parent_trap);
@@ -148,5 +155,13 @@ impl Shell {
             stages.push(self.subshell(kind, script, streams, Version::of(context)));
         }
         context.launch = Some(Launch::Programs(stages));
+    }
+}
+
+/// Records whether the substitution that `stage` runs is part of a condition.
+pub fn set_substitution_tested(stage: &mut PipelineStage, is_tested: bool) {
+    if let Program::Shell(shell) = &mut stage.program {
+        shell.bash.is_in_condition = is_tested;
+        shell.bash.is_in_tested_substitution = is_tested;
     }
 }

@@ -13,7 +13,7 @@ use super::{
         syntax::{CommandKind, Redirect},
     },
     script::{CommandStep, Script, Step},
-    subshells::SubshellKind,
+    subshells::{SubshellKind, set_substitution_tested},
 };
 use crate::kernel::{
     context::{Launch, ProgramContext},
@@ -30,6 +30,9 @@ pub struct PendingReader {
     pub streams: Streams,
     /// The depth of the call stack at the writing command.
     depth: usize,
+    /// Whether the command is part of a condition.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_tested: bool,
 }
 
 impl Shell {
@@ -51,9 +54,17 @@ impl Shell {
         } else {
             SubshellKind::CommandSubstitution
         };
-        let stage = self.subshell(kind, script, streams, Version::of(context));
+        let mut stage = self.subshell(kind, script, streams, Version::of(context));
+        set_substitution_tested(&mut stage, self.is_substitution_tested());
         context.launch = Some(Launch::Programs(vec![stage]));
         self.rewind_for_substitution();
+    }
+
+    /// Returns `true` if the substitution being expanded is part of a condition. A condition doesn't
+    /// carry over to one in a redirection, `for`, `case`, or `((...))`.
+    fn is_substitution_tested(&self) -> bool {
+        self.bash.is_in_tested_substitution
+            || (self.bash.is_expanding_words && self.is_in_condition())
     }
 
     fn compile_substitution(
@@ -96,7 +107,6 @@ impl Shell {
             Ok(script) => script,
             Err(halt) => return self.handle_halt(halt, context),
         };
-        self.rewind_for_substitution();
         let pipe = context.pipes.open(Vec::new());
         self.bash.substitutions.push(context.pipes.path_for(pipe));
         self.bash.readers.push(PendingReader {
@@ -104,7 +114,9 @@ impl Shell {
             pipe,
             streams: context.streams.clone(),
             depth: self.bash.frames.len(),
+            is_tested: self.is_substitution_tested(),
         });
+        self.rewind_for_substitution();
     }
 
     /// Has the `>(...)` behind `sink`, if any, inherit `streams`, because Bash applies redirections
@@ -129,12 +141,13 @@ impl Shell {
                     input: Source::Pipe(reader.pipe),
                     ..reader.streams.clone()
                 };
-                let stage = self.subshell(
+                let mut stage = self.subshell(
                     SubshellKind::ProcessSubstitution,
                     script,
                     streams,
                     Version::of(context),
                 );
+                set_substitution_tested(&mut stage, reader.is_tested);
                 context.background.push((reader.pipe, stage));
             }
         }

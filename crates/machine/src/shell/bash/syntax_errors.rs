@@ -31,13 +31,13 @@ impl Shell {
             self.status = self.syntax_error_status(&error, version);
             context.report_rejection("", "syntax");
         }
-        if version == Version::V5_2 {
+        if version == Version::V5_2 && !self.bash.exits_on_error() {
             self.bash.reset_pipe_statuses();
         }
         // `eval` and sourced files are checked when they end, but a trap isn't.
         self.bash.errexit_applies = self.bash.frames.last().is_some_and(|caller| caller.is_trap);
         self.bash.frames.extend(frame);
-        if self.bash.frames.len() > 1 && self.status != 0 && self.exits_on_strict_error() {
+        if self.bash.frames.len() > 1 && self.status != 0 && self.bash.exits_on_error() {
             self.exit_immediately(self.status, context);
         }
     }
@@ -90,7 +90,7 @@ impl Shell {
         // The text came from `eval`, `source`, or backquotes.
         let is_nested = !self.bash.frames.is_empty() || matches!(self.bash.mode, Mode::Subshell(_));
         match (version, error) {
-            _ if self.bash.has_option('e') && !self.is_status_tested() => SYNTAX_ERROR,
+            _ if self.bash.exits_on_error() => SYNTAX_ERROR,
             (Version::V4_2, _) if is_nested || self.bash.runs_command_string => 1,
             (Version::V5_2, ParseError::Unclosed { .. }) if !is_nested && self.status != 0 => {
                 self.status

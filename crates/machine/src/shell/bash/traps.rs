@@ -32,38 +32,38 @@ impl Shell {
         if !applies || self.status == 0 {
             return None;
         }
-        self.warn_about_ignored_failure(context);
         self.warn_about_error_trap_count(context);
         if self.is_status_tested() {
+            self.warn_about_tested_command(context);
             return None;
         }
 
         let Some(command) = self.error_trap() else {
             return self
                 .bash
-                .has_option('e')
+                .exits_on_error()
                 .then(|| self.exit_on_error(context));
         };
         self.start_trap(&command, Some(Step::ExitOnError), context);
         Some(Flow::Continue)
     }
 
-    /// Returns `true` if the current command is part of a condition (`if`, `while`, `&&`, `||`, or
-    /// `!`), where `set -e` and the `ERR` trap don't apply.
+    /// Returns `true` if the current command's failure can't trigger `set -e` or the `ERR` trap.
     pub(super) fn is_status_tested(&self) -> bool {
-        let frames = &self.bash.frames;
-        self.has_condition_in(frames) || frames.last().is_some_and(Frame::is_negated)
+        self.is_in_condition() || self.bash.frames.last().is_some_and(Frame::is_negated)
     }
 
-    /// Returns `true` if any of `frames`, or a parent shell, is running a condition. The `EXIT` trap
-    /// isn't part of the command that it interrupted.
-    pub(super) fn has_condition_in(&self, frames: &[Frame]) -> bool {
-        let exit_trap = frames.iter().rposition(Frame::is_exit_trap);
-        // Bash forgets the condition when it runs `eval` or `source` in a pipeline.
-        let is_inherited = self.bash.is_in_condition && !self.is_script_stage();
-        self.bash.is_parent_in_tested_script
-            || (exit_trap.is_none() && is_inherited)
-            || frames[exit_trap.unwrap_or(0)..]
+    /// Returns `true` if the current command is part of a condition (`if`, `while`, `&&`, `||`, or
+    /// `!`). That carries over to functions and subshells, but not to traps, `eval`, or `source`.
+    pub(super) fn is_in_condition(&self) -> bool {
+        let frames = &self.bash.frames;
+        let start = frames
+            .iter()
+            .rposition(|frame| frame.is_trap || frame.ignores_outer_condition);
+        // In a substitution, it carries over to those too.
+        let inherits = start.is_none() || self.is_substitution();
+        (inherits && self.bash.is_in_condition)
+            || frames[start.unwrap_or(0)..]
                 .iter()
                 .any(Frame::is_in_condition)
     }

@@ -214,6 +214,7 @@ impl Expander<'_, '_> {
         if declaration.value.is_some() || is_local || changes.off.contains('r') {
             self.writable(name)?;
         }
+        self.warn_if_maintained(name);
         if is_local {
             self.shell.make_local(name, self.context);
         } else if changes.on.contains('g')

@@ -124,6 +124,7 @@ impl Shell {
             if invocation.name == "builtin" && !Self::is_shell_built_in(name) {
                 return Err(Halt::Error(format!("{name}: not a shell builtin")));
             }
+            self.current_frame().used_command_built_in |= invocation.name == "command";
             invocation.name = name;
             invocation.arguments = arguments;
         }

@@ -95,12 +95,8 @@ impl Shell {
         enables: bool,
         context: &mut ProgramContext,
     ) -> Result<bool, Halt> {
-        if name == "errexit" {
-            self.track_errexit_change(enables, context);
-        }
         if let Some((letter, _)) = LETTERS.iter().find(|(_, other)| *other == name) {
-            self.bash.options.retain(|enabled| enabled != *letter);
-            self.bash.options.extend(enables.then_some(letter));
+            self.bash.set_option(*letter, enables);
         } else if name == "pipefail" {
             self.set_named_option(name, enables);
         } else if name.is_empty() {

@@ -58,7 +58,7 @@ impl Shell {
             Err(error) => {
                 let message = format!("{file}: {}", wording::linux_error(error));
                 context.report_rejection(name, "no-such-file");
-                if self.bash.has_option('e') && !self.is_status_tested() {
+                if self.bash.exits_on_error() {
                     return Err(Halt::Strict(message));
                 }
                 self.print_error(&message, context);

@@ -47,7 +47,9 @@ impl Shell {
         if flags.has('l') {
             return Err(Halt::Unsupported("trap -l".to_owned()));
         }
-        self.warn_about_trap_command(flags.operands, flags.has('p'), context);
+        if flags.has('p') || flags.operands.is_empty() {
+            self.warn_about_trap_listing(context);
+        }
         if flags.operands.is_empty() {
             for name in conditions() {
                 self.print_trap(&name, context);
@@ -93,20 +95,12 @@ impl Shell {
         Ok(status)
     }
 
-    fn warn_about_trap_command(
-        &mut self,
-        operands: &[String],
-        prints: bool,
-        context: &mut ProgramContext,
-    ) {
-        if operands.is_empty() || operands.iter().any(|it| it.eq_ignore_ascii_case("ERR")) {
-            self.track_error_trap_use(context);
-        }
-        if (prints || operands.is_empty())
-            && self.bash.subshell_kind == Some(SubshellKind::ProcessSubstitution)
-            && Version::of(context) == Version::V4_2
-        {
-            Expander::new(self, context).warn("the traps that Bash 4.2 lists in <(…)");
+    fn warn_about_trap_listing(&mut self, context: &mut ProgramContext) {
+        let has_suspended_trap = self.bash.has_option('E')
+            && self.bash.parent_traps.contains_key("ERR")
+            && !self.bash.traps.contains_key("ERR");
+        if self.bash.is_trap_list_approximate || has_suspended_trap {
+            Expander::new(self, context).warn("the traps that Bash lists in this subshell");
         }
     }
 

@@ -38,7 +38,7 @@ impl Expander<'_, '_> {
         }
         let is_special = match subscript.trim() {
             "@" | "*" => self.version() == Version::V4_2 || !self.is_associative(name),
-            "" if self.is_associative(name) => self.shell.exits_on_strict_error(),
+            "" if self.is_associative(name) => self.shell.bash.exits_on_error(),
             "" => self.version() == Version::V4_2,
             other => other.starts_with('~'),
         };

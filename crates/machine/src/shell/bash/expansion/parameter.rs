@@ -100,7 +100,7 @@ impl Expander<'_, '_> {
                         self.assign_default(&parameter, word, quoted)?
                     }
                     (Action::Fail, true) => {
-                        if self.version() == Version::V4_2 && self.shell.exits_on_strict_error() {
+                        if self.version() == Version::V4_2 && self.shell.bash.exits_on_error() {
                             self.shell.warn_about_previous_status(self.context);
                         }
                         return Err(missing_value(&parameter, &self.expand_string(word)?));
@@ -189,6 +189,11 @@ impl Expander<'_, '_> {
         let mut operand = Vec::new();
         self.push_operand(word, quoted, &mut operand)?;
         let text = &super::join(operand).text;
+        if let Parameter::Named(name) | Parameter::NamedWithIndex { name, .. } = parameter
+            && self.writable(name).is_err()
+        {
+            self.warn("how Bash continues after this error");
+        }
         match parameter {
             Parameter::Named(name) => self.assign(name, None, text, false)?,
             Parameter::NamedWithIndex { name, index } => {
@@ -295,7 +300,7 @@ impl Expander<'_, '_> {
         key: Result<Key, Halt>,
     ) -> Result<Option<Key>, Halt> {
         match key {
-            Err(Halt::BadSubscript(message)) if !self.shell.exits_on_strict_error() => {
+            Err(Halt::BadSubscript(message)) if !self.shell.bash.exits_on_error() => {
                 self.shell.print_error(&message, self.context);
                 Ok(None)
             }
@@ -330,15 +335,20 @@ impl Expander<'_, '_> {
         })
     }
 
-    /// Fails if `parameter` isn't simulated or has an empty subscript.
-    pub(super) fn check_parameter(&self, parameter: &Parameter) -> Result<(), Halt> {
+    /// Fails if `parameter` isn't simulated or has an empty subscript, and warns if its value might
+    /// be wrong.
+    pub(super) fn check_parameter(&mut self, parameter: &Parameter) -> Result<(), Halt> {
         if let Parameter::Named(name)
         | Parameter::NamedWithIndex { name, .. }
         | Parameter::NamedWithAllIndices { name, .. } = parameter
-            && predefined::is_unsimulated(name)
             && !self.shell.bash.variables.contains_key(name)
         {
-            return Err(Halt::Unsupported(format!("the ${name} variable")));
+            if predefined::is_unsimulated(name) {
+                return Err(Halt::Unsupported(format!("the ${name} variable")));
+            }
+            if name == "PIPESTATUS" && self.shell.bash.is_pipe_status_approximate {
+                self.warn("PIPESTATUS after this error");
+            }
         }
         if matches!(parameter, Parameter::NamedWithIndex { index, .. } if index.is_empty()) {
             return Err(Halt::bad_substitution(&parameter.to_string()));
@@ -360,12 +370,8 @@ impl Expander<'_, '_> {
             SpecialParameter::CurrentOptionFlags => {
                 let is_script = matches!(bash.mode.original(), Mode::Script(_));
                 let always_on = if is_script { "hB" } else { "himBH" };
-                let hides_errexit = self.version() == Version::V4_2
-                    && self.shell.is_in_tested_script()
-                    && !bash.has_resumed_error_handling;
                 "aefhimuxBEH"
                     .chars()
-                    .filter(|letter| *letter != 'e' || !hides_errexit)
                     .filter(|letter| always_on.contains(*letter) || bash.has_option(*letter))
                     .chain(bash.runs_command_string.then_some('c'))
                     .collect()
