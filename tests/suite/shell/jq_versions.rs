@@ -224,6 +224,8 @@ fn nulls_errors_and_empty_input_follow_each_version() {
             "4",
         ),
         ("jq -nc '[1] | try (.[0:1] |= (2, [3])) catch 4'", "4", "4"),
+        ("jq -nc '[range(0; 1, 2)]'", "[0,1]", "[0,0,1]"),
+        (r#"jq -nc '"aaaa" | indices("aa")'"#, "[0,2]", "[0,1,2]"),
         ("echo | jq -e .; echo $?", "0", "4"),
         ("echo 1 | jq &> /dev/null; echo $?", "2", "0"),
     ] {
@@ -244,7 +246,7 @@ fn unusual_arguments_show_a_notice() {
         (JQ_1_5, "[1] | del(.[-1])", "a negative index"),
         (JQ_1_5, "[1] | .[0.5]", "a fractional index"),
         (JQ_1_5, "[{a: 1}] | del(.[] | select(.a))", "this condition"),
-        (JQ_1_5, "first(1, 2 | tonumber?)", "to leave try"),
+        (JQ_1_5, "first(1, 2 | tonumber?)", "expression early"),
         (
             JQ_1_7,
             "reduce 1 as $x (0, 1; .)",
@@ -252,13 +254,9 @@ fn unusual_arguments_show_a_notice() {
         ),
         (JQ_1_7, "[range(20000)] | .[.]", "cannot allocate"),
         (JQ_1_5, "{(null): 1}", "an object key"),
-        (JQ_1_5, "until(try true; .)", "try or ? in"),
-        (
-            JQ_1_7,
-            "until(true, error(1); .)",
-            "an error after a result",
-        ),
-        (JQ_1_7, "label $x | (try break $x), 1", "to leave try"),
+        (JQ_1_5, "until(try true; .)", "uses try or ?"),
+        (JQ_1_7, "until(true, error(1); .)", "fails after producing"),
+        (JQ_1_7, "label $x | (try break $x), 1", "expression early"),
         (JQ_1_7, ". as {(null): $x} | 1", "an object key"),
         (
             JQ_1_5,
@@ -267,6 +265,21 @@ fn unusual_arguments_show_a_notice() {
         ),
         (JQ_1_7, r#"limit("1"; 2)"#, "isn't a number"),
         (JQ_1_7, "path(. as $x | $x)", "a variable or computed value"),
+        (
+            JQ_1_7,
+            "def f: [1]; f | path(f)",
+            "a variable or computed value",
+        ),
+        (
+            JQ_1_7,
+            "{a: true} | del(.a or .b)",
+            "a variable or computed value",
+        ),
+        (
+            JQ_1_7,
+            "[0, 2] | path(range(0; .[1]) | 2)",
+            "a variable or computed value",
+        ),
         (JQ_1_5, "1 | length |= 2", "a variable or computed value"),
         (JQ_1_5, "path(.a as $x | .b)", "this condition or lookup"),
         (JQ_1_7, "path(. as [$x] | .)", "destructuring in jq's del"),

@@ -5,10 +5,11 @@ use serde_json::{Value, json};
 use time::OffsetDateTime;
 
 use super::{
+    deletion::delete_paths,
     json::{COMPACT, ReadError, number, parse_one, to_json},
     operations::{
-        compare, delete_path, describe, find_subarray, index, is_true, resolve_path, set_path,
-        split, to_text, type_name,
+        compare, describe, find_subarray, index, is_true, set_path, split, to_text, type_name,
+        type_rank,
     },
     regex,
     version::Version,
@@ -32,6 +33,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     }),
     ("@html", 0, |input, _| {
         let escape = |character| match character {
+            '\0' => r"\0".to_owned(),
             '<' => "&lt;".to_owned(),
             '>' => "&gt;".to_owned(),
             '&' => "&amp;".to_owned(),
@@ -78,7 +80,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
     }),
     ("ceil", 0, |input, _| map_number(&input, f64::ceil)),
     ("contains", 1, |input, arguments| {
-        if type_name(&input) != type_name(&arguments[0]) {
+        if type_rank(&input) != type_rank(&arguments[0]) {
             return Err(format!(
                 "{} and {} cannot have their containment checked",
                 describe(&input),
@@ -88,23 +90,13 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
         Ok(contains(&input, &arguments[0]).into())
     }),
     ("delpaths", 1, |input, arguments| {
-        let mut paths = Vec::new();
-        for path in arguments[0]
+        let mut paths = arguments[0]
             .as_array()
             .ok_or("Paths must be specified as an array")?
-        {
-            paths.extend(
-                resolve_path(&input, path_keys(path)?)
-                    .into_iter()
-                    .map(Value::from),
-            );
-        }
-        // Delete in descending order, so that each removal leaves the remaining paths valid.
-        paths.sort_by(|left, right| compare(right, left));
-        paths.dedup_by(|left, right| compare(left, right).is_eq());
-        paths
-            .iter()
-            .try_fold(input, |value, path| delete_path(value, path_keys(path)?))
+            .clone();
+        paths.sort_by(compare);
+        let keys = paths.iter().map(path_keys).collect::<Result<Vec<_>, _>>()?;
+        delete_paths(input, &keys)
     }),
     ("endswith", 1, |input, arguments| {
         match (input.as_str(), arguments[0].as_str()) {
@@ -132,7 +124,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
         (Value::Object(object), Value::String(key)) => Ok(object.contains_key(key).into()),
         (Value::Array(array), Value::Number(key)) => Ok(key
             .as_f64()
-            .is_some_and(|key| key >= 0.0 && key < array.len() as f64)
+            .is_some_and(|key| key > -1.0 && key < array.len() as f64)
             .into()),
         (Value::Null, _) => Ok(false.into()),
         (input, key) => Err(format!(
@@ -236,6 +228,16 @@ const FUNCTIONS_IN_1_5: &[(&str, usize, Function)] = &[
     ("_match", 3, |input, arguments| {
         regex::matches(&input, arguments, Version::V1_5)
     }),
+    // Matches in a string can't overlap.
+    ("indices", 1, |input, arguments| {
+        match (&input, &arguments[0]) {
+            (Value::String(text), Value::String(needle)) => Ok(text
+                .match_indices(needle)
+                .map(|(offset, _)| offset)
+                .collect()),
+            (_, needle) => indices(&input, needle),
+        }
+    }),
 ];
 
 /// Looks up a function by name and number of arguments, since jq treats `f/0` and `f/1` as
@@ -330,8 +332,10 @@ fn to_f64(value: &Value) -> Result<f64, String> {
         .ok_or_else(|| format!("{} number required", describe(value)))
 }
 
-fn path_keys(path: &Value) -> Result<&Vec<Value>, &'static str> {
-    path.as_array().ok_or("Path must be specified as an array")
+fn path_keys(path: &Value) -> Result<&[Value], &'static str> {
+    path.as_array()
+        .map(Vec::as_slice)
+        .ok_or("Path must be specified as an array")
 }
 
 /// Parses the only JSON value in `text`, for `fromjson` and `tonumber`.
@@ -400,7 +404,7 @@ fn format_row(
 
     let format_cell = |cell: &Value| match cell {
         Value::Null => Ok(String::new()),
-        Value::String(text) => Ok(escape(text)),
+        Value::String(text) => Ok(escape(text).replace('\0', r"\0")),
         Value::Bool(_) | Value::Number(_) => Ok(to_text(cell)),
         cell => Err(format!("{} is not valid in a csv row", describe(cell))),
     };
@@ -414,7 +418,10 @@ fn format_row(
 
 fn shell_quote(value: &Value) -> Result<String, String> {
     match value {
-        Value::String(text) => Ok(format!("'{}'", text.replace('\'', r"'\''"))),
+        Value::String(text) => Ok(format!(
+            "'{}'",
+            text.replace('\'', r"'\''").replace('\0', r"\0")
+        )),
         Value::Array(_) | Value::Object(_) => {
             Err(format!("{} can not be escaped for shell", describe(value)))
         }

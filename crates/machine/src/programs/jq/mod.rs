@@ -9,6 +9,7 @@
 //! A parsed filter can't be serialized, so `Jq` keeps the filter's source and parses it again for
 //! each input value.
 
+mod deletion;
 mod filter;
 mod functions;
 mod json;

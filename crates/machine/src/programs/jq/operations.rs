@@ -95,7 +95,7 @@ fn sorted_keys(object: &Map<String, Value>) -> Vec<&String> {
 }
 
 /// Returns the rank of `value`'s type in jq's sort order. Lower ranks sort first.
-fn type_rank(value: &Value) -> u8 {
+pub fn type_rank(value: &Value) -> u8 {
     match value {
         Value::Null => 0,
         Value::Bool(false) => 1,
@@ -215,8 +215,8 @@ fn merge(mut left: Map<String, Value>, right: Map<String, Value>) -> Map<String,
 
 /// Converts a jq index to an offset. Negative indexes count from the end. Returns `None` if the
 /// index falls before the start, but doesn't check the upper bound.
-fn resolve_index(key: f64, length: usize) -> Option<usize> {
-    let key = key.floor();
+pub fn resolve_index(key: f64, length: usize) -> Option<usize> {
+    let key = key.trunc();
     let position = if key < 0.0 { key + length as f64 } else { key };
     (position >= 0.0).then_some(position as usize)
 }
@@ -291,7 +291,7 @@ fn slice(value: Value, bounds: &Map<String, Value>) -> Result<Value, String> {
 }
 
 /// Resolves a slice's `start` and `end` fields to offsets in `value`, which has `length` elements.
-fn slice_range(
+pub fn slice_range(
     value: &Value,
     length: usize,
     bounds: &Map<String, Value>,
@@ -300,9 +300,12 @@ fn slice_range(
         Some(Value::Null) => Ok(default),
         Some(Value::Number(number)) => {
             let number = number.as_f64().unwrap_or_default();
-            Ok(resolve_index(round(number), length)
-                .unwrap_or(0)
-                .min(length))
+            let offset = if number < 0.0 {
+                number + length as f64
+            } else {
+                number
+            };
+            Ok(round(offset).clamp(0.0, length as f64) as usize)
         }
         _ => Err(format!(
             "Start and end indices of an {} slice must be numbers",
@@ -375,74 +378,5 @@ pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, Strin
         }
         (Value::String(_), Value::Object(_)) => Err("Cannot update string slices".to_owned()),
         (value, key) => Err(cannot_index(&value, key)),
-    }
-}
-
-/// Rewrites negative indexes and a final slice in `path` as offsets from the start of the array, so
-/// that deleting one path doesn't change what another refers to. Slices give one path per element.
-pub fn resolve_path(mut value: &Value, path: &[Value]) -> Vec<Vec<Value>> {
-    let mut resolved = path.to_vec();
-    for (depth, key) in path.iter().enumerate() {
-        value = match (value, key) {
-            (Value::Object(_), Value::String(key)) => &value[key],
-            (Value::Array(array), Value::Number(key)) => {
-                let key = key.as_f64().unwrap_or_default();
-                let Some(position) = resolve_index(key, array.len()) else {
-                    return Vec::new();
-                };
-                resolved[depth] = position.into();
-                &value[position]
-            }
-            (Value::Array(array), Value::Object(bounds)) if depth + 1 == path.len() => {
-                let Ok(range) = slice_range(value, array.len(), bounds) else {
-                    break;
-                };
-                return range
-                    .map(|position| [&resolved[..depth], &[position.into()]].concat())
-                    .collect();
-            }
-            _ => break,
-        };
-    }
-    vec![resolved]
-}
-
-/// Returns `value` without the element at `path`. A missing element is ignored.
-pub fn delete_path(value: Value, path: &[Value]) -> Result<Value, String> {
-    let Some((key, rest)) = path.split_first() else {
-        return Ok(Value::Null);
-    };
-    match (value, key) {
-        (Value::Null, _) => Ok(Value::Null),
-        (Value::Object(mut object), Value::String(key)) => {
-            if rest.is_empty() {
-                object.shift_remove(key);
-            } else if let Some(inner) = object.get_mut(key) {
-                *inner = delete_path(inner.take(), rest)?;
-            }
-            Ok(object.into())
-        }
-        (Value::Array(mut array), Value::Number(key)) => {
-            let position = resolve_index(key.as_f64().unwrap_or_default(), array.len())
-                .filter(|position| *position < array.len());
-            match position {
-                Some(position) if rest.is_empty() => drop(array.remove(position)),
-                Some(position) => array[position] = delete_path(array[position].take(), rest)?,
-                None => {}
-            }
-            Ok(array.into())
-        }
-        (value @ Value::Array(_), Value::Object(bounds)) => update_slice(value, bounds, |old| {
-            if rest.is_empty() {
-                Ok(json!([]))
-            } else {
-                delete_path(old, rest)
-            }
-        }),
-        (value, key) => Err(format!(
-            "Cannot delete field at {} index of {}",
-            type_name(key),
-            type_name(&value)
-        )),
     }
 }

@@ -44,7 +44,8 @@ def test($re): if $re | type == "array" then test($re[0]; $re[1]) else test($re;
 def capture(re; flags): _match(re; "" + flags; "capture").found[].names;
 def capture($re): if $re | type == "array" then capture($re[0]; $re[1]) else capture($re; "") end;
 def scan($re): _match($re; "g"; "capture").found[] | if .groups == [] then .string else .groups end;
-def sub($re; f; flags): _match($re; _one(flags); "sub") as $m | reduce $m.found[] as $x (""; . + $x.before + _one($x.names | f)) + $m.rest;
+def sub($re; f; flags): _match($re; _one(flags); "sub") as $m
+  | reduce ($m.found | reverse[]) as $x ($m.rest; $x.before + _one($x.names | f) + .);
 def sub($re; f): sub($re; f; "");
 def gsub($re; f): sub($re; f; "g");
 def gsub($re; f; flags): sub($re; f; flags + "g");
@@ -53,8 +54,9 @@ def splits($re; flags): split($re; flags)[];
 def splits($re): splits($re; "");
 def recurse(f; condition): def r: ., (f | select(condition) | r); r;
 def range($x; $y; $z): $x | while(if $z > 0 then . < $y else $z < 0 and . > $y end; . + $z);
-def flatten($n): if $n < 0 then error("flatten depth must not be negative") else
-  [.[] | if type == "array" and $n > 0 then flatten($n - 1)[] else . end] end;
+def flatten($n):
+  def flat($depth): [.[] | if type == "array" and $depth != 0 then flat($depth - 1)[] else . end];
+  if $n < 0 then error("flatten depth must not be negative") else flat($n) end;
 def index($x): indices($x) | .[0];
 def rindex($x): indices($x) | .[-1:][0];
 def nth($n): .[$n];

@@ -5,10 +5,10 @@ def paths(f): . as $root | paths as $path | $root | getpath($path) | select(f) |
 def first(f): limit(1; f);
 # Counts true results until an item's last result is true, so `any` is false if an item has two.
 def _count_hits(g; f): [label $done | foreach g as $x (null; if . then break $done else $x | f end) | select(.)] | length;
-def any(g; f): _check_paths(g | f) | _count_hits(g; f) == 1;
+def any(g; f): _check_any_or_all(g | f) | _count_hits(g; f) == 1;
 def any(f): any(.[]; f);
 # An item with no result also ends `all`.
-def all(g; f): _check_paths(g | f)
+def all(g; f): _check_any_or_all(g | f)
   | [label $done | foreach g as $x (true; if . then $x | f else break $done end) | select(not)] == [];
 def all(f): all(.[]; f);
 def any: any(.);

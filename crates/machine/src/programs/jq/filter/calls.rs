@@ -11,30 +11,39 @@ impl Interpreter<'_> {
         value: &Value,
         scope: &Scope<'t>,
     ) -> Result<Scope<'t>, Unwind> {
+        let mut variables = Vec::new();
+        self.destructure(pattern, value.clone(), scope, &mut variables)?;
+        // If a name is repeated, the value that was matched first wins.
+        let define = |scope, (name, value)| extend_scope(name, BindingKind::Value(value), &scope);
+        Ok(variables.into_iter().rev().fold(scope.clone(), define))
+    }
+
+    /// Adds the pattern's variables to `variables`. As in jq, an array is matched from right to left.
+    fn destructure<'t>(
+        &self,
+        pattern: &'t Pattern<&'t str>,
+        value: Value,
+        scope: &Scope<'t>,
+        variables: &mut Vec<(&'t str, Value)>,
+    ) -> EvalResult {
         match pattern {
-            Pattern::Var(name) => Ok(extend_scope(name, BindingKind::Value(value.clone()), scope)),
+            Pattern::Var(name) => variables.push((name, value)),
             Pattern::Arr(patterns) => {
-                let mut scope = scope.clone();
-                for (position, pattern) in patterns.iter().enumerate() {
+                for (position, pattern) in patterns.iter().enumerate().rev() {
                     let element = index(value.clone(), &number(position as f64))?;
-                    scope = self.bind(pattern, &element, &scope)?;
+                    self.destructure(pattern, element, scope, variables)?;
                 }
-                Ok(scope)
             }
             Pattern::Obj(patterns) => {
-                let mut scope = scope.clone();
                 for (key, pattern) in patterns {
-                    let key = self.only_value(
-                        "destructuring keys",
-                        key,
-                        Item::untracked(value.clone()),
-                        &scope,
-                    )?;
-                    scope = self.bind(pattern, &index(value.clone(), &key)?, &scope)?;
+                    let input = Item::untracked(value.clone());
+                    let key = self.only_value("destructuring key", key, input, scope)?;
+                    let field = self.apply_function("getpath", value.clone(), &[[key].into()])?;
+                    self.destructure(pattern, field, scope, variables)?;
                 }
-                Ok(scope)
             }
         }
+        Ok(())
     }
 
     /// Calls the function or filter parameter that matches `name` and the number of `arguments`.
@@ -89,16 +98,12 @@ impl Interpreter<'_> {
             }
             // Limits a regex replacement or flags argument to a single result.
             ("_one", [term]) => {
-                let value = self.only_value(
-                    "regex flags or replacements",
-                    term,
-                    Item::untracked(input.value),
-                    scope,
-                )?;
+                let value =
+                    self.only_value("regex argument", term, Item::untracked(input.value), scope)?;
                 emit(template.derive(value))
             }
-            ("_check_paths", [term]) => {
-                self.check_paths(term, &input, scope)?;
+            ("_check_any_or_all", [term]) => {
+                self.check_any_or_all(term, &input, scope)?;
                 emit(input)
             }
             ("empty", []) => Ok(()),
@@ -176,18 +181,31 @@ impl Interpreter<'_> {
     ) -> EvalResult {
         self.check_path_leak(from, input, scope)?;
         self.check_path_leak(to, input, scope)?;
-        let template = input.template();
-        self.for_each_pair(to, from, input, scope, &mut |to, from| {
-            let Some((mut next, end)) = from.as_f64().zip(to.as_f64()) else {
-                return Err("Range bounds must be numeric".to_owned().into());
-            };
-            while next < end {
-                self.charge(1)?;
-                emit(template.derive(number(next)))?;
-                next += 1.0;
-            }
-            Ok(())
-        })
+        self.eval(
+            from,
+            self.tracked_input_for(from, input)?,
+            scope,
+            &mut |start| {
+                let mut counter = start.value.as_f64();
+                let input = self.tracked_input_for(to, input)?.after(&start);
+                self.eval(to, input, scope, &mut |end| {
+                    // jq 1.5 keeps counting if there's more than one upper bound.
+                    if self.version == Version::V1_7 {
+                        counter = start.value.as_f64();
+                    }
+                    let Some((next, limit)) = counter.as_mut().zip(end.value.as_f64()) else {
+                        return Err("Range bounds must be numeric".to_owned().into());
+                    };
+                    while *next < limit {
+                        self.charge(1)?;
+                        let item = end.derive(number(*next));
+                        *next += 1.0;
+                        emit(item)?;
+                    }
+                    Ok(())
+                })
+            },
+        )
     }
 
     fn limit<'t>(
@@ -244,26 +262,26 @@ impl Interpreter<'_> {
         input: Item,
         scope: &Scope<'t>,
     ) -> Result<Value, Unwind> {
-        let unsupported = |problem| Unwind::Unsupported(format!("{problem} in jq's {role}"));
+        let unsupported = |problem| Unwind::Unsupported(format!("a jq {role} that {problem}"));
         let outer_tries = self.open_tries.get();
         let mut value = None;
         let result = self.eval(term, input, scope, &mut |item| {
             // In jq 1.5, a `try` in `term` would also catch errors raised after this function
             // returns.
             if self.open_tries.get() > outer_tries {
-                return Err(unsupported("try or ?"));
+                return Err(unsupported("uses try or ?"));
             }
             match value.replace(item.value) {
-                Some(_) => Err(unsupported("multiple results")),
+                Some(_) => Err(unsupported("has multiple results")),
                 None => Ok(()),
             }
         });
         match (value, result) {
             (Some(_), Err(Unwind::Error(_) | Unwind::Break(_))) => {
-                Err(unsupported("an error after a result"))
+                Err(unsupported("fails after producing a result"))
             }
             (_, Err(unwind)) => Err(unwind),
-            (value, Ok(())) => value.ok_or_else(|| unsupported("an empty result")),
+            (value, Ok(())) => value.ok_or_else(|| unsupported("has no result")),
         }
     }
 
@@ -271,6 +289,8 @@ impl Interpreter<'_> {
     fn raise(&self, error: Value) -> EvalResult {
         if error.is_null() && self.version == Version::V1_5 {
             Ok(())
+        } else if error.get("__jq").is_some() {
+            Err(Unwind::Unsupported("jq's internal errors".to_owned()))
         } else {
             Err(Unwind::Error(error))
         }
@@ -339,8 +359,6 @@ impl Interpreter<'_> {
     ) -> EvalResult {
         match arguments.split_last() {
             None => {
-                functions::check(name, &input.value, &values, self.version)
-                    .map_err(Unwind::Unsupported)?;
                 if let ("contains" | "getpath" | "indices", [other]) = (name, &*values) {
                     self.charge_comparisons(&input.value, other)?;
                 }

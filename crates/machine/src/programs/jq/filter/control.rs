@@ -124,7 +124,7 @@ impl Interpreter<'_> {
         let mut state = input;
         loop {
             let is_met = is_true(&self.only_value(
-                "loop conditions",
+                "loop condition",
                 condition,
                 self.copy(&state)?,
                 scope,
@@ -135,7 +135,7 @@ impl Interpreter<'_> {
                 ("while", true) => emit(self.copy(&state)?)?,
                 _ => {}
             }
-            let next = self.only_value("loop updates", update, state, scope)?;
+            let next = self.only_value("loop update", update, state, scope)?;
             check_depth(&next)?;
             state = Item::untracked(next);
         }
@@ -185,7 +185,7 @@ impl Interpreter<'_> {
             // Real jq implements `break` as an error with an internal value, which `try` would
             // catch.
             (None, Err(Unwind::Break(_))) => Err(Unwind::Unsupported(
-                "using break, first, or limit to leave try or ? in jq".to_owned(),
+                "exiting a jq try or ? expression early with break, first, or limit".to_owned(),
             )),
             (None, result) => result.map(|()| None),
         }

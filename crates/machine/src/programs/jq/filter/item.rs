@@ -59,7 +59,7 @@ impl Item {
         self.compute(value, false)
     }
 
-    /// Like [`Self::derive`], for the result of `[...]`.
+    /// Like [`Self::derive`], for an array that's built each time it's evaluated.
     pub fn derive_array(&self, values: Vec<Value>) -> Self {
         self.compute(values.into(), true)
     }
@@ -86,6 +86,25 @@ impl Item {
     /// cheap.
     pub fn into_computed(self) -> Self {
         self.template().derive(self.value)
+    }
+
+    /// Returns this item as the input of a second operand. If `first` followed a path, real jq doesn't
+    /// go back, so this item no longer has one.
+    pub fn after(self, first: &Self) -> Self {
+        if self.selected() == first.selected() {
+            self
+        } else {
+            first.derive(self.value)
+        }
+    }
+
+    /// Returns the last value that had a path, if paths are being tracked.
+    fn selected(&self) -> Option<&Value> {
+        match &self.path {
+            Path::Untracked => None,
+            Path::Keys(_) => Some(&self.value),
+            Path::Computed { selected, .. } => Some(selected),
+        }
     }
 
     /// Creates an item for `value`, which was found by following `keys` from this item.

@@ -220,6 +220,15 @@ impl Interpreter<'_> {
         }
     }
 
+    /// Like [`Self::input_for`], but keeps the path.
+    fn tracked_input_for(&self, term: &Term, item: &Item) -> Result<Item, Unwind> {
+        if item.is_tracked() {
+            self.copy(item)
+        } else {
+            self.input_for(term, item)
+        }
+    }
+
     /// Allocates a unique number for a `label`, so that `break` can identify its target.
     fn new_label(&self) -> usize {
         self.label_count.set(self.label_count.get() + 1);
@@ -359,7 +368,14 @@ impl Interpreter<'_> {
             None => Vec::new(),
             Some(term) => self.collect_values(term, input, scope)?,
         };
-        emit(template.derive_array(values))
+        // jq reuses the storage of an array that's empty or constant.
+        emit(
+            if !values.is_empty() && term.is_some_and(starts_with_lookup) {
+                template.derive_array(values)
+            } else {
+                template.derive(values.into())
+            },
+        )
     }
 
     fn negate<'t>(
@@ -369,9 +385,8 @@ impl Interpreter<'_> {
         scope: &Scope<'t>,
         emit: Emit,
     ) -> EvalResult {
-        let template = input.template();
         self.eval(term, input, scope, &mut |item| match item.value.as_f64() {
-            Some(value) => emit(template.derive(number(-value))),
+            Some(value) => emit(item.derive(number(-value))),
             None => Err(format!("{} cannot be negated", describe(&item.value)).into()),
         })
     }
@@ -417,6 +432,8 @@ impl Interpreter<'_> {
     ) -> Result<Value, Unwind> {
         match functions::find(name, arguments.len(), self.version) {
             Some(function) => {
+                functions::check(name, &input, arguments, self.version)
+                    .map_err(Unwind::Unsupported)?;
                 let value = function(input, arguments)?;
                 check_depth(&value)?;
                 Ok(value)
@@ -469,6 +486,13 @@ fn is_constant(term: &Term) -> bool {
         Term::BinOp(left, BinaryOp::Math(_), right) => is_constant(right) && is_constant(left),
         Term::Str(_, parts) => !parts.iter().any(|part| matches!(part, StrPart::Term(_))),
         _ => false,
+    }
+}
+
+fn starts_with_lookup(term: &Term) -> bool {
+    match term {
+        Term::BinOp(first, ..) => starts_with_lookup(first),
+        _ => matches!(term, Term::Path(..)),
     }
 }
 

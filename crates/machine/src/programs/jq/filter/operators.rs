@@ -49,10 +49,10 @@ impl Interpreter<'_> {
                 let short_circuit_value = matches!(operator, BinaryOp::Or);
                 self.eval(left, self.copy(&input)?, scope, &mut |item| {
                     if is_true(&item.value) == short_circuit_value {
-                        return emit(template.derive(short_circuit_value.into()));
+                        return emit(item.derive(short_circuit_value.into()));
                     }
-                    self.eval(right, self.copy(&input)?, scope, &mut |item| {
-                        emit(template.derive(is_true(&item.value).into()))
+                    self.eval(right, self.copy(&input)?.after(&item), scope, &mut |item| {
+                        emit(item.derive(is_true(&item.value).into()))
                     })
                 })
             }
@@ -130,7 +130,7 @@ impl Interpreter<'_> {
 
     /// Evaluates both terms on `input` and calls `emit` with every combination of their results.
     /// As in jq, the left value varies fastest, so `(1,2) + (10,20)` gives 11, 12, 21, 22.
-    pub(super) fn for_each_pair<'t>(
+    fn for_each_pair<'t>(
         &self,
         left: &'t Term<'t>,
         right: &'t Term<'t>,

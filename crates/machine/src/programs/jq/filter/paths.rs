@@ -28,7 +28,7 @@ impl Interpreter<'_> {
             // Most keys are constants. They have one result, so the input doesn't have to be
             // copied.
             Part::Index(key) if is_constant(key) => {
-                let key = self.only_value("keys", key, Item::default(), scope)?;
+                let key = self.only_value("key", key, Item::default(), scope)?;
                 apply(input, Some(&key))
             }
             Part::Index(key) => self.eval(
@@ -128,7 +128,10 @@ impl Interpreter<'_> {
     ) -> EvalResult {
         self.eval(path, self.copy_untracked(input)?, scope, &mut |path| {
             let keys = path.value.as_array().cloned().unwrap_or_default();
-            input.check_access(keys.first())?;
+            // Unlike `.key`, this can read from a computed value.
+            if let Err(notice @ Unwind::Unsupported(_)) = input.check_access(keys.first()) {
+                return Err(notice);
+            }
             self.charge_comparisons(&input.value, &path.value)?;
             let value = self.apply_function("getpath", self.copy(input)?.value, &[path.value])?;
             emit(input.descendant(&keys, value))
@@ -150,7 +153,7 @@ impl Interpreter<'_> {
 
     /// Fails with a notice if `term` raises an error while paths are tracked. jq 1.5 keeps tracking
     /// them inside `any` and `all`, so it can't index a variable or computed value there.
-    pub(super) fn check_paths<'t>(
+    pub(super) fn check_any_or_all<'t>(
         &self,
         term: &'t Term<'t>,
         input: &Item,
