@@ -45,7 +45,7 @@ fn newer_features_work_only_in_1_7() {
 #[test]
 fn missing_features_get_a_notice() {
     for filter in [
-        ".5",
+        ".50",
         r#""ab" | test("a(?=b)")"#,
         "$__loc__",
         "if false then fabs else 1 end",
@@ -226,6 +226,8 @@ fn nulls_errors_and_empty_input_follow_each_version() {
         ("jq -nc '[1] | try (.[0:1] |= (2, [3])) catch 4'", "4", "4"),
         ("jq -nc '[range(0; 1, 2)]'", "[0,1]", "[0,0,1]"),
         (r#"jq -nc '"aaaa" | indices("aa")'"#, "[0,2]", "[0,1,2]"),
+        ("jq -n '1 / (1 - 1)' 2> /dev/null; echo $?", "3", "5"),
+        ("jq -n -- 1 &> /dev/null; echo $?", "2", "0"),
         ("echo | jq -e .; echo $?", "0", "4"),
         ("echo 1 | jq &> /dev/null; echo $?", "2", "0"),
     ] {
@@ -304,4 +306,30 @@ fn a_notice_after_some_output_says_that_it_is_incomplete() {
         run(JQ_1_7, "jq -n '1, (-1 | sqrt)'"),
         "1\n[HSM Dojo doesn't simulate NaN in jq. The output might be incomplete.]\n"
     );
+}
+
+#[test]
+fn approximated_results_come_with_a_notice() {
+    for (preset, filter, cause) in [
+        (JQ_1_7, r#""2.50" | tonumber"#, "numbers such as 2.50"),
+        (JQ_1_7, r#""\(1.0)""#, "numbers such as 1.0"),
+        (JQ_1_7, "1e-05", "numbers such as 1e-05"),
+        (JQ_1_7, r#""1\u0000" | fromjson"#, "control characters"),
+        (JQ_1_7, "1700000000000 | todate", "the years 1000 to 9999"),
+        (JQ_1_7, "[1, 2] | .[:1] == .[1:]", "different slices"),
+        (JQ_1_7, "[1, 2] | .[:1] | .[2] = 0", "fills a gap"),
+        (JQ_1_7, "def format(f): 1; 2", "redefining format"),
+        (JQ_1_7, "pow(2; 64) % 10", "numbers this large"),
+        (JQ_1_7, "pow(10; 400) | sqrt", "infinity"),
+        (JQ_1_7, ".[200000] = 1", "cannot allocate"),
+        (JQ_1_7, r#""abc" * 6000000"#, "cannot allocate"),
+        (JQ_1_7, "delpaths([[range(300)]])", "cannot allocate"),
+        (JQ_1_7, "_flatten(1)", "internal jq functions"),
+        (JQ_1_5, "0 / 0", "NaN"),
+        (JQ_1_5, "[-1] | implode", "an invalid code point"),
+        (JQ_1_5, r#""€a" | capture("(?<x>a)")"#, "non-ASCII text"),
+    ] {
+        let output = run(preset, &format!("jq -n '{filter}'"));
+        assert!(output.contains(cause), "{filter}: {output}");
+    }
 }

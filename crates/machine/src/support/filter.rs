@@ -125,6 +125,9 @@ pub trait Filter {
     /// whole lines, although an input's last line may not have a newline.
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants;
 
+    /// Called for each file that can't be read.
+    fn skip_input(&mut self) {}
+
     /// Called at the end of each input.
     fn end_input(&mut self, _context: &mut ProgramContext) {}
 
@@ -274,6 +277,7 @@ impl<F: Filter> FilterProgram<F> {
             context.print_error_line(&format!("{}: {message}", F::NAME));
         }
         self.error_status = status;
+        self.filter.skip_input();
 
         if was_opened {
             self.filter.end_input(context);

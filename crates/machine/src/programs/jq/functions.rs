@@ -256,42 +256,6 @@ pub fn find(name: &str, arity: usize, version: Version) -> Option<Function> {
         .map(|(_, _, function)| *function)
 }
 
-/// Checks that a call would have the same result in real jq.
-///
-/// # Errors
-/// Returns the user-facing name of the behavior that isn't simulated.
-pub fn check(
-    name: &str,
-    input: &Value,
-    arguments: &[Value],
-    version: Version,
-) -> Result<(), String> {
-    if name == "_match" {
-        return regex::check(input, arguments, version)
-            .map_err(|feature| format!("{feature} in a jq regular expression"));
-    }
-    let is_negative = |key: &Value| key.as_f64().is_some_and(|index| index < 0.0);
-    let bug = match (name, input, arguments) {
-        _ if version != Version::V1_5 => None,
-        ("delpaths", _, [Value::Array(paths)]) => paths
-            .iter()
-            .any(|path| {
-                path.as_array()
-                    .is_none_or(|keys| keys.last().is_some_and(is_negative))
-            })
-            .then_some("deleting a negative index or an invalid path"),
-        ("delpaths", ..) => Some("delpaths without an array"),
-        ("implode", Value::Array(codes), _) if !codes.iter().all(Value::is_number) => {
-            Some("implode without numbers")
-        }
-        ("indices", Value::String(_), [needle]) if needle == "" => {
-            Some("searching for an empty string")
-        }
-        _ => None,
-    };
-    bug.map_or(Ok(()), |bug| Err(format!("how jq 1.5 mishandles {bug}")))
-}
-
 /// Percent-encodes every byte other than letters, digits, and the characters in `unreserved`.
 fn percent_encode(input: &Value, unreserved: &str) -> Value {
     let escape = |byte: u8| {

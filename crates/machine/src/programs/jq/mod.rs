@@ -15,9 +15,14 @@ mod functions;
 mod json;
 mod oniguruma;
 mod operations;
+mod options;
 mod parser;
 mod regex;
+mod unsupported;
 mod version;
+mod warnings;
+
+use std::ops::Not;
 
 use dojo_base::SIMULATOR;
 use serde::{Deserialize, Serialize};
@@ -56,24 +61,6 @@ const BYTE_ORDER_MARK: char = '\u{feff}';
 const USAGE_IN_1_5: &str =
     "jq - commandline JSON processor [version 1.5]\nUsage: jq [options] <jq filter> [file...]";
 
-/// The supported long options, with their short forms.
-const LONG_OPTIONS: [(&str, char); 8] = [
-    ("compact-output", 'c'),
-    ("exit-status", 'e'),
-    ("join-output", 'j'),
-    ("monochrome-output", 'M'),
-    ("null-input", 'n'),
-    ("raw-output", 'r'),
-    ("slurp", 's'),
-    ("sort-keys", 'S'),
-];
-const SHORT_OPTIONS: &str = "cejMnrsS";
-
-const UNSUPPORTED_LONG_OPTIONS: &str = "\
-    args ascii-output color-output from-file help indent jsonargs raw-input rawfile seq slurpfile \
-    stream tab unbuffered argfile raw-output0 stream-errors";
-const UNSUPPORTED_SHORT_OPTIONS: &str = "aCfhLRV";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Jq {
     /// The filter's source, or `None` if none was given. The default filter is `.`.
@@ -95,8 +82,15 @@ pub struct Jq {
     #[serde(rename = "last")]
     last_was_true: Option<bool>,
     status: i32,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    has_reported_rounding: bool,
+    #[serde(
+        rename = "has_reported_rounding",
+        default,
+        skip_serializing_if = "Not::not"
+    )]
+    has_warned: bool,
+    /// Whether a file couldn't be read. jq then stops after the next value.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    has_skipped_file: bool,
 }
 
 impl Filter for Jq {
@@ -116,19 +110,20 @@ impl Filter for Jq {
             context.print_error_line(USAGE_IN_1_5);
             return Err(EXIT_USAGE);
         }
+        let home = context.variable("HOME").unwrap_or_default();
+        if context.read(&format!("{home}/.jq")).is_ok() {
+            self.warn(Some("how jq loads ~/.jq".to_owned()), context);
+        }
         let variables: Vec<_> = self
             .arguments
             .iter()
             .map(|(name, _)| name.as_str())
             .collect();
         let parsed = filter::Filter::parse(self.filter_source(), version);
-        if let Err(unwind) = parsed.and_then(|filter| filter.check(&variables)) {
-            return Err(self.report_error(unwind, "", context));
+        match parsed.and_then(|filter| filter.check(&variables)) {
+            Ok(warning) => self.warn(warning, context),
+            Err(unwind) => return Err(self.report_error(unwind, "", context)),
         }
-
-        let values = self.arguments.iter().map(|(_, json)| json.as_str());
-        let literals: Vec<_> = values.chain([self.filter_source()]).collect();
-        self.report_rounding(&literals.join(" "), context);
 
         if self.has_flag('n') {
             self.run(Value::Null, "<unknown>", context);
@@ -137,7 +132,18 @@ impl Filter for Jq {
         Ok(files)
     }
 
-    fn start_input(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
+    fn decodes_input(&self) -> bool {
+        true
+    }
+
+    fn skip_input(&mut self) {
+        self.has_skipped_file = true;
+    }
+
+    fn start_input(&mut self, file: Option<&str>, context: &mut ProgramContext) {
+        if self.pending_input.ends_with(char::is_alphanumeric) {
+            self.warn_about_1_5("reads a value that continues into the next file", context);
+        }
         self.file = file.unwrap_or("<stdin>").into();
     }
 
@@ -189,79 +195,6 @@ impl Jq {
         self.filter.as_deref().unwrap_or(".")
     }
 
-    /// Parses the command line, stores the options and filter, and returns the input file names.
-    fn parse_arguments(
-        &mut self,
-        arguments: &[String],
-        context: &mut ProgramContext,
-    ) -> Result<Vec<String>, i32> {
-        let mut files = Vec::new();
-        let mut rest = arguments.iter();
-        while let Some(argument) = rest.next() {
-            if let Some(option @ ("arg" | "argjson")) = argument.strip_prefix("--") {
-                let Some((name, value)) = rest.next().zip(rest.next()) else {
-                    let message =
-                        format!("--{option} takes two parameters (e.g. --{option} varname value)");
-                    return Err(report_usage_error(&message, context));
-                };
-                let json = if option == "arg" {
-                    to_json(&value.as_str().into(), COMPACT)
-                } else {
-                    value.clone()
-                };
-                if json::parse_one(&json).is_err() {
-                    let message = format!("Invalid JSON text passed to --{option}");
-                    return Err(report_usage_error(&message, context));
-                }
-                self.arguments.push((format!("${name}"), json));
-            } else if argument == "--version" {
-                let name = Version::installed(context).name();
-                context.print(&format!("{name}\n"));
-                return Err(0);
-            } else if is_option(argument) {
-                self.parse_flags(argument, context)?;
-            } else if self.filter.is_none() {
-                self.filter = Some(argument.as_str().into());
-            } else {
-                files.push(argument.clone());
-            }
-        }
-        Ok(files)
-    }
-
-    /// Adds one long option, or a group of short options such as `-rc`, to `flags`. If an option is
-    /// unknown or unsupported, reports it and returns the exit status.
-    fn parse_flags(&mut self, argument: &str, context: &mut ProgramContext) -> Result<(), i32> {
-        if let Some(name) = argument.strip_prefix("--").filter(|name| !name.is_empty()) {
-            if let Some((_, letter)) = LONG_OPTIONS.iter().find(|(long, _)| *long == name) {
-                self.flags.push(*letter);
-                return Ok(());
-            }
-            if UNSUPPORTED_LONG_OPTIONS
-                .split_whitespace()
-                .any(|long| long == name)
-            {
-                return Err(context.report_unsupported(&format!("jq {argument}")));
-            }
-        } else {
-            let letters = &argument[1..];
-            let Some(letter) = letters
-                .chars()
-                .find(|letter| !SHORT_OPTIONS.contains(*letter))
-            else {
-                self.flags += letters;
-                return Ok(());
-            };
-            if UNSUPPORTED_SHORT_OPTIONS.contains(letter) {
-                return Err(context.report_unsupported(&format!("jq -{letter}")));
-            }
-        }
-        Err(report_usage_error(
-            &format!("Unknown option {argument}"),
-            context,
-        ))
-    }
-
     /// Runs the filter on each complete value in the pending input. With `--slurp`, the filter runs
     /// once on an array of all the values. `is_eof` means that no more input will follow.
     fn process_input(&mut self, is_eof: bool, context: &mut ProgramContext) -> Wants {
@@ -281,7 +214,18 @@ impl Jq {
         let last_line = text.rsplit('\n').next().unwrap_or_default();
         let mut values_on_last_line = 0;
         loop {
-            match reader.next() {
+            let unread = reader.rest;
+            let result = reader.next();
+            let warning = match &result {
+                Ok(_) => warnings::for_numbers(
+                    &unread[..unread.len() - reader.rest.len()],
+                    Version::installed(context),
+                ),
+                Err(ReadError::Syntax(_)) => warnings::for_invalid_json(unread),
+                Err(ReadError::Incomplete) => None,
+            };
+            self.warn(warning, context);
+            match result {
                 Ok(value) if self.has_flag('s') => {
                     slurped.push(value);
                     values_on_last_line += usize::from(reader.rest.len() < last_line.len());
@@ -290,7 +234,10 @@ impl Jq {
                     let line = reader.position.line + usize::from(reader.rest.contains('\n'));
                     let location = format!("{}:{line}", self.file);
                     self.run(value, &location, context);
-                    if self.status == EXIT_COMPILE_ERROR || context.broken_pipe {
+                    if self.status == EXIT_COMPILE_ERROR
+                        || self.has_skipped_file
+                        || context.broken_pipe
+                    {
                         return Wants::Nothing;
                     }
                 }
@@ -304,9 +251,6 @@ impl Jq {
                     break;
                 }
                 Err(ReadError::Syntax(message)) => {
-                    if text.contains(['\0', '\x1f']) {
-                        warn_about_1_5("accepts U+0000 and U+001F in a string", context);
-                    }
                     let (prefix, status) = match Version::installed(context) {
                         Version::V1_5 => ("", EXIT_NO_JSON),
                         Version::V1_7 => ("jq: ", EXIT_RUNTIME_ERROR),
@@ -317,10 +261,9 @@ impl Jq {
                 }
             }
         }
-        self.report_rounding(&rest[..rest.len() - reader.rest.len()], context);
         if is_eof && self.has_flag('s') && !self.has_flag('n') {
             if values_on_last_line > 1 {
-                warn_about_1_5("can stop slurping early without a final newline", context);
+                self.warn_about_1_5("can stop slurping early without a final newline", context);
             }
             let location = format!("{}:{}", self.file, reader.position.line);
             self.run(slurped.into(), &location, context);
@@ -331,28 +274,21 @@ impl Jq {
         Wants::MoreInput
     }
 
-    /// Shows a notice, at most once, if `text` has a NaN or a number whose digits jq 1.7.1 would
-    /// preserve.
-    fn report_rounding(&mut self, text: &str, context: &mut ProgramContext) {
-        let preserves_digits = Version::installed(context) == Version::V1_7;
-        let describe = |literal: &str| {
-            if literal.parse().is_ok_and(f64::is_nan) {
-                return Some(format!(
-                    "{SIMULATOR} doesn't simulate NaN in jq. It's treated as null."
-                ));
-            }
-            preserves_digits.then(|| {
-                format!(
-                    "{SIMULATOR} doesn't simulate how jq 1.7.1 preserves numbers such as \
-                     {literal}. They're converted to floating point, so the output might differ."
-                )
-            })
-        };
-        if !self.has_reported_rounding
-            && let Some(notice) = json::inexact_numbers(text).find_map(describe)
+    /// Warns that `behavior` isn't simulated, unless this command has already shown a warning.
+    fn warn(&mut self, behavior: Option<String>, context: &mut ProgramContext) {
+        if let Some(behavior) = behavior
+            && !self.has_warned
         {
-            self.has_reported_rounding = true;
-            context.console.not_simulated(notice);
+            self.has_warned = true;
+            context.console.not_simulated(format!(
+                "{SIMULATOR} doesn't simulate {behavior}. The output might differ."
+            ));
+        }
+    }
+
+    fn warn_about_1_5(&mut self, behavior: &str, context: &mut ProgramContext) {
+        if Version::installed(context) == Version::V1_5 {
+            self.warn(Some(format!("how jq 1.5 {behavior}")), context);
         }
     }
 
@@ -376,18 +312,24 @@ impl Jq {
 
         let mut last_was_true = None;
         let mut output = String::new();
+        let mut warning = None;
         let version = Version::installed(context);
         let outcome = filter::Filter::parse(self.filter_source(), version).and_then(|filter| {
-            filter.run(value, &arguments, &context.all_variables(), &mut |result| {
+            let outcome = filter.run(value, &arguments, &context.all_variables(), &mut |result| {
                 last_was_true = Some(is_true(&result));
                 output += &match &result {
                     Value::String(text) if is_raw => text.clone(),
                     other => to_json(other, style),
                 };
                 output += terminator;
-            })
+            });
+            warning = filter.into_warning();
+            outcome
         });
-        self.last_was_true = last_was_true.or(self.last_was_true);
+        if outcome.is_ok() {
+            self.last_was_true = last_was_true.or(self.last_was_true);
+        }
+        self.warn(warning, context);
         context.print(&output);
 
         self.status = match outcome {
@@ -455,28 +397,4 @@ impl Jq {
             }
         }
     }
-}
-
-/// Distinguishes an option from a filter that starts with a minus sign, such as `-1` or `-.count`.
-fn is_option(argument: &str) -> bool {
-    argument
-        .strip_prefix('-')
-        .is_some_and(|rest| rest.starts_with(|it: char| it == '-' || it.is_ascii_alphabetic()))
-}
-
-fn warn_about_1_5(behavior: &str, context: &mut ProgramContext) {
-    if Version::installed(context) == Version::V1_5 {
-        context.console.not_simulated(format!(
-            "{SIMULATOR} doesn't simulate how jq 1.5 {behavior}. The output might differ."
-        ));
-    }
-}
-
-fn report_usage_error(message: &str, context: &mut ProgramContext) -> i32 {
-    context.print_error_line(&format!(
-        "jq: {message}\n\
-         Use jq --help for help with command-line options,\n\
-         or see the jq manpage, or online docs  at https://stedolan.github.io/jq"
-    ));
-    EXIT_USAGE
 }

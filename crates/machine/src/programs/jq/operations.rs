@@ -1,20 +1,15 @@
 //! Comparison, arithmetic, indexing, and updates on JSON values, following jq's rules. An operation
-//! that fails returns jq's error message as a `String`.
+//! that fails returns jq's error message as a `String`. Size limits are checked beforehand, in
+//! [`unsupported`](super::unsupported).
 
 use std::{cmp::Ordering, ops::Range};
 
 use serde_json::{Map, Value, json};
 
 use super::{
-    json::{COMPACT, MAX_DEPTH, number, to_json},
+    json::{COMPACT, number, to_json},
     version::Version,
 };
-
-/// The longest string that concatenation or repetition can produce, in bytes.
-const MAX_STRING_LEN: usize = 16 << 20;
-
-/// The maximum length that an array can grow to when a filter assigns to an index past its end.
-const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
 
 /// The maximum length of a value quoted in an error message, in bytes, including any `...`.
 pub const MAX_EXCERPT_LEN: usize = 14;
@@ -129,11 +124,7 @@ pub fn calculate(
 ) -> Result<Value, String> {
     match (left, operator, right) {
         (Value::Null, '+', other) | (other, '+', Value::Null) => Ok(other),
-        (Value::String(left), '+', Value::String(right))
-            if left.len() + right.len() <= MAX_STRING_LEN =>
-        {
-            Ok((left + &right).into())
-        }
+        (Value::String(left), '+', Value::String(right)) => Ok((left + &right).into()),
         (Value::Array(mut left), '+', Value::Array(right)) => {
             left.extend(right);
             Ok(left.into())
@@ -155,10 +146,8 @@ pub fn calculate(
                 Ok("".into())
             } else if times <= 0.0 {
                 Ok(Value::Null)
-            } else if times * text.len() as f64 <= MAX_STRING_LEN as f64 {
-                Ok(text.repeat(times.max(1.0) as usize).into())
             } else {
-                Err("Repeat string result too long".to_owned())
+                Ok(text.repeat(times.max(1.0) as usize).into())
             }
         }
         (Value::Number(left), _, Value::Number(right)) => {
@@ -341,9 +330,6 @@ pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, Strin
     let Some((key, rest)) = path.split_first() else {
         return Ok(new);
     };
-    if path.len() > MAX_DEPTH {
-        return Err("Path too deep".to_owned());
-    }
 
     match (value, key) {
         (value @ (Value::Null | Value::Object(_)), Value::String(key)) => {
@@ -364,9 +350,6 @@ pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, Strin
             };
             let position = resolve_index(key.as_f64().unwrap_or_default(), array.len())
                 .ok_or("Out of bounds negative array index")?;
-            if position >= MAX_ARRAY_LEN {
-                return Err("Array index too large".to_owned());
-            }
             if position >= array.len() {
                 array.resize(position + 1, Value::Null);
             }

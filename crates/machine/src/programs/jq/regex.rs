@@ -39,10 +39,11 @@ pub fn check(input: &Value, arguments: &[Value], version: Version) -> Result<(),
     // jq 1.5 miscounts offsets after a character of three or more bytes.
     let reliable_end = text
         .find(|it: char| it.len_utf8() > 2)
-        .filter(|_| version == Version::V1_5 && purpose != "capture")
+        .filter(|_| version == Version::V1_5)
         .unwrap_or(text.len());
-    for Match { range, .. } in find_all(&matcher, text, flags, restarts(purpose, version)) {
-        if range.end > reliable_end {
+    for Match { range, groups } in find_all(&matcher, text, flags, restarts(purpose, version)) {
+        let uses_offsets = purpose != "capture" || range.is_empty() || !groups.is_empty();
+        if uses_offsets && range.end > reliable_end {
             return Err("how version 1.5 miscounts non-ASCII text".to_owned());
         }
         if range.is_empty() && !allows_empty {

@@ -6,7 +6,7 @@ use crate::kernel::context::ProgramContext;
 
 /// The built-ins and formats that both releases have, whether or not they're simulated.
 const COMMON_BUILTINS: &str = "\
-    @base64 @csv @html @json @sh @text @tsv @uri _nwise acos acosh add all any arrays ascii_downcase \
+    @base64 @csv @html @json @sh @text @tsv @uri acos acosh add all any arrays ascii_downcase \
     ascii_upcase asin asinh atan atan2 atanh booleans bsearch capture cbrt combinations \
     contains cos cosh debug del delpaths empty endswith env error exp exp2 explode false \
     finites first flatten floor format from_entries fromdate fromdateiso8601 fromjson \

@@ -131,6 +131,14 @@ impl Interpreter<'_> {
             }
             ("sort_by" | "group_by", [term]) => {
                 let keyed = self.sort_keys(term, input.value, scope)?;
+                if name == "group_by" {
+                    self.warn_if_comparing_slices(
+                        keyed
+                            .iter()
+                            .filter_map(|(keys, _)| keys.as_array())
+                            .flatten(),
+                    );
+                }
                 emit(template.derive(sort_by_keys(keyed, name == "group_by")))
             }
             _ if functions::find(name, arguments.len(), self.version).is_some() => {
@@ -344,6 +352,36 @@ impl Interpreter<'_> {
                 )
             },
         )
+    }
+
+    /// Calls a built-in from [`functions`] with evaluated arguments.
+    pub(super) fn apply_function(
+        &self,
+        name: &str,
+        input: Value,
+        arguments: &[Value],
+    ) -> Result<Value, Unwind> {
+        let function = functions::find(name, arguments.len(), self.version)
+            .ok_or_else(|| unknown_function_error(name, arguments.len()))?;
+        unsupported::check_call(name, &input, arguments, self.version)?;
+        match (name, &input, arguments) {
+            ("fromjson" | "tonumber", Value::String(text), _) => {
+                if let Some(behavior) = warnings::for_json(text, self.version) {
+                    self.warn(&behavior);
+                }
+            }
+            ("indices", _, [needle]) => self.warn_if_comparing_slices([&input, needle]),
+            ("setpath", _, [Value::Array(path), _]) => self.warn_if_padding_slice(&input, path),
+            _ => {}
+        }
+        let value = function(input, arguments)?;
+        check_depth(&value)?;
+        if let ("getpath" | "setpath", [Value::Array(path), ..]) = (name, arguments)
+            && let Some(key) = path.last()
+        {
+            self.record_slice(key, &value);
+        }
+        Ok(value)
     }
 
     /// Calls a built-in from [`functions`] once for each combination of argument values. `values`

@@ -1,5 +1,7 @@
 //! Checks a filter before it runs, so that a missing feature is reported even if no input uses it.
 
+use std::{collections::BTreeSet, ptr};
+
 use super::*;
 
 /// The built-ins that the interpreter implements directly, in `calls.rs`.
@@ -21,63 +23,105 @@ const INTERPRETER_FUNCTIONS: [(&str, usize); 14] = [
 ];
 
 /// Something that a filter can define and then refer to.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy)]
 enum Name<'t> {
-    /// A function or filter parameter, and its number of arguments.
-    Function(&'t str, usize),
+    Function(&'t Def<&'t str>),
+    Parameter(&'t str),
     Variable(&'t str),
     Label(&'t str),
 }
 
+impl<'t> Name<'t> {
+    /// Returns the name and the number of arguments, if this can be called.
+    fn signature(self) -> Option<(&'t str, usize)> {
+        match self {
+            Self::Function(function) => Some((function.name, function.args.len())),
+            Self::Parameter(name) => Some((name, 0)),
+            Self::Variable(_) | Self::Label(_) => None,
+        }
+    }
+
+    fn is_used_by(self, term: &Term) -> bool {
+        match (self, term) {
+            (Self::Variable(name), Term::Var(used)) | (Self::Label(name), Term::Break(used)) => {
+                name == *used
+            }
+            (_, Term::Call(used, arguments)) => self.signature() == Some((used, arguments.len())),
+            _ => false,
+        }
+    }
+
+    /// Returns a warning if real jq treats a function with this name specially.
+    fn warning(self) -> Option<String> {
+        let (name, arity) = self.signature()?;
+        let signature = format!("{name}/{arity}");
+        let is_special = SPECIAL_FUNCTIONS.split(' ').any(|it| it == signature);
+        is_special.then(|| format!("the side effects of redefining {name} in jq"))
+    }
+}
+
+/// A term to check, and the names that are defined for it.
 type Scoped<'t> = (&'t Term<'t>, Vec<Name<'t>>);
+
+/// Functions that real jq's literals override, or that its operators call.
+const SPECIAL_FUNCTIONS: &str = "\
+    error/0 false/0 format/1 null/0 recurse/0 true/0 _assign/2 _divide/2 _equal/2 _greater/2 \
+    _greatereq/2 _less/2 _lesseq/2 _minus/2 _mod/2 _modify/2 _multiply/2 _negate/0 _notequal/2 _plus/2";
 
 const MAX_BUILTIN_ARITY: usize = 3;
 
 impl Filter<'_> {
     /// Fails if the filter uses something that isn't defined or isn't simulated. `variables` holds the
-    /// names from `--arg` and `--argjson`.
-    pub fn check(&self, variables: &[&str]) -> EvalResult {
+    /// names from `--arg` and `--argjson`. Returns the first behavior that needs a warning, if any.
+    pub fn check(&self, variables: &[&str]) -> Result<Option<String>, Unwind> {
         let mut globals: Vec<_> = variables.iter().map(|name| Name::Variable(name)).collect();
         globals.extend((self.version == Version::V1_7).then_some(Name::Variable("$ENV")));
         let mut pending = vec![(&self.term, globals)];
+        let mut called = BTreeSet::new();
+        let mut warning = None;
         while let Some((term, scope)) = pending.pop() {
-            self.check_term(term, &scope)?;
+            match scope.iter().rposition(|name| name.is_used_by(term)) {
+                None => self.check_global(term)?,
+                // jq discards a function that's never called, along with its errors.
+                Some(index)
+                    if let Name::Function(function) = scope[index]
+                        && called.insert(ptr::from_ref(function)) =>
+                {
+                    let names = parameters(function);
+                    warning = warning.or_else(|| names.iter().find_map(|name| name.warning()));
+                    pending.push((&function.body, [&scope[..=index], &names].concat()));
+                }
+                Some(_) => {}
+            }
+            if let Term::Num(digits) = term {
+                warning = warning.or_else(|| warnings::for_numbers(digits, self.version));
+            }
             for (child, names) in scoped_children(term).into_iter().rev() {
+                warning = warning.or_else(|| names.iter().find_map(|name| name.warning()));
                 pending.push((child, [scope.clone(), names].concat()));
             }
         }
-        Ok(())
+        Ok(warning)
     }
 
-    fn check_term(&self, term: &Term, scope: &[Name]) -> EvalResult {
+    /// Checks a term that doesn't refer to any of the filter's own definitions.
+    fn check_global(&self, term: &Term) -> EvalResult {
         match term {
-            Term::Call(name, arguments)
-                if !scope.contains(&Name::Function(name, arguments.len())) =>
-            {
-                self.check_call(name, arguments.len())
-            }
+            Term::Call(name, arguments) => self.check_call(name, arguments.len()),
             Term::Str(Some(format), _) => self.check_call(format, 0),
-            Term::BinOp(left, BinaryOp::Math(Math::Div), right)
-                if self.version == Version::V1_5
-                    && literal(left).is_some_and(|dividend| dividend != 0.0)
-                    && literal(right) == Some(0.0) =>
-            {
-                Err(Unwind::Compile("Division by zero?".to_owned()))
-            }
-            Term::Var(name @ ("$__loc__" | "$ARGS")) => {
-                Err(Unwind::Unsupported(format!("{name} in jq")))
-            }
-            Term::Break(name) if !scope.contains(&Name::Label(name)) => {
-                Err(Unwind::Undefined(format!("$*label-{}", &name[1..])))
-            }
-            Term::Var(name) if !scope.contains(&Name::Variable(name)) => {
-                Err(Unwind::Undefined((*name).to_owned()))
-            }
+            Term::Var("$ARGS") => Err(Unwind::Unsupported("$ARGS in jq".to_owned())),
+            Term::Var(name) => Err(Unwind::Undefined((*name).to_owned())),
+            Term::Break(name) => Err(Unwind::Undefined(format!("$*label-{}", &name[1..]))),
             _ => Ok(()),
         }
     }
 
     fn check_call(&self, name: &str, arity: usize) -> EvalResult {
+        if name.starts_with('_') {
+            return Err(Unwind::Unsupported(format!(
+                "internal jq functions such as {name}"
+            )));
+        }
         if !self.version.has_builtin(name) {
             // jq doesn't reject an unknown format until it's applied.
             if name.starts_with('@') {
@@ -89,7 +133,7 @@ impl Filter<'_> {
         let is_simulated = |arity| {
             prelude(self.version)
                 .iter()
-                .any(|function| signature(function) == Name::Function(name, arity))
+                .any(|function| function.name == name && function.args.len() == arity)
                 || functions::find(name, arity, self.version).is_some()
                 || INTERPRETER_FUNCTIONS.contains(&(name, arity))
         };
@@ -104,8 +148,15 @@ impl Filter<'_> {
     }
 }
 
-fn signature<'t>(function: &Def<&'t str>) -> Name<'t> {
-    Name::Function(function.name, function.args.len())
+/// Returns the names that a function's parameters define. `$x` defines both `$x` and `x`.
+fn parameters<'t>(function: &Def<&'t str>) -> Vec<Name<'t>> {
+    let names = |name: &&'t str| {
+        [
+            Name::Variable(name),
+            Name::Parameter(name.trim_start_matches('$')),
+        ]
+    };
+    function.args.iter().flat_map(names).collect()
 }
 
 /// Returns the terms to check inside `term`, each with the names that `term` defines for it.
@@ -124,38 +175,12 @@ fn scoped_children<'t>(term: &'t Term<'t>) -> Vec<Scoped<'t>> {
             terms.extend(arguments[1..].iter().map(|body| (body, names.clone())));
         }
         Term::Label(name, body) => terms.push((body, vec![Name::Label(name)])),
-        Term::Def(functions, body) => return reachable_bodies(functions, body),
+        Term::Def(functions, body) => {
+            terms.push((body, functions.iter().map(Name::Function).collect()));
+        }
         _ => terms.extend(children(term).into_iter().map(|child| (child, Vec::new()))),
     }
     terms
-}
-
-/// Returns `body` and the functions that it needs. jq discards the others, along with their errors.
-fn reachable_bodies<'t>(functions: &'t [Def<&'t str>], body: &'t Term<'t>) -> Vec<Scoped<'t>> {
-    let mut bodies: Vec<Scoped> = vec![(body, functions.iter().map(signature).collect())];
-    for (index, function) in functions.iter().enumerate().rev() {
-        let is_call = |term: &Term| match term {
-            Term::Call(name, arguments) => {
-                Name::Function(name, arguments.len()) == signature(function)
-            }
-            _ => false,
-        };
-        if bodies
-            .iter()
-            .any(|(body, _)| descendants(body).any(is_call))
-        {
-            let mut names: Vec<_> = functions[..=index].iter().map(signature).collect();
-            // A `$x` parameter defines both `$x` and `x`.
-            for name in &function.args {
-                names.extend([
-                    Name::Variable(name),
-                    Name::Function(name.trim_start_matches('$'), 0),
-                ]);
-            }
-            bodies.insert(0, (&function.body, names));
-        }
-    }
-    bodies
 }
 
 /// Adds the pattern's key expressions to `keys`, and its variables to `names`.
@@ -177,23 +202,6 @@ fn visit_pattern<'t>(
                 visit_pattern(value, keys, names);
             }
         }
-    }
-}
-
-/// Returns `term` and all of the terms inside it.
-fn descendants<'t>(term: &'t Term<'t>) -> impl Iterator<Item = &'t Term<'t>> {
-    let mut pending = vec![term];
-    std::iter::from_fn(move || {
-        let term = pending.pop()?;
-        pending.extend(children(term));
-        Some(term)
-    })
-}
-
-fn literal(term: &Term) -> Option<f64> {
-    match term {
-        Term::Num(digits) => digits.parse().ok(),
-        _ => None,
     }
 }
 

@@ -18,9 +18,10 @@ mod paths;
 mod prelude;
 #[cfg(test)]
 mod prelude_tests;
+mod slices;
 
 use std::{
-    cell::{Cell, OnceCell},
+    cell::{Cell, OnceCell, RefCell},
     cmp::Ordering,
     rc::Rc,
 };
@@ -35,13 +36,15 @@ use jaq_core::{
 };
 use serde_json::{Map, Value};
 
-use self::{item::Item, prelude::prelude};
+use self::{item::Item, prelude::prelude, slices::Slices};
 use super::{
     functions,
     json::{self, number},
-    operations::{calculate, compare, describe, index, is_true, to_text},
+    operations::{calculate, compare, describe, index, is_true, resolve_index, to_text},
     parser::parse_filter,
+    unsupported,
     version::Version,
+    warnings,
 };
 use crate::kernel::context::Variables;
 
@@ -116,13 +119,23 @@ fn extend_scope<'t>(name: &'t str, kind: BindingKind<'t>, outer: &Scope<'t>) -> 
 pub struct Filter<'t> {
     term: Term<'t>,
     version: Version,
+    warning: OnceCell<String>,
 }
 
 impl<'t> Filter<'t> {
     /// Parses `source`. See [`parse_filter`] for the errors.
     pub fn parse(source: &'t str, version: Version) -> Result<Self, Unwind> {
         let term = parse_filter(source, version)?;
-        Ok(Self { term, version })
+        Ok(Self {
+            term,
+            version,
+            warning: OnceCell::new(),
+        })
+    }
+
+    /// Returns the first behavior that [`Self::run`] only approximated.
+    pub fn into_warning(self) -> Option<String> {
+        self.warning.into_inner()
     }
 
     /// Runs the filter on `input` and passes each result to `emit` as soon as it's produced.
@@ -144,6 +157,8 @@ impl<'t> Filter<'t> {
             label_count: Cell::default(),
             open_tries: Cell::default(),
             has_followed_path: Cell::default(),
+            slices: RefCell::default(),
+            warning: &self.warning,
         };
 
         let mut scope = None;
@@ -152,7 +167,9 @@ impl<'t> Filter<'t> {
         }
         // If a name is repeated, the first value wins.
         for (name, value) in arguments.iter().rev() {
-            scope = extend_scope(name, BindingKind::Value(value.clone()), &scope);
+            if name != "$ENV" || self.version == Version::V1_5 {
+                scope = extend_scope(name, BindingKind::Value(value.clone()), &scope);
+            }
         }
 
         interpreter.eval(&self.term, Item::untracked(input), &scope, &mut |item| {
@@ -174,9 +191,16 @@ struct Interpreter<'r> {
     open_tries: Cell<usize>,
     /// Whether a tracked path has been extended since `check_path_leak` last cleared this.
     has_followed_path: Cell<bool>,
+    slices: RefCell<Slices>,
+    warning: &'r OnceCell<String>,
 }
 
 impl Interpreter<'_> {
+    /// Records that `behavior` is only approximated. The filter keeps running.
+    fn warn(&self, behavior: &str) {
+        self.warning.get_or_init(|| behavior.to_owned());
+    }
+
     /// Adds `steps` to the filter's step count. Fails if the total exceeds [`MAX_STEPS`].
     fn charge(&self, steps: usize) -> EvalResult {
         self.steps.set(self.steps.get().saturating_add(steps));
@@ -419,26 +443,6 @@ impl Interpreter<'_> {
         match name {
             "$ENV" if self.version == Version::V1_7 => Ok(self.environment_object()),
             _ => Err(Unwind::Undefined(name.to_owned())),
-        }
-    }
-
-    /// Calls a built-in from [`functions`] with evaluated arguments. An unknown `name` can only
-    /// come from a format string (`@foo "..."`), so it's reported as an invalid format.
-    fn apply_function(
-        &self,
-        name: &str,
-        input: Value,
-        arguments: &[Value],
-    ) -> Result<Value, Unwind> {
-        match functions::find(name, arguments.len(), self.version) {
-            Some(function) => {
-                functions::check(name, &input, arguments, self.version)
-                    .map_err(Unwind::Unsupported)?;
-                let value = function(input, arguments)?;
-                check_depth(&value)?;
-                Ok(value)
-            }
-            None => Err(format!("{} is not a valid format", name.trim_start_matches('@')).into()),
         }
     }
 

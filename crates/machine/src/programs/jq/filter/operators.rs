@@ -58,20 +58,12 @@ impl Interpreter<'_> {
             }
             BinaryOp::Math(operator) => {
                 self.for_each_pair(left, right, &input, scope, &mut |left, right| {
-                    if matches!(operator, Math::Sub) {
-                        self.charge_comparisons(&left, &right)?;
-                    }
-                    emit(template.derive(calculate_finite(
-                        left,
-                        operator_symbol(*operator),
-                        right,
-                        self.version,
-                    )?))
+                    emit(template.derive(self.calculate(left, *operator, right)?))
                 })
             }
             BinaryOp::Cmp(operator) => {
                 self.for_each_pair(left, right, &input, scope, &mut |left, right| {
-                    let result = is_satisfied(*operator, compare(&left, &right));
+                    let result = self.compare(&left, *operator, &right);
                     emit(template.derive(result.into()))
                 })
             }
@@ -100,12 +92,9 @@ impl Interpreter<'_> {
                 self.eval(right, source, scope, &mut |item| {
                     let transform = |old: Value, store: Store| {
                         store(match operator {
-                            BinaryOp::UpdateMath(operator) => calculate_finite(
-                                old,
-                                operator_symbol(*operator),
-                                item.value.clone(),
-                                self.version,
-                            )?,
+                            BinaryOp::UpdateMath(operator) => {
+                                self.calculate(old, *operator, item.value.clone())?
+                            }
                             BinaryOp::UpdateAlt if is_true(&old) => old,
                             _ => self.copy(&item)?.value,
                         })
@@ -114,6 +103,26 @@ impl Interpreter<'_> {
                 })
             }
         }
+    }
+
+    fn calculate(&self, left: Value, operator: Math, right: Value) -> Result<Value, Unwind> {
+        let symbol = operator_symbol(operator);
+        unsupported::check_arithmetic(&left, symbol, &right)?;
+        if matches!(operator, Math::Sub) {
+            self.charge_comparisons(&left, &right)?;
+            self.warn_if_comparing_slices([&left, &right]);
+        }
+        Ok(calculate(left, symbol, right, self.version)?)
+    }
+
+    fn compare(&self, left: &Value, operator: Cmp, right: &Value) -> bool {
+        let order = compare(left, right);
+        if order.is_eq() && unsupported::is_infinite(left) {
+            self.warn("how jq compares numbers this large");
+        } else if order.is_ne() && matches!(operator, Cmp::Eq | Cmp::Ne) {
+            self.warn_if_comparing_slices([left, right]);
+        }
+        is_satisfied(operator, order)
     }
 
     pub(super) fn comma<'t>(
@@ -189,21 +198,4 @@ impl Interpreter<'_> {
         })?;
         self.apply_function("delpaths", value, &[deleted.into()])
     }
-}
-
-/// Like [`calculate`], but rejects an infinite operand. Infinity is stored as the largest finite
-/// number, so the result would be wrong.
-fn calculate_finite(
-    left: Value,
-    operator: char,
-    right: Value,
-    version: Version,
-) -> Result<Value, Unwind> {
-    let is_infinite = |value: &Value| value.as_f64().is_some_and(|it| it.abs() == f64::MAX);
-    if is_infinite(&left) || is_infinite(&right) {
-        return Err(Unwind::Unsupported(
-            "arithmetic with infinity in jq".to_owned(),
-        ));
-    }
-    Ok(calculate(left, operator, right, version)?)
 }

@@ -91,9 +91,13 @@ impl Interpreter<'_> {
         }
         if key.is_array() {
             self.charge_comparisons(&item.value, key)?;
+            self.warn_if_comparing_slices([&item.value, key]);
         }
         match index(item.value.take(), key) {
-            Ok(found) => emit(item.descendant(std::slice::from_ref(key), found)),
+            Ok(found) => {
+                self.record_slice(key, &found);
+                emit(item.descendant(std::slice::from_ref(key), found))
+            }
             Err(_) if is_optional => Ok(()),
             Err(message) => Err(message.into()),
         }

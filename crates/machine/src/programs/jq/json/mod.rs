@@ -18,23 +18,3 @@ pub const MAX_DEPTH: usize = 256;
 pub fn number(number: f64) -> Value {
     Number::from_f64(number.clamp(f64::MIN, f64::MAX)).map_or(Value::Null, Value::Number)
 }
-
-/// Returns the numbers in `text`, outside of strings, that would be printed differently after being
-/// parsed. `text` can be JSON or a filter.
-pub fn inexact_numbers(text: &str) -> impl Iterator<Item = &str> {
-    let mut is_in_string = false;
-    let mut is_escaped = false;
-    let is_separator = move |character: char| {
-        let was_in_string = is_in_string;
-        is_in_string ^= character == '"' && !is_escaped;
-        is_escaped = character == '\\' && !is_escaped;
-        was_in_string || !(character.is_ascii_alphanumeric() || "+-._$".contains(character))
-    };
-    text.split(is_separator)
-        .map(|token| token.trim_start_matches('+'))
-        .filter(|token| {
-            token
-                .parse()
-                .is_ok_and(|value| to_json(&number(value), COMPACT) != *token)
-        })
-}

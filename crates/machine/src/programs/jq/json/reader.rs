@@ -87,7 +87,8 @@ impl Reader<'_> {
                 partial
                     .end_literal(text, index)
                     .map_err(|message| ReadError::syntax(message, position))?;
-                if partial.is_complete() {
+                // A stray separator is an error, and jq discards the literal before it.
+                if partial.is_complete() && !",:]}".contains(character) {
                     // Leave the character that ended the literal for the next call to read.
                     self.rest = &text[index..];
                     self.position = previous_position;
@@ -197,19 +198,10 @@ impl PartialValue {
         let token = &text[start..end];
         let value = match token {
             "true" | "false" => Value::Bool(token == "true"),
-            "null" | "nan" | "NaN" | "-NaN" => Value::Null,
-            "Infinity" => number(f64::INFINITY),
-            "-Infinity" => number(f64::NEG_INFINITY),
+            "null" => Value::Null,
+            _ if let Ok(parsed) = token.parse() => number(parsed),
             _ if token.starts_with(['t', 'f', 'n']) => return Err("Invalid literal"),
-            _ => {
-                let is_number = token
-                    .bytes()
-                    .all(|byte| byte.is_ascii_digit() || b"+-.eE".contains(&byte));
-                match token.parse() {
-                    Ok(parsed) if is_number => number(parsed),
-                    _ => return Err("Invalid numeric literal"),
-                }
-            }
+            _ => return Err("Invalid numeric literal"),
         };
         self.set(value)
     }

@@ -5,7 +5,7 @@ use jaq_core::{
     ops::{Cmp, Math},
 };
 
-use super::{Kind, ParseResult, Parser, Term, Version, unsupported};
+use super::{Kind, ParseResult, Parser, Term, Unwind, Version, unsupported};
 
 /// How tightly an operator binds, from loosest to tightest.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
@@ -52,6 +52,9 @@ impl<'t> Parser<'t> {
                 other => other,
             })?;
             left = Term::BinOp(Box::new(left), operator, Box::new(right));
+            if self.version == Version::V1_5 {
+                check_constant_division(&left)?;
+            }
 
             let is_chained =
                 binary_operator(self.token.text).is_some_and(|(next, _)| next == precedence);
@@ -166,6 +169,28 @@ impl<'t> Parser<'t> {
         let name = self.variable()?;
         self.expect("|")?;
         Ok(Term::Label(name, Box::new(self.expression()?)))
+    }
+}
+
+/// jq 1.5 divides constants while it parses, and rejects an infinite result.
+fn check_constant_division(term: &Term) -> ParseResult<()> {
+    if !matches!(term, Term::BinOp(_, BinaryOp::Math(Math::Div), _)) {
+        return Ok(());
+    }
+    match fold_constant(term) {
+        Some(value) if value.is_infinite() => Err(Unwind::Compile("Division by zero?".to_owned())),
+        Some(value) if value.is_nan() => unsupported("NaN in jq"),
+        _ => Ok(()),
+    }
+}
+
+fn fold_constant(term: &Term) -> Option<f64> {
+    match term {
+        Term::Num(digits) => digits.parse().ok(),
+        Term::BinOp(left, BinaryOp::Math(operator), right) if *operator != Math::Rem => {
+            Some(operator.run(fold_constant(left)?, fold_constant(right)?))
+        }
+        _ => None,
     }
 }
 

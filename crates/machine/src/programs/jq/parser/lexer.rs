@@ -64,7 +64,7 @@ pub fn is_keyword(word: &str) -> bool {
 
 /// Returns the first token in `text`, along with the text after it.
 pub fn split_token(text: &str, version: Version) -> (Token<'_>, &str) {
-    let text = skip_whitespace_and_comments(text);
+    let text = skip_whitespace_and_comments(text, version);
     let (mut kind, mut length) = word_or_symbol(text, version);
     let digits = number_length(text, version);
     // A number wins a tie with a field, so `.e2` is a bad number in jq 1.5.
@@ -75,11 +75,12 @@ pub fn split_token(text: &str, version: Version) -> (Token<'_>, &str) {
     (Token { kind, text }, rest)
 }
 
-fn skip_whitespace_and_comments(mut text: &str) -> &str {
+fn skip_whitespace_and_comments(mut text: &str, version: Version) -> &str {
+    let ends_comment = |it| it == '\n' || (it == '\r' && version == Version::V1_5);
     loop {
         text = text.trim_start_matches([' ', '\t', '\n']);
         match text.strip_prefix('#') {
-            Some(comment) => text = comment.trim_start_matches(|it| !matches!(it, '\r' | '\n')),
+            Some(comment) => text = comment.trim_start_matches(|it| !ends_comment(it)),
             None => return text,
         }
     }
@@ -93,9 +94,8 @@ fn word_or_symbol(text: &str, version: Version) -> (Kind, usize) {
         ("@", Kind::Format),
     ] {
         if let Some(name) = text.strip_prefix(prefix)
-            && name.starts_with(|it: char| it.is_ascii_alphabetic() || it == '_')
+            && let Some(after) = skip_name(name, kind)
         {
-            let after = name.trim_start_matches(|it: char| it.is_ascii_alphanumeric() || it == '_');
             let word = &text[..text.len() - after.len()];
             let kind = if is_keyword(word) {
                 Kind::Keyword
@@ -115,6 +115,20 @@ fn word_or_symbol(text: &str, version: Version) -> (Kind, usize) {
     text.chars()
         .next()
         .map_or((Kind::End, 0), |first| (Kind::Symbol, first.len_utf8()))
+}
+
+/// Returns the text after the name at the start of `text`, or `None` if there's no name.
+fn skip_name(text: &str, kind: Kind) -> Option<&str> {
+    let rest = text.trim_start_matches(|it: char| it.is_ascii_alphanumeric() || it == '_');
+    let starts_with_digit = text.starts_with(|it: char| it.is_ascii_digit());
+    if rest.len() == text.len() || (starts_with_digit && kind != Kind::Format) {
+        return None;
+    }
+    // A function or variable can have a module prefix.
+    let member = rest
+        .strip_prefix("::")
+        .filter(|_| matches!(kind, Kind::Identifier | Kind::Variable));
+    Some(member.and_then(|it| skip_name(it, kind)).unwrap_or(rest))
 }
 
 /// Returns 0 if `text` doesn't start with a number. In jq 1.5, any run of digits and periods counts.

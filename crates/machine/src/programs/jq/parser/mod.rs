@@ -130,6 +130,9 @@ impl<'t> Parser<'t> {
     /// Reads a variable's name, including the `$`. In jq 1.5, it can't be a keyword such as `label`.
     fn variable(&mut self) -> ParseResult<&'t str> {
         let name = self.expect_kind(Kind::Variable)?;
+        if name == "$__loc__" {
+            return unsupported("$__loc__ in jq");
+        }
         if self.version == Version::V1_5 && is_keyword(&name[1..]) {
             return syntax_error(&format!("{}, expecting IDENT or __loc__", &name[1..]));
         }
