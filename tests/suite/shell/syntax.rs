@@ -229,3 +229,22 @@ fn a_stored_subscript_cannot_run_a_command() {
         assert_notice(BASH_5, &script, "command substitution");
     }
 }
+
+#[test]
+fn approximated_file_access_runs_with_a_warning() {
+    for (command, expected) in [
+        ("{ rm f; echo a; } > f", "moved or deleted"),
+        ("{ echo a >> f; } > f", "already redirected"),
+        (
+            "echo a > f; { echo b > f; read x; } < f",
+            "input file changed",
+        ),
+        (
+            "echo a > f; { read x; read y < /dev/stdin; } < f",
+            "rewind a file",
+        ),
+        ("[ -d /dev/shm ]", "fully simulate /dev/shm"),
+    ] {
+        assert_runs_with_warning(BASH_5, &format!("{command}; echo ok"), expected);
+    }
+}

@@ -16,7 +16,7 @@ use super::{
     installed::{self, InstalledProgram},
     launch::STATUS_NOT_FOUND,
     program::Program,
-    streams::{PIPE_MAX, PipeId, PipeRole, Pipes, Sink, Source, Streams},
+    streams::{PIPE_MAX, PipeId, Pipes, Sink, Source, Streams},
 };
 use crate::{
     World,
@@ -219,9 +219,25 @@ impl ProgramContext<'_> {
             return Ok(Source::Pipe(pipe));
         }
         let bytes = self.read(path)?.to_vec();
-        let pipe = self.pipes.open(bytes);
-        self.pipes.set_role(pipe, PipeRole::File);
-        Ok(Source::Pipe(pipe))
+        let path = self.resolve(path);
+        Ok(Source::Pipe(self.pipes.open_file(path, bytes)))
+    }
+
+    /// Shows a notice if `pipe` is a copy of a file that has changed since it was opened.
+    pub(crate) fn report_changed_input(&mut self, pipe: PipeId) {
+        // Comparing all of the unread bytes would make a `read` loop take quadratic time.
+        let unread = self.pipes.unread(pipe);
+        let next = &unread[..unread.len().min(256)];
+        if let Some((path, size)) = self.pipes.copied_file(pipe)
+            && let Ok(bytes) = self.files().read(path, &self.user)
+            && (bytes.len() != *size
+                || !bytes[size.saturating_sub(unread.len())..].starts_with(next))
+        {
+            self.console.notice_once(
+                "The input file changed while it was being read. This lab keeps reading the \
+                 original contents, but a real machine might read the new ones.",
+            );
+        }
     }
 
     /// Returns `true` for `/dev/urandom` and `/dev/random`. They never reach end-of-file, so they
@@ -345,6 +361,12 @@ impl ProgramContext<'_> {
             Sink::File(path) => {
                 let now = self.now();
                 let user = self.user.clone();
+                if matches!(self.files().find(path, &user), Err(FileError::Missing)) {
+                    self.console.notice_once(
+                        "An output file was moved or deleted while it was open. This lab creates \
+                         it again, but a real machine would keep writing to the original.",
+                    );
+                }
                 // Permissions were checked when the file was opened. If a directory has replaced
                 // the file since then, the bytes are discarded.
                 let result = self.files_mut().append(path, bytes, &user, now);

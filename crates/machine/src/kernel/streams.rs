@@ -138,6 +138,9 @@ pub struct Pipes {
     paths: BTreeMap<String, PipeId>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     roles: BTreeMap<PipeId, PipeRole>,
+    /// The path and original size of each file that was copied into a pipe.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    copied_files: BTreeMap<PipeId, (Path, usize)>,
 }
 
 impl Pipes {
@@ -150,6 +153,25 @@ impl Pipes {
         };
         self.open.insert(self.last_id, buffer);
         self.last_id
+    }
+
+    /// Opens a pipe that holds a copy of the file at `path`.
+    pub(crate) fn open_file(&mut self, path: Path, bytes: Vec<u8>) -> PipeId {
+        let size = bytes.len();
+        let pipe = self.open(bytes);
+        self.set_role(pipe, PipeRole::File);
+        self.copied_files.insert(pipe, (path, size));
+        pipe
+    }
+
+    /// Returns the path and original size of the file that `pipe` is a copy of.
+    pub(crate) fn copied_file(&self, pipe: PipeId) -> Option<&(Path, usize)> {
+        self.copied_files.get(&pipe)
+    }
+
+    pub(crate) fn has_read_from_file(&self, pipe: PipeId) -> bool {
+        self.copied_file(pipe)
+            .is_some_and(|(_, size)| self.unread(pipe).len() < *size)
     }
 
     pub(crate) fn role(&self, pipe: PipeId) -> Option<PipeRole> {
@@ -279,6 +301,8 @@ impl Pipes {
         self.open.retain(|pipe, _| keep_open(*pipe));
         self.random.retain(|pipe, _| self.open.contains_key(pipe));
         self.roles.retain(|pipe, _| self.open.contains_key(pipe));
+        self.copied_files
+            .retain(|pipe, _| self.open.contains_key(pipe));
         self.paths.retain(|_, pipe| self.open.contains_key(pipe));
     }
 

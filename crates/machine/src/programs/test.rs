@@ -28,6 +28,15 @@ use crate::{
 /// stack. Realistic conditions have only a handful of arguments.
 const MAX_ARGUMENTS: usize = 100;
 
+/// Paths that every real machine has, but that the simulated file system might not.
+const SYSTEM_PATHS: &str = "\
+    /bin /boot /dev /dev/shm /dev/stdin /etc /lib /lib64 /media /mnt /opt /proc /root /run /sbin \
+    /srv /sys /usr /usr/bin /usr/lib /usr/lib64 /usr/local /usr/local/bin /usr/sbin /usr/share /var \
+    /var/lib /var/log /var/run /var/tmp";
+
+/// Linux's `PATH_MAX`, which counts a final null byte.
+const MAX_PATH_LEN: usize = 4096;
+
 const EXIT_INVALID: i32 = 2;
 
 const READ_PERMISSION: u16 = 4;
@@ -68,18 +77,13 @@ pub fn evaluate_condition(name: &str, arguments: &[String], context: &mut Progra
     {
         return context.report_unsupported(&format!("file tests on {path}"));
     }
-    if BashVersion::of(context) == BashVersion::V4_2
-        && let [_, _, .., operator, last] = arguments
-        && matches!(
-            [operator, last].map(String::as_str),
-            ["-a" | "-o", "-a" | "-o"]
-        )
-    {
+    if BashVersion::of(context) == BashVersion::V4_2 && ends_with_unary_operator(arguments) {
         context.console.not_simulated(format!(
             "This machine has Bash 4.2, which can misread a test that ends with two operators. \
              {SIMULATOR} doesn't simulate that bug."
         ));
     }
+    warn_about_system_paths(arguments, context);
     let tree = if arguments.len() > MAX_ARGUMENTS {
         None
     } else {
@@ -97,6 +101,34 @@ pub fn evaluate_condition(name: &str, arguments: &[String], context: &mut Progra
         }
         Err(TestError::Unsupported(operator)) => {
             context.report_unsupported(&format!("{name} {operator}"))
+        }
+    }
+}
+
+/// Returns `true` for a condition such as `-z a -o -z`, whose last operand was an empty variable.
+fn ends_with_unary_operator(arguments: &[String]) -> bool {
+    let [_, _, .., previous, last] = arguments else {
+        return false;
+    };
+    matches!(previous.as_str(), "-a" | "-o" | "!") && last.len() == 2 && last.starts_with('-')
+}
+
+/// Shows a notice for each file test on a path that only a real machine has.
+fn warn_about_system_paths(arguments: &[String], context: &mut ProgramContext) {
+    for [operator, path] in arguments.array_windows() {
+        let is_unknown = match (operator.as_str(), path.trim_end_matches('/')) {
+            ("-c" | "-f" | "-s", "/dev/stdin" | "/dev/stdout" | "/dev/stderr")
+            | ("-p", "/dev/stdout" | "/dev/stderr") => true,
+            ("-d" | "-e" | "-r" | "-w" | "-x", path) => {
+                SYSTEM_PATHS.split(' ').any(|it| it == path) && !exists(path, context)
+            }
+            _ => false,
+        };
+        if is_unknown {
+            context.console.notice_once(format!(
+                "{SIMULATOR} doesn't fully simulate {path}, so this test might have a different \
+                 result on a real machine."
+            ));
         }
     }
 }
@@ -163,10 +195,18 @@ fn unary_test(
         },
         Unary::FileExistsAndIsFifo => context.pipes.find_path(operand).is_some(),
         Unary::FileExistsAndIsReadable | Unary::FileExistsAndIsWritable
-            if context.device(operand).is_some() =>
+            if context.device(operand).is_some() || context.is_random_device(operand) =>
         {
             true
         }
+        Unary::FileExistsAndIsReadable
+        | Unary::FileExistsAndIsExecutable
+        | Unary::FileExistsAndIsNotZeroLength
+            if is_root(operand, context) =>
+        {
+            true
+        }
+        Unary::FileExistsAndIsWritable if is_root(operand, context) => user == "root",
         Unary::FileExistsAndIsDir => {
             is_root(operand, context) || entry_is(|entry, _| entry.is_directory())
         }
@@ -244,7 +284,18 @@ fn parse_integer(text: &str) -> Result<i64, TestError> {
 }
 
 fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> {
-    if path.is_empty() {
+    // Resolving the whole path would drop the directory before `.` or `..`, which has to exist.
+    let has_bad_directory = |(end, _)| {
+        let directory = context.resolve(&path[..=end]);
+        context
+            .files()
+            .check_can_enter(&directory, &context.user)
+            .is_err()
+    };
+    if path.is_empty()
+        || path.len() >= MAX_PATH_LEN
+        || path.match_indices("/.").any(has_bad_directory)
+    {
         return None;
     }
     context

@@ -37,6 +37,17 @@ pub enum Redirection {
     HereString(String),
 }
 
+impl Redirection {
+    /// Returns `true` if this redirects `descriptor`.
+    pub(crate) fn applies_to(&self, descriptor: u8) -> bool {
+        match self {
+            Self::Write { streams, .. } => streams.contains(&descriptor),
+            Self::Duplicate { stream, .. } => *stream == descriptor,
+            Self::Read(_) | Self::HereDocument { .. } | Self::HereString(_) => descriptor == STDIN,
+        }
+    }
+}
+
 /// Returns the destination of an output stream. Every descriptor except [`STDERR`] is treated as
 /// standard output.
 pub fn sink_mut(streams: &mut Streams, descriptor: u8) -> &mut Sink {

@@ -85,7 +85,9 @@ impl Shell {
             return Ok(Flow::Continue);
         };
         // The terminal displays prompts itself, so they can't be sent through the reader.
-        if words == ["exec"]
+        if words
+            .split_first()
+            .is_some_and(|(name, arguments)| is_bare_exec(name, arguments))
             && self.bash.is_interactive()
             && self.bash.readers.iter().any(|reader| {
                 [&streams.output, &streams.errors].contains(&&Sink::Pipe(reader.pipe))
@@ -205,8 +207,8 @@ impl Shell {
             self.bash.frames[depth].saved_streams = Some(outer);
             self.bash.frames[depth].ignores_outer_condition = true;
             self.bind_to_frame(invocation.variables, context);
-        } else if invocation.name == "exec" && invocation.arguments.is_empty() {
-            // A bare `exec` makes its redirections permanent.
+        } else if is_bare_exec(invocation.name, invocation.arguments) {
+            self.keep_streams(&context.streams);
         } else if self.bash.frames.len() < depth {
             // The command ended a script. Popping the script's frame already restored the streams.
         } else if self.bash.pending_read.is_some() {
@@ -281,6 +283,15 @@ impl Shell {
         };
         self.print_error(&format!("{path}: {message}"), context);
         self.reject(name, error.reason(), error.status(), context);
+    }
+}
+
+/// Returns `true` for an `exec` with no program, which makes its redirections permanent.
+fn is_bare_exec(name: &str, arguments: &[String]) -> bool {
+    match name {
+        "exec" => arguments.is_empty() || arguments == ["--"],
+        "command" => arguments == ["exec"],
+        _ => false,
     }
 }
 

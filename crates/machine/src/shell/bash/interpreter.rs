@@ -168,6 +168,20 @@ impl Frame {
         }
     }
 
+    /// Returns `true` if the step that ran last redirects `descriptor`.
+    pub fn redirects(&self, descriptor: u8) -> bool {
+        match self
+            .next
+            .checked_sub(1)
+            .and_then(|last| self.script.get(last))
+        {
+            Some(
+                Step::Command(CommandStep { redirections, .. }) | Step::Group(_, redirections),
+            ) => redirections.iter().any(|it| it.applies_to(descriptor)),
+            _ => false,
+        }
+    }
+
     /// Returns `true` if the frame has its own variable called `name`.
     pub fn shadows(&self, name: &str) -> bool {
         self.saved_variables.iter().any(|(other, _)| other == name)

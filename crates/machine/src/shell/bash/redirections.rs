@@ -9,7 +9,7 @@ use crate::{
         context::ProgramContext,
         streams::{PipeRole, Sink, Source, Streams},
     },
-    shell::redirection::{Redirection, STDERR, STDOUT, sink_mut},
+    shell::redirection::{Redirection, STDERR, STDIN, STDOUT, sink_mut},
     support::wording,
 };
 
@@ -50,18 +50,39 @@ impl Shell {
         substitutions_used: usize,
         context: &mut ProgramContext,
     ) -> Result<Option<Streams>, Halt> {
-        let mut streams = context.streams.clone();
+        let errors = context.streams.errors.clone();
+        let result = self.open_each(redirections, substitutions_used, context);
+        context.streams.errors = errors;
+        result
+    }
+
+    /// Also redirects the shell's own standard error as it goes, so `2> /dev/null` hides the error
+    /// from a later redirection.
+    fn open_each(
+        &mut self,
+        redirections: &[Redirection],
+        substitutions_used: usize,
+        context: &mut ProgramContext,
+    ) -> Result<Option<Streams>, Halt> {
+        let original = context.streams.clone();
+        let mut streams = original.clone();
         let mut expander = Expander::new(self, context);
         expander.substitutions_used = substitutions_used;
         let mut files = OpenedFiles::default();
 
         for redirection in redirections {
+            expander.context.streams.errors = streams.errors.clone();
             match redirection {
                 Redirection::Read(file) => {
                     let Some(path) = expand_target(&mut expander, file)? else {
                         return Ok(None);
                     };
                     if path == "/dev/stdin" {
+                        if let Source::Pipe(pipe) = streams.input
+                            && expander.context.pipes.has_read_from_file(pipe)
+                        {
+                            expander.warn("how opening /dev/stdin again can rewind a file");
+                        }
                         continue;
                     }
                     match expander.context.open_input(&path) {
@@ -92,7 +113,7 @@ impl Shell {
                     let sink = match path.as_str() {
                         "/dev/stdout" => Ok(streams.output.clone()),
                         "/dev/stderr" => Ok(streams.errors.clone()),
-                        _ => expander.context.open_output(&path, *appends),
+                        _ => open_file(&path, *appends, &original, &mut expander),
                     };
                     match sink {
                         Ok(sink) => {
@@ -165,6 +186,25 @@ impl Shell {
         Ok(streams)
     }
 
+    /// Makes the current streams outlast the running functions and scripts, as `exec` does. A call
+    /// or group still restores any stream that it redirected itself.
+    pub(super) fn keep_streams(&mut self, streams: &Streams) {
+        let frames = &mut self.bash.frames;
+        for descriptor in [STDIN, STDOUT, STDERR] {
+            let redirected = frames.array_windows().rposition(|[caller, callee]| {
+                callee.saved_streams.is_some() && caller.redirects(descriptor)
+            });
+            let inner = &mut frames[redirected.map_or(0, |caller| caller + 2)..];
+            for saved in inner.iter_mut().flat_map(|frame| &mut frame.saved_streams) {
+                match descriptor {
+                    STDIN => saved.input = streams.input,
+                    STDOUT => saved.output = streams.output.clone(),
+                    _ => saved.errors = streams.errors.clone(),
+                }
+            }
+        }
+    }
+
     fn report_redirection_error(
         &mut self,
         path: &str,
@@ -174,6 +214,25 @@ impl Shell {
         self.print_error(&format!("{path}: {}", wording::linux_error(error)), context);
         self.reject(path, "redirection", 1, context);
     }
+}
+
+fn open_file(
+    path: &str,
+    appends: bool,
+    inherited: &Streams,
+    expander: &mut Expander,
+) -> Result<Sink, FileError> {
+    if path.ends_with('/') {
+        return Err(FileError::IsADirectory);
+    }
+    let sink = expander.context.open_output(path, appends)?;
+    if matches!(sink, Sink::File(_)) && [&inherited.output, &inherited.errors].contains(&&sink) {
+        expander.context.console.notice_once(format!(
+            "Output is already redirected to {path}. On a real machine, the two streams would \
+             overwrite each other unless both use >>."
+        ));
+    }
+    Ok(sink)
 }
 
 /// Shows a notice if `path` reopens a standard stream, when that stream is going to a file.
