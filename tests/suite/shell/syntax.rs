@@ -248,3 +248,16 @@ fn approximated_file_access_runs_with_a_warning() {
         assert_runs_with_warning(BASH_5, &format!("{command}; echo ok"), expected);
     }
 }
+
+#[test]
+fn approximated_variables_run_with_a_warning() {
+    for (command, expected) in [
+        ("declare a=(x) n=${#a[@]}", "the command that declares it"),
+        ("export a={1,2}", "brace expansion"),
+        ("n=1 let n++", "assigned before its name"),
+        ("f() { x=1 eval 'local x'; }; f", "making x local"),
+        ("declare -lu x", "combining -l and -u"),
+    ] {
+        assert_runs_with_warning(BASH_5, &format!("{command}; echo ok"), expected);
+    }
+}

@@ -9,7 +9,7 @@ use super::{
     expansion::{EXPANSION_BYTES_MAX, has_brace_expansion},
     parser::scanner::has_process_substitution,
     predefined,
-    variables::{Variable, is_identifier_char, split_reference},
+    variables::{Variable, mentions, split_reference},
 };
 
 /// Limits on an array. A change copies the array, so these keep a runaway loop responsive.
@@ -95,11 +95,7 @@ impl Expander<'_, '_> {
             let key = match subscript {
                 Some(subscript) if array.is_associative() => named_key(name, subscript),
                 // Bash would read the array while it's only partly assigned.
-                Some(subscript)
-                    if subscript
-                        .split(|c| !is_identifier_char(c))
-                        .any(|it| it == name) =>
-                {
+                Some(subscript) if mentions(&subscript, name) => {
                     let feature = "an array literal whose subscripts read the same array";
                     return Err(Halt::Unsupported(feature.to_owned()));
                 }
@@ -234,6 +230,9 @@ impl Expander<'_, '_> {
         }
 
         let text = [old, value].concat();
+        if variable.attributes.contains(['l', 'u']) && !text.is_ascii() {
+            self.warn("declare -l or -u with non-ASCII text");
+        }
         if text.len() > EXPANSION_BYTES_MAX {
             Err(Halt::out_of_memory(text.len()))
         } else if variable.has('l') {
@@ -254,7 +253,7 @@ impl Expander<'_, '_> {
             }
         }
         variable.is_unset = false;
-        variable.exported |= self.shell.bash.has_option('a');
+        variable.exported |= self.shell.bash.has_option('a') && variable.array.is_none();
 
         let previous = self.shell.store(name, Some(variable), self.context);
         let undo_log = &mut self.shell.bash.undo_log;

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Bash, Mode, Version, interpreter::Frame, script::Script};
+use super::{Bash, Mode, Version, frame::Frame, script::Script};
 
 /// A running function or sourced file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

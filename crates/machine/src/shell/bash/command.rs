@@ -7,10 +7,12 @@ use dojo_base::SIMULATOR;
 
 use super::{
     Expander, Halt, Mode, Shell, Version,
-    built_ins::{Invocation, is_declaration, report_no_effect},
-    interpreter::{FRAMES_MAX, Flow, Frame},
+    built_ins::{Invocation, report_no_effect},
+    command_words::{check_subscripts, expand_assignments, expand_words, warn_about_array_order},
+    frame::Frame,
+    interpreter::{FRAMES_MAX, Flow},
     script::{Assignment, CommandStep, Script},
-    variables::{Variable, is_identifier, split_reference},
+    variables::Variable,
 };
 use crate::{
     kernel::{
@@ -56,6 +58,7 @@ impl Shell {
         self.bash.is_expanding_words = true;
         let mut expander = Expander::new(self, context);
         let words = expand_words(&mut expander, &raw_words)?;
+        warn_about_array_order(&mut expander, &raw_words, &command.arrays);
         let mut arrays = BTreeMap::new();
         for Assignment { name, elements, .. } in &command.arrays {
             let words = elements.clone().unwrap_or_default();
@@ -305,115 +308,4 @@ fn substitute_alias(definition: &str, words: &[String]) -> String {
     let mut parts = vec![prefix, definition];
     parts.extend(words[1..].iter().map(String::as_str));
     parts.join(" ")
-}
-
-/// Fails for a declaration such as `local a[i + 1]=x`, which would be split inside its subscript.
-fn check_subscripts(raw_words: &[String]) -> Result<(), Halt> {
-    let is_split = |word: &String| {
-        let target = word.split('=').next().unwrap_or_default();
-        target
-            .split_once('[')
-            .is_some_and(|(name, _)| is_identifier(name))
-            && target.matches('[').count() > target.matches(']').count()
-    };
-    let takes_assignments = raw_words.first().is_some_and(|name| is_declaration(name));
-    if takes_assignments && raw_words.iter().any(is_split) {
-        let feature = "a space or an equals sign in the subscript of a declaration";
-        return Err(Halt::Unsupported(feature.to_owned()));
-    }
-    Ok(())
-}
-
-fn expand_words(expander: &mut Expander, raw_words: &[String]) -> Result<Vec<String>, Halt> {
-    let takes_assignments = raw_words
-        .first()
-        .is_some_and(|name| is_declaration(name) || name == "alias");
-
-    let mut words = Vec::new();
-    for word in raw_words {
-        // The value in `export NAME=value` isn't split into fields.
-        let assignment = word.split_once('=').filter(|(target, _)| {
-            takes_assignments && split_reference(target.trim_end_matches('+')).is_some()
-        });
-        if let Some((target, value)) = assignment {
-            let target = expander.expand_string(target)?;
-            words.push(format!(
-                "{target}={}",
-                expander.expand_declared_value(value)?
-            ));
-        } else {
-            words.extend(expander.expand_fields(word)?);
-        }
-    }
-    Ok(words)
-}
-
-/// Performs a command's leading `NAME=value` assignments in order, so that `b` sees the new `a` in
-/// `a=1 b=$a`, and returns their values. They're undone afterward unless `is_permanent` is set.
-fn expand_assignments(
-    expander: &mut Expander,
-    assignments: &[Assignment],
-    is_permanent: bool,
-) -> Result<Vec<(String, String)>, Halt> {
-    let mut variables = Vec::new();
-    let mut previous = Vec::new();
-    for Assignment {
-        name,
-        subscript,
-        value,
-        elements,
-        appends,
-    } in assignments
-    {
-        if !is_permanent {
-            if subscript.is_some() || elements.is_some() {
-                return Err(Halt::Unsupported(
-                    "assigning an array for one command".to_owned(),
-                ));
-            }
-            // Unless `set -e` is on, the command still runs, without this assignment.
-            if let Err(halt) = expander.writable(name) {
-                expander.shell.report_failure("", halt, expander.context)?;
-                continue;
-            }
-            if *appends {
-                expander
-                    .version()
-                    .reject_if_4_2("+= before a command's name")?;
-            }
-            previous.push((
-                name.clone(),
-                expander.shell.bash.variables.get(name).cloned(),
-            ));
-        }
-
-        match (elements, subscript) {
-            (Some(_), Some(subscript)) => {
-                let message = format!("{name}[{subscript}]: cannot assign list to array member");
-                return Err(Halt::Strict(message));
-            }
-            (None, Some(subscript)) if subscript.is_empty() => {
-                return Err(Halt::Strict(format!("{name}[]: bad array subscript")));
-            }
-            (Some(words), None) => {
-                let elements = expander.expand_elements(words)?;
-                expander.assign_array(name, elements, *appends)?;
-            }
-            (None, _) => {
-                let value = expander.expand_assigned_value(value)?;
-                if !is_permanent && !appends {
-                    expander.clear_conversions(name)?;
-                }
-                let key = subscript
-                    .as_ref()
-                    .map(|subscript| expander.expand_key_to_change(name, subscript))
-                    .transpose()?;
-                expander.assign(name, key.as_ref(), &value, *appends)?;
-                let stored = expander.shell.variable(name, expander.context);
-                variables.push((name.clone(), stored.unwrap_or(value)));
-            }
-        }
-    }
-    expander.shell.restore_variables(previous, expander.context);
-    Ok(variables)
 }

@@ -49,7 +49,7 @@ impl Shell {
                 return Ok(i32::from(!is_true));
             }
             ["-v", word] => {
-                let reference = expander.expand_string(word)?;
+                let reference = expander.expand_test_operand(word)?;
                 return Ok(i32::from(!expander.is_set(&reference)?));
             }
             [
@@ -58,8 +58,8 @@ impl Shell {
                 right,
             ] => {
                 let (left, right) = (
-                    expander.expand_numeric_operand(left)?,
-                    expander.expand_numeric_operand(right)?,
+                    expander.expand_test_operand(left)?,
+                    expander.expand_test_operand(right)?,
                 );
                 let numbers = arithmetic::evaluate(&left, &mut expander)
                     .and_then(|left| Ok((left, arithmetic::evaluate(&right, &mut expander)?)));

@@ -1,11 +1,8 @@
 //! Ends the shell and starts its `EXIT` trap. What that trap sees depends on why the shell is exiting.
 
 use super::{
-    Expander, Mode, Shell, Version,
-    interpreter::{Flow, Frame},
-    recovery::is_nested_script,
-    script::Step,
-    subshells::SubshellKind,
+    Expander, Mode, Shell, Version, frame::Frame, interpreter::Flow, recovery::is_nested_script,
+    script::Step, subshells::SubshellKind,
 };
 use crate::kernel::context::ProgramContext;
 

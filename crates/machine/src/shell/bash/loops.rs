@@ -4,9 +4,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::{
-    Expander, Halt, Shell, Version, interpreter::Frame, script::Step, variables::is_identifier,
-};
+use super::{Expander, Halt, Shell, Version, frame::Frame, script::Step, variables::is_identifier};
 use crate::kernel::context::ProgramContext;
 
 /// A running `for`, `while`, or `until` loop.

@@ -15,11 +15,13 @@ mod assignment;
 mod built_ins;
 mod call_stack;
 mod command;
+mod command_words;
 mod compiler;
 mod conditional;
 mod error_trap;
 mod exit;
 mod expansion;
+mod frame;
 mod halt;
 mod history;
 mod interpreter;
@@ -57,16 +59,9 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::version::Version;
 use self::{
-    array::Key,
-    built_ins::PendingRead,
-    call_stack::Call,
-    expansion::Expander,
-    halt::Halt,
-    interpreter::{FRAMES_MAX, Frame},
-    script::Script,
-    subshells::SubshellKind,
-    substitution::PendingReader,
-    variables::Variable,
+    array::Key, built_ins::PendingRead, call_stack::Call, expansion::Expander, frame::Frame,
+    halt::Halt, interpreter::FRAMES_MAX, script::Script, subshells::SubshellKind,
+    substitution::PendingReader, variables::Variable,
 };
 use super::Shell;
 use crate::{

@@ -2,7 +2,7 @@
 
 use dojo_base::SIMULATOR;
 
-use super::{Expander, Halt, Mode, Shell, Version, interpreter::Frame, script::Step};
+use super::{Expander, Halt, Mode, Shell, Version, frame::Frame, script::Step};
 use crate::kernel::context::ProgramContext;
 
 impl Shell {

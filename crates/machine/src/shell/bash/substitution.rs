@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Halt, Shell, Version, compiler,
-    interpreter::Frame,
+    frame::Frame,
     parser::{
         self, ParseError, Program,
         syntax::{CommandKind, Redirect},

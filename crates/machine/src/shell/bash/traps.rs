@@ -1,9 +1,7 @@
 //! What happens when a command fails or Ctrl-C is pressed: `set -e` and traps.
 
 use super::{
-    Expander, Shell, Version,
-    interpreter::{Flow, Frame},
-    script::Step,
+    Expander, Shell, Version, frame::Frame, interpreter::Flow, script::Step,
     subshells::SubshellKind,
 };
 use crate::kernel::{context::ProgramContext, run::INTERRUPTED};

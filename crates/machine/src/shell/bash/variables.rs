@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     Bash, Shell, Version,
     array::{Array, Key},
-    interpreter::Frame,
+    frame::Frame,
 };
 use crate::kernel::{
     context::{ProgramContext, Variables},
@@ -39,6 +39,9 @@ pub struct Variable {
     /// it until the local variable is assigned.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hidden_export: Option<String>,
+    /// For a local variable, the number of calls that were running when it was declared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub local_depth: Option<usize>,
 }
 
 impl Variable {
@@ -218,6 +221,13 @@ impl Shell {
         }
 
         let outer = self.copy_variable(name, context);
+        let local_depth = Some(self.bash.calls().len());
+        // A subshell has no frames for its parent's calls, but it shares their local variables.
+        if outer.local_depth == local_depth && local_depth == Some(self.bash.parent_calls.len()) {
+            return;
+        }
+        let restores_offset = name == "OPTIND" && Version::of(context) == Version::V5_2;
+        let option_offset = restores_offset.then_some(self.bash.option_offset);
         // Until the local variable has a value, Bash 5.2 keeps exporting the one that it hides.
         let hidden_export = outer
             .exported_value()
@@ -226,11 +236,13 @@ impl Shell {
         let local = Variable {
             exported: outer.exported,
             hidden_export,
+            local_depth,
             ..Variable::without_value()
         };
         let previous = self.store(name, Some(local), context);
         if let Some(frame) = self.bash.function_frame() {
             frame.saved_variables.push((name.to_owned(), previous));
+            frame.saved_option_offset = option_offset.or(frame.saved_option_offset);
         }
     }
 
@@ -249,12 +261,23 @@ impl Shell {
         }
     }
 
+    /// Makes the assignment in `name=value function` outlast the call, as `export` and `readonly` do.
+    pub(super) fn keep_temporary_variable(&mut self, name: &str) {
+        if let Some(frame) = self.bash.frames.iter_mut().rfind(|it| it.shadows(name))
+            && frame.is_function()
+            && frame.has_temporary(name)
+        {
+            frame.saved_variables.retain(|(other, _)| other != name);
+        }
+    }
+
     /// Unsets a variable. If it's temporary, or local to one of the current function's callers,
     /// this uncovers the variable that it was hiding.
     pub(super) fn unset(&mut self, name: &str, context: &ProgramContext) {
-        let is_own_local = self.bash.function_frame().is_some_and(|frame| {
-            frame.shadows(name) && !frame.temporary_variables.iter().any(|other| other == name)
-        });
+        let is_own_local = self
+            .bash
+            .function_frame()
+            .is_some_and(|frame| frame.shadows(name) && !frame.has_temporary(name));
         let caller = self.bash.frames.iter_mut().rfind(|it| it.shadows(name));
         let replacement = match caller.filter(|_| !is_own_local) {
             Some(frame) => {
@@ -262,6 +285,10 @@ impl Shell {
                 let index = saved.iter().rposition(|(other, _)| other == name);
                 index.and_then(|index| saved.remove(index).1)
             }
+            None if is_own_local && Version::of(context) == Version::V5_2 => Some(Variable {
+                local_depth: Some(self.bash.calls().len()),
+                ..Variable::without_value()
+            }),
             None => self
                 .predefined_variable(name, context)
                 .map(|_| Variable::without_value()),
@@ -278,6 +305,12 @@ pub fn is_identifier(word: &str) -> bool {
 
 pub fn is_identifier_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
+}
+
+/// Returns `true` if `name` appears in `text` as a whole word.
+pub fn mentions(text: &str, name: &str) -> bool {
+    text.split(|c| !is_identifier_char(c))
+        .any(|word| word == name)
 }
 
 /// Splits `name` or `name[subscript]` into its parts. Returns `None` for anything else.

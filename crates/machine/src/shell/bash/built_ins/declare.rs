@@ -1,4 +1,4 @@
-//! `declare` and its relatives `typeset`, `local`, `readonly`, and `export`, along with `unset`.
+//! `declare` and its relatives `typeset`, `local`, `readonly`, and `export`.
 
 use super::{Invocation, listing};
 use crate::{
@@ -10,7 +10,6 @@ use crate::{
             array::Array,
             assignment::Elements,
             compiler, parser,
-            predefined::report_ignored_value,
             script::Step,
             variables::{Variable, split_reference},
         },
@@ -22,6 +21,8 @@ use crate::{
 struct Changes {
     on: String,
     off: String,
+    /// Whether a value such as `'(a b)'` is plain text even if the variable is an array.
+    keeps_text: bool,
 }
 
 /// An argument such as `name`, `name=value`, or `name[1]+=value`.
@@ -34,8 +35,13 @@ struct Declaration<'a> {
 
 impl<'a> Declaration<'a> {
     fn parse(argument: &'a str) -> Option<Self> {
-        let (target, value) = match argument.split_once('=') {
-            Some((target, value)) => (target, Some(value)),
+        let name_end = argument.find(['[', '=']);
+        // An associative array's key can contain an equals sign.
+        let ends_target = |(index, _): &(usize, &str)| {
+            argument[..*index].ends_with([']', '+']) || name_end == Some(*index)
+        };
+        let (target, value) = match argument.match_indices('=').find(ends_target) {
+            Some((index, _)) => (&argument[..index], Some(&argument[index + 1..])),
             None => (argument, None),
         };
         let appended = target.strip_suffix('+').filter(|_| value.is_some());
@@ -54,11 +60,11 @@ fn syntax(name: &str, version: Version) -> (&'static str, String) {
     let (letters, usage) = match (name, version) {
         ("export", _) => ("aAfnp", "[-fn] [name[=value] ...] or export -p"),
         ("readonly", _) => ("aAfp", "[-aAf] [name[=value] ...] or readonly -p"),
-        ("local", Version::V4_2) => ("aAfFgilprtux", "[option] name[=value] ..."),
-        ("local", Version::V5_2) => ("aAfFgiIlnprtux", "[option] name[=value] ..."),
-        (_, Version::V4_2) => ("aAfFgilprtux", "[-aAfFgilrtux] [-p] [name[=value] ...]"),
+        ("local", Version::V4_2) => ("aAcfFgilprtux", "[option] name[=value] ..."),
+        ("local", Version::V5_2) => ("aAcfFgiIlnprtux", "[option] name[=value] ..."),
+        (_, Version::V4_2) => ("aAcfFgilprtux", "[-aAfFgilrtux] [-p] [name[=value] ...]"),
         (_, Version::V5_2) => (
-            "aAfFgiIlnprtux",
+            "aAcfFgiIlnprtux",
             "[-aAfFgiIlnrtux] [name[=value] ...] or declare -p [-aAfFilnrtux] [name ...]",
         ),
     };
@@ -74,7 +80,9 @@ impl Shell {
         let command = invocation.name;
         let version = Version::of(context);
         let (letters, usage) = syntax(command, version);
-        let (mut changes, operands) = match parse_changes(invocation.arguments, letters) {
+        let sets_attribute = matches!(command, "export" | "readonly");
+        let signs: &[char] = if sets_attribute { &['-'] } else { &['-', '+'] };
+        let (mut changes, operands) = match parse_changes(invocation.arguments, letters, signs) {
             Ok(parsed) => parsed,
             Err(problem) => return Ok(self.usage_error(&problem, &usage, context)),
         };
@@ -93,14 +101,14 @@ impl Shell {
             }
             _ => {}
         }
-        let unsupported = if command == "export" { "ft" } else { "fInt" };
+        let unsupported = if command == "export" { "ft" } else { "cfInt" };
         if let Some(letter) = unsupported.chars().find(|it| changes.on.contains(*it)) {
             return Err(Halt::Unsupported(format!("{command} -{letter}")));
         }
+        Expander::new(self, context).warn_about_options(command, &changes);
         if changes.on.contains('F') {
             return Ok(listing::functions(self, operands, context));
         }
-        let sets_attribute = matches!(command, "export" | "readonly");
         if operands.is_empty() || (changes.on.contains('p') && !sets_attribute) {
             return listing::variables(self, command, &changes.on, operands, context);
         }
@@ -128,6 +136,10 @@ impl Shell {
             if sets_attribute && declaration.value.is_none() {
                 changes.on.retain(|letter| !"aA".contains(letter));
             }
+            if sets_attribute && changes.off.is_empty() {
+                self.keep_temporary_variable(declaration.name);
+            }
+            changes.keeps_text = sets_attribute && !changes.on.contains(['a', 'A']);
             let result = Expander::for_built_in(self, context).declare(
                 &declaration,
                 literal.cloned(),
@@ -149,53 +161,6 @@ impl Shell {
         }
         Ok(status)
     }
-
-    pub(super) fn run_unset(
-        &mut self,
-        invocation: &Invocation,
-        context: &mut ProgramContext,
-    ) -> Result<i32, Halt> {
-        let usage = "unset [-f] [-v] [name ...]";
-        let is_bash_4 = Version::of(context) == Version::V4_2;
-        let letters = if is_bash_4 { "fv" } else { "fnv" };
-        let flags = match self.parse_flags(invocation.arguments, letters, usage, context) {
-            Ok(flags) => flags,
-            Err(status) => return Ok(status),
-        };
-
-        let mut status = 0;
-        for operand in flags.operands {
-            // In `x=1 unset x`, only the temporary variable is removed.
-            if invocation.variable(operand).is_some() {
-                continue;
-            }
-            let reference = split_reference(operand).filter(|_| !flags.has('f'));
-            let variable = reference.filter(|(name, _)| {
-                self.find_variable(name, context).is_some()
-                    || self.bash.frames.iter().any(|frame| frame.shadows(name))
-            });
-            let needs_variable_name = flags.has('v') || (is_bash_4 && !flags.has('f'));
-            let result = match variable {
-                // This option removes only name references, which can't be created here.
-                Some(_) if flags.has('n') => Ok(()),
-                Some((name, subscript)) => {
-                    Expander::for_built_in(self, context).unset(name, subscript)
-                }
-                None if needs_variable_name && reference.is_none() => {
-                    Err(Halt::invalid_identifier(operand))
-                }
-                None if flags.has('v') => Ok(()),
-                None => {
-                    self.bash.remove_function(operand);
-                    Ok(())
-                }
-            };
-            if let Err(halt) = result {
-                status = self.report_failure("unset", halt.relax(), context)?;
-            }
-        }
-        Ok(status)
-    }
 }
 
 impl Expander<'_, '_> {
@@ -211,11 +176,14 @@ impl Expander<'_, '_> {
         if literal.is_some() {
             self.check_array_declaration(declaration, changes)?;
         }
-        if declaration.value.is_some() || is_local || changes.off.contains('r') {
+        self.warn_if_maintained(name);
+        // A local variable can hide a caller's read-only one, but not a global one.
+        let outer = self.shell.find_variable(name, self.context);
+        if is_local && outer.is_none_or(|outer| outer.local_depth.is_none()) {
             self.writable(name)?;
         }
-        self.warn_if_maintained(name);
         if is_local {
+            self.warn_about_local(name);
             self.shell.make_local(name, self.context);
         } else if changes.on.contains('g')
             && self.shell.bash.frames.iter().any(|it| it.shadows(name))
@@ -224,6 +192,9 @@ impl Expander<'_, '_> {
             return Err(Halt::Unsupported(feature.to_owned()));
         }
 
+        if declaration.value.is_some() || changes.off.contains('r') {
+            self.writable(name)?;
+        }
         let mut variable = self.shell.copy_variable(name, self.context);
         if changes.off.contains('x') {
             self.warn_if_hiding_export(name);
@@ -235,11 +206,15 @@ impl Expander<'_, '_> {
             declaration.subscript.is_some(),
         )?;
         let is_array = variable.array.is_some();
+        variable.exported |=
+            self.shell.bash.has_option('a') && variable.is_unset && !is_array && !is_local;
         self.shell.store(name, Some(variable), self.context);
 
         let value = declaration.value.unwrap_or_default();
         let literal = match literal {
-            None if is_array && declaration.subscript.is_none() => self.quoted_literal(value)?,
+            None if is_array && !changes.keeps_text && declaration.subscript.is_none() => {
+                self.quoted_literal(value)?
+            }
             literal => literal,
         };
         if let Some(elements) = literal {
@@ -260,6 +235,25 @@ impl Expander<'_, '_> {
             variable.attributes.push('r');
         }
         Ok(())
+    }
+
+    fn warn_about_local(&mut self, name: &str) {
+        let frames = self.shell.bash.frames.iter().rev();
+        let mut scripts = frames.take_while(|frame| !frame.is_function());
+        if name == "PWD" || scripts.any(|frame| frame.has_temporary(name)) {
+            self.warn(&format!("making {name} local here"));
+        }
+    }
+
+    /// Shows a warning for the combinations of options that Bash treats specially.
+    fn warn_about_options(&mut self, command: &str, Changes { on, off, .. }: &Changes) {
+        if command == "local" && on.contains('p') {
+            self.warn("local -p");
+        } else if on.contains('l') && on.contains('u') {
+            self.warn("combining -l and -u");
+        } else if off.contains('x') && self.shell.bash.has_option('a') {
+            self.warn("unexporting a variable while set -a is on");
+        }
     }
 
     /// Rejects the declarations with an array literal that Bash 4.2 gets wrong.
@@ -296,62 +290,17 @@ impl Expander<'_, '_> {
         }
         Err(Halt::Unsupported("this quoted array literal".to_owned()))
     }
-
-    /// Call this when `name` stops being exported. If it's local, real Bash exports the outer value.
-    fn warn_if_hiding_export(&mut self, name: &str) {
-        let frames = self.shell.bash.frames.iter();
-        let mut hidden = frames.flat_map(|frame| &frame.saved_variables);
-        if hidden
-            .any(|(other, outer)| other == name && outer.as_ref().is_some_and(|it| it.exported))
-        {
-            self.warn("unsetting or unexporting a local variable that hides an exported one");
-        }
-    }
-
-    fn unset(&mut self, name: &str, subscript: Option<&str>) -> Result<(), Halt> {
-        let mut variable = self
-            .writable(name)
-            .map_err(|_| Halt::Error(format!("{name}: cannot unset: readonly variable")))?;
-        let Some(subscript) = subscript else {
-            self.shell.unset(name, self.context);
-            self.warn_if_hiding_export(name);
-            if self.shell.variable(name, self.context).is_none() {
-                report_ignored_value(name, "", self.context);
-            }
-            return Ok(());
-        };
-        if subscript.contains(['"', '\'']) {
-            self.version()
-                .reject_if_4_2("quotes in the subscript for unset")?;
-        }
-        match (subscript, &mut variable.array) {
-            ("@" | "*", Some(_)) if self.version() == Version::V4_2 => {
-                return self.unset(name, None);
-            }
-            ("@" | "*", Some(Array::Indexed(elements))) => elements.clear(),
-            (_, None)
-                if self.version() == Version::V5_2
-                    && !matches!(subscript, "@" | "*")
-                    && self.expand_index(subscript)? == 0 =>
-            {
-                return self.unset(name, None);
-            }
-            (_, None) => return Err(Halt::Error(format!("{name}: not an array variable"))),
-            (_, Some(array)) => array.remove(&self.expand_key_to_change(name, subscript)?),
-        }
-        self.shell.store(name, Some(variable), self.context);
-        Ok(())
-    }
 }
 
 fn parse_changes<'a>(
     mut arguments: &'a [String],
     letters: &str,
+    signs: &[char],
 ) -> Result<(Changes, &'a [String]), String> {
     let mut changes = Changes::default();
     while let Some((argument, rest)) = arguments.split_first()
         && argument.len() > 1
-        && argument.starts_with(['-', '+'])
+        && argument.starts_with(signs)
     {
         arguments = rest;
         let (sign, group) = argument.split_at(1);
@@ -372,7 +321,7 @@ fn parse_changes<'a>(
 fn apply_changes(
     variable: &mut Variable,
     name: &str,
-    Changes { on, off }: &Changes,
+    Changes { on, off, .. }: &Changes,
     has_subscript: bool,
 ) -> Result<(), Halt> {
     let error = |problem| Err(Halt::Error(format!("{name}: {problem}")));

@@ -16,6 +16,7 @@ mod options;
 mod read;
 mod source;
 mod trap;
+mod unset;
 
 use std::collections::BTreeMap;
 
@@ -23,9 +24,10 @@ pub use self::{options::report_no_effect, read::PendingRead};
 use super::{
     Expander, Halt, Shell, Version, arithmetic,
     assignment::Elements,
-    interpreter::{Flow, Frame},
+    frame::Frame,
+    interpreter::Flow,
     script::Step,
-    variables::split_reference,
+    variables::{mentions, split_reference},
 };
 use crate::{kernel::context::ProgramContext, programs::printf, support::integer::parse_integer};
 
@@ -84,6 +86,7 @@ impl Shell {
         // An earlier command on the same line may have changed the environment.
         context.variables = self.exported();
 
+        self.warn_about_temporary_variables(invocation, context);
         let status = match (name, words.as_slice()) {
             // This usually comes from `"$!"`, whose command has already run in the foreground.
             ("wait", [""]) => {
@@ -143,6 +146,33 @@ impl Shell {
             _ => return Ok(self.start_program(invocation, context)),
         };
         Ok(self.finish_with(status))
+    }
+
+    /// Shows a warning for a command such as `n=1 let n++`, whose built-in uses a variable that was
+    /// assigned just for it.
+    fn warn_about_temporary_variables(
+        &mut self,
+        invocation: &Invocation,
+        context: &mut ProgramContext,
+    ) {
+        let Invocation {
+            name,
+            arguments,
+            variables,
+            ..
+        } = *invocation;
+        let takes_names = match name {
+            "getopts" | "let" | "mapfile" | "read" | "readarray" => true,
+            "[" | "printf" | "test" => arguments.first().is_some_and(|it| it == "-v"),
+            _ => is_declaration(name),
+        };
+        let is_used =
+            |(variable, _): &(String, String)| arguments.iter().any(|it| mentions(it, variable));
+        if takes_names && variables.iter().any(is_used) {
+            Expander::new(self, context).warn(&format!(
+                "how {name} uses a variable that's assigned before its name"
+            ));
+        }
     }
 
     fn finish_with(&mut self, status: i32) -> Flow {

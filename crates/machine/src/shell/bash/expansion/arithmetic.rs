@@ -20,8 +20,8 @@ impl Expander<'_, '_> {
         }
     }
 
-    /// Expands one side of a numeric comparison in `[[...]]`.
-    pub fn expand_numeric_operand(&mut self, word: &str) -> Result<String, Halt> {
+    /// Expands an operand of `-v` or a numeric comparison in `[[...]]`.
+    pub fn expand_test_operand(&mut self, word: &str) -> Result<String, Halt> {
         self.expand_around_subscripts(word, Self::expand_string)
     }
 
@@ -147,7 +147,7 @@ fn reject_dollar_quotes(expression: &str) -> Result<(), Halt> {
 }
 
 /// Bash 5.2.15 escapes brackets even in an index, so `$((a[b[$i]]))` is a syntax error.
-fn escape_subscript(subscript: &str) -> String {
+pub fn escape_subscript(subscript: &str) -> String {
     let mut escaped = String::new();
     for character in subscript.chars() {
         if r#"$`\"'~[]"#.contains(character) {

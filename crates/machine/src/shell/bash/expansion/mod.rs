@@ -18,7 +18,7 @@ mod replacement;
 
 use dojo_base::{SIMULATOR, event::ToolEvent};
 
-pub(super) use self::braces::has_brace_expansion;
+pub(super) use self::{arithmetic::escape_subscript, braces::has_brace_expansion};
 use self::{
     fields::{Field, Segment, join},
     lists::Position,
