@@ -256,6 +256,11 @@ fn approximated_variables_run_with_a_warning() {
         ("export a={1,2}", "brace expansion"),
         ("n=1 let n++", "assigned before its name"),
         ("f() { x=1 eval 'local x'; }; f", "making x local"),
+        (": $((EPOCHSECONDS))", "the $EPOCHSECONDS variable"),
+        ("GROUPS=admin", "this change to GROUPS"),
+        (": ${!BASH*}", "Bash's own variables"),
+        ("set -a; f() { :; }", "exports functions"),
+        (r"IFS=$'\v' read x <<< $'a\v'", "a control character in IFS"),
         ("declare -lu x", "combining -l and -u"),
     ] {
         assert_runs_with_warning(BASH_5, &format!("{command}; echo ok"), expected);

@@ -94,6 +94,7 @@ impl Conversion {
         // Unsigned conversions show a negative number in two's complement.
         let bits = number as u64;
         let digits = match self.specifier {
+            _ if number == 0 && self.precision == Some(0) => String::new(),
             'd' | 'i' => number.unsigned_abs().to_string(),
             'x' => format!("{bits:x}"),
             'X' => format!("{bits:X}"),

@@ -85,9 +85,10 @@ impl Expander<'_, '_> {
         Ok(match split_reference(reference) {
             Some((name, None)) if self.version() == Version::V4_2 => {
                 let variable = self.shell.find_variable(name, self.context);
-                variable.is_some_and(|variable| !variable.is_unset || variable.array.is_some())
+                variable.is_some_and(|variable| variable.array.is_some())
+                    || self.scalar(name).is_some()
             }
-            Some((name, None)) => self.shell.variable(name, self.context).is_some(),
+            Some((name, None)) => self.scalar(name).is_some(),
             // Bash 4.2 doesn't recognize subscripts or positional parameters here.
             _ if self.version() == Version::V4_2 => false,
             Some((name, Some("@" | "*"))) if !self.is_associative(name) => {

@@ -272,6 +272,9 @@ impl Shell {
             }
             Step::Evaluate(expression) => self.evaluate_loop_header(&expression, context)?,
             Step::DefineFunction(name, script) => {
+                if self.bash.has_option('a') {
+                    Expander::new(self, context).warn("how set -a exports functions");
+                }
                 self.bash
                     .define_function(name, script, Version::of(context));
                 self.status = 0;

@@ -123,7 +123,7 @@ impl Shell {
     /// Implements `break N` and `continue N`. `levels` is `N`, where 1 means the innermost loop.
     pub(super) fn break_or_continue(
         &mut self,
-        levels: usize,
+        mut levels: usize,
         is_continue: bool,
         context: &mut ProgramContext,
     ) {
@@ -138,7 +138,6 @@ impl Shell {
 
         // A group with redirections, such as `{ break; } > file`, has its own frame, so the target
         // loop may be in an outer frame.
-        let mut levels = levels.max(1);
         let mut is_negated = self.current_frame().is_negated();
         while self.current_frame().loops.len() < levels && self.has_outer_loop(version) {
             // Leaving a trap skips the rest of it, but doesn't cancel a pending exit.

@@ -10,11 +10,7 @@ use crate::kernel::{context::ProgramContext, search_path::is_system_directory};
 /// Variables that real Bash provides but the simulator doesn't. Reading one shows a notice.
 const UNSIMULATED: &str = "_ BASHOPTS BASHPID BASH_ALIASES BASH_ARGC BASH_ARGV BASH_CMDS \
     BASH_COMMAND BASH_LINENO BASH_SUBSHELL DIRSTACK EPOCHREALTIME EPOCHSECONDS GROUPS HISTCMD \
-    SHELLOPTS SHLVL SRANDOM";
-
-pub fn is_unsimulated(name: &str) -> bool {
-    UNSIMULATED.split_ascii_whitespace().any(|it| it == name)
-}
+    MACHTYPE SHELLOPTS SHLVL SRANDOM";
 
 /// Variables that change how real Bash behaves, but not the simulator.
 const IGNORED: &str = "BASH_ENV BASH_XTRACEFD CDPATH FUNCNEST GLOBIGNORE POSIXLY_CORRECT \
@@ -33,9 +29,27 @@ pub fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContex
 }
 
 /// Variables that Bash maintains. Each has its own rules for assignments, attributes, and `unset`.
-const MAINTAINED: &str = "BASH_SOURCE BASH_VERSINFO FUNCNAME LINENO PIPESTATUS SECONDS";
+const MAINTAINED: &str = "BASH_SOURCE BASH_VERSINFO FUNCNAME GROUPS LINENO PIPESTATUS SECONDS";
+
+/// The rest of the variables that Bash sets without exporting them.
+const OTHER_NAMES: &str =
+    "BASH_VERSION EUID HOSTNAME HOSTTYPE IFS OPTERR OPTIND OSTYPE PPID PS4 RANDOM UID";
+
+pub fn has_name_starting_with(prefix: &str) -> bool {
+    [UNSIMULATED, MAINTAINED, OTHER_NAMES]
+        .into_iter()
+        .flat_map(str::split_ascii_whitespace)
+        .any(|name| name.starts_with(prefix))
+}
 
 impl Expander<'_, '_> {
+    /// Returns `true` if reading `name` needs a notice. Bash resets `_` after every command, so
+    /// assigning it doesn't help.
+    pub(super) fn is_unsimulated(&self, name: &str) -> bool {
+        UNSIMULATED.split_ascii_whitespace().any(|it| it == name)
+            && (name == "_" || !self.shell.bash.variables.contains_key(name))
+    }
+
     /// Shows a warning if `name`, which is about to change, is a variable that Bash maintains.
     pub(super) fn warn_if_maintained(&mut self, name: &str) {
         if MAINTAINED.split_ascii_whitespace().any(|it| it == name) {
@@ -84,7 +98,13 @@ impl Shell {
                 let line = self.bash.frames.last()?.line;
                 self.bash.reported_line(line, version).to_string()
             }
-            "OPTERR" | "OPTIND" => "1".to_owned(),
+            "OPTERR" => "1".to_owned(),
+            "OPTIND" => {
+                return Some(Variable {
+                    attributes: "i".to_owned(),
+                    ..Variable::new("1".to_owned())
+                });
+            }
             "OSTYPE" => "linux-gnu".to_owned(),
             "PS4" => "+ ".to_owned(),
             "SECONDS" => {

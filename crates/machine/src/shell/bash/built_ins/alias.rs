@@ -28,7 +28,14 @@ impl Shell {
 
         let mut status = 0;
         for argument in flags.operands {
-            if let Some((name, definition)) = argument.split_once('=') {
+            if let Some((name, definition)) = argument.split_once('=')
+                && !name.is_empty()
+            {
+                if name.contains(|it| " \t\n\"$&'()/;<>\\`|".contains(it)) {
+                    self.print_error(&format!("alias: `{name}': invalid alias name"), context);
+                    status = 1;
+                    continue;
+                }
                 if definition.ends_with(' ') {
                     report_no_effect("A space at the end of an alias", context);
                 }

@@ -199,6 +199,11 @@ impl Expander<'_, '_> {
         if changes.off.contains('x') {
             self.warn_if_hiding_export(name);
         }
+        if is_local && changes.on.contains('A') && matches!(variable.array, Some(Array::Indexed(_)))
+        {
+            self.version()
+                .reject_if_4_2("local -A for an indexed array")?;
+        }
         apply_changes(
             &mut variable,
             name,

@@ -44,7 +44,10 @@ impl<'a> Fields<'a> {
         if ahead.rest.is_empty() {
             return field;
         }
-        let padding = self.rest.iter().rev().take_while(|c| self.is_padding(**c));
+        // A carriage return isn't trimmed here, even if it's a separator.
+        let is_trimmed =
+            |c: &&Character| self.is_separator(**c) && matches!(c.0, ' ' | '\t' | '\n');
+        let padding = self.rest.iter().rev().take_while(is_trimmed);
         to_text(&self.rest[..self.rest.len() - padding.count()])
     }
 }

@@ -21,6 +21,12 @@ impl<'a> Flags<'a> {
         Some(value)
     }
 
+    /// Returns whichever of `letters` was given last.
+    pub fn last_of(&self, letters: &str) -> Option<char> {
+        let mut given = self.options.iter().map(|(letter, _)| *letter);
+        given.rfind(|letter| letters.contains(*letter))
+    }
+
     /// Returns the first of `letters` that was given.
     pub fn any_of(&self, letters: &str) -> Option<char> {
         letters.chars().find(|letter| self.has(*letter))

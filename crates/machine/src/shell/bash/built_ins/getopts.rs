@@ -74,7 +74,11 @@ impl Shell {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
-        let [letters, name, explicit @ ..] = arguments else {
+        let flags = match self.parse_flags(arguments, "", USAGE, context) {
+            Ok(flags) => flags,
+            Err(status) => return Ok(status),
+        };
+        let [letters, name, explicit @ ..] = flags.operands else {
             return Ok(self.usage_error("", USAGE, context));
         };
         let position = self.variable("OPTIND", context).unwrap_or_default();

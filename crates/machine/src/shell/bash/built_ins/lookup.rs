@@ -118,7 +118,8 @@ impl Shell {
 
             if flags.any_of("vV").is_some() {
                 invocation.arguments = flags.operands;
-                let status = self.run_command_v(&invocation, flags.has('V'), context);
+                let status =
+                    self.run_command_v(&invocation, flags.last_of("vV") == Some('V'), context);
                 return Ok(self.finish_with(status));
             }
             if invocation.name == "builtin" && !Self::is_shell_built_in(name) {
@@ -180,7 +181,9 @@ impl Shell {
             };
             match meaning {
                 Some(meaning) if is_verbose => meaning.print_description(name, context),
-                Some(meaning) if flags.has('t') => context.print_line(meaning.kind()),
+                Some(meaning) if flags.last_of("ptP") == Some('t') => {
+                    context.print_line(meaning.kind());
+                }
                 Some(Meaning::File(path) | Meaning::HashedFile(path)) => context.print_line(&path),
                 Some(_) => {}
                 None => {

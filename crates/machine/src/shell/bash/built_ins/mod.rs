@@ -88,6 +88,9 @@ impl Shell {
 
         self.warn_about_temporary_variables(invocation, context);
         let status = match (name, words.as_slice()) {
+            (_, ["--help", ..]) if Version::of(context) == Version::V5_2 && has_help(name) => {
+                return Err(Halt::Unsupported(format!("{name} --help")));
+            }
             // This usually comes from `"$!"`, whose command has already run in the foreground.
             ("wait", [""]) => {
                 options::report_no_effect("wait with an empty process ID", context);
@@ -138,6 +141,9 @@ impl Shell {
             ("hash", _) => self.run_hash(invocation, context)?,
             ("printf", ["-v", reference, ..]) => {
                 self.run_printf_v(reference, &arguments[2..], context)?
+            }
+            ("printf", [option, ..]) if let Some(reference) = option.strip_prefix("-v") => {
+                self.run_printf_v(reference, &arguments[1..], context)?
             }
             ("test", ["-v", reference]) | ("[", ["-v", reference, "]"]) => {
                 i32::from(!Expander::for_built_in(self, context).is_set(reference)?)
@@ -198,7 +204,18 @@ impl Shell {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<i32, Halt> {
+        // Outside of a loop, the arguments aren't checked.
+        let arguments = if self.is_in_loop(Version::of(context)) {
+            arguments
+        } else {
+            &[]
+        };
         match number_argument(name, arguments) {
+            Ok(Some(..=0)) => {
+                return Err(Halt::Unsupported(format!(
+                    "{name} with a count less than 1"
+                )));
+            }
             Ok(levels) => {
                 let levels = usize::try_from(levels.unwrap_or(1)).unwrap_or(usize::MAX);
                 self.break_or_continue(levels, name == "continue", context);
@@ -226,6 +243,10 @@ impl Shell {
             Version::of(context).reject_if_4_2("a negative index after printf -v")?;
         }
         let (output, status) = printf::format(arguments, context);
+        // A usage error leaves the variable unchanged.
+        if status == 2 {
+            return Ok(status);
+        }
         let mut expander = Expander::for_built_in(self, context);
         let text = expander.decode("printf -v", &output);
         match expander.assign_reference(reference, &text) {
@@ -385,6 +406,12 @@ impl Shell {
         }
         flow
     }
+}
+
+/// Returns `true` if `name` is a built-in that accepts `--help` in Bash 5.2.
+fn has_help(name: &str) -> bool {
+    Shell::is_shell_built_in(name)
+        && !matches!(name, ":" | "[" | "echo" | "false" | "test" | "true")
 }
 
 /// Skips the `--` that even a built-in with no options accepts.

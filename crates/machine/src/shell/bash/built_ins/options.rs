@@ -99,7 +99,7 @@ impl Shell {
             self.bash.set_option(*letter, enables);
         } else if name == "pipefail" {
             self.set_named_option(name, enables);
-        } else if name.is_empty() {
+        } else if name.is_empty() || name.starts_with(['-', '+']) {
             return Err(Halt::Unsupported("listing options with set -o".to_owned()));
         } else if UNSIMULATED_NAMES
             .split_ascii_whitespace()
@@ -126,6 +126,12 @@ impl Shell {
             return Err(Halt::Unsupported("this form of shopt".to_owned()));
         }
 
+        if flags.has('s') && flags.has('u') {
+            return Err(Halt::Error(
+                "cannot set and unset shell options simultaneously".to_owned(),
+            ));
+        }
+
         let mut status = 0;
         for name in flags.operands {
             if name == "inherit_errexit" && Version::of(context) == Version::V4_2 {
@@ -147,9 +153,12 @@ impl Shell {
             let is_on = self.bash.has_named_option(name);
             status |= i32::from(!is_on);
             let (letter, word) = if is_on { ('s', "on") } else { ('u', "off") };
+            if flags.has('q') {
+                continue;
+            }
             if flags.has('p') {
                 context.print_line(&format!("shopt -{letter} {name}"));
-            } else if !flags.has('q') {
+            } else {
                 context.print_line(&format!("{name:<15}\t{word}"));
             }
         }

@@ -167,9 +167,7 @@ impl Shell {
             None if flags.has('N') => (Target::Exact, flags.operands.to_vec()),
             None => (Target::Fields, flags.operands.to_vec()),
         };
-        if let Some(name) = names.iter().find(|name| split_reference(name).is_none()) {
-            return Err(Halt::invalid_identifier(name));
-        }
+        check_read_options(&flags, Version::of(context))?;
 
         let is_terminal = context.streams.input == Source::Terminal;
         if let Some(letter) = flags.any_of("i").filter(|_| is_terminal) {
@@ -182,7 +180,10 @@ impl Shell {
         }
         if let Some(timeout) = flags.value('t') {
             let timeout = if timeout.is_empty() { "0" } else { timeout };
-            let seconds = timeout.parse().ok().filter(|seconds: &f64| *seconds >= 0.0);
+            let seconds = timeout
+                .parse()
+                .ok()
+                .filter(|seconds: &f64| *seconds >= 0.0 && !timeout.contains(char::is_alphabetic));
             match (seconds, context.streams.input) {
                 (None, _) => {
                     return Err(Halt::Error(format!(
@@ -239,6 +240,13 @@ impl Shell {
         let name = flags.operands.first().map_or("MAPFILE", String::as_str);
         if !is_identifier(name) {
             return Err(Halt::invalid_identifier(name));
+        }
+
+        if self
+            .find_variable(name, context)
+            .is_some_and(|it| it.is_associative())
+        {
+            return Err(Halt::Error(format!("{name}: not an indexed array")));
         }
 
         let read = PendingRead {
@@ -365,6 +373,9 @@ impl Expander<'_, '_> {
             return Err(Halt::Unsupported(feature.to_owned()));
         }
 
+        if matches!(request.target, Target::Fields | Target::Array) {
+            self.warn_about_separators(&separators, &to_text(&characters));
+        }
         let mut fields = Fields::new(&characters, &separators);
         match request.target {
             Target::Records {
@@ -386,6 +397,7 @@ impl Expander<'_, '_> {
                 let elements = records.map(|record| (subscript.take(), record.to_owned()));
                 self.assign_array(last_name, elements.collect(), origin.is_some())
             }
+            Target::Array if !is_identifier(last_name) => Err(Halt::invalid_identifier(last_name)),
             Target::Array => self.assign_array(
                 last_name,
                 fields.map(|field| (None, field)).collect(),
@@ -398,6 +410,17 @@ impl Expander<'_, '_> {
                 self.assign_reference(last_name, &fields.remainder())
             }
         }
+    }
+}
+
+/// Checks what Bash checks before it reads. Any other invalid name fails when it's assigned.
+fn check_read_options(flags: &Flags, version: Version) -> Result<(), Halt> {
+    match (flags.value('a'), flags.operands) {
+        (Some(_), _) if flags.has('N') => Err(Halt::unsupported("read with both -a and -N")),
+        (_, [first, ..]) if version == Version::V5_2 && split_reference(first).is_none() => {
+            Err(Halt::invalid_identifier(first))
+        }
+        _ => Ok(()),
     }
 }
 

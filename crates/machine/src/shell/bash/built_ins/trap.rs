@@ -34,6 +34,11 @@ fn condition(text: &str) -> Option<String> {
     conditions().find(|other| *other == name || other.strip_prefix("SIG") == Some(&name))
 }
 
+fn is_real_time_signal(text: &str) -> bool {
+    let name = text.to_ascii_uppercase();
+    name.trim_start_matches("SIG").starts_with("RTM") || matches!(text.parse(), Ok(32..=64))
+}
+
 impl Shell {
     pub(super) fn run_trap(
         &mut self,
@@ -79,6 +84,9 @@ impl Shell {
         let mut status = 0;
         for text in names {
             match (condition(text), command) {
+                (None, _) if is_real_time_signal(text) => {
+                    return Err(Halt::unsupported("real-time signals"));
+                }
                 (None, _) => {
                     let message = format!("trap: {text}: invalid signal specification");
                     self.print_error(&message, context);

@@ -56,12 +56,24 @@ pub(super) struct Field {
 
 impl Field {
     fn push(&mut self, character: char, quoted: bool) {
-        self.is_glob |= !quoted && matches!(character, '*' | '?' | '[' | '(');
+        self.is_glob |=
+            !quoted && matches!(character, '*' | '?' | '[' | '(') && !self.ends_with_escape();
         if quoted && "*?[]\\-!^(|)+@".contains(character) {
             self.pattern.push('\\');
         }
         self.pattern.push(character);
         self.text.push(character);
+    }
+
+    /// Returns `true` if a backslash from an unquoted expansion escapes the next character.
+    fn ends_with_escape(&self) -> bool {
+        self.pattern
+            .chars()
+            .rev()
+            .take_while(|it| *it == '\\')
+            .count()
+            % 2
+            == 1
     }
 
     fn push_str(&mut self, text: &str, quoted: bool) {

@@ -205,7 +205,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             return self.expand_assigned_value(word);
         }
         let segments = self.segments(word)?;
-        let fields = fields::split(segments, &self.shell.field_separators(self.context));
+        let fields = self.split_at_separators(segments);
         let texts: Vec<_> = fields.into_iter().map(|field| field.text).collect();
         within_limit(texts.join(" "))
     }
@@ -221,12 +221,9 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     /// Splits the `segments` that `word` expanded to.
-    fn split(&self, word: &str, segments: Vec<Segment>) -> Result<Vec<Field>, Halt> {
+    fn split(&mut self, word: &str, segments: Vec<Segment>) -> Result<Vec<Field>, Halt> {
         if !word.contains('$') || !last_dollar_is_literal(&self.parse(word, Context::Word)?) {
-            return Ok(fields::split(
-                segments,
-                &self.shell.field_separators(self.context),
-            ));
+            return Ok(self.split_at_separators(segments));
         }
         if could_have_list(&self.parse(word, Context::Word)?) {
             return Err(Halt::unsupported(
@@ -234,6 +231,33 @@ impl<'a, 'b> Expander<'a, 'b> {
             ));
         }
         Ok(vec![join(segments)])
+    }
+
+    fn split_at_separators(&mut self, segments: Vec<Segment>) -> Vec<Field> {
+        let separators = self.shell.field_separators(self.context);
+        for segment in &segments {
+            if let Segment::Text {
+                text, splits: true, ..
+            } = segment
+            {
+                self.warn_about_separators(&separators, text);
+            }
+        }
+        fields::split(segments, &separators)
+    }
+
+    /// Shows a warning if splitting `text` depends on whether a control character is whitespace.
+    pub(super) fn warn_about_separators(&mut self, separators: &str, text: &str) {
+        let uncertain = match self.version() {
+            Version::V4_2 => "\r\x0c",
+            Version::V5_2 => "\x0b",
+        };
+        if uncertain
+            .chars()
+            .any(|it| separators.contains(it) && text.contains(it))
+        {
+            self.warn("how this version of Bash splits at a control character in IFS");
+        }
     }
 
     fn parse<'w>(&self, word: &'w str, context: Context) -> Result<Vec<Piece<'w>>, Halt> {

@@ -3,7 +3,7 @@
 
 use brush_parser::word::{Parameter, SpecialParameter};
 
-use super::{Expander, Halt, TEXT_AFTER_SUBSCRIPT, parameter::Value};
+use super::{Expander, Halt, Segment, TEXT_AFTER_SUBSCRIPT, parameter::Value};
 use crate::shell::{
     bash::{
         Version,
@@ -13,7 +13,7 @@ use crate::shell::{
             parameters::{Operator, Subject},
             scanner::units,
         },
-        quoting,
+        predefined, quoting,
     },
     pattern::{MatchLength, Pattern},
 };
@@ -57,10 +57,15 @@ impl Expander<'_, '_> {
         self.listing(keys.collect(), is_joined)
     }
 
-    pub(super) fn list_names(&self, prefix: &str, is_joined: bool) -> Result<Value, Halt> {
+    pub(super) fn list_names(&mut self, prefix: &str, is_joined: bool) -> Result<Value, Halt> {
+        if predefined::has_name_starting_with(prefix) {
+            self.warn("listing Bash's own variables");
+        }
         let mut variables = self.context.all_variables();
         for (name, variable) in &self.shell.bash.variables {
-            if !variable.is_unset {
+            if variable.is_unset {
+                variables.remove(name);
+            } else {
                 variables.insert(name.clone(), String::new());
             }
         }
@@ -136,6 +141,10 @@ impl Expander<'_, '_> {
     ) -> Result<Value, Halt> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
+        // Bash doesn't expand the pattern if there's nothing to match.
+        if value.items().len() <= 1 && value.items().concat().is_empty() {
+            return Ok(value);
+        }
         let pattern = self.expand_pattern(pattern, &value.items().concat())?;
         Ok(value.map(|text| remove(&pattern, text, length)))
     }
@@ -150,8 +159,15 @@ impl Expander<'_, '_> {
     ) -> Result<Value, Halt> {
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = (!pattern.is_empty())
-            .then(|| self.expand_pattern(pattern, &value.items().concat()))
+        if value.items().is_empty() {
+            return Ok(value);
+        }
+        let segments = self.segments(pattern)?;
+        let has_pattern = segments
+            .iter()
+            .any(|it| !it.is_empty() || matches!(it, Segment::Text { quoted: true, .. }));
+        let pattern = has_pattern
+            .then(|| self.join_pattern(segments, &value.items().concat()))
             .transpose()?;
         Ok(value.map(|text| {
             let characters = text.chars().map(String::from).enumerate();
@@ -213,6 +229,17 @@ impl Expander<'_, '_> {
             Halt::Error(format!("{length}: substring expression < 0"))
         };
 
+        // `${text[@]:1}` takes a substring of a variable that isn't an array.
+        let value = match &parameter {
+            Parameter::NamedWithAllIndices { name, .. }
+                if let Some(variable) = self.shell.find_variable(name, self.context)
+                    && variable.array.is_none()
+                    && !variable.is_unset =>
+            {
+                Value::Text(variable.value.clone())
+            }
+            _ => value,
+        };
         let Value::List { items, is_joined } = value else {
             let text = substring(&value.items().concat(), offset, length);
             return text.map(Value::Text).ok_or_else(too_short);
@@ -230,6 +257,9 @@ impl Expander<'_, '_> {
                     })
                     .collect()
             }
+            Parameter::Special(_) if items.is_empty() && self.version() == Version::V4_2 => {
+                Vec::new()
+            }
             Parameter::Special(SpecialParameter::AllPositionalParameters { .. }) => {
                 let name = self.shell.script_name().to_owned();
                 (0..).zip([name].into_iter().chain(items)).collect()
@@ -242,8 +272,10 @@ impl Expander<'_, '_> {
             .map_or(0, |(last, _)| last.saturating_add(1));
         let origin = if offset < 0 { end } else { 0 };
         let start = origin.checked_add_signed(offset).unwrap_or(u64::MAX);
+        let is_in_range =
+            start < end || (start == end && end > 0 && matches!(parameter, Parameter::Special(_)));
         let count = match length {
-            Some(..0) if start < end => return Err(too_short()),
+            Some(..0) if is_in_range => return Err(too_short()),
             length => length
                 .and_then(|it| usize::try_from(it).ok())
                 .unwrap_or(usize::MAX),

@@ -15,7 +15,6 @@ use crate::shell::bash::{
         parameters::{Action, Conditional, Expression, parse_reference},
         words::Context,
     },
-    predefined,
     variables::Variable,
 };
 
@@ -226,8 +225,7 @@ impl Expander<'_, '_> {
 
         let reference = value.items().join(" ");
         let is_undeclared = match &parameter {
-            Parameter::Named(name) => self.entries(name).is_empty(),
-            Parameter::NamedWithIndex { name, .. } => {
+            Parameter::Named(name) | Parameter::NamedWithIndex { name, .. } => {
                 self.shell.find_variable(name, self.context).is_none()
             }
             _ => false,
@@ -279,6 +277,9 @@ impl Expander<'_, '_> {
     pub fn scalar(&mut self, name: &str) -> Option<String> {
         if name == "RANDOM" {
             return Some(self.next_random().to_string());
+        }
+        if self.is_unsimulated(name) {
+            self.warn(&format!("the ${name} variable"));
         }
         self.shell.variable(name, self.context)
     }
@@ -341,9 +342,8 @@ impl Expander<'_, '_> {
         if let Parameter::Named(name)
         | Parameter::NamedWithIndex { name, .. }
         | Parameter::NamedWithAllIndices { name, .. } = parameter
-            && !self.shell.bash.variables.contains_key(name)
         {
-            if predefined::is_unsimulated(name) {
+            if self.is_unsimulated(name) {
                 return Err(Halt::Unsupported(format!("the ${name} variable")));
             }
             if name == "PIPESTATUS" && self.shell.bash.is_pipe_status_approximate {

@@ -25,7 +25,17 @@ impl Expander<'_, '_> {
     /// Expands a word into a glob pattern in which the quoted parts match literally. `text` is
     /// what the pattern will be matched against.
     pub fn expand_pattern(&mut self, word: &str, text: &str) -> Result<Pattern, Halt> {
-        let source = join(self.segments(word)?).pattern;
+        let segments = self.segments(word)?;
+        self.join_pattern(segments, text)
+    }
+
+    /// Like [`Self::expand_pattern`], for a word that has already been expanded.
+    pub(super) fn join_pattern(
+        &mut self,
+        segments: Vec<Segment>,
+        text: &str,
+    ) -> Result<Pattern, Halt> {
+        let source = join(segments).pattern;
         self.checked_pattern(&source, self.shell.bash.has_named_option("extglob"), text)
     }
 

@@ -17,6 +17,10 @@ use crate::{
 /// How deeply quotes and expansions can be nested. Each level uses more of the stack.
 const NESTING_MAX: usize = 40;
 
+/// The accounts that Amazon Linux comes with, other than `root` and `ec2-user`.
+const SYSTEM_USERS: &str =
+    "adm bin chrony daemon dbus ftp games halt lp mail nobody operator shutdown sshd sync";
+
 impl Expander<'_, '_> {
     /// Expands `pieces` and appends the results to `segments`.
     pub(super) fn push_pieces(
@@ -71,6 +75,9 @@ impl Expander<'_, '_> {
             Piece::DoubleQuoted(inner) => return self.push_double_quoted(inner, segments),
             Piece::Tilde(name) => {
                 let directory = self.tilde_directory(name).filter(|_| !quoted);
+                if !quoted && SYSTEM_USERS.split(' ').any(|user| user == name) {
+                    self.warn("the home directories of system users");
+                }
                 Segment::literal(directory.unwrap_or_else(|| format!("~{name}")))
             }
             Piece::Parameter(expression) => {

@@ -34,7 +34,15 @@ impl Expander<'_, '_> {
 
         let (_, value) = self.require(parameter, indirect)?;
         self.check_locale(&value)?;
-        let pattern = self.expand_pattern(pattern, &value.items().concat())?;
+        if value.items().is_empty() {
+            return Ok(value);
+        }
+        let mut segments = self.segments(pattern)?;
+        let kind = match kind {
+            SubstringMatchKind::FirstOccurrence => &take_anchor(&mut segments),
+            other => other,
+        };
+        let pattern = self.join_pattern(segments, &value.items().concat())?;
         if let Some(feature) = pattern.miscounted_feature() {
             return Err(Halt::Unsupported(format!("replacing {feature}")));
         }
@@ -121,5 +129,20 @@ impl Expander<'_, '_> {
             segments.push(Segment::literal(after.to_owned()));
         }
         Ok(segments)
+    }
+}
+
+/// Removes a leading `#` or `%` that came from an unquoted expansion, which still anchors a pattern.
+fn take_anchor(segments: &mut [Segment]) -> SubstringMatchKind {
+    match segments.iter_mut().find(|segment| !segment.is_empty()) {
+        Some(Segment::Text {
+            text,
+            quoted: false,
+            ..
+        }) if text.starts_with(['#', '%']) => match text.remove(0) {
+            '#' => SubstringMatchKind::Prefix,
+            _ => SubstringMatchKind::Suffix,
+        },
+        _ => SubstringMatchKind::FirstOccurrence,
     }
 }
