@@ -177,7 +177,7 @@ fn approximated_behavior_runs_with_a_warning() {
         (BASH_5, "( (exit 3); shift 1 2 )", "the exit status after"),
         (BASH_5, "for i in 1; do eval '! break'; done", "after !"),
         (BASH_5, ": <<< $(trap)", "the traps that Bash lists"),
-        (BASH_5, "set -e; (! false)", "set -e in ( ! … )"),
+        (BASH_5, "set -e; (! { false; })", "set -e in ( ! … )"),
         (BASH_4, "cat <(trap)", "the traps that Bash lists"),
         (
             BASH_4,
@@ -234,7 +234,8 @@ fn a_stored_subscript_cannot_run_a_command() {
 fn approximated_file_access_runs_with_a_warning() {
     for (command, expected) in [
         ("{ rm f; echo a; } > f", "moved or deleted"),
-        ("{ echo a >> f; } > f", "already redirected"),
+        ("{ echo a >> f; } > f", "same output file twice"),
+        ("mkdir a; cd a; mv ../a ../b", "moved the working directory"),
         (
             "echo a > f; { echo b > f; read x; } < f",
             "input file changed",
@@ -254,8 +255,16 @@ fn approximated_variables_run_with_a_warning() {
     for (command, expected) in [
         ("declare a=(x) n=${#a[@]}", "the command that declares it"),
         ("export a={1,2}", "brace expansion"),
-        ("n=1 let n++", "assigned before its name"),
-        ("f() { x=1 eval 'local x'; }; f", "making x local"),
+        ("n=1 let n++", "a temporary variable"),
+        (
+            "f() { x=1 eval 'local x'; }; f",
+            "a temporary variable local",
+        ),
+        ("f() { export x; }; x=1; x=2 f", "whether x keeps its value"),
+        (
+            "f() { local -x x=1; (unset x); }; f",
+            "a local variable in a subshell",
+        ),
         (": $((EPOCHSECONDS))", "the $EPOCHSECONDS variable"),
         ("GROUPS=admin", "this change to GROUPS"),
         (": ${!BASH*}", "Bash's own variables"),

@@ -223,23 +223,6 @@ impl ProgramContext<'_> {
         Ok(Source::Pipe(self.pipes.open_file(path, bytes)))
     }
 
-    /// Shows a notice if `pipe` is a copy of a file that has changed since it was opened.
-    pub(crate) fn report_changed_input(&mut self, pipe: PipeId) {
-        // Comparing all of the unread bytes would make a `read` loop take quadratic time.
-        let unread = self.pipes.unread(pipe);
-        let next = &unread[..unread.len().min(256)];
-        if let Some((path, size)) = self.pipes.copied_file(pipe)
-            && let Ok(bytes) = self.files().read(path, &self.user)
-            && (bytes.len() != *size
-                || !bytes[size.saturating_sub(unread.len())..].starts_with(next))
-        {
-            self.console.notice_once(
-                "The input file changed while it was being read. This lab keeps reading the \
-                 original contents, but a real machine might read the new ones.",
-            );
-        }
-    }
-
     /// Returns `true` for `/dev/urandom` and `/dev/random`. They never reach end-of-file, so they
     /// must be streamed instead of read whole.
     pub(crate) fn is_random_device(&self, path: &str) -> bool {
@@ -294,6 +277,9 @@ impl ProgramContext<'_> {
             .is_ok_and(|entry| !entry.is_directory() && entry.allows(&user, WRITE));
         if !append || !is_writable_file {
             files.write_as(&path, Vec::new(), &user, now)?;
+        }
+        if self.flavour() == Flavour::Linux {
+            self.report_reopened_output(&path, append);
         }
         Ok(Sink::File(path))
     }

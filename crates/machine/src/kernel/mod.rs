@@ -12,6 +12,7 @@ pub mod context;
 pub(crate) mod environment;
 pub mod installed;
 pub mod launch;
+mod open_files;
 pub mod process;
 pub mod program;
 pub mod run;

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     program::Program,
-    streams::{PipeId, Source, Streams},
+    streams::{PipeId, Sink, Source, Streams},
 };
 use crate::shell::Shell;
 
@@ -78,6 +78,18 @@ impl Processes {
     pub fn is_in_background(&self, id: ProcessId) -> bool {
         self.lineage(id)
             .any(|process| process.background_pipe.is_some())
+    }
+
+    /// Returns `true` if any process is writing to `sink`, or will when a redirection ends.
+    pub fn has_sink(&self, sink: &Sink) -> bool {
+        self.iter().any(|process| {
+            let mut saved = process
+                .program
+                .as_shell()
+                .into_iter()
+                .flat_map(Shell::saved_streams);
+            process.streams.has_sink(sink) || saved.any(|streams| streams.has_sink(sink))
+        })
     }
 
     /// Makes the parent of each background process that reads one of `pipes` wait for it.

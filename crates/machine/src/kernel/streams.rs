@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use dojo_base::{bytes::Bytes, console::Console};
 use serde::{Deserialize, Serialize};
 
+use super::open_files::OpenFiles;
 use crate::files::Path;
 
 /// Identifies a pipe within a session. IDs start at 1 and are never reused.
@@ -55,7 +56,11 @@ pub struct Streams {
 impl Streams {
     /// Returns `true` if standard output or standard error is connected to `pipe`.
     pub fn writes_to(&self, pipe: PipeId) -> bool {
-        self.output == Sink::Pipe(pipe) || self.errors == Sink::Pipe(pipe)
+        self.has_sink(&Sink::Pipe(pipe))
+    }
+
+    pub(crate) fn has_sink(&self, sink: &Sink) -> bool {
+        self.output == *sink || self.errors == *sink
     }
 }
 
@@ -138,9 +143,8 @@ pub struct Pipes {
     paths: BTreeMap<String, PipeId>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     roles: BTreeMap<PipeId, PipeRole>,
-    /// The path and original size of each file that was copied into a pipe.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    copied_files: BTreeMap<PipeId, (Path, usize)>,
+    #[serde(default, skip_serializing_if = "OpenFiles::is_empty")]
+    pub(crate) files: OpenFiles,
 }
 
 impl Pipes {
@@ -160,17 +164,13 @@ impl Pipes {
         let size = bytes.len();
         let pipe = self.open(bytes);
         self.set_role(pipe, PipeRole::File);
-        self.copied_files.insert(pipe, (path, size));
+        self.files.add_input(pipe, path, size);
         pipe
     }
 
-    /// Returns the path and original size of the file that `pipe` is a copy of.
-    pub(crate) fn copied_file(&self, pipe: PipeId) -> Option<&(Path, usize)> {
-        self.copied_files.get(&pipe)
-    }
-
     pub(crate) fn has_read_from_file(&self, pipe: PipeId) -> bool {
-        self.copied_file(pipe)
+        self.files
+            .input(pipe)
             .is_some_and(|(_, size)| self.unread(pipe).len() < *size)
     }
 
@@ -301,8 +301,6 @@ impl Pipes {
         self.open.retain(|pipe, _| keep_open(*pipe));
         self.random.retain(|pipe, _| self.open.contains_key(pipe));
         self.roles.retain(|pipe, _| self.open.contains_key(pipe));
-        self.copied_files
-            .retain(|pipe, _| self.open.contains_key(pipe));
         self.paths.retain(|_, pipe| self.open.contains_key(pipe));
     }
 

@@ -131,6 +131,17 @@ impl FileOperation for Mv {
                 };
                 format!("cannot move ‘{file}’ to ‘{to}’: {reason}")
             })?;
+        context.pipes.files.forget_input(&to_path);
+        if context
+            .directory
+            .components()
+            .starts_with(from_path.components())
+        {
+            context.console.notice(
+                "You moved the working directory. A real shell would follow it, but in this lab, \
+                 you need to cd to the new path.",
+            );
+        }
         if self.verbose {
             context.print_line(&format!("‘{file}’ -> ‘{to}’"));
         }

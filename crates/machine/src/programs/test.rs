@@ -120,7 +120,7 @@ fn warn_about_system_paths(arguments: &[String], context: &mut ProgramContext) {
             ("-c" | "-f" | "-s", "/dev/stdin" | "/dev/stdout" | "/dev/stderr")
             | ("-p", "/dev/stdout" | "/dev/stderr") => true,
             ("-d" | "-e" | "-r" | "-w" | "-x", path) => {
-                SYSTEM_PATHS.split(' ').any(|it| it == path) && !exists(path, context)
+                is_system_path(path) && !exists(path, context)
             }
             _ => false,
         };
@@ -131,6 +131,10 @@ fn warn_about_system_paths(arguments: &[String], context: &mut ProgramContext) {
             ));
         }
     }
+}
+
+fn is_system_path(path: &str) -> bool {
+    SYSTEM_PATHS.split(' ').any(|it| it == path)
 }
 
 enum TestError {
@@ -291,6 +295,7 @@ fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> 
             .files()
             .check_can_enter(&directory, &context.user)
             .is_err()
+            && !is_system_path(&context.files().style().display(&directory))
     };
     if path.is_empty()
         || path.len() >= MAX_PATH_LEN

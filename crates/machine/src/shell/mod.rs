@@ -267,7 +267,7 @@ impl Shell {
     }
 
     /// Returns the streams that the shell will restore as its active redirections end.
-    fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
+    pub(crate) fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
         self.bash.saved_streams().chain(self.cmd.saved_streams())
     }
 

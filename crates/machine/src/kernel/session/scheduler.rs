@@ -16,7 +16,7 @@ use crate::{
         context::{Launch, PipelineStage, ProgramContext, Variables},
         process::{PendingEvent, Process, ProcessId},
         program::Program,
-        streams::{PipeId, Source, Streams},
+        streams::{PipeId, Sink, Source, Streams},
     },
     shell::{BashVersion, Shell},
     system::{
@@ -323,6 +323,10 @@ impl Session {
         }
 
         self.pipes.retain(|pipe| self.processes.has_reader(pipe));
+        self.pipes.files.retain(
+            |pipe| self.processes.has_reader(pipe),
+            |path| self.processes.has_sink(&Sink::File(path.clone())),
+        );
     }
 
     /// Starts a pipeline for `parent`. If that would exceed [`PROCESSES_MAX`], prints an error and

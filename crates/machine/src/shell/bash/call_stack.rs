@@ -35,6 +35,13 @@ impl Bash {
         self.function_files.remove(name);
     }
 
+    pub(super) fn function_depth(&self) -> usize {
+        self.calls()
+            .iter()
+            .filter(|call| call.function.is_some())
+            .count()
+    }
+
     /// Returns the calls in progress, outermost first, including a subshell's inherited calls.
     pub(super) fn calls(&self) -> Vec<Call> {
         // A subshell's first frame stands in for a call that's already in `parent_calls`.

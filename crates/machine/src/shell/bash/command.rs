@@ -231,6 +231,7 @@ impl Shell {
         invocation: &Invocation,
         context: &mut ProgramContext,
     ) -> Flow {
+        context.report_changed_input();
         let path = self.locate_and_hash(invocation, context);
         self.launch(
             path.as_deref().unwrap_or(invocation.name),
@@ -293,7 +294,7 @@ impl Shell {
 fn is_bare_exec(name: &str, arguments: &[String]) -> bool {
     match name {
         "exec" => arguments.is_empty() || arguments == ["--"],
-        "command" => arguments == ["exec"],
+        "command" => arguments == ["exec"] || arguments == ["exec", "--"],
         _ => false,
     }
 }

@@ -38,8 +38,9 @@ pub fn warn_about_array_order(
             .flat_map(|array| array.elements.iter().flatten())
             .map(|(_, word)| word);
         let reads_array = |word: &String| {
-            word.split_once('$')
-                .is_some_and(|(_, rest)| mentions(rest, name))
+            word.split('$')
+                .skip(1)
+                .any(|rest| mentions(rest.split('/').next().unwrap_or(rest), name))
         };
         if raw_words.iter().chain(later_elements).any(reads_array) {
             return expander.warn("reading an array in the command that declares it");

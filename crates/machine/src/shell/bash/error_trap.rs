@@ -80,11 +80,21 @@ impl Shell {
         context: &mut ProgramContext,
     ) {
         let is_negated = matches!(script, [Step::Negation(end), ..] if *end == script.len());
-        if is_negated && self.bash.exits_on_error() && !self.is_in_condition() {
+        let (runs_script, is_single_command) = match script {
+            [_, Step::Command(command), Step::Not] if let Some(name) = command.words.first() => (
+                matches!(name.as_str(), "." | "eval" | "source"),
+                !self.bash.functions.contains_key(name)
+                    && !name.contains('$')
+                    && !command.words.iter().any(|word| word.contains(['(', '`'])),
+            ),
+            _ => (false, false),
+        };
+        let can_exit_early = runs_script || (self.bash.exits_on_error() && !is_single_command);
+        if is_negated && can_exit_early && !self.is_in_condition() {
             Expander::new(self, context).warn("set -e in ( ! … )");
         }
         let is_merged = is_negated || matches!(script, [Step::Line(_), Step::Subshell(..)]);
-        if is_merged && self.bash.has_option('E') && self.bash.traps.contains_key("ERR") {
+        if is_merged && self.bash.has_option('E') && self.has_error_trap() {
             Expander::new(self, context).warn("the ERR trap in ( (…) ) or ( ! … )");
         }
     }

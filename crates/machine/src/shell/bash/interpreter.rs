@@ -109,6 +109,7 @@ impl Shell {
             }
         };
         self.bash.is_expanding_words = false;
+        self.bash.substitution_errors = None;
         flow
     }
 

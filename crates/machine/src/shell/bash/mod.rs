@@ -68,7 +68,7 @@ use crate::{
     files::Path,
     kernel::{
         context::ProgramContext,
-        streams::{PipeId, Streams},
+        streams::{PipeId, Sink, Streams},
     },
     system::machine::{Machine, MachineId},
 };
@@ -162,6 +162,9 @@ pub(super) struct Bash {
     /// The value of `$?` before each of the current step's command substitutions ran.
     #[serde(rename = "statuses")]
     statuses_before_substitution: Vec<i32>,
+    /// Standard error for the substitution that's about to start, if it's inside a redirection.
+    #[serde(skip)]
+    substitution_errors: Option<Sink>,
     /// The pipe that the running command substitution writes to.
     capture: Option<PipeId>,
     #[serde(rename = "reading")]

@@ -4,7 +4,7 @@ use dojo_base::event::ToolEvent;
 
 use super::{Expander, Halt, Shell, Version};
 use crate::{
-    files::{FileError, Path},
+    files::FileError,
     kernel::{
         context::ProgramContext,
         streams::{PipeRole, Sink, Source, Streams},
@@ -12,31 +12,6 @@ use crate::{
     shell::redirection::{Redirection, STDERR, STDIN, STDOUT, sink_mut},
     support::wording,
 };
-
-/// The files that one command's redirections have opened so far.
-#[derive(Default)]
-struct OpenedFiles {
-    input: Option<(Path, Source)>,
-    outputs: Vec<Path>,
-}
-
-impl OpenedFiles {
-    /// Applies `> path` to any earlier redirection for the same file.
-    fn truncate(&mut self, path: &Path, context: &mut ProgramContext) {
-        if let Some((input, Source::Pipe(pipe))) = &self.input
-            && input == path
-        {
-            context.pipes.take(*pipe);
-        }
-        if self.outputs.contains(path) {
-            context.console.notice(
-                "This command opens the same output file twice. On a real machine, the two \
-                 streams would overwrite each other. Use 2>&1 to combine them.",
-            );
-        }
-        self.outputs.push(path.clone());
-    }
-}
 
 impl Shell {
     /// Returns the shell's streams with `redirections` applied. If a file can't be opened, prints
@@ -50,27 +25,29 @@ impl Shell {
         substitutions_used: usize,
         context: &mut ProgramContext,
     ) -> Result<Option<Streams>, Halt> {
-        let errors = context.streams.errors.clone();
+        let outer = context.streams.clone();
         let result = self.open_each(redirections, substitutions_used, context);
-        context.streams.errors = errors;
+        let partial = std::mem::replace(&mut context.streams, outer);
+        if let Err(Halt::NeedsOutput(_) | Halt::NeedsFile(_)) = result {
+            self.bash.substitution_errors = Some(partial.errors);
+        }
         result
     }
 
-    /// Also redirects the shell's own standard error as it goes, so `2> /dev/null` hides the error
-    /// from a later redirection.
+    /// Opens each redirection in order. The shell's own streams change along the way, so
+    /// `2> /dev/null` hides the error from a later redirection.
     fn open_each(
         &mut self,
         redirections: &[Redirection],
         substitutions_used: usize,
         context: &mut ProgramContext,
     ) -> Result<Option<Streams>, Halt> {
-        let original = context.streams.clone();
-        let mut streams = original.clone();
+        let mut streams = context.streams.clone();
         let mut expander = Expander::new(self, context);
         expander.substitutions_used = substitutions_used;
-        let mut files = OpenedFiles::default();
 
         for redirection in redirections {
+            expander.context.streams.output = streams.output.clone();
             expander.context.streams.errors = streams.errors.clone();
             match redirection {
                 Redirection::Read(file) => {
@@ -86,10 +63,7 @@ impl Shell {
                         continue;
                     }
                     match expander.context.open_input(&path) {
-                        Ok(source) => {
-                            files.input = Some((expander.context.resolve(&path), source));
-                            streams.input = source;
-                        }
+                        Ok(source) => streams.input = source,
                         // Bash opens the directory, and the command fails when it tries to read.
                         Err(FileError::IsADirectory) => {
                             return Err(Halt::Unsupported(
@@ -113,15 +87,12 @@ impl Shell {
                     let sink = match path.as_str() {
                         "/dev/stdout" => Ok(streams.output.clone()),
                         "/dev/stderr" => Ok(streams.errors.clone()),
-                        _ => open_file(&path, *appends, &original, &mut expander),
+                        _ => open_file(&path, *appends, streams.input, &mut expander),
                     };
                     match sink {
                         Ok(sink) => {
-                            if let Sink::File(target) = &sink
-                                && !appends
-                            {
+                            if matches!(sink, Sink::File(_)) && !appends {
                                 report_reopened_stream(&path, expander.context);
-                                files.truncate(target, expander.context);
                             }
                             expander.shell.set_reader_streams(&sink, &streams);
                             for descriptor in descriptors {
@@ -216,21 +187,35 @@ impl Shell {
     }
 }
 
+/// Opens a file for `>` or `>>`. `input` is the command's standard input so far.
 fn open_file(
     path: &str,
     appends: bool,
-    inherited: &Streams,
+    input: Source,
     expander: &mut Expander,
 ) -> Result<Sink, FileError> {
     if path.ends_with('/') {
         return Err(FileError::IsADirectory);
     }
-    let sink = expander.context.open_output(path, appends)?;
-    if matches!(sink, Sink::File(_)) && [&inherited.output, &inherited.errors].contains(&&sink) {
-        expander.context.console.notice_once(format!(
-            "Output is already redirected to {path}. On a real machine, the two streams would \
-             overwrite each other unless both use >>."
-        ));
+    // If a later substitution has restarted the step, it might have written to the file.
+    let is_reopening = expander.substitutions_used < expander.shell.bash.substitutions.len();
+    let context = &mut *expander.context;
+    let sink = context.open_output(path, appends || is_reopening)?;
+    if let Sink::File(target) = &sink {
+        context.pipes.files.set_output_mode(target, appends);
+        // `< file > file` empties the file before the command can read it.
+        if let Source::Pipe(pipe) = input
+            && !appends
+            && input != context.streams.input
+            && context
+                .pipes
+                .files
+                .input(pipe)
+                .is_some_and(|(source, _)| source == target)
+        {
+            context.pipes.take(pipe);
+            context.pipes.files.forget_input(target);
+        }
     }
     Ok(sink)
 }

@@ -128,7 +128,7 @@ impl Shell {
         let ends_with_subshell = scripts
             .last()
             .is_some_and(|last| matches!(**last, [Step::Subshell(..)]));
-        if ends_with_subshell && self.bash.traps.contains_key("ERR") {
+        if ends_with_subshell && self.has_error_trap() {
             context.console.not_simulated(format!(
                 "{SIMULATOR} doesn't simulate how Bash repeats the ERR trap for a pipeline that \
                  ends with a subshell. The trap runs once."

@@ -39,6 +39,7 @@ impl Shell {
     /// Launches a command substitution and rewinds the script, so that the current step runs again
     /// once the substitution's output is available.
     pub(super) fn start_substitution(&mut self, command: &str, context: &mut ProgramContext) {
+        let errors = self.bash.substitution_errors.take();
         let script = match self.compile_substitution(command, context) {
             Ok(script) => script,
             Err(halt) => return self.handle_halt(halt, context),
@@ -47,7 +48,8 @@ impl Shell {
         self.bash.capture = Some(pipe);
         let streams = Streams {
             output: Sink::Pipe(pipe),
-            ..context.streams.clone()
+            errors: errors.unwrap_or_else(|| context.streams.errors.clone()),
+            input: context.streams.input,
         };
         let kind = if self.bash.captures_file {
             SubshellKind::ProcessSubstitution

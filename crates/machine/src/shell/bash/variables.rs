@@ -39,7 +39,7 @@ pub struct Variable {
     /// it until the local variable is assigned.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hidden_export: Option<String>,
-    /// For a local variable, the number of calls that were running when it was declared.
+    /// For a local variable, the number of functions that were running when it was declared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub local_depth: Option<usize>,
 }
@@ -137,6 +137,18 @@ impl Bash {
             .collect()
     }
 
+    /// Returns `true` if `name` currently has the value from `name=value command`.
+    pub(super) fn is_temporary(&self, name: &str) -> bool {
+        let frame = self.frames.iter().rfind(|frame| frame.shadows(name));
+        frame.is_some_and(|frame| frame.has_temporary(name)) && !self.is_local(name)
+    }
+
+    pub(super) fn is_local(&self, name: &str) -> bool {
+        self.variables
+            .get(name)
+            .is_some_and(|it| it.local_depth.is_some())
+    }
+
     /// Returns the frame of the function that's running, if any.
     pub(super) fn function_frame(&mut self) -> Option<&mut Frame> {
         self.frames.iter_mut().rfind(|frame| frame.is_function())
@@ -215,15 +227,14 @@ impl Shell {
         let Some(frame) = self.bash.function_frame() else {
             return;
         };
-        frame.temporary_variables.retain(|other| other != name);
-        if frame.shadows(name) {
-            return;
-        }
-
+        let is_shadowed = frame.shadows(name);
+        let local_depth = Some(self.bash.function_depth());
         let outer = self.copy_variable(name, context);
-        let local_depth = Some(self.bash.calls().len());
         // A subshell has no frames for its parent's calls, but it shares their local variables.
-        if outer.local_depth == local_depth && local_depth == Some(self.bash.parent_calls.len()) {
+        if is_shadowed || outer.local_depth == local_depth {
+            if let Some(variable) = self.bash.variables.get_mut(name) {
+                variable.local_depth = local_depth;
+            }
             return;
         }
         let restores_offset = name == "OPTIND" && Version::of(context) == Version::V5_2;
@@ -233,11 +244,18 @@ impl Shell {
             .exported_value()
             .filter(|_| Version::of(context) == Version::V5_2)
             .map(str::to_owned);
-        let local = Variable {
-            exported: outer.exported,
-            hidden_export,
-            local_depth,
-            ..Variable::without_value()
+        let local = if self.bash.is_temporary(name) {
+            Variable {
+                local_depth,
+                ..outer
+            }
+        } else {
+            Variable {
+                exported: outer.exported,
+                hidden_export,
+                local_depth,
+                ..Variable::without_value()
+            }
         };
         let previous = self.store(name, Some(local), context);
         if let Some(frame) = self.bash.function_frame() {
@@ -261,23 +279,14 @@ impl Shell {
         }
     }
 
-    /// Makes the assignment in `name=value function` outlast the call, as `export` and `readonly` do.
-    pub(super) fn keep_temporary_variable(&mut self, name: &str) {
-        if let Some(frame) = self.bash.frames.iter_mut().rfind(|it| it.shadows(name))
-            && frame.is_function()
-            && frame.has_temporary(name)
-        {
-            frame.saved_variables.retain(|(other, _)| other != name);
-        }
-    }
-
     /// Unsets a variable. If it's temporary, or local to one of the current function's callers,
     /// this uncovers the variable that it was hiding.
     pub(super) fn unset(&mut self, name: &str, context: &ProgramContext) {
         let is_own_local = self
             .bash
             .function_frame()
-            .is_some_and(|frame| frame.shadows(name) && !frame.has_temporary(name));
+            .is_some_and(|frame| frame.shadows(name))
+            && !self.bash.is_temporary(name);
         let caller = self.bash.frames.iter_mut().rfind(|it| it.shadows(name));
         let replacement = match caller.filter(|_| !is_own_local) {
             Some(frame) => {
@@ -286,7 +295,7 @@ impl Shell {
                 index.and_then(|index| saved.remove(index).1)
             }
             None if is_own_local && Version::of(context) == Version::V5_2 => Some(Variable {
-                local_depth: Some(self.bash.calls().len()),
+                local_depth: Some(self.bash.function_depth()),
                 ..Variable::without_value()
             }),
             None => self

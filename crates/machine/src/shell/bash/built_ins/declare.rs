@@ -38,7 +38,7 @@ impl<'a> Declaration<'a> {
         let name_end = argument.find(['[', '=']);
         // An associative array's key can contain an equals sign.
         let ends_target = |(index, _): &(usize, &str)| {
-            argument[..*index].ends_with([']', '+']) || name_end == Some(*index)
+            argument[..*index].trim_end_matches('+').ends_with(']') || name_end == Some(*index)
         };
         let (target, value) = match argument.match_indices('=').find(ends_target) {
             Some((index, _)) => (&argument[..index], Some(&argument[index + 1..])),
@@ -136,8 +136,9 @@ impl Shell {
             if sets_attribute && declaration.value.is_none() {
                 changes.on.retain(|letter| !"aA".contains(letter));
             }
-            if sets_attribute && changes.off.is_empty() {
-                self.keep_temporary_variable(declaration.name);
+            if changes.off.is_empty() && changes.on.contains(['r', 'x']) {
+                Expander::new(self, context)
+                    .keep_temporary_variable(declaration.name, sets_attribute);
             }
             changes.keeps_text = sets_attribute && !changes.on.contains(['a', 'A']);
             let result = Expander::for_built_in(self, context).declare(
@@ -178,15 +179,14 @@ impl Expander<'_, '_> {
         }
         self.warn_if_maintained(name);
         // A local variable can hide a caller's read-only one, but not a global one.
-        let outer = self.shell.find_variable(name, self.context);
-        if is_local && outer.is_none_or(|outer| outer.local_depth.is_none()) {
+        if is_local && !self.shell.bash.is_local(name) {
             self.writable(name)?;
         }
         if is_local {
             self.warn_about_local(name);
             self.shell.make_local(name, self.context);
         } else if changes.on.contains('g')
-            && self.shell.bash.frames.iter().any(|it| it.shadows(name))
+            && (self.shell.bash.is_local(name) || self.shell.bash.is_temporary(name))
         {
             let feature = "declare -g for a name that's also local";
             return Err(Halt::Unsupported(feature.to_owned()));
@@ -245,8 +245,37 @@ impl Expander<'_, '_> {
     fn warn_about_local(&mut self, name: &str) {
         let frames = self.shell.bash.frames.iter().rev();
         let mut scripts = frames.take_while(|frame| !frame.is_function());
-        if name == "PWD" || scripts.any(|frame| frame.has_temporary(name)) {
-            self.warn(&format!("making {name} local here"));
+        if name == "PWD" {
+            self.warn("local PWD");
+        } else if scripts.any(|frame| frame.has_temporary(name)) {
+            self.warn("making a temporary variable local inside eval or source");
+        }
+    }
+
+    /// Makes the assignment in `name=value function` outlast the call, as `export` and `readonly` do.
+    /// `declare` or an outer variable with the same name can change the result, so those get a warning.
+    fn keep_temporary_variable(&mut self, name: &str, sets_attribute: bool) {
+        let is_kept = sets_attribute && self.shell.bash.is_temporary(name);
+        let frame = self
+            .shell
+            .bash
+            .frames
+            .iter_mut()
+            .rfind(|it| it.shadows(name));
+        let Some(frame) = frame.filter(|it| it.is_function() && it.has_temporary(name)) else {
+            return;
+        };
+        let saved = &mut frame.saved_variables;
+        let hides_variable = saved
+            .iter()
+            .any(|(other, outer)| other == name && outer.is_some());
+        if is_kept {
+            saved.retain(|(other, _)| other != name);
+        }
+        if hides_variable || !is_kept {
+            self.warn(&format!(
+                "whether {name} keeps its value after this function returns"
+            ));
         }
     }
 

@@ -176,7 +176,7 @@ impl Shell {
             |(variable, _): &(String, String)| arguments.iter().any(|it| mentions(it, variable));
         if takes_names && variables.iter().any(is_used) {
             Expander::new(self, context).warn(&format!(
-                "how {name} uses a variable that's assigned before its name"
+                "how {name} uses a temporary variable, as in x=1 {name} x"
             ));
         }
     }

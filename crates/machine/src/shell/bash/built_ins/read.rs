@@ -274,7 +274,7 @@ impl Shell {
         {
             read.request.is_piped = true;
             context.pipes.report_script_read(pipe, context.console);
-            context.report_changed_input(pipe);
+            context.report_changed_input();
             let unread = context.pipes.unread(pipe);
             let used = read.request.feed(unread);
             context.pipes.skip(pipe, used.unwrap_or(unread.len()));

@@ -78,6 +78,14 @@ impl Expander<'_, '_> {
             .writable(name)
             .map_err(|_| Halt::Error(format!("{name}: cannot unset: readonly variable")))?;
         let Some(subscript) = subscript else {
+            // A subshell doesn't have the variables that its parent's locals are hiding.
+            let bash = &self.shell.bash;
+            if bash.is_local(name)
+                && !bash.frames.iter().any(|frame| frame.shadows(name))
+                && (variable.exported || variable.local_depth != Some(bash.function_depth()))
+            {
+                self.warn("unsetting a local variable in a subshell");
+            }
             self.shell.unset(name, self.context);
             self.warn_if_hiding_export(name);
             if self.shell.variable(name, self.context).is_none() {

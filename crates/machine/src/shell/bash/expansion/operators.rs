@@ -231,11 +231,20 @@ impl Expander<'_, '_> {
 
         // `${text[@]:1}` takes a substring of a variable that isn't an array.
         let value = match &parameter {
-            Parameter::NamedWithAllIndices { name, .. }
+            Parameter::NamedWithAllIndices { name, concatenate }
                 if let Some(variable) = self.shell.find_variable(name, self.context)
                     && variable.array.is_none()
                     && !variable.is_unset =>
             {
+                let count = variable.value.chars().count() as u64;
+                let is_at_end =
+                    u64::try_from(offset) == Ok(count) && self.version() == Version::V4_2;
+                if offset.unsigned_abs() > count || is_at_end {
+                    return Ok(Value::List {
+                        items: Vec::new(),
+                        is_joined: *concatenate,
+                    });
+                }
                 Value::Text(variable.value.clone())
             }
             _ => value,

@@ -1,0 +1,95 @@
+//! Notices for changes to a file that's open.
+//!
+//! Input from a file is a copy, and output is appended by path. Real streams have their own offsets
+//! and follow a file when it's renamed, so the two differ if something else changes the file.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{
+    context::ProgramContext,
+    streams::{PipeId, Sink, Source},
+};
+use crate::files::Path;
+
+/// How much unread input to compare. Comparing all of it would make a `read` loop quadratic.
+const COMPARED_BYTES: usize = 256;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenFiles {
+    /// The path and original size of each file that was copied into a pipe.
+    inputs: BTreeMap<PipeId, (Path, usize)>,
+    /// The files that Bash opened with `>` instead of `>>`.
+    truncated: Vec<Path>,
+}
+
+impl OpenFiles {
+    pub fn is_empty(&self) -> bool {
+        self.inputs.is_empty() && self.truncated.is_empty()
+    }
+
+    pub fn add_input(&mut self, pipe: PipeId, path: Path, size: usize) {
+        self.inputs.insert(pipe, (path, size));
+    }
+
+    /// Returns the path and original size of the file that `pipe` is a copy of.
+    pub fn input(&self, pipe: PipeId) -> Option<&(Path, usize)> {
+        self.inputs.get(&pipe)
+    }
+
+    /// Stops watching `path`. Call this when a new file replaces it, which doesn't affect its readers.
+    pub fn forget_input(&mut self, path: &Path) {
+        self.inputs.retain(|_, (source, _)| source != path);
+    }
+
+    pub fn set_output_mode(&mut self, path: &Path, appends: bool) {
+        self.truncated.retain(|other| other != path);
+        if !appends {
+            self.truncated.push(path.clone());
+        }
+    }
+
+    /// Forgets the files that are no longer open.
+    pub fn retain(
+        &mut self,
+        has_reader: impl Fn(PipeId) -> bool,
+        has_writer: impl Fn(&Path) -> bool,
+    ) {
+        self.inputs.retain(|pipe, _| has_reader(*pipe));
+        self.truncated.retain(has_writer);
+    }
+}
+
+impl ProgramContext<'_> {
+    /// Shows a notice if standard input is a file that has changed since it was opened.
+    pub(crate) fn report_changed_input(&mut self) {
+        let Source::Pipe(pipe) = self.streams.input else {
+            return;
+        };
+        let unread = self.pipes.unread(pipe);
+        let next = &unread[..unread.len().min(COMPARED_BYTES)];
+        if let Some((path, size)) = self.pipes.files.input(pipe)
+            && let Ok(bytes) = self.files().read(path, &self.user)
+            && (bytes.len() != *size
+                || !bytes[size.saturating_sub(unread.len())..].starts_with(next))
+        {
+            self.console.notice_once(
+                "The input file changed while it was being read. This lab keeps reading the \
+                 original contents, but a real machine might read the new ones.",
+            );
+        }
+    }
+
+    /// Shows a notice if output is already going to `path`, unless both streams append.
+    pub(super) fn report_reopened_output(&mut self, path: &Path, appends: bool) {
+        if self.streams.has_sink(&Sink::File(path.clone()))
+            && (!appends || self.pipes.files.truncated.contains(path))
+        {
+            self.console.notice_once(
+                "This opens the same output file twice. On a real machine, the two streams would \
+                 overwrite each other. Combine them with 2>&1, or use >> for both.",
+            );
+        }
+    }
+}
