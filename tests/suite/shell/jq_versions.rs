@@ -327,7 +327,7 @@ fn approximated_results_come_with_a_notice() {
         (JQ_1_7, "_flatten(1)", "internal jq functions"),
         (JQ_1_5, "0 / 0", "NaN"),
         (JQ_1_5, "[-1] | implode", "an invalid code point"),
-        (JQ_1_5, r#""€a" | capture("(?<x>a)")"#, "non-ASCII text"),
+        (JQ_1_5, r#""€a" | capture("(?<x>€)")"#, "non-ASCII text"),
     ] {
         let output = run(preset, &format!("jq -n '{filter}'"));
         assert!(output.contains(cause), "{filter}: {output}");

@@ -45,7 +45,7 @@ def capture(re; flags): _match(re; "" + flags; "capture").found[].names;
 def capture($re): if $re | type == "array" then capture($re[0]; $re[1]) else capture($re; "") end;
 def scan($re): _match($re; "g"; "capture").found[] | if .groups == [] then .string else .groups end;
 def sub($re; f; flags): _match($re; _one(flags); "sub") as $m
-  | reduce ($m.found | reverse[]) as $x ($m.rest; $x.before + _one($x.names | f) + .);
+  | reduce ($m.found | reverse[]) as $x (""; $x.before + _one($x.names | f) + .) + $m.rest;
 def sub($re; f): sub($re; f; "");
 def gsub($re; f): sub($re; f; "g");
 def gsub($re; f; flags): sub($re; f; flags + "g");

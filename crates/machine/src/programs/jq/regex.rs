@@ -41,9 +41,18 @@ pub fn check(input: &Value, arguments: &[Value], version: Version) -> Result<(),
         .find(|it: char| it.len_utf8() > 2)
         .filter(|_| version == Version::V1_5)
         .unwrap_or(text.len());
+    let skipped = skipped_offsets(text, reliable_end);
     for Match { range, groups } in find_all(&matcher, text, flags, restarts(purpose, version)) {
-        let uses_offsets = purpose != "capture" || range.is_empty() || !groups.is_empty();
-        if uses_offsets && range.end > reliable_end {
+        let is_miscounted = if purpose == "capture" {
+            let mut ends = groups
+                .iter()
+                .filter_map(|group| group.end)
+                .chain(range.is_empty().then_some(range.end));
+            ends.any(|end| skipped.binary_search(&end).is_ok())
+        } else {
+            range.end > reliable_end
+        };
+        if is_miscounted {
             return Err("how version 1.5 miscounts non-ASCII text".to_owned());
         }
         if range.is_empty() && !allows_empty {
@@ -51,6 +60,23 @@ pub fn check(input: &Value, arguments: &[Value], version: Version) -> Result<(),
         }
     }
     Ok(())
+}
+
+/// Returns the offsets after `start` that jq 1.5 steps over, because it misreads the length of
+/// longer characters. It crashes if a group ends at one.
+fn skipped_offsets(text: &str, start: usize) -> Vec<usize> {
+    let mut skipped = Vec::new();
+    let mut offset = start;
+    while let Some(byte) = text.as_bytes().get(offset) {
+        let step = match byte {
+            ..0x80 => 1,
+            0x80..0xc0 => 4,
+            _ => 2,
+        };
+        skipped.extend(offset + 1..offset + step);
+        offset += step;
+    }
+    skipped
 }
 
 /// Returns an object with two fields. `found` lists each match, along with its groups and the text

@@ -88,8 +88,8 @@ impl Item {
         self.template().derive(self.value)
     }
 
-    /// Returns this item as the input of a second operand. If `first` followed a path, real jq doesn't
-    /// go back, so this item no longer has one.
+    /// Returns this item as the input of a second operand. jq doesn't restore the path after the
+    /// `first` operand, so the item loses its path if that operand read a key.
     pub fn after(self, first: &Self) -> Self {
         if self.selected() == first.selected() {
             self

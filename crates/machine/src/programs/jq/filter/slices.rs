@@ -10,6 +10,8 @@ use super::*;
 /// The array slices that a filter has taken so far.
 #[derive(Default)]
 pub struct Slices {
+    /// Whether any slice might start after its array's first element.
+    has_offset: bool,
     first_by_length: BTreeMap<usize, Value>,
     /// The lengths for which there have been at least two different slices.
     ambiguous_lengths: BTreeSet<usize>,
@@ -36,6 +38,7 @@ impl Interpreter<'_> {
             return;
         };
         let mut slices = self.slices.borrow_mut();
+        slices.has_offset |= key["start"].as_f64().is_some_and(|start| start != 0.0);
         let first = slices
             .first_by_length
             .entry(array.len())
@@ -51,7 +54,7 @@ impl Interpreter<'_> {
         let counts = values
             .into_iter()
             .map(|value| slices.count_ambiguous(value));
-        if !slices.ambiguous_lengths.is_empty() && counts.sum::<usize>() > 1 {
+        if slices.has_offset && !slices.ambiguous_lengths.is_empty() && counts.sum::<usize>() > 1 {
             self.warn("how jq can treat different slices of an array as equal");
         }
     }

@@ -44,6 +44,8 @@ pub struct Group<'a> {
     pub name: Option<&'a str>,
     /// `None` if the group wasn't part of the match.
     pub text: Option<&'a str>,
+    /// The byte offset where the group ends.
+    pub end: Option<usize>,
 }
 
 impl Matcher {
@@ -104,6 +106,7 @@ impl Matcher {
         let end = anchor.map_or(whole.end(), |anchor| anchor.start());
         let groups = groups.into_iter().map(|(name, found)| Group {
             name,
+            end: found.map(|found| found.end().min(end)),
             text: found.and_then(|found| text.get(found.start()..found.end().min(end))),
         });
         Some(Match {
