@@ -464,3 +464,15 @@ fn a_pipeline_replaces_pipestatus_unless_it_is_a_local_scalar() {
         );
     }
 }
+
+#[test]
+fn seconds_is_read_before_a_later_substitution_runs() {
+    let line = "SECONDS=0; echo $((SECONDS / 60)) $(sleep 60) $((SECONDS / 60))";
+    assert_eq!(run(BASH_5, line, true), "0 1\n");
+}
+
+#[test]
+fn quick_writes_finish_before_their_pipe_closes() {
+    let line = "set -o pipefail; for i in 1 2 3; do echo $i; done | head -1; echo $?";
+    assert_eq!(run(BASH_5, line, true), "1\n0\n");
+}

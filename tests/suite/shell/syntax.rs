@@ -1,5 +1,7 @@
 //! Tests for Bash syntax that's typed over several lines or that gets a notice.
 
+use hsm_dojo::host::Preset;
+
 use super::helpers::{
     BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_runs_with_warning, type_script,
 };
@@ -124,6 +126,11 @@ fn a_list_in_an_operand_warns_only_if_bash_could_merge_it() {
     }
 }
 
+fn assert_warns(preset: Preset, command: &str, expected: &str) {
+    let script = format!("{{ {command}; }} 2> /dev/null; echo ok");
+    assert_runs_with_warning(preset, &script, expected);
+}
+
 #[test]
 fn approximated_behavior_runs_with_a_warning() {
     for (preset, command, expected) in [
@@ -178,6 +185,22 @@ fn approximated_behavior_runs_with_a_warning() {
         (BASH_5, "for i in 1; do eval '! break'; done", "after !"),
         (BASH_5, ": <<< $(trap)", "the traps that Bash lists"),
         (BASH_5, "set -e; (! { false; })", "set -e in ( ! … )"),
+        (BASH_5, "set -e; x=$(< nope) || :", "when $(< file) fails"),
+        (
+            BASH_5,
+            "echo '#!bin/bash' > s; chmod +x s; ./s",
+            "bin/bash doesn't exist",
+        ),
+        (BASH_5, "(trap : EXIT; exec nope)", "after exec fails"),
+        (BASH_5, "read -t 1 < <(true)", "doesn't time out"),
+    ] {
+        assert_warns(preset, command, expected);
+    }
+}
+
+#[test]
+fn approximated_subshells_run_with_a_warning() {
+    for (preset, command, expected) in [
         (BASH_4, "cat <(trap)", "the traps that Bash lists"),
         (
             BASH_4,
@@ -217,8 +240,7 @@ fn approximated_behavior_runs_with_a_warning() {
         ),
         (BASH_5, "(set -e; (exit 3) || a[-9]=1)", "the exit status"),
     ] {
-        let script = format!("{{ {command}; }} 2> /dev/null; echo ok");
-        assert_runs_with_warning(preset, &script, expected);
+        assert_warns(preset, command, expected);
     }
 }
 
@@ -246,7 +268,7 @@ fn approximated_file_access_runs_with_a_warning() {
         ),
         ("[ -d /dev/shm ]", "fully simulate /dev/shm"),
     ] {
-        assert_runs_with_warning(BASH_5, &format!("{command}; echo ok"), expected);
+        assert_warns(BASH_5, command, expected);
     }
 }
 
@@ -269,9 +291,31 @@ fn approximated_variables_run_with_a_warning() {
         ("GROUPS=admin", "this change to GROUPS"),
         (": ${!BASH*}", "Bash's own variables"),
         ("set -a; f() { :; }", "exports functions"),
-        (r"IFS=$'\v' read x <<< $'a\v'", "a control character in IFS"),
+        (r"IFS=$'\v' read x <<< $'a\v'", "vertical tab in IFS"),
         ("declare -lu x", "combining -l and -u"),
     ] {
-        assert_runs_with_warning(BASH_5, &format!("{command}; echo ok"), expected);
+        assert_warns(BASH_5, command, expected);
     }
+}
+
+#[test]
+fn an_alias_can_use_assignments_and_other_aliases() {
+    for script in [
+        "alias v='A=ok printenv A'\nv",
+        "alias e=echo e2='e ok'\ne2",
+        "alias n='echo $(echo ok)'\nn",
+        "alias true='echo ok; true'\ntrue",
+    ] {
+        assert_prints_ok(BASH_5, script);
+    }
+    assert_runs_with_warning(
+        BASH_5,
+        "alias a=':; :'\na > f; echo ok",
+        "this alias combines",
+    );
+    assert_runs_with_warning(
+        BASH_5,
+        "f() { a; }\nalias a=:; echo ok",
+        "that a function uses",
+    );
 }

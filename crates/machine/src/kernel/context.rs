@@ -76,6 +76,8 @@ pub struct ProgramContext<'a> {
     pub directory: Path,
     /// The prefix of the enclosing shell's error messages, such as `-bash`.
     pub(crate) shell_prefix: String,
+    /// The value of `$$` in each of the session's shells.
+    pub(crate) shell_process_ids: Vec<u32>,
     pub(crate) streams: Streams,
     /// All of the session's pipes, not only this program's.
     pub(crate) pipes: Pipes,

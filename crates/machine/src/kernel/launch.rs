@@ -152,7 +152,11 @@ fn load_file(path: &str, user: &str, context: &ProgramContext) -> Result<Program
         Contents::Program { name, .. } => installed::find_file(context.world.extension(), name)
             .map(Program::new)
             .ok_or(LaunchError::Unsupported),
-        contents => load_script(path, contents.bytes(), context),
+        _ => load_script(
+            path,
+            files.read(&resolved, user).map_err(LaunchError::File)?,
+            context,
+        ),
     }
 }
 

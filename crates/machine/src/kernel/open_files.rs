@@ -43,11 +43,14 @@ impl OpenFiles {
         self.inputs.retain(|_, (source, _)| source != path);
     }
 
-    pub fn set_output_mode(&mut self, path: &Path, appends: bool) {
-        self.truncated.retain(|other| other != path);
-        if !appends {
-            self.truncated.push(path.clone());
+    pub fn add_truncated(&mut self, path: Path) {
+        if !self.truncated.contains(&path) {
+            self.truncated.push(path);
         }
+    }
+
+    pub fn forget_output(&mut self, path: &Path) {
+        self.truncated.retain(|other| other != path);
     }
 
     /// Forgets the files that are no longer open.
@@ -83,9 +86,8 @@ impl ProgramContext<'_> {
 
     /// Shows a notice if output is already going to `path`, unless both streams append.
     pub(super) fn report_reopened_output(&mut self, path: &Path, appends: bool) {
-        if self.streams.has_sink(&Sink::File(path.clone()))
-            && (!appends || self.pipes.files.truncated.contains(path))
-        {
+        let is_current = self.streams.has_sink(&Sink::File(path.clone()));
+        if (is_current && !appends) || self.pipes.files.truncated.contains(path) {
             self.console.notice_once(
                 "This opens the same output file twice. On a real machine, the two streams would \
                  overwrite each other. Combine them with 2>&1, or use >> for both.",

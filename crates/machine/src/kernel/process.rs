@@ -6,7 +6,7 @@ use super::{
     program::Program,
     streams::{PipeId, Sink, Source, Streams},
 };
-use crate::shell::Shell;
+use crate::{shell::Shell, system::flavour::Flavour};
 
 /// Identifies a process within a session. A new process gets a higher ID than any running one.
 pub type ProcessId = u32;
@@ -90,6 +90,25 @@ impl Processes {
                 .flat_map(Shell::saved_streams);
             process.streams.has_sink(sink) || saved.any(|streams| streams.has_sink(sink))
         })
+    }
+
+    /// Tells the parent of `id` that it's exiting, if the parent is a Bash shell that writes to a pipe.
+    pub fn report_to_piped_shell(&mut self, id: ProcessId, has_failed_write: bool) {
+        let Some(child) = self.get(id) else {
+            return;
+        };
+        let (name, output) = (child.program.name(), child.streams.output.clone());
+        if let Some(index) = child.parent.and_then(|parent| self.index(parent))
+            && let Process {
+                program: Program::Shell(shell),
+                streams,
+                ..
+            } = &mut self.0[index]
+            && shell.flavour() == Flavour::Linux
+            && matches!(streams.output, Sink::Pipe(_))
+        {
+            shell.record_piped_child(name, streams.output == output, has_failed_write);
+        }
     }
 
     /// Makes the parent of each background process that reads one of `pipes` wait for it.

@@ -19,6 +19,9 @@ use crate::{Machine, World};
 /// The exit status of a program that was stopped with Ctrl-C (128 + `SIGINT`).
 pub const INTERRUPTED: i32 = 130;
 
+/// The exit status of a program that writes to a closed pipe (128 + `SIGPIPE`).
+pub(crate) const BROKEN_PIPE: i32 = 141;
+
 /// The read-only context that a program receives when the session queries it between events.
 #[derive(Clone, Copy)]
 pub struct View<'a> {

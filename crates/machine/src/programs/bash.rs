@@ -201,6 +201,9 @@ impl Bash {
 /// Creates a shell that will run the script in `file`. If the file is unreadable or binary, prints
 /// an error and returns the exit status.
 fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
+    if file == "/dev/stdin" {
+        return Err(context.report_unsupported("bash /dev/stdin"));
+    }
     let found = context
         .search_path()
         .find_script(file, context)
@@ -208,6 +211,13 @@ fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
     let contents = context.consume(found.as_deref().unwrap_or(file));
     let (message, status) = match contents.map(String::from_utf8) {
         Ok(Ok(text)) if !looks_binary(&text) => {
+            if let Some(path) = found
+                && text.contains("BASH_SOURCE")
+            {
+                context
+                    .console
+                    .notice(format!("On a real machine, BASH_SOURCE would be {path}."));
+            }
             return Ok(Shell::for_script(file, &text, context));
         }
         Ok(_) => ("cannot execute binary file", 126),

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
-    shell::BASH_PROCESS_ID,
     system::running,
 };
 
@@ -24,7 +23,10 @@ impl SimpleProgram for Kill {
             context.print_error_line(USAGE);
             return 2;
         }
-        if pids.iter().any(|pid| pid.parse() == Ok(BASH_PROCESS_ID)) {
+        if pids.iter().any(|pid| {
+            pid.parse()
+                .is_ok_and(|id| context.shell_process_ids.contains(&id))
+        }) {
             return context.report_unsupported("sending a signal to the shell itself");
         }
 

@@ -166,7 +166,10 @@ impl Printer<'_> {
                         self.next_argument().unwrap_or_default(),
                         EscapeDialect::Argument,
                     );
-                    self.output.extend(conversion.format_bytes(&bytes));
+                    // Bash 4.2 doesn't pad an empty argument.
+                    if !bytes.is_empty() || self.version == BashVersion::V5_2 {
+                        self.output.extend(conversion.format_bytes(&bytes));
+                    }
                     if continues {
                         continue;
                     }

@@ -11,6 +11,8 @@
 mod scheduler;
 mod status;
 
+use std::num::NonZeroU32;
+
 use dojo_base::{
     console::Console,
     crypto::{Job, JobOutput},
@@ -25,7 +27,10 @@ use super::{
     program::{Program, SavedProgram},
     streams::{Pipes, Sink, Streams},
 };
-use crate::{Extension, InstalledProgram, World, system::machine::MachineId};
+use crate::{
+    Extension, InstalledProgram, World,
+    system::{flavour::Flavour, machine::MachineId},
+};
 
 /// The kind of program at the root of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +53,8 @@ pub struct Session {
     first: FirstProgram,
     processes: Processes,
     pipes: Pipes,
+    /// How many child shells and subshells have been started.
+    shell_count: u32,
     /// The [data derived from environment variables](World::variable_set) for a program that runs
     /// without a shell. The front end supplies it, so it isn't saved.
     derived: Value,
@@ -65,6 +72,8 @@ pub struct SavedSession<P = SavedProgram> {
     processes: Vec<SavedProcess>,
     #[serde(default, skip_serializing_if = "Pipes::is_unused")]
     pipes: Pipes,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    shell_count: Option<NonZeroU32>,
 }
 
 impl Serialize for Session {
@@ -79,6 +88,7 @@ impl Serialize for Session {
                 .collect(),
             processes: self.processes.to_saved(),
             pipes: self.pipes.clone(),
+            shell_count: NonZeroU32::new(self.shell_count),
         };
         saved.serialize(serializer)
     }
@@ -100,6 +110,7 @@ impl SavedSession {
             first: self.first,
             processes: Processes::from_saved(programs, self.processes)?,
             pipes: self.pipes,
+            shell_count: self.shell_count.map_or(0, NonZeroU32::get),
             derived: Value::Null,
         })
     }
@@ -120,6 +131,7 @@ impl Session {
             first,
             processes: Processes::default(),
             pipes: Pipes::default(),
+            shell_count: 0,
             derived,
         }
     }
@@ -206,6 +218,14 @@ impl Session {
     /// Sends Ctrl-C to every process that isn't waiting for children.
     pub fn interrupt(&mut self, world: &mut dyn World, console: &mut Console) {
         let ids: Vec<_> = self.processes.leaves().map(|process| process.id).collect();
+        for process in &mut self.processes.0 {
+            if let Program::Shell(shell) = &mut process.program
+                && shell.flavour() == Flavour::Linux
+                && !ids.contains(&process.id)
+            {
+                shell.record_interrupt();
+            }
+        }
         for id in ids {
             self.step(id, Event::Interrupt, world, console);
         }

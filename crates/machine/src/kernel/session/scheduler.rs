@@ -16,10 +16,12 @@ use crate::{
         context::{Launch, PipelineStage, ProgramContext, Variables},
         process::{PendingEvent, Process, ProcessId},
         program::Program,
+        run::BROKEN_PIPE,
         streams::{PipeId, Sink, Source, Streams},
     },
     shell::{BashVersion, Shell},
     system::{
+        flavour::Flavour,
         greeting,
         machine::{Machine, MachineId},
     },
@@ -37,9 +39,6 @@ const PROCESSES_MAX: usize = 128;
 
 /// The exit status of a command that can't start because of [`PROCESSES_MAX`].
 const CANNOT_FORK: i32 = 254;
-
-/// The exit status of a program that writes to a closed pipe (128 + `SIGPIPE`).
-const BROKEN_PIPE: i32 = 141;
 
 /// The scheduler's next step for a process.
 #[derive(Clone, Copy)]
@@ -314,7 +313,10 @@ impl Session {
                 self.log_in(parent, machine, world, console);
             }
             None => match result.outcome {
-                Outcome::Exited(status) => self.exit(id, status, world, console),
+                Outcome::Exited(status) => {
+                    self.processes.report_to_piped_shell(id, result.broken_pipe);
+                    self.exit(id, status, world, console);
+                }
                 Outcome::Running if result.broken_pipe => {
                     self.exit(id, BROKEN_PIPE, world, console);
                 }
@@ -375,6 +377,12 @@ impl Session {
                 .shell_of(id)
                 .map(|shell| shell.error_prefix(version))
                 .unwrap_or_default(),
+            shell_process_ids: self
+                .processes
+                .iter()
+                .filter_map(|process| process.program.as_shell())
+                .map(Shell::process_id)
+                .collect(),
             streams: std::mem::take(&mut self.processes.0[index].streams),
             pipes_with_writers: self
                 .pipes
@@ -413,6 +421,12 @@ impl Session {
             stage.program.load(world.extension());
             if let Program::Shell(shell) = &mut stage.program {
                 shell.inherit(std::mem::take(&mut stage.variables), world);
+                if shell.flavour() == Flavour::Linux
+                    && let Some(outer) = parent.and_then(|id| self.processes.shell_of(id))
+                {
+                    self.shell_count = self.shell_count.wrapping_add(1);
+                    shell.start_process(self.shell_count, outer.process_id());
+                }
             }
 
             self.processes.0.push(Process {

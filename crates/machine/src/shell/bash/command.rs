@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use dojo_base::SIMULATOR;
 
 use super::{
-    Expander, Halt, Mode, Shell, Version,
+    Expander, Halt, Shell, Version,
     built_ins::{Invocation, report_no_effect},
     command_words::{check_subscripts, expand_assignments, expand_words, warn_about_array_order},
     frame::Frame,
@@ -23,9 +23,6 @@ use crate::{
     support::wording,
 };
 
-/// The definition of the `ll` alias, which Amazon Linux predefines for interactive shells.
-pub const LL_ALIAS: &str = "ls -l --color=auto";
-
 impl Shell {
     pub(super) fn run_command(
         &mut self,
@@ -34,26 +31,9 @@ impl Shell {
     ) -> Result<Flow, Halt> {
         self.current_frame().set_line(command.line);
 
-        let mut raw_words = command.words;
-        if let Some(alias) = raw_words.first().and_then(|name| self.alias(name)) {
-            if alias.contains(['\'', '"', ';', '|', '&', '<', '>']) {
-                // The alias contains shell syntax beyond plain words, so it has to be parsed.
-                let text = substitute_alias(alias, &raw_words);
-                if let Some(streams) = self.open_redirections(&command.redirections, 0, context)? {
-                    let outer = std::mem::replace(&mut context.streams, streams);
-                    self.bash
-                        .frames
-                        .push(Frame::restoring(Script::default(), outer));
-                    self.load_script(&text, context);
-                } else if text.ends_with('}') && Version::of(context) == Version::V4_2 {
-                    // As for any other group, the failure doesn't trigger `set -e`.
-                    self.bash.errexit_applies = false;
-                }
-                return Ok(Flow::Continue);
-            }
-            raw_words.splice(..1, alias.split_whitespace().map(String::from));
-        }
-
+        let Some(raw_words) = self.expand_alias(&command, context)? else {
+            return Ok(Flow::Continue);
+        };
         check_subscripts(&raw_words)?;
         self.bash.is_expanding_words = true;
         let mut expander = Expander::new(self, context);
@@ -107,7 +87,8 @@ impl Shell {
         let Some((name, arguments)) = words.split_first() else {
             // With no command name, the exit status comes from the last command substitution, or is
             // 0 if there wasn't one.
-            if substitutions_used == 0 {
+            let mut results = self.bash.substitutions.iter().take(substitutions_used);
+            if results.all(|result| context.pipes.find_path(result).is_some()) {
                 self.status = 0;
             }
             return Ok(Flow::Continue);
@@ -157,17 +138,6 @@ impl Shell {
 
     pub(super) fn runs_in_shell(&self, name: &str) -> bool {
         self.bash.functions.contains_key(name) || Self::is_shell_built_in(name)
-    }
-
-    pub(super) fn alias(&self, name: &str) -> Option<&str> {
-        let is_script = matches!(self.bash.mode.original(), Mode::Script(_));
-        if is_script && !self.bash.has_named_option("expand_aliases") {
-            return None;
-        }
-        if let Some(definition) = self.bash.aliases.get(name) {
-            return Some(definition);
-        }
-        (name == "ll" && self.bash.is_interactive()).then_some(LL_ALIAS)
     }
 
     /// Pushes a frame for a function call. The assignments before the function's name, as in
@@ -297,16 +267,4 @@ fn is_bare_exec(name: &str, arguments: &[String]) -> bool {
         "command" => arguments == ["exec"] || arguments == ["exec", "--"],
         _ => false,
     }
-}
-
-/// Joins `words` into a command line, replacing the first word with the alias `definition`.
-fn substitute_alias(definition: &str, words: &[String]) -> String {
-    // An alias such as `ls='ls -l'` would expand forever. Only the first word is alias-expanded, so
-    // putting `command` in front stops the recursion.
-    let is_recursive = definition.split_whitespace().next() == Some(words[0].as_str());
-    let prefix = if is_recursive { "command" } else { "" };
-
-    let mut parts = vec![prefix, definition];
-    parts.extend(words[1..].iter().map(String::as_str));
-    parts.join(" ")
 }

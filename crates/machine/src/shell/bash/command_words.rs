@@ -5,7 +5,7 @@ use super::{
     built_ins::is_declaration,
     expansion::{escape_subscript, has_brace_expansion},
     script::Assignment,
-    variables::{is_identifier, mentions, split_reference},
+    variables::{Variable, is_identifier, mentions, split_reference},
 };
 
 /// Fails for a declaration such as `local a[i + 1]=x`, which would be split inside its subscript.
@@ -95,8 +95,23 @@ pub fn expand_assignments(
     assignments: &[Assignment],
     is_permanent: bool,
 ) -> Result<Vec<(String, String)>, Halt> {
-    let mut variables = Vec::new();
     let mut previous = Vec::new();
+    let result = assign_each(expander, assignments, is_permanent, &mut previous);
+    // A substitution inherits the values, and restarting the step restores them afterward.
+    if !result.as_ref().is_err_and(Halt::restarts_step) {
+        expander.shell.restore_variables(previous, expander.context);
+    }
+    result
+}
+
+/// Performs the assignments, and adds the earlier state of each temporary variable to `previous`.
+fn assign_each(
+    expander: &mut Expander,
+    assignments: &[Assignment],
+    is_permanent: bool,
+    previous: &mut Vec<(String, Option<Variable>)>,
+) -> Result<Vec<(String, String)>, Halt> {
+    let mut variables = Vec::new();
     for Assignment {
         name,
         subscript,
@@ -158,6 +173,5 @@ pub fn expand_assignments(
             }
         }
     }
-    expander.shell.restore_variables(previous, expander.context);
     Ok(variables)
 }

@@ -1,6 +1,6 @@
 //! The tests in `[[ ... ]]` and `case`.
 
-use super::{Expander, Halt, Shell, Version, arithmetic, variables::split_reference};
+use super::{Expander, Halt, Shell, Version, arithmetic, script::Step, variables::split_reference};
 use crate::{kernel::context::ProgramContext, programs::test};
 
 impl Shell {
@@ -20,6 +20,32 @@ impl Shell {
             }
         }
         Ok(None)
+    }
+
+    /// Applies any `!`, `&&`, or `||` that follows a test. `$?` doesn't change until the whole
+    /// `[[ ... ]]` has a result.
+    pub(super) fn finish_test(&mut self, mut status: i32) {
+        let frame = self.current_frame();
+        let start = frame.next;
+        loop {
+            match frame.script.get(frame.next) {
+                Some(Step::Not) => status = i32::from(status == 0),
+                Some(&Step::JumpUnless(needs_success, target)) if target > frame.next => {
+                    if (status == 0) != needs_success {
+                        frame.next = target;
+                        continue;
+                    }
+                }
+                _ => break,
+            }
+            frame.next += 1;
+        }
+        let has_more_tests = matches!(frame.script.get(frame.next), Some(Step::Test(_)));
+        // Scripts in older saves have no `Step::CheckStatus` to apply `set -e`.
+        self.bash.errexit_applies = frame.next == start && !has_more_tests;
+        if !has_more_tests {
+            self.status = status;
+        }
     }
 
     /// Evaluates one test in `[[ ... ]]` and returns its exit status.

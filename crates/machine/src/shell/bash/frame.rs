@@ -80,6 +80,9 @@ pub struct Frame {
     /// the command that ran it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line_offset: Option<usize>,
+    /// The `line_offset` of the text that contains this group or subshell.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    outer_line_offset: Option<usize>,
 }
 
 impl Frame {
@@ -107,6 +110,7 @@ impl Frame {
             saved_pipe_statuses: Vec::new(),
             predates_error_trap: false,
             line_offset: None,
+            outer_line_offset: None,
         }
     }
 
@@ -124,7 +128,12 @@ impl Frame {
     }
 
     pub fn set_line(&mut self, line: usize) {
-        self.line = line.saturating_add(self.line_offset.unwrap_or(0));
+        self.line = line.saturating_add(self.line_offset.or(self.outer_line_offset).unwrap_or(0));
+    }
+
+    /// Numbers this frame's lines in the same way as those of `outer`, which contains its text.
+    pub fn inherit_line_offset(&mut self, outer: &Self) {
+        self.outer_line_offset = outer.line_offset.or(outer.outer_line_offset);
     }
 
     pub fn is_function(&self) -> bool {
@@ -144,9 +153,13 @@ impl Frame {
         }
     }
 
+    fn last_step(&self) -> Option<&Step> {
+        self.script.get(self.next.checked_sub(1)?)
+    }
+
     /// Returns the step that ran last, if it's a simple command.
     pub fn last_command(&self) -> Option<&CommandStep> {
-        match self.script.get(self.next.checked_sub(1)?)? {
+        match self.last_step()? {
             Step::Command(command) => Some(command),
             _ => None,
         }
@@ -154,11 +167,7 @@ impl Frame {
 
     /// Returns `true` if the step that ran last redirects `descriptor`.
     pub fn redirects(&self, descriptor: u8) -> bool {
-        match self
-            .next
-            .checked_sub(1)
-            .and_then(|last| self.script.get(last))
-        {
+        match self.last_step() {
             Some(
                 Step::Command(CommandStep { redirections, .. }) | Step::Group(_, redirections),
             ) => redirections.iter().any(|it| it.applies_to(descriptor)),

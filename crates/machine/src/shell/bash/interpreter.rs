@@ -4,7 +4,7 @@
 use dojo_base::program::Outcome;
 
 use super::{Expander, Frame, Halt, Shell, Version, arithmetic, script::Step};
-use crate::kernel::{context::ProgramContext, run::INTERRUPTED};
+use crate::kernel::context::ProgramContext;
 
 const FOREGROUND_NOTICE: &str = "In a real shell, a trailing & runs the command in the background. \
     In this lab, the command runs in the foreground, so the prompt returns when the command \
@@ -89,6 +89,7 @@ impl Shell {
         self.report_untraced(&step, context);
         let depth = self.bash.frames.len();
         let had_error_trap = self.has_error_trap();
+        let random = self.bash.random;
         let result = self.run_step(step, context);
         if self.bash.frames.len() > depth {
             self.bash.frames[depth - 1].predates_error_trap = !had_error_trap;
@@ -100,10 +101,14 @@ impl Shell {
         let flow = match result {
             Ok(flow) => {
                 self.bash.substitutions.clear();
+                self.bash.times_before_substitution.clear();
                 self.bash.undo_log.clear();
                 flow
             }
             Err(halt) => {
+                if halt.restarts_step() {
+                    self.bash.random = random;
+                }
                 self.handle_halt(halt, context);
                 Flow::Continue
             }
@@ -177,10 +182,10 @@ impl Shell {
                 self.status = status;
                 let bytes = context.pipes.take(pipe);
                 context.report_invalid_utf_8("command substitution", &bytes);
-                let output = String::from_utf8_lossy(&bytes)
-                    .trim_end_matches('\n')
-                    .replace('\0', "");
-                self.bash.substitutions.push(output);
+                let output = String::from_utf8_lossy(&bytes).replace('\0', "");
+                self.bash
+                    .substitutions
+                    .push(output.trim_end_matches('\n').to_owned());
             }
             None => {
                 let failure = statuses.iter().rfind(|status| **status != 0);
@@ -191,9 +196,7 @@ impl Shell {
                 }
             }
         }
-        if status == INTERRUPTED {
-            self.interrupt(context);
-        }
+        self.handle_signals(status, context);
     }
 
     pub(super) fn current_frame(&mut self) -> &mut Frame {
@@ -221,7 +224,9 @@ impl Shell {
             Step::Group(script, redirections) => {
                 if let Some(streams) = self.open_redirections(&redirections, 0, context)? {
                     let outer = std::mem::replace(&mut context.streams, streams);
-                    self.bash.frames.push(Frame::restoring(script, outer));
+                    let mut frame = Frame::restoring(script, outer);
+                    frame.inherit_line_offset(self.current_frame());
+                    self.bash.frames.push(frame);
                 } else {
                     self.warn_about_failed_redirection(context);
                     self.bash.errexit_applies = Version::of(context) == Version::V5_2;
@@ -265,7 +270,8 @@ impl Shell {
             }
             Step::Test(words) => {
                 self.bash.is_expanding_words = true;
-                self.status = self.run_test(&words, context)?;
+                let status = self.run_test(&words, context)?;
+                self.finish_test(status);
             }
             Step::Arithmetic(expression) => {
                 let result = self.run_arithmetic(&expression, context)?;

@@ -92,7 +92,13 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<(), Halt> {
         match self.run_arithmetic(expression, context)? {
-            Some(result) => self.status = i32::from(result == 0),
+            // The condition branches without changing `$?`.
+            Some(result) => {
+                let frame = self.current_frame();
+                if let Some(&Step::JumpUnless(_, end)) = frame.script.get(frame.next) {
+                    frame.next = if result == 0 { end } else { frame.next + 1 };
+                }
+            }
             None => self.fail_loop(),
         }
         Ok(())

@@ -9,6 +9,7 @@
 //!
 //! This file defines the shell's state, handles input, and prints the shell's own error messages.
 
+mod aliases;
 mod arithmetic;
 mod array;
 mod assignment;
@@ -29,6 +30,7 @@ mod locale;
 mod loops;
 mod parser;
 mod predefined;
+mod process;
 pub mod quoting;
 mod recovery;
 mod redirections;
@@ -60,8 +62,8 @@ use serde::{Deserialize, Serialize};
 pub(crate) use self::version::Version;
 use self::{
     array::Key, built_ins::PendingRead, call_stack::Call, expansion::Expander, frame::Frame,
-    halt::Halt, interpreter::FRAMES_MAX, script::Script, subshells::SubshellKind,
-    substitution::PendingReader, variables::Variable,
+    halt::Halt, interpreter::FRAMES_MAX, process::ProcessState, script::Script,
+    subshells::SubshellKind, substitution::PendingReader, variables::Variable,
 };
 use super::Shell;
 use crate::{
@@ -72,9 +74,6 @@ use crate::{
     },
     system::machine::{Machine, MachineId},
 };
-
-/// The value of `$$` in every shell.
-pub const PROCESS_ID: u32 = 3347;
 
 /// How a shell was started, which determines whether it's interactive and which name it uses in
 /// error messages.
@@ -114,6 +113,8 @@ impl Mode {
 pub(super) struct Bash {
     #[serde(rename = "purpose")]
     mode: Mode,
+    #[serde(skip_serializing_if = "is_default")]
+    process: ProcessState,
     pub variables: BTreeMap<String, Variable>,
     aliases: BTreeMap<String, String>,
     functions: BTreeMap<String, Script>,
@@ -162,6 +163,9 @@ pub(super) struct Bash {
     /// The value of `$?` before each of the current step's command substitutions ran.
     #[serde(rename = "statuses")]
     statuses_before_substitution: Vec<i32>,
+    /// The time before each of the current step's substitutions ran.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    times_before_substitution: Vec<LabTime>,
     /// Standard error for the substitution that's about to start, if it's inside a redirection.
     #[serde(skip)]
     substitution_errors: Option<Sink>,
@@ -238,15 +242,15 @@ pub(super) struct Bash {
     #[serde(skip_serializing_if = "Not::not")]
     is_before_first_command: bool,
     /// How many letters of the current argument `getopts` has handled.
-    #[serde(skip_serializing_if = "is_zero")]
+    #[serde(skip_serializing_if = "is_default")]
     option_offset: usize,
     /// The reading of the lab's clock, in seconds, at which `SECONDS` was 0.
-    #[serde(skip_serializing_if = "is_zero")]
+    #[serde(skip_serializing_if = "is_default")]
     seconds_origin: i64,
 }
 
-fn is_zero<T: Default + PartialEq>(number: &T) -> bool {
-    *number == T::default()
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 impl Bash {
@@ -297,6 +301,8 @@ impl Bash {
         // A substitution is parsed separately, so its line numbers start over.
         if self.capture.is_some() {
             frame.line_offset = self.frames.last().map(|outer| outer.line.saturating_sub(1));
+        } else if let Some(outer) = self.frames.last() {
+            frame.inherit_line_offset(outer);
         }
         // A subshell can use `local` and `return` wherever its parent can.
         if let Some(function) = self.function_frame() {

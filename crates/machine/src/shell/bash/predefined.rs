@@ -1,5 +1,7 @@
 //! The variables that Bash provides, such as `PWD` and `PIPESTATUS`. They're computed on demand.
 
+use dojo_base::clock::LabTime;
+
 use super::{
     Expander, Shell, Version,
     built_ins::report_no_effect,
@@ -31,7 +33,7 @@ pub fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContex
 /// Variables that Bash maintains. Each has its own rules for assignments, attributes, and `unset`.
 const MAINTAINED: &str = "BASH_SOURCE BASH_VERSINFO FUNCNAME GROUPS LINENO PIPESTATUS SECONDS";
 
-/// The rest of the variables that Bash sets without exporting them.
+/// Simulated variables that `${!prefix*}` can't list, because they're computed on demand.
 const OTHER_NAMES: &str =
     "BASH_VERSION EUID HOSTNAME HOSTTYPE IFS OPTERR OPTIND OSTYPE PPID PS4 RANDOM UID";
 
@@ -88,7 +90,7 @@ impl Shell {
                     context.uid_of(&context.user)?.to_string(),
                 ));
             }
-            "PPID" => return Some(read_only_integer("3186".to_owned())),
+            "PPID" => return Some(read_only_integer(self.parent_process_id().to_string())),
             "BASH" => "/bin/bash".to_owned(),
             "BASH_VERSION" => version.text(),
             "HOSTNAME" => context.machine().full_host_name(),
@@ -107,10 +109,7 @@ impl Shell {
             }
             "OSTYPE" => "linux-gnu".to_owned(),
             "PS4" => "+ ".to_owned(),
-            "SECONDS" => {
-                let seconds = clock_seconds(context).wrapping_sub(self.bash.seconds_origin);
-                seconds.to_string()
-            }
+            "SECONDS" => self.seconds_at(context.now()).to_string(),
             // Use `system_variable` instead of `variable`, which also searches the context's copy
             // of the exported variables. That copy can still hold a variable that was just unset.
             _ => return context.system_variable(name).map(Variable::new_exported),
@@ -118,9 +117,13 @@ impl Shell {
         Some(Variable::new(value))
     }
 
+    pub(super) fn seconds_at(&self, time: LabTime) -> i64 {
+        clock_seconds(time).wrapping_sub(self.bash.seconds_origin)
+    }
+
     /// Makes `SECONDS` count up from `seconds`.
     pub(super) fn set_seconds(&mut self, seconds: i64, context: &ProgramContext) {
-        self.bash.seconds_origin = clock_seconds(context).wrapping_sub(seconds);
+        self.bash.seconds_origin = clock_seconds(context.now()).wrapping_sub(seconds);
     }
 }
 
@@ -131,6 +134,6 @@ fn read_only_integer(value: String) -> Variable {
     }
 }
 
-fn clock_seconds(context: &ProgramContext) -> i64 {
-    (context.now().micros() / 1_000_000).cast_signed()
+fn clock_seconds(time: LabTime) -> i64 {
+    (time.micros() / 1_000_000).cast_signed()
 }

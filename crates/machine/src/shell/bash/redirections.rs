@@ -200,21 +200,26 @@ fn open_file(
     // If a later substitution has restarted the step, it might have written to the file.
     let is_reopening = expander.substitutions_used < expander.shell.bash.substitutions.len();
     let context = &mut *expander.context;
+    // The session doesn't notice that a built-in has closed its file until the shell pauses.
+    let target = context.resolve(path);
+    let has_target = |streams: &Streams| streams.has_sink(&Sink::File(target.clone()));
+    if !has_target(&context.streams) && !expander.shell.saved_streams().any(has_target) {
+        context.pipes.files.forget_output(&target);
+    }
     let sink = context.open_output(path, appends || is_reopening)?;
-    if let Sink::File(target) = &sink {
-        context.pipes.files.set_output_mode(target, appends);
+    if matches!(sink, Sink::File(_)) && !appends {
+        context.pipes.files.add_truncated(target.clone());
         // `< file > file` empties the file before the command can read it.
         if let Source::Pipe(pipe) = input
-            && !appends
             && input != context.streams.input
             && context
                 .pipes
                 .files
                 .input(pipe)
-                .is_some_and(|(source, _)| source == target)
+                .is_some_and(|(source, _)| *source == target)
         {
             context.pipes.take(pipe);
-            context.pipes.files.forget_input(target);
+            context.pipes.files.forget_input(&target);
         }
     }
     Ok(sink)

@@ -1,10 +1,14 @@
 //! Prepares a new Bash process to run its script or show its first prompt.
 
-use super::{Mode, Shell, Version, variables::Variable};
+use super::{Mode, Shell, Version, built_ins::report_no_effect, variables::Variable};
 use crate::kernel::context::ProgramContext;
 
-/// The `PATH` that Bash uses if it doesn't inherit one.
-const FALLBACK_PATH: &str = "/usr/local/bin:/usr/bin";
+/// The variables that Bash sets if it doesn't inherit them.
+const FALLBACKS: [(&str, &str); 3] = [
+    ("PATH", "/usr/local/bin:/usr/bin"),
+    ("SHELL", "/bin/bash"),
+    ("TERM", "dumb"),
+];
 
 const POSIX_NOTICE: &str = "On a real machine, sh runs in POSIX mode, which is stricter about \
     syntax and errors. This lab runs regular Bash instead.";
@@ -29,12 +33,15 @@ impl Shell {
         let Some(mut text) = self.bash.pending_input.take() else {
             return;
         };
-        if let Some((first_line, _)) = text.split_once('\n')
-            && first_line.starts_with("#!")
-            && first_line.ends_with('\r')
+        report_bad_interpreter(&text, context);
+        if self
+            .variable("BASH_ENV", context)
+            .is_some_and(|it| !it.is_empty())
         {
-            context.console.notice_once(LINE_ENDINGS_NOTICE);
+            report_no_effect("BASH_ENV", context);
         }
+        self.bash.variables.remove("PS1");
+        self.bash.variables.remove("PS2");
         // At the end of a file, a backslash is a line continuation.
         if text.ends_with('\\') && !self.bash.runs_command_string {
             text.push('\n');
@@ -46,7 +53,7 @@ impl Shell {
 
     /// Replaces the inherited variables that Bash sets for itself.
     fn reset_variables(&mut self, context: &ProgramContext) {
-        for name in ["IFS", "OPTIND", "PPID", "PWD"] {
+        for name in ["IFS", "OPTERR", "OPTIND", "PPID", "PWD"] {
             self.bash.variables.remove(name);
         }
         // Without the machine's default variables, programs would get no `PWD` at all.
@@ -62,12 +69,27 @@ impl Shell {
         if !has_previous_directory || Version::of(context) == Version::V4_2 {
             self.bash.variables.remove("OLDPWD");
         }
-        if self.variable("PATH", context).is_none() {
-            self.store(
-                "PATH",
-                Some(Variable::new(FALLBACK_PATH.to_owned())),
-                context,
-            );
+        for (name, value) in FALLBACKS {
+            if self.variable(name, context).is_none() {
+                self.store(name, Some(Variable::new(value.to_owned())), context);
+            }
         }
+    }
+}
+
+/// Shows a notice if a real machine couldn't use the `#!` line in `script`.
+fn report_bad_interpreter(script: &str, context: &mut ProgramContext) {
+    let Some((line, _)) = script.strip_prefix("#!").and_then(|it| it.split_once('\n')) else {
+        return;
+    };
+    if line.ends_with('\r') {
+        context.console.notice_once(LINE_ENDINGS_NOTICE);
+    } else if let Some(path) = line.split_whitespace().next()
+        && !matches!(path.rsplit_once('/'), Some(("/bin" | "/usr/bin", _)))
+    {
+        context.console.notice_once(format!(
+            "This script's #! line wouldn't work on a real machine, because {path} doesn't exist. \
+             Use #!/bin/bash instead."
+        ));
     }
 }

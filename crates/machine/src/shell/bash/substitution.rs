@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Halt, Shell, Version, compiler,
+    Halt, Shell, Version, compiler, format_warning,
     frame::Frame,
     parser::{
         self, ParseError, Program,
@@ -59,7 +59,7 @@ impl Shell {
         let mut stage = self.subshell(kind, script, streams, Version::of(context));
         set_substitution_tested(&mut stage, self.is_substitution_tested());
         context.launch = Some(Launch::Programs(vec![stage]));
-        self.rewind_for_substitution();
+        self.rewind_for_substitution(context);
     }
 
     /// Returns `true` if the substitution being expanded is part of a condition. A condition doesn't
@@ -82,7 +82,10 @@ impl Shell {
         let text = text.trim_start();
         let mut program = parser::parse(text, Version::of(context));
         if let Some(step) = bare_input(&mut program) {
-            step.words = vec!["command".to_owned(), "cat".to_owned()];
+            step.words = vec!["/bin/cat".to_owned()];
+            if let [read @ Step::Command(_), Step::Boundary] = &*compiler::compile(&program, text) {
+                return Ok(self.file_reading_script(read.clone(), Version::of(context)));
+            }
         }
         self.warn_about_open_document(&program, context);
         match program.error {
@@ -90,6 +93,21 @@ impl Shell {
             None if program.statements.is_empty() => Ok([Step::SetStatus(0)].into()),
             _ => Ok(compiler::compile(&program, text)),
         }
+    }
+
+    /// Returns the script for `$(< file)`. It's a condition, so a failure doesn't trigger a second
+    /// `ERR` trap.
+    fn file_reading_script(&self, read: Step, version: Version) -> Script {
+        let mut steps = vec![Step::Condition(2), read];
+        if version == Version::V5_2 && self.bash.options.contains(['e', 'u']) {
+            let reason =
+                "With set -e or -u, Bash 5.2 can exit when $(< file) fails, even in a condition.";
+            steps.extend([
+                Step::JumpUnless(false, 4),
+                Step::Notice(format_warning(reason)),
+            ]);
+        }
+        steps.into()
     }
 
     /// Like [`Self::start_substitution`], for `<(...)`.
@@ -118,7 +136,7 @@ impl Shell {
             depth: self.bash.frames.len(),
             is_tested: self.is_substitution_tested(),
         });
-        self.rewind_for_substitution();
+        self.rewind_for_substitution(context);
     }
 
     /// Has the `>(...)` behind `sink`, if any, inherit `streams`, because Bash applies redirections
@@ -198,7 +216,7 @@ impl Shell {
         true
     }
 
-    fn rewind_for_substitution(&mut self) {
+    fn rewind_for_substitution(&mut self, context: &ProgramContext) {
         let bash = &mut self.bash;
         bash.errexit_applies = false;
         if let Some(frame) = bash.frames.last_mut() {
@@ -207,6 +225,9 @@ impl Shell {
         bash.statuses_before_substitution
             .truncate(bash.substitutions.len());
         bash.statuses_before_substitution.push(self.status);
+        bash.times_before_substitution
+            .truncate(bash.substitutions.len());
+        bash.times_before_substitution.push(context.now());
     }
 }
 

@@ -58,7 +58,7 @@ impl Shell {
         let start = frames
             .iter()
             .rposition(|frame| frame.is_trap || frame.ignores_outer_condition);
-        // In a substitution, it carries over to those too.
+        // Inside a tested substitution, traps, `eval`, and `source` also inherit the condition.
         let inherits = start.is_none() || self.is_substitution();
         (inherits && self.bash.is_in_condition)
             || frames[start.unwrap_or(0)..]

@@ -5,7 +5,7 @@ use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{command::LL_ALIAS, quoting},
+        bash::{aliases::LL_ALIAS, quoting},
     },
 };
 
@@ -40,6 +40,7 @@ impl Shell {
                     report_no_effect("A space at the end of an alias", context);
                 }
                 self.bash.aliases.insert(name.to_owned(), definition.into());
+                self.warn_if_function_uses_alias(name, context);
             } else if let Some(definition) = self.bash.aliases.get(argument) {
                 context.print_line(&alias_command(argument, definition));
             } else {
@@ -61,6 +62,9 @@ impl Shell {
             Err(status) => return status,
         };
         if flags.has('a') {
+            for name in self.bash.aliases.clone().keys() {
+                self.warn_if_function_uses_alias(name, context);
+            }
             self.bash.aliases.clear();
             return 0;
         }
@@ -70,6 +74,7 @@ impl Shell {
 
         let mut status = 0;
         for name in flags.operands {
+            self.warn_if_function_uses_alias(name, context);
             if self.bash.aliases.remove(name).is_none() && name != "ll" {
                 self.print_error(&format!("unalias: {name}: not found"), context);
                 status = 1;

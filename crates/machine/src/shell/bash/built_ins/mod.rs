@@ -401,6 +401,9 @@ impl Shell {
 
         // An interactive shell keeps running if the program couldn't be started.
         if flow != Flow::Continue || !self.bash.is_interactive() {
+            if flow == Flow::Continue && self.bash.traps.contains_key("EXIT") {
+                Expander::new(self, context).warn("the EXIT trap after exec fails");
+            }
             self.bash.traps.clear();
             self.bash.frames.push(Frame::new([Step::Exit].into()));
         }

@@ -19,6 +19,7 @@ use crate::{
             Expander, Halt, Version,
             expansion::EXPANSION_BYTES_MAX,
             interpreter::Flow,
+            quoting::ends_with_escape,
             variables::{is_identifier, split_reference},
         },
     },
@@ -108,10 +109,8 @@ impl Request {
     /// Adds input. Returns the number of bytes that were used, or `None` if it needs more.
     fn feed(&mut self, input: &[u8]) -> Option<usize> {
         for (index, byte) in input.iter().enumerate() {
-            let is_escaped = self.escapes && *byte == self.delimiter() && {
-                let backslashes = self.received.0.iter().rev().take_while(|it| **it == b'\\');
-                backslashes.count() % 2 == 1
-            };
+            let is_escaped =
+                self.escapes && *byte == self.delimiter() && ends_with_escape(&self.received.0);
             let ends_record = *byte == self.delimiter() && !is_escaped;
             if ends_record && matches!(self.target, Target::Fields | Target::Array) {
                 return Some(index + 1);
@@ -213,7 +212,10 @@ impl Shell {
             Version::of(context).reject_if_4_2("reading zero characters")?;
         }
         let flow = self.start_reading(read, context);
-        if flow == Flow::Wait && flags.has('t') {
+        // The command in `<(...)` has already finished, however long it took.
+        let has_waited = flow == Flow::Wait
+            || matches!(context.streams.input, Source::Pipe(pipe) if self.bash.captures(pipe));
+        if has_waited && flags.has('t') {
             context
                 .console
                 .notice("In this lab, read -t doesn't time out. It waits until there's input.");

@@ -1,5 +1,7 @@
 //! Turns the expanded pieces of a word into fields, by splitting or joining them.
 
+use crate::shell::bash::quoting::ends_with_escape;
+
 /// A piece of a word that has been expanded but not yet split into fields.
 pub(super) enum Segment {
     Text {
@@ -56,24 +58,14 @@ pub(super) struct Field {
 
 impl Field {
     fn push(&mut self, character: char, quoted: bool) {
-        self.is_glob |=
-            !quoted && matches!(character, '*' | '?' | '[' | '(') && !self.ends_with_escape();
+        self.is_glob |= !quoted
+            && matches!(character, '*' | '?' | '[' | '(')
+            && !ends_with_escape(self.pattern.as_bytes());
         if quoted && "*?[]\\-!^(|)+@".contains(character) {
             self.pattern.push('\\');
         }
         self.pattern.push(character);
         self.text.push(character);
-    }
-
-    /// Returns `true` if a backslash from an unquoted expansion escapes the next character.
-    fn ends_with_escape(&self) -> bool {
-        self.pattern
-            .chars()
-            .rev()
-            .take_while(|it| *it == '\\')
-            .count()
-            % 2
-            == 1
     }
 
     fn push_str(&mut self, text: &str, quoted: bool) {

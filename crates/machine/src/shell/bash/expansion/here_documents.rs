@@ -9,6 +9,7 @@ use crate::shell::bash::{
         scanner::units,
         words::{Context, Piece},
     },
+    quoting::ends_with_escape,
 };
 
 impl Expander<'_, '_> {
@@ -73,7 +74,7 @@ fn remove_line_continuations(text: &str) -> String {
     let mut joined = String::with_capacity(text.len());
     for line in text.split_inclusive('\n') {
         if let Some(content) = line.strip_suffix('\n')
-            && content.chars().rev().take_while(|c| *c == '\\').count() % 2 == 1
+            && ends_with_escape(content.as_bytes())
         {
             joined += &content[..content.len() - 1];
         } else {

@@ -16,7 +16,7 @@ mod patterns;
 mod pieces;
 mod replacement;
 
-use dojo_base::{SIMULATOR, event::ToolEvent};
+use dojo_base::{SIMULATOR, clock::LabTime, event::ToolEvent};
 
 pub(super) use self::{arithmetic::escape_subscript, braces::has_brace_expansion};
 use self::{
@@ -256,7 +256,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             .chars()
             .any(|it| separators.contains(it) && text.contains(it))
         {
-            self.warn("how this version of Bash splits at a control character in IFS");
+            self.warn("a carriage return, form feed, or vertical tab in IFS");
         }
     }
 
@@ -295,6 +295,19 @@ impl<'a, 'b> Expander<'a, 'b> {
             .cloned();
         self.substitutions_used += 1;
         output.ok_or(request)
+    }
+
+    /// Returns the time when expansion first reached this point, even if the step has restarted.
+    fn now(&self) -> LabTime {
+        let bash = &self.shell.bash;
+        match bash.times_before_substitution.get(self.substitutions_used) {
+            Some(time)
+                if self.can_restart && self.substitutions_used < bash.substitutions.len() =>
+            {
+                *time
+            }
+            _ => self.context.now(),
+        }
     }
 
     /// Returns the value of `$?` and reports a [`ToolEvent::StatusRead`] event.

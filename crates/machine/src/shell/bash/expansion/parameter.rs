@@ -9,7 +9,7 @@ use super::{
     lists::{List, Origin, Position},
 };
 use crate::shell::bash::{
-    Mode, PROCESS_ID, Version,
+    Mode, Version,
     array::Key,
     parser::{
         parameters::{Action, Conditional, Expression, parse_reference},
@@ -278,6 +278,9 @@ impl Expander<'_, '_> {
         if name == "RANDOM" {
             return Some(self.next_random().to_string());
         }
+        if name == "SECONDS" && !self.shell.bash.variables.contains_key(name) {
+            return Some(self.shell.seconds_at(self.now()).to_string());
+        }
         if self.is_unsimulated(name) {
             self.warn(&format!("the ${name} variable"));
         }
@@ -376,7 +379,7 @@ impl Expander<'_, '_> {
                     .chain(bash.runs_command_string.then_some('c'))
                     .collect()
             }
-            SpecialParameter::ProcessId => PROCESS_ID.to_string(),
+            SpecialParameter::ProcessId => self.shell.process_id().to_string(),
             SpecialParameter::LastBackgroundProcessId => {
                 self.context.console.not_simulated(format!(
                     "{SIMULATOR} doesn't simulate background processes, so $! is always unset."
@@ -389,8 +392,9 @@ impl Expander<'_, '_> {
 
     /// Returns the next value of `$RANDOM`. It's derived from simulated time, so it's reproducible.
     fn next_random(&mut self) -> u64 {
+        let now = self.now();
         let state = &mut self.shell.bash.random;
-        let mixed = state.wrapping_add(self.context.now().micros());
+        let mixed = state.wrapping_add(now.micros());
         *state = mixed.wrapping_mul(RANDOM_MULTIPLIER) | 1;
         *state >> (u64::BITS - RANDOM_BITS)
     }
