@@ -161,6 +161,24 @@ fn modified_lab_with_a_running_eval_is_rejected_or_usable() {
     assert_lab_survives(&terminal.lab.save());
 }
 
+#[test]
+fn modified_lab_with_suspended_error_handling_is_rejected_or_usable() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    terminal.play(&[
+        "ask() { trap 'read n; echo $n' EXIT; : ${u?}; }",
+        "f() { local OPTIND; command eval '{ cat <(ask) || :; } > out' || :; cat out; }",
+        "set -E; trap 'echo restored' ERR; f; false",
+    ]);
+    assert_lab_survives(&terminal.lab.save());
+}
+
+#[test]
+fn modified_lab_with_open_files_is_rejected_or_usable() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    terminal.play(&["echo a > f; { echo 0; jq '. + 1' nope -; } | tee >(cat f - > g) || :; cat g"]);
+    assert_lab_survives(&terminal.lab.save());
+}
+
 /// Returns a lab saved partway through `deleteUser`, while CMU waits for input or a slow HSM.
 fn save_during_delete_user(fault: Fault, setup_lines: &[&str]) -> String {
     let mut terminal = Terminal::cmu(Preset::Single);

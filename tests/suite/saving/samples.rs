@@ -45,6 +45,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("bash-error-trap", &["kim"], "outer\n0 1\n"),
     ("bash-tested-eval", &["kim"], "kim 0\n"),
     ("bash-trap-in-eval", &["kim"], "kim 0\n"),
+    ("bash-suspended-trap", &["kim"], "kim\nrestored\n"),
+    ("bash-open-files", &["41"], "a\n0\n42\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
         "bash-hashed",
@@ -628,7 +630,7 @@ fn every_saved_lab_handles_end_of_input() {
         let mut terminal = open_lab(record);
         let before = terminal.lab.session(FIRST_TERMINAL).unwrap();
         let should_exit = before.input_kind() == Some(InputKind::Command)
-            || ["openssl", "pkcs11-tool", "ssh"].contains(&before.program());
+            || ["cat", "jq", "openssl", "pkcs11-tool", "ssh", "tee"].contains(&before.program());
 
         terminal.play(&["^D"]);
         let after = terminal.lab.session(FIRST_TERMINAL).unwrap();
