@@ -467,7 +467,7 @@ fn a_pipeline_replaces_pipestatus_unless_it_is_a_local_scalar() {
 
 #[test]
 fn seconds_is_read_before_a_later_substitution_runs() {
-    let line = "SECONDS=0; echo $((SECONDS / 60)) $(sleep 60) $((SECONDS / 60))";
+    let line = "SECONDS=0 a=$SECONDS b=$(sleep 60); echo $a $((SECONDS / 60))";
     assert_eq!(run(BASH_5, line, true), "0 1\n");
 }
 

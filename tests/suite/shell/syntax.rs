@@ -189,7 +189,7 @@ fn approximated_behavior_runs_with_a_warning() {
         (
             BASH_5,
             "echo '#!bin/bash' > s; chmod +x s; ./s",
-            "bin/bash doesn't exist",
+            "the line #!bin/bash",
         ),
         (BASH_5, "(trap : EXIT; exec nope)", "after exec fails"),
         (BASH_5, "read -t 1 < <(true)", "doesn't time out"),
@@ -266,6 +266,12 @@ fn approximated_file_access_runs_with_a_warning() {
             "echo a > f; { read x; read y < /dev/stdin; } < f",
             "rewind a file",
         ),
+        ("echo a > f; cat f >> f", "also this command's output"),
+        ("{ x=$(echo a >> f); } > f", "same output file twice"),
+        (
+            "{ echo a; echo $(echo b); } | grep -q a",
+            "when its pipe closes",
+        ),
         ("[ -d /dev/shm ]", "fully simulate /dev/shm"),
     ] {
         assert_warns(BASH_5, command, expected);
@@ -282,7 +288,7 @@ fn approximated_variables_run_with_a_warning() {
             "f() { x=1 eval 'local x'; }; f",
             "a temporary variable local",
         ),
-        ("f() { export x; }; x=1; x=2 f", "whether x keeps its value"),
+        ("f() { export x; }; x=1; x=2 f", "set for one function call"),
         (
             "f() { local -x x=1; (unset x); }; f",
             "a local variable in a subshell",
@@ -304,6 +310,8 @@ fn an_alias_can_use_assignments_and_other_aliases() {
         "alias v='A=ok printenv A'\nv",
         "alias e=echo e2='e ok'\ne2",
         "alias n='echo $(echo ok)'\nn",
+        "alias cat='echo ok | cat'\ncat",
+        "alias p='\\printenv X' q=p\nX=ok q",
         "alias true='echo ok; true'\ntrue",
     ] {
         assert_prints_ok(BASH_5, script);

@@ -79,6 +79,8 @@ pub struct ProgramContext<'a> {
     /// The value of `$$` in each of the session's shells.
     pub(crate) shell_process_ids: Vec<u32>,
     pub(crate) streams: Streams,
+    /// The streams of the processes that started this one.
+    pub(crate) ancestor_streams: Vec<Streams>,
     /// All of the session's pipes, not only this program's.
     pub(crate) pipes: Pipes,
     /// The pipes that still have a writer, so more data might arrive.
@@ -157,6 +159,7 @@ impl ProgramContext<'_> {
         if let Some(pipe) = self.pipes.find_path(path) {
             return Ok(self.pipes.unread(pipe));
         }
+        self.check_dot_components(path)?;
         self.files().read(&self.resolve(path), &self.user)
     }
 
@@ -265,8 +268,12 @@ impl ProgramContext<'_> {
     /// Fails for the same reasons as [`Files::write_as`].
     pub(crate) fn open_output(&mut self, path: &str, append: bool) -> Result<Sink, FileError> {
         if let Some(sink) = self.device(path) {
+            if let Sink::File(file) = &sink {
+                self.report_reopened_output(file, append);
+            }
             return Ok(sink);
         }
+        self.check_dot_components(path)?;
 
         let path = self.resolve(path);
         let now = self.now();
@@ -343,17 +350,14 @@ impl ProgramContext<'_> {
                          output was waiting to be read from a pipe."
                     ));
                 }
-                self.broken_pipe |= !self.pipes.write(*pipe, bytes);
+                self.broken_pipe |= !bytes.is_empty() && !self.pipes.write(*pipe, bytes);
             }
             Sink::Null => {}
             Sink::File(path) => {
                 let now = self.now();
                 let user = self.user.clone();
                 if matches!(self.files().find(path, &user), Err(FileError::Missing)) {
-                    self.console.notice_once(
-                        "An output file was moved or deleted while it was open. This lab creates \
-                         it again, but a real machine would keep writing to the original.",
-                    );
+                    self.report_lost_output();
                 }
                 // Permissions were checked when the file was opened. If a directory has replaced
                 // the file since then, the bytes are discarded.

@@ -19,3 +19,4 @@ pub mod run;
 pub(crate) mod search_path;
 pub mod session;
 pub mod streams;
+pub(crate) mod system_paths;

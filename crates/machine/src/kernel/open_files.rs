@@ -38,7 +38,7 @@ impl OpenFiles {
         self.inputs.get(&pipe)
     }
 
-    /// Stops watching `path`. Call this when a new file replaces it, which doesn't affect its readers.
+    /// Stops watching `path` for changes.
     pub fn forget_input(&mut self, path: &Path) {
         self.inputs.retain(|_, (source, _)| source != path);
     }
@@ -81,6 +81,30 @@ impl ProgramContext<'_> {
                 "The input file changed while it was being read. This lab keeps reading the \
                  original contents, but a real machine might read the new ones.",
             );
+        }
+    }
+
+    /// Call this after moving, deleting, or replacing `path`. Real streams stay with the original file.
+    pub(crate) fn report_replaced_file(&mut self, path: &Path) {
+        self.pipes.files.forget_input(path);
+        if self.streams.has_sink(&Sink::File(path.clone())) {
+            self.report_lost_output();
+        }
+    }
+
+    pub(super) fn report_lost_output(&mut self) {
+        self.console.notice_once(
+            "An output file was moved or deleted while it was open. This lab keeps writing to the \
+             same path, but a real machine would keep writing to the original file.",
+        );
+    }
+
+    /// Shows a notice if a program is about to read its own output.
+    pub(crate) fn report_reading_output(&mut self, file: &str) {
+        if self.streams.output == Sink::File(self.resolve(file)) {
+            self.console.notice_once(format!(
+                "{file} is also this command's output, so a real machine might reject it."
+            ));
         }
     }
 

@@ -214,9 +214,9 @@ fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
             if let Some(path) = found
                 && text.contains("BASH_SOURCE")
             {
-                context
-                    .console
-                    .notice(format!("On a real machine, BASH_SOURCE would be {path}."));
+                context.console.notice(format!(
+                    "On a real machine, BASH_SOURCE would be {path} instead of {file}."
+                ));
             }
             return Ok(Shell::for_script(file, &text, context));
         }

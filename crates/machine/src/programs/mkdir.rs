@@ -80,6 +80,12 @@ impl Mkdir {
             return fail(wording::linux_error(error));
         }
 
+        if path == context.directory {
+            context.console.notice(
+                "You recreated the working directory. A real shell would stay in the deleted one \
+                 until you run cd.",
+            );
+        }
         if self.verbose {
             context.print_line(&format!("mkdir: created directory ‘{name}’"));
         }

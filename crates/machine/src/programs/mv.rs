@@ -131,7 +131,8 @@ impl FileOperation for Mv {
                 };
                 format!("cannot move ‘{file}’ to ‘{to}’: {reason}")
             })?;
-        context.pipes.files.forget_input(&to_path);
+        context.report_replaced_file(&from_path);
+        context.report_replaced_file(&to_path);
         if context
             .directory
             .components()

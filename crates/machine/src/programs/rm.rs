@@ -111,7 +111,10 @@ impl FileOperation for Rm {
         let is_directory = entry.as_ref().is_ok_and(Entry::is_directory);
         let result = match entry {
             Ok(_) if is_directory && !self.removes_directories() => Err(FileError::IsADirectory),
-            Ok(_) => context.files_mut().remove_as(&path, &user),
+            Ok(_) => context
+                .files_mut()
+                .remove_as(&path, &user)
+                .inspect(|()| context.report_replaced_file(&path)),
             Err(error) => Err(error),
         };
         if let Err(error) = result {

@@ -16,6 +16,7 @@ use crate::{
         context::ProgramContext,
         run::SimpleProgram,
         streams::{PipeRole, Sink, Source},
+        system_paths::is_system_path,
     },
     shell::BashVersion,
     support::{
@@ -27,15 +28,6 @@ use crate::{
 /// The maximum number of arguments in a condition. The limit keeps the parser from overflowing the
 /// stack. Realistic conditions have only a handful of arguments.
 const MAX_ARGUMENTS: usize = 100;
-
-/// Paths that every real machine has, but that the simulated file system might not.
-const SYSTEM_PATHS: &str = "\
-    /bin /boot /dev /dev/shm /dev/stdin /etc /lib /lib64 /media /mnt /opt /proc /root /run /sbin \
-    /srv /sys /usr /usr/bin /usr/lib /usr/lib64 /usr/local /usr/local/bin /usr/sbin /usr/share /var \
-    /var/lib /var/log /var/run /var/tmp";
-
-/// Linux's `PATH_MAX`, which counts a final null byte.
-const MAX_PATH_LEN: usize = 4096;
 
 const EXIT_INVALID: i32 = 2;
 
@@ -131,10 +123,6 @@ fn warn_about_system_paths(arguments: &[String], context: &mut ProgramContext) {
             ));
         }
     }
-}
-
-fn is_system_path(path: &str) -> bool {
-    SYSTEM_PATHS.split(' ').any(|it| it == path)
 }
 
 enum TestError {
@@ -288,19 +276,7 @@ fn parse_integer(text: &str) -> Result<i64, TestError> {
 }
 
 fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> {
-    // Resolving the whole path would drop the directory before `.` or `..`, which has to exist.
-    let has_bad_directory = |(end, _)| {
-        let directory = context.resolve(&path[..=end]);
-        context
-            .files()
-            .check_can_enter(&directory, &context.user)
-            .is_err()
-            && !is_system_path(&context.files().style().display(&directory))
-    };
-    if path.is_empty()
-        || path.len() >= MAX_PATH_LEN
-        || path.match_indices("/.").any(has_bad_directory)
-    {
+    if path.is_empty() || context.check_dot_components(path).is_err() {
         return None;
     }
     context

@@ -257,6 +257,9 @@ impl<F: Filter> FilterProgram<F> {
                     continue;
                 }
             };
+            if !bytes.is_empty() {
+                context.report_reading_output(&file);
+            }
             self.filter.start_input(Some(&file), context);
             if !bytes.is_empty() && self.feed(&bytes, context) == Wants::Nothing {
                 return self.finish(context);

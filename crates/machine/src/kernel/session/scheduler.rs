@@ -383,6 +383,12 @@ impl Session {
                 .filter_map(|process| process.program.as_shell())
                 .map(Shell::process_id)
                 .collect(),
+            ancestor_streams: self
+                .processes
+                .lineage(id)
+                .skip(1)
+                .map(|process| process.streams.clone())
+                .collect(),
             streams: std::mem::take(&mut self.processes.0[index].streams),
             pipes_with_writers: self
                 .pipes
@@ -425,7 +431,7 @@ impl Session {
                     && let Some(outer) = parent.and_then(|id| self.processes.shell_of(id))
                 {
                     self.shell_count = self.shell_count.wrapping_add(1);
-                    shell.start_process(self.shell_count, outer.process_id());
+                    shell.start_process(self.shell_count, outer);
                 }
             }
 

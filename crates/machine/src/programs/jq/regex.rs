@@ -63,7 +63,7 @@ pub fn check(input: &Value, arguments: &[Value], version: Version) -> Result<(),
 }
 
 /// Returns the offsets after `start` that jq 1.5 steps over, because it misreads the length of
-/// longer characters. It crashes if a group ends at one.
+/// longer characters. It crashes if a group ends at one of these offsets.
 fn skipped_offsets(text: &str, start: usize) -> Vec<usize> {
     let mut skipped = Vec::new();
     let mut offset = start;

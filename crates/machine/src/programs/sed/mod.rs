@@ -518,7 +518,7 @@ impl Sed {
             return;
         }
 
-        context.pipes.files.forget_input(&path);
+        context.report_replaced_file(&path);
         let backup_path = path
             .parent()
             .join(&format!("{}{suffix}", path.name().unwrap_or_default()));

@@ -2,12 +2,16 @@
 
 use super::{
     Expander, Frame, Halt, Mode, Shell, Version,
+    parser::scanner::units,
+    recovery::is_nested_script,
     script::{CommandStep, Script, Step},
 };
 use crate::kernel::context::ProgramContext;
 
 /// The definition of the `ll` alias, which Amazon Linux predefines for interactive shells.
 pub const LL_ALIAS: &str = "ls -l --color=auto";
+
+const WORD_SEPARATORS: &str = " \t\n;|&()";
 
 impl Shell {
     pub(super) fn alias(&self, name: &str) -> Option<&str> {
@@ -29,30 +33,40 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<Option<Vec<String>>, Halt> {
         let mut words = command.words.clone();
-        let name = command
-            .words
-            .first()
-            .filter(|name| !self.is_running_alias(name));
-        let Some(alias) = name.and_then(|name| self.alias(name)) else {
-            return Ok(Some(words));
-        };
-        let first = alias.split_whitespace().next().unwrap_or_default();
-        let needs_parsing = alias.contains(|it| "'\"\\`;|&<>(!#\n".contains(it))
-            || first.contains('=')
-            || first == "time"
-            || (first != words[0] && self.alias(first).is_some());
-        if !needs_parsing {
-            words.splice(..1, alias.split_whitespace().map(String::from));
-            return Ok(Some(words));
-        }
-
-        let text = substitute_alias(alias, &words);
-        // Real Bash attaches these to the alias's first or last command.
-        let is_attached =
-            !command.redirections.is_empty() || self.is_simple_stage() || self.is_status_tested();
-        if !command.assignments.is_empty()
-            || (is_attached && alias.contains([';', '|', '&', '\n']) && !alias.ends_with('}'))
+        let mut expanded = Vec::new();
+        while let Some(name) = words.first().cloned()
+            && !expanded.contains(&name)
+            && !self.is_running_alias(&name)
+            && let Some(alias) = self.alias(&name)
         {
+            if needs_parsing(alias) {
+                let text = substitute_alias(alias, &words);
+                self.start_alias(&text, command, context)?;
+                return Ok(None);
+            }
+            words.splice(..1, alias.split_whitespace().map(String::from));
+            expanded.push(name);
+        }
+        Ok(Some(words))
+    }
+
+    /// Runs `text`, which is `command` with its alias replaced.
+    fn start_alias(
+        &mut self,
+        text: &str,
+        command: &CommandStep,
+        context: &mut ProgramContext,
+    ) -> Result<(), Halt> {
+        // Real Bash attaches the rest of the line to the alias's first or last command.
+        let has_operator =
+            |operators: &[&str]| units(text).any(|(_, unit)| operators.contains(&unit));
+        let is_list = has_operator(&[";", "&", "\n"]) && !text.ends_with('}');
+        let might_differ = if command.redirections.is_empty() {
+            is_list && (self.is_simple_stage() || self.is_status_tested())
+        } else {
+            is_list || has_operator(&["|"]) || text.contains("$(")
+        };
+        if might_differ || !command.assignments.is_empty() {
             Expander::new(self, context)
                 .warn("how this alias combines with the rest of the command");
         }
@@ -61,19 +75,25 @@ impl Shell {
             self.bash
                 .frames
                 .push(Frame::restoring(Script::default(), outer));
-            self.load_script(&text, context);
+            self.load_script(text, context);
         } else if text.ends_with('}') && Version::of(context) == Version::V4_2 {
             // As for any other group, the failure doesn't trigger `set -e`.
             self.bash.errexit_applies = false;
         }
-        Ok(None)
+        Ok(())
     }
 
     fn is_running_alias(&self, name: &String) -> bool {
-        self.bash.frames.array_windows().any(|[caller, callee]| {
-            callee.script.is_empty()
-                && caller.last_command().and_then(|it| it.words.first()) == Some(name)
-        })
+        let frames = &self.bash.frames;
+        let start = frames
+            .iter()
+            .rposition(|frame| frame.is_function() || is_nested_script(frame));
+        frames[start.unwrap_or(0)..]
+            .array_windows()
+            .any(|[caller, callee]| {
+                callee.script.is_empty()
+                    && caller.last_command().and_then(|it| it.words.first()) == Some(name)
+            })
     }
 
     /// Shows a warning if a function uses the alias `name`, which is being changed. A real function
@@ -99,12 +119,25 @@ fn calls(script: &[Step], name: &str) -> bool {
 
 /// Joins `words` into a command line, replacing the first word with the alias `definition`.
 fn substitute_alias(definition: &str, words: &[String]) -> String {
-    // An alias such as `ls='ls -l'` would expand forever. Only the first word is alias-expanded, so
-    // putting `command` in front stops the recursion.
-    let is_recursive = definition.split_whitespace().next() == Some(words[0].as_str());
-    let prefix = if is_recursive { "command" } else { "" };
+    // An alias such as `ls='ls | head'` would expand again in its pipeline. Quoting the name prevents
+    // that, and it's harmless if the word is only an argument.
+    let units: Vec<_> = units(definition).map(|(_, unit)| unit).collect();
+    let mut text = String::new();
+    for part in units.split_inclusive(|unit| WORD_SEPARATORS.contains(unit)) {
+        let part = part.concat();
+        if part.trim_end_matches(|it| WORD_SEPARATORS.contains(it)) == words[0] {
+            text.push('\\');
+        }
+        text += &part;
+    }
+    [&[text], &words[1..]].concat().join(" ")
+}
 
-    let mut parts = vec![prefix, definition];
-    parts.extend(words[1..].iter().map(String::as_str));
-    parts.join(" ")
+/// Returns `true` if an alias has shell syntax beyond plain words.
+fn needs_parsing(definition: &str) -> bool {
+    let first = definition.split_whitespace().next().unwrap_or_default();
+    definition.contains(|it| "'\"`;|&<>(!#\n".contains(it))
+        || definition.contains("\\ ")
+        || first.contains('=')
+        || first == "time"
 }

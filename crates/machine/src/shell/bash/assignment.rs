@@ -35,7 +35,7 @@ impl Expander<'_, '_> {
             && !self.shell.bash.variables.contains_key(name)
         {
             let seconds = value.trim().parse().unwrap_or(0);
-            self.shell.set_seconds(seconds, self.context);
+            self.shell.set_seconds(seconds, self.now());
             return Ok(());
         }
 

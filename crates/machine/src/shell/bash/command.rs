@@ -52,7 +52,12 @@ impl Shell {
         }
 
         let shadowed = self.bind_separators(&words, &variables, context);
-        let opened = match words.first() {
+        // Bash 5.2 looks past `command` before it forks.
+        let skipped = usize::from(
+            Version::of(context) == Version::V5_2
+                && matches!(&*words, [first, next, ..] if first == "command" && !next.starts_with('-')),
+        );
+        let opened = match words.get(skipped) {
             Some(name) if !self.runs_in_shell(name) => {
                 let opened =
                     self.open_for_program(&command.redirections, substitutions_used, context);
@@ -87,8 +92,7 @@ impl Shell {
         let Some((name, arguments)) = words.split_first() else {
             // With no command name, the exit status comes from the last command substitution, or is
             // 0 if there wasn't one.
-            let mut results = self.bash.substitutions.iter().take(substitutions_used);
-            if results.all(|result| context.pipes.find_path(result).is_some()) {
+            if !self.has_run_command_substitution(context) {
                 self.status = 0;
             }
             return Ok(Flow::Continue);
@@ -189,6 +193,7 @@ impl Shell {
             self.bash
                 .frames
                 .push(Frame::restoring(Script::default(), outer));
+            self.current_frame().is_reading = true;
         } else {
             context.streams = outer;
         }

@@ -38,9 +38,12 @@ pub fn warn_about_array_order(
             .flat_map(|array| array.elements.iter().flatten())
             .map(|(_, word)| word);
         let reads_array = |word: &String| {
-            word.split('$')
-                .skip(1)
-                .any(|rest| mentions(rest.split('/').next().unwrap_or(rest), name))
+            // A slash ends a variable's name, unless it means division.
+            let reads = |rest: &str| match rest.split_once('/') {
+                Some((before, _)) if !rest.starts_with('(') => mentions(before, name),
+                _ => mentions(rest, name),
+            };
+            word.split('$').skip(1).any(reads)
         };
         if raw_words.iter().chain(later_elements).any(reads_array) {
             return expander.warn("reading an array in the command that declares it");

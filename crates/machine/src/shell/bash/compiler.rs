@@ -150,6 +150,14 @@ impl Compiler {
 
     fn pipeline(&mut self, pipeline: &Pipeline) -> Result<(), Unsupported> {
         if pipeline.timing.is_some() {
+            if let [command] = pipeline.commands.as_slice()
+                && matches!(command.kind, CommandKind::Subshell(_))
+                && !command.redirects.is_empty()
+            {
+                self.emit(Step::Notice(super::format_warning(
+                    "Real Bash applies a subshell's redirections to the output of time.",
+                )));
+            }
             self.emit(Step::StartTimer);
         }
 
@@ -162,7 +170,10 @@ impl Compiler {
                 self.command(command)?;
             }
             commands @ [.., last] => {
-                self.emit(Step::Line(last.line));
+                self.emit(Step::Line(match &last.kind {
+                    CommandKind::Simple(step) => step.line,
+                    _ => last.line,
+                }));
                 let stages = commands
                     .iter()
                     .map(|command| self.nested(|compiler| compiler.command(command)))

@@ -3,8 +3,12 @@
 //! Bash avoids starting a process when it can reuse a subshell's, and a subshell that's been
 //! replaced can't run its trap. The simple cases are simulated, and the others get a warning.
 
-use super::{Expander, Shell, Version, script::Step, subshells::SubshellKind};
-use crate::kernel::context::ProgramContext;
+use super::{
+    Expander, Shell, Version,
+    script::{Script, Step},
+    subshells::SubshellKind,
+};
+use crate::{kernel::context::ProgramContext, shell::redirection::Redirection};
 
 impl Shell {
     /// Returns `true` if there's an `ERR` trap. An empty one doesn't count.
@@ -96,6 +100,23 @@ impl Shell {
         let is_merged = is_negated || matches!(script, [Step::Line(_), Step::Subshell(..)]);
         if is_merged && self.bash.has_option('E') && self.has_error_trap() {
             Expander::new(self, context).warn("the ERR trap in ( (…) ) or ( ! … )");
+        }
+    }
+
+    /// Shows a warning if the trap is for a pipeline whose line number real Bash counts differently.
+    pub(super) fn warn_about_pipeline_line(&mut self, context: &mut ProgramContext) {
+        let is_simple = |stage: &Script| match &**stage {
+            [Step::Command(command)] => !command
+                .redirections
+                .iter()
+                .any(|it| matches!(it, Redirection::HereDocument { .. })),
+            _ => false,
+        };
+        if let Some(Step::Pipeline(stages)) = self.current_frame().last_step()
+            && !stages.iter().all(is_simple)
+        {
+            Expander::new(self, context)
+                .warn("$LINENO for a pipeline with a compound command or here-document");
         }
     }
 

@@ -66,6 +66,9 @@ pub struct Frame {
     /// The pipes behind the current step's `<(...)` arguments.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub process_pipes: Vec<PipeId>,
+    /// Whether this frame only holds the redirections of a `read` that had to wait.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub is_reading: bool,
     /// Whether the frames above this one are running a trap.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub is_trap: bool,
@@ -106,6 +109,7 @@ impl Frame {
             suspension: None,
             used_command_built_in: false,
             process_pipes: Vec::new(),
+            is_reading: false,
             is_trap: false,
             saved_pipe_statuses: Vec::new(),
             predates_error_trap: false,
@@ -131,7 +135,7 @@ impl Frame {
         self.line = line.saturating_add(self.line_offset.or(self.outer_line_offset).unwrap_or(0));
     }
 
-    /// Numbers this frame's lines in the same way as those of `outer`, which contains its text.
+    /// Uses the line numbering of `outer`, whose text contains this frame's.
     pub fn inherit_line_offset(&mut self, outer: &Self) {
         self.outer_line_offset = outer.line_offset.or(outer.outer_line_offset);
     }
@@ -153,7 +157,7 @@ impl Frame {
         }
     }
 
-    fn last_step(&self) -> Option<&Step> {
+    pub fn last_step(&self) -> Option<&Step> {
         self.script.get(self.next.checked_sub(1)?)
     }
 

@@ -132,7 +132,9 @@ impl Shell {
         }
         // A subshell's first frame can look like a call, but it has no caller.
         if let Some(caller) = self.bash.frames.last()
-            && (frame.can_return() || (frame.line_offset.is_some() && !caller.is_trap))
+            && (frame.can_return()
+                || frame.is_reading
+                || (frame.line_offset.is_some() && !caller.is_trap))
         {
             self.bash.errexit_applies = true;
             self.bash.reset_pipe_statuses();

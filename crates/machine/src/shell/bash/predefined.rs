@@ -122,8 +122,8 @@ impl Shell {
     }
 
     /// Makes `SECONDS` count up from `seconds`.
-    pub(super) fn set_seconds(&mut self, seconds: i64, context: &ProgramContext) {
-        self.bash.seconds_origin = clock_seconds(context.now()).wrapping_sub(seconds);
+    pub(super) fn set_seconds(&mut self, seconds: i64, now: LabTime) {
+        self.bash.seconds_origin = clock_seconds(now).wrapping_sub(seconds);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Expander, Mode, Shell};
+use super::{Expander, Frame, Mode, Shell, SubshellKind, script::Step};
 use crate::kernel::{
     context::ProgramContext,
     run::{BROKEN_PIPE, INTERRUPTED},
@@ -14,7 +14,7 @@ const LOGIN_PARENT_ID: u32 = 3186;
 /// Child shells are numbered from here, above the machine's other processes.
 const FIRST_CHILD_ID: u32 = 20_000;
 
-/// How many writes to a closed pipe are ignored if no program runs between them. Real built-ins are
+/// How many writes to a closed pipe are ignored, unless the shell sleeps. Real built-ins are
 /// fast enough that `{ echo a; echo b; } | head -1` finishes before the pipe closes.
 const QUICK_WRITES_MAX: u32 = 200;
 
@@ -25,8 +25,11 @@ pub struct ProcessState {
     ids: Option<(u32, u32)>,
     /// Whether Ctrl-C was pressed while the current children were running.
     was_interrupted: bool,
-    /// How many more failed writes to ignore, or `None` if no built-in has written to a pipe yet.
+    /// How many more failed writes to ignore, or `None` for the full allowance.
     quick_writes_left: Option<u32>,
+    /// Whether a program or subshell has run since the last successful write.
+    has_run_program: bool,
+    /// Whether the built-in that just finished wrote to a closed pipe.
     has_broken_pipe: bool,
 }
 
@@ -41,15 +44,29 @@ impl Shell {
 
     /// Gives a new shell its own `$RANDOM` sequence and, unless it's a subshell, its own `$$`.
     /// `number` is unique within the session.
-    pub(crate) fn start_process(&mut self, number: u32, parent_id: u32) {
-        let ids = match self.bash.mode {
-            Mode::Subshell(_) => self.bash.process.ids,
-            _ => Some((FIRST_CHILD_ID.saturating_add(number), parent_id)),
-        };
-        self.bash.process = ProcessState {
-            ids,
-            ..ProcessState::default()
-        };
+    pub(crate) fn start_process(&mut self, number: u32, parent: &Self) {
+        let is_exec = parent.bash.subshell_kind.is_none()
+            && parent
+                .bash
+                .frames
+                .last()
+                .is_some_and(|frame| matches!(*frame.script, [Step::Exit]));
+        let process = &mut self.bash.process;
+        match self.bash.mode {
+            Mode::Subshell(_) => {}
+            _ if is_exec => process.ids = parent.bash.process.ids,
+            _ => process.ids = Some((FIRST_CHILD_ID.saturating_add(number), parent.process_id())),
+        }
+        // Only `(...)` is sure to write to the same pipe as its parent.
+        if self.bash.subshell_kind != Some(SubshellKind::Parentheses) {
+            process.quick_writes_left = None;
+            process.has_run_program = parent.bash.process.quick_writes_left == Some(0);
+        }
+        if parent.ignores_broken_pipe() {
+            self.bash
+                .parent_traps
+                .insert("SIGPIPE".to_owned(), String::new());
+        }
         self.bash.random ^= u64::from(number).pow(2) << 20;
     }
 
@@ -65,19 +82,20 @@ impl Shell {
         shares_output: bool,
         has_failed_write: bool,
     ) {
+        let command = self.bash.frames.last().and_then(Frame::last_command);
+        let has_path = command
+            .and_then(|it| it.words.first())
+            .is_some_and(|word| word.contains('/'));
         let process = &mut self.bash.process;
-        let left = process.quick_writes_left;
-        match name {
-            "echo" | "printf" | "pwd" if shares_output && has_failed_write => {
-                process.has_broken_pipe = left == Some(0);
-                process.quick_writes_left =
-                    Some(left.unwrap_or(QUICK_WRITES_MAX).saturating_sub(1));
-            }
-            "echo" | "printf" | "pwd" if shares_output => {
-                process.quick_writes_left = Some(QUICK_WRITES_MAX);
-            }
-            _ if Self::is_shell_built_in(name) => {}
-            _ => process.quick_writes_left = left.map(|_| 0),
+        if name == "sleep" {
+            process.quick_writes_left = Some(0);
+        } else if has_path || !Self::is_shell_built_in(name) {
+            process.has_run_program = true;
+        } else if shares_output && has_failed_write {
+            process.has_broken_pipe = true;
+        } else if shares_output && matches!(name, "echo" | "printf") {
+            process.quick_writes_left = None;
+            process.has_run_program = false;
         }
     }
 
@@ -85,19 +103,35 @@ impl Shell {
     pub(super) fn handle_signals(&mut self, status: i32, context: &mut ProgramContext) {
         let was_interrupted = std::mem::take(&mut self.bash.process.was_interrupted);
         let has_broken_pipe = std::mem::take(&mut self.bash.process.has_broken_pipe);
-        let traps_pipe = self.bash.traps.contains_key("SIGPIPE")
-            || self
-                .bash
-                .parent_traps
-                .get("SIGPIPE")
-                .is_some_and(String::is_empty);
         if was_interrupted && status == INTERRUPTED {
             self.interrupt(context);
-        } else if has_broken_pipe && traps_pipe {
+        } else if has_broken_pipe {
+            self.handle_broken_pipe(context);
+        }
+    }
+
+    fn handle_broken_pipe(&mut self, context: &mut ProgramContext) {
+        let process = &mut self.bash.process;
+        let left = process.quick_writes_left.get_or_insert(QUICK_WRITES_MAX);
+        if *left > 0 {
+            *left -= 1;
+            if process.has_run_program {
+                Expander::new(self, context).warn("how soon a command stops when its pipe closes");
+            }
+        } else if self.bash.traps.contains_key("SIGPIPE") || self.ignores_broken_pipe() {
             Expander::new(self, context).warn("the PIPE trap");
             self.status = 1;
-        } else if has_broken_pipe {
+        } else {
             self.abort(BROKEN_PIPE, context);
         }
+    }
+
+    fn ignores_broken_pipe(&self) -> bool {
+        let trap = self
+            .bash
+            .traps
+            .get("SIGPIPE")
+            .or(self.bash.parent_traps.get("SIGPIPE"));
+        trap.is_some_and(String::is_empty)
     }
 }

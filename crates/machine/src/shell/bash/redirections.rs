@@ -94,6 +94,19 @@ impl Shell {
                             if matches!(sink, Sink::File(_)) && !appends {
                                 report_reopened_stream(&path, expander.context);
                             }
+                            if !appends
+                                && **descriptors == [STDOUT]
+                                && matches!(sink, Sink::File(_))
+                                && !path.starts_with("/dev/")
+                                && expander
+                                    .context
+                                    .read(&path)
+                                    .is_ok_and(|bytes| !bytes.is_empty())
+                            {
+                                expander.warn(
+                                    "a substitution that writes to its command's output file",
+                                );
+                            }
                             expander.shell.set_reader_streams(&sink, &streams);
                             for descriptor in descriptors {
                                 *sink_mut(&mut streams, *descriptor) = sink.clone();
@@ -203,7 +216,13 @@ fn open_file(
     // The session doesn't notice that a built-in has closed its file until the shell pauses.
     let target = context.resolve(path);
     let has_target = |streams: &Streams| streams.has_sink(&Sink::File(target.clone()));
-    if !has_target(&context.streams) && !expander.shell.saved_streams().any(has_target) {
+    let is_open = expander
+        .shell
+        .saved_streams()
+        .chain(&context.ancestor_streams)
+        .chain([&context.streams])
+        .any(has_target);
+    if is_reopening || !is_open {
         context.pipes.files.forget_output(&target);
     }
     let sink = context.open_output(path, appends || is_reopening)?;

@@ -47,7 +47,7 @@ impl Shell {
             text.push('\n');
         }
         self.bash.arguments = arguments;
-        self.set_seconds(0, context);
+        self.set_seconds(0, context.now());
         self.load_script(&text, context);
     }
 
@@ -84,12 +84,27 @@ fn report_bad_interpreter(script: &str, context: &mut ProgramContext) {
     };
     if line.ends_with('\r') {
         context.console.notice_once(LINE_ENDINGS_NOTICE);
-    } else if let Some(path) = line.split_whitespace().next()
-        && !matches!(path.rsplit_once('/'), Some(("/bin" | "/usr/bin", _)))
-    {
+    } else if !is_valid_interpreter(line) {
         context.console.notice_once(format!(
-            "This script's #! line wouldn't work on a real machine, because {path} doesn't exist. \
-             Use #!/bin/bash instead."
+            "A real machine couldn't run this script directly with the line #!{line}. Use \
+             #!/bin/bash instead."
         ));
+    }
+}
+
+fn is_valid_interpreter(line: &str) -> bool {
+    let words: Vec<_> = line.split_whitespace().collect();
+    let Some((path, arguments)) = words.split_first() else {
+        return true;
+    };
+    match (
+        path.strip_prefix("/usr")
+            .unwrap_or(path)
+            .strip_prefix("/bin/"),
+        arguments,
+    ) {
+        (Some("env"), [_] | ["-S", ..]) | (Some(_), []) => true,
+        (Some(_), [options]) => options.starts_with('-'),
+        _ => false,
     }
 }

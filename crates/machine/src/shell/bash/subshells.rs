@@ -124,7 +124,7 @@ impl Shell {
         context.launch = Some(Launch::Programs(vec![stage]));
     }
 
-    pub(super) fn start_pipeline(&self, scripts: Vec<Script>, context: &mut ProgramContext) {
+    pub(super) fn start_pipeline(&mut self, scripts: Vec<Script>, context: &mut ProgramContext) {
         let ends_with_subshell = scripts
             .last()
             .is_some_and(|last| matches!(**last, [Step::Subshell(..)]));
@@ -133,6 +133,19 @@ impl Shell {
                 "{SIMULATOR} doesn't simulate how Bash repeats the ERR trap for a pipeline that \
                  ends with a subshell. The trap runs once."
             ));
+        }
+
+        let has_pipe_argument = self
+            .bash
+            .arguments
+            .iter()
+            .any(|it| context.pipes.find_path(it).is_some());
+        if has_pipe_argument
+            && self.bash.function_frame().is_some()
+            && Version::of(context) == Version::V4_2
+        {
+            Expander::new(self, context)
+                .warn("how a pipeline in Bash 4.2 closes its function's <(…) argument");
         }
 
         let count = scripts.len();

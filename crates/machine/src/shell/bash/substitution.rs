@@ -6,7 +6,9 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Halt, Shell, Version, compiler, format_warning,
+    Expander, Halt, Shell, Version,
+    built_ins::is_declaration,
+    compiler, format_warning,
     frame::Frame,
     parser::{
         self, ParseError, Program,
@@ -117,6 +119,7 @@ impl Shell {
         {
             return self.handle_halt(halt, context);
         }
+        self.warn_about_file_substitution(context);
         self.bash.captures_file = true;
         self.start_substitution(command, context);
     }
@@ -214,6 +217,39 @@ impl Shell {
         context.streams.errors = Sink::Null;
         self.bash.frames.push(Frame::new([Step::Exit].into()));
         true
+    }
+
+    /// Returns `true` if any of the current step's substitutions was a `$(...)`.
+    pub(super) fn has_run_command_substitution(&self, context: &ProgramContext) -> bool {
+        let frame = self.bash.frames.last();
+        let is_own = |pipe| {
+            self.bash.feeds(pipe) || frame.is_some_and(|it| it.process_pipes.contains(&pipe))
+        };
+        self.bash
+            .substitutions
+            .iter()
+            .any(|result| !context.pipes.find_path(result).is_some_and(is_own))
+    }
+
+    /// Shows a warning if Bash 4.2 would treat the current step's `<(...)` differently. It keeps one
+    /// that a function stores open, and lets one in a redirection see temporary variables.
+    fn warn_about_file_substitution(&mut self, context: &mut ProgramContext) {
+        let is_in_function = self.bash.function_frame().is_some();
+        let Some(command) = self.bash.frames.last().and_then(Frame::last_command) else {
+            return;
+        };
+        let might_differ = if self.bash.is_expanding_words {
+            is_in_function
+                && command
+                    .words
+                    .first()
+                    .is_none_or(|name| is_declaration(name))
+        } else {
+            command.assignments.iter().any(|it| it.name != "IFS")
+        };
+        if might_differ && Version::of(context) == Version::V4_2 {
+            Expander::new(self, context).warn("how Bash 4.2 combines <(…) with an assignment");
+        }
     }
 
     fn rewind_for_substitution(&mut self, context: &ProgramContext) {

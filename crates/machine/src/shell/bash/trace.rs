@@ -2,7 +2,12 @@
 
 use dojo_base::SIMULATOR;
 
-use super::{Expander, Shell, quoting, script::Step};
+use super::{
+    Expander, Shell,
+    built_ins::is_declaration,
+    quoting,
+    script::{CommandStep, Step},
+};
 use crate::kernel::context::ProgramContext;
 
 impl Shell {
@@ -28,13 +33,18 @@ impl Shell {
         context.print_error_line(&(expanded.unwrap_or(prefix) + &parts.join(" ")));
     }
 
-    /// Shows a notice the first time that `set -x` would print `step` in Bash, but doesn't here.
+    /// Shows a notice the first time that real Bash would print `step` differently for `set -x`.
     pub(super) fn report_untraced(&mut self, step: &Step, context: &mut ProgramContext) {
         if !self.bash.has_option('x') || self.bash.has_reported_untraced {
             return;
         }
         self.bash.has_reported_untraced = match step {
-            Step::Command(command) => command.assignments.iter().any(|it| it.elements.is_some()),
+            Step::Command(command) => {
+                !is_plain(command)
+                    || self
+                        .variable("PS4", context)
+                        .is_some_and(|it| it.contains(['(', '`', '\\']))
+            }
             Step::Arithmetic(_)
             | Step::Case { .. }
             | Step::Evaluate(_)
@@ -44,9 +54,29 @@ impl Shell {
         };
         if self.bash.has_reported_untraced {
             context.console.not_simulated(format!(
-                "{SIMULATOR} doesn't simulate set -x for compound commands or array literals. They \
-                 still run, but they aren't printed."
+                "{SIMULATOR} doesn't simulate set -x for compound commands, and it simplifies how \
+                 assignments, nested commands, and PS4 are printed. The commands still run."
             ));
         }
+    }
+}
+
+/// Returns `true` if Bash traces `command` as one line, and runs nothing nested inside it.
+fn is_plain(command: &CommandStep) -> bool {
+    let has_substitution =
+        |word: &String| ["$(", "<(", ">(", "`"].iter().any(|it| word.contains(it));
+    match (&*command.assignments, &*command.words) {
+        ([], [name, ..]) => {
+            !is_declaration(name)
+                && !matches!(name.as_str(), "." | "eval" | "source")
+                && !command.words.iter().any(has_substitution)
+        }
+        ([only], []) => {
+            only.elements.is_none()
+                && only.subscript.is_none()
+                && !only.appends
+                && !has_substitution(&only.value)
+        }
+        _ => false,
     }
 }

@@ -42,6 +42,9 @@ impl Shell {
                 .exits_on_error()
                 .then(|| self.exit_on_error(context));
         };
+        if command.contains("LINENO") {
+            self.warn_about_pipeline_line(context);
+        }
         self.start_trap(&command, Some(Step::ExitOnError), context);
         Some(Flow::Continue)
     }

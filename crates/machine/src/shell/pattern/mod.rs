@@ -214,11 +214,17 @@ impl Pattern {
         };
 
         let mut paths = vec![root.to_owned()];
-        for component in relative.split('/').filter(|part| !part.is_empty()) {
+        let mut has_matched = false;
+        for component in relative.split('/') {
             let component = Self {
                 source: component.to_owned(),
                 ..*self
             };
+            has_matched |= component.has_wildcards();
+            // Repeated slashes are kept only before the first wildcard.
+            if has_matched && component.source.is_empty() {
+                continue;
+            }
             paths = paths
                 .iter()
                 .flat_map(|parent| glob_component(parent, &component, context, &mut inspect))
@@ -298,12 +304,13 @@ fn glob_component(
     let literal = component.source.replace('\\', "");
     if !component.has_wildcards() || literal == "." || literal == ".." {
         let path = join(&literal);
-        let exists = files.find(&context.resolve(&path), &context.user).is_ok();
-        return if exists || literal.starts_with('.') {
-            vec![path]
-        } else {
-            Vec::new()
+        let exists = match literal.as_str() {
+            "" | "." | ".." => files
+                .check_can_enter(&context.resolve(parent), &context.user)
+                .is_ok(),
+            _ => files.find(&context.resolve(&path), &context.user).is_ok(),
         };
+        return if exists { vec![path] } else { Vec::new() };
     }
 
     let Some(regex) = component.anchored_regex() else {

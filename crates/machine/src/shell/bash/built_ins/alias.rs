@@ -39,8 +39,10 @@ impl Shell {
                 if definition.ends_with(' ') {
                     report_no_effect("A space at the end of an alias", context);
                 }
-                self.bash.aliases.insert(name.to_owned(), definition.into());
-                self.warn_if_function_uses_alias(name, context);
+                let previous = self.bash.aliases.insert(name.to_owned(), definition.into());
+                if previous.as_deref() != Some(definition) {
+                    self.warn_if_function_uses_alias(name, context);
+                }
             } else if let Some(definition) = self.bash.aliases.get(argument) {
                 context.print_line(&alias_command(argument, definition));
             } else {

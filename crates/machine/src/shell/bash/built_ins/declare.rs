@@ -274,7 +274,7 @@ impl Expander<'_, '_> {
         }
         if hides_variable || !is_kept {
             self.warn(&format!(
-                "whether {name} keeps its value after this function returns"
+                "exporting {name} when it was set for one function call"
             ));
         }
     }

@@ -298,7 +298,7 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     /// Returns the time when expansion first reached this point, even if the step has restarted.
-    fn now(&self) -> LabTime {
+    pub(super) fn now(&self) -> LabTime {
         let bash = &self.shell.bash;
         match bash.times_before_substitution.get(self.substitutions_used) {
             Some(time)

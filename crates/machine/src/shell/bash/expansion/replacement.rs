@@ -37,7 +37,17 @@ impl Expander<'_, '_> {
         if value.items().is_empty() {
             return Ok(value);
         }
-        let mut segments = self.segments(pattern)?;
+        // After `#` or `%`, a tilde isn't at the start of the word.
+        let is_anchored = matches!(
+            kind,
+            SubstringMatchKind::Prefix | SubstringMatchKind::Suffix
+        );
+        let escape = if is_anchored && pattern.starts_with('~') {
+            "\\"
+        } else {
+            ""
+        };
+        let mut segments = self.segments(&format!("{escape}{pattern}"))?;
         let kind = match kind {
             SubstringMatchKind::FirstOccurrence => &take_anchor(&mut segments),
             other => other,
