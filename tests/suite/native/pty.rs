@@ -358,6 +358,20 @@ fn ctrl_z_is_ignored_without_job_control() {
 }
 
 #[test]
+fn ctrl_c_stops_a_loop_whose_delays_are_skipped() {
+    let mut terminal = PtyTerminal::shell();
+    send_keys(
+        &mut terminal,
+        "echo $((6 * 7))nd; while :; do sleep 9; done\r",
+    );
+    wait_for(&mut terminal, "42nd\r\n");
+    send_keys(&mut terminal, "\x03");
+    wait_for(&mut terminal, &rendered_prompt(INSTANCE_PROMPT));
+    terminal.type_command("exit", "logout\r\n");
+    terminal.expect_exit(130);
+}
+
+#[test]
 fn interrupting_cmu_returns_to_the_shell_line_editor() {
     let mut terminal = PtyTerminal::shell();
     for (line, prompt, echo) in [

@@ -334,11 +334,12 @@ impl<'a> Shell<'a> {
 
     /// Sleeps until the simulated time `due`. If a signal interrupts the sleep, returns the signal.
     fn sleep_until(&mut self, due: LabTime) -> Option<KeyboardInput> {
-        match due.micros().saturating_sub(self.clock.now().micros()) {
-            0 => self.keyboard.take_signal(),
-            remaining => self
-                .keyboard
-                .sleep(self.clock.pace().real_duration(remaining)),
+        let remaining = due.micros().saturating_sub(self.clock.now().micros());
+        let duration = self.clock.pace().real_duration(remaining);
+        if duration.is_zero() {
+            self.keyboard.take_signal()
+        } else {
+            self.keyboard.sleep(duration)
         }
     }
 

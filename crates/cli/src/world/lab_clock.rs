@@ -11,6 +11,9 @@ use std::{
 use dojo_base::clock::LabTime;
 use dojo_lab::lab::{Effect, Input, Lab, TerminalId};
 
+/// How many delays to skip at once, so that Ctrl-C can stop a loop that sleeps forever.
+const MAX_SKIPPED_DELAYS: usize = 200;
+
 /// How simulated delays map to real time.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Pace {
@@ -102,17 +105,21 @@ impl LabClock {
 /// clock jumps to the timer's due time, and the program's next effects replace the timer.
 ///
 /// A timer that's already due means the program is only yielding. That timer is left at the end of
-/// the result so that the caller can check for Ctrl-C before resuming the program.
+/// the result so that the caller can check for Ctrl-C before resuming the program. The function
+/// also returns after skipping [`MAX_SKIPPED_DELAYS`] timers.
 pub(crate) fn run_until_idle(
     lab: &mut Lab,
     terminal: TerminalId,
     mut effects: Vec<Effect>,
     pace: Pace,
 ) -> Vec<Effect> {
+    let mut skipped = 0;
     while pace == Pace::Skip
+        && skipped < MAX_SKIPPED_DELAYS
         && let Some(&Effect::WakeAt(due)) = effects.last()
         && due > lab.world().clock
     {
+        skipped += 1;
         effects.pop();
         effects.extend(lab.apply(due, terminal, Input::Tick));
     }
