@@ -201,6 +201,7 @@ fn approximated_behavior_runs_with_a_warning() {
 #[test]
 fn approximated_subshells_run_with_a_warning() {
     for (preset, command, expected) in [
+        (BASH_5, "(bash -c ': $PPID')", "a subshell started"),
         (BASH_4, "cat <(trap)", "the traps that Bash lists"),
         (
             BASH_4,
@@ -266,7 +267,7 @@ fn approximated_file_access_runs_with_a_warning() {
             "echo a > f; { read x; read y < /dev/stdin; } < f",
             "rewind a file",
         ),
-        ("echo a > f; cat f >> f", "also this command's output"),
+        ("echo a > f; cat f >> f", "reads and writes f"),
         ("{ x=$(echo a >> f); } > f", "same output file twice"),
         (
             "{ echo a; echo $(echo b); } | grep -q a",
@@ -312,6 +313,7 @@ fn an_alias_can_use_assignments_and_other_aliases() {
         "alias n='echo $(echo ok)'\nn",
         "alias cat='echo ok | cat'\ncat",
         "alias p='\\printenv X' q=p\nX=ok q",
+        "alias k='for k in ok; do echo $k; done'\nk",
         "alias true='echo ok; true'\ntrue",
     ] {
         assert_prints_ok(BASH_5, script);

@@ -159,7 +159,7 @@ impl ProgramContext<'_> {
         if let Some(pipe) = self.pipes.find_path(path) {
             return Ok(self.pipes.unread(pipe));
         }
-        self.check_dot_components(path)?;
+        self.check_path(path)?;
         self.files().read(&self.resolve(path), &self.user)
     }
 
@@ -273,7 +273,7 @@ impl ProgramContext<'_> {
             }
             return Ok(sink);
         }
-        self.check_dot_components(path)?;
+        self.check_path(path)?;
 
         let path = self.resolve(path);
         let now = self.now();

@@ -137,6 +137,7 @@ fn load_file(path: &str, user: &str, context: &ProgramContext) -> Result<Program
     if path.split('/').any(|name| name.len() > NAME_BYTES_MAX) {
         return Err(LaunchError::File(FileError::Denied));
     }
+    context.check_path(path).map_err(LaunchError::File)?;
     let files = context.files();
     let resolved = context.resolve(&search_path::follow_bin_link(path));
     if files.check_can_enter(&resolved, user).is_ok() {

@@ -103,7 +103,7 @@ impl ProgramContext<'_> {
     pub(crate) fn report_reading_output(&mut self, file: &str) {
         if self.streams.output == Sink::File(self.resolve(file)) {
             self.console.notice_once(format!(
-                "{file} is also this command's output, so a real machine might reject it."
+                "This command reads and writes {file}, so it might fail on a real machine."
             ));
         }
     }

@@ -98,6 +98,9 @@ impl Processes {
             return;
         };
         let (name, output) = (child.program.name(), child.streams.output.clone());
+        // A child that wrote nothing to a closed pipe didn't use it.
+        let was_usable =
+            has_failed_write || matches!(output, Sink::Pipe(pipe) if self.has_reader(pipe));
         if let Some(index) = child.parent.and_then(|parent| self.index(parent))
             && let Process {
                 program: Program::Shell(shell),
@@ -107,7 +110,11 @@ impl Processes {
             && shell.flavour() == Flavour::Linux
             && matches!(streams.output, Sink::Pipe(_))
         {
-            shell.record_piped_child(name, streams.output == output, has_failed_write);
+            shell.record_piped_child(
+                name,
+                was_usable && streams.output == output,
+                has_failed_write,
+            );
         }
     }
 

@@ -17,18 +17,31 @@ pub fn is_system_path(path: &str) -> bool {
 }
 
 impl ProgramContext<'_> {
-    /// Checks the directory before each `.` or `..` in `path`. Resolving the path drops those
-    /// directories, but Linux requires them to exist.
-    pub(crate) fn check_dot_components(&self, path: &str) -> Result<(), FileError> {
+    /// Checks what resolving `path` would hide. It can't be empty, and there has to be a directory
+    /// before each `.`, `..`, or final slash.
+    pub(crate) fn check_path(&self, path: &str) -> Result<(), FileError> {
         if self.flavour() == Flavour::Windows {
             return Ok(());
         }
-        for (end, _) in path.match_indices("/.") {
+        if path.is_empty() {
+            return Err(FileError::Missing);
+        }
+        let final_slash = path.strip_suffix('/').map(str::len);
+        for end in path
+            .match_indices("/.")
+            .map(|(index, _)| index)
+            .chain(final_slash)
+        {
             if end >= MAX_PATH_LEN {
                 return Err(FileError::Missing);
             }
             let directory = self.resolve(&path[..=end]);
-            if !is_system_path(&self.files().style().display(&directory)) {
+            // `..` works even if the working directory has been deleted.
+            let is_ancestor = self
+                .directory
+                .components()
+                .starts_with(directory.components());
+            if !is_ancestor && !is_system_path(&self.files().style().display(&directory)) {
                 self.files().check_can_enter(&directory, &self.user)?;
             }
         }

@@ -108,6 +108,7 @@ struct FileState {
 
 impl Filter for Grep {
     const NAME: &'static str = "grep";
+    const REJECTS_OWN_OUTPUT: bool = true;
 
     fn start(
         &mut self,

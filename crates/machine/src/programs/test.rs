@@ -276,14 +276,13 @@ fn parse_integer(text: &str) -> Result<i64, TestError> {
 }
 
 fn find_entry<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> {
-    if path.is_empty() || context.check_dot_components(path).is_err() {
+    if context.check_path(path).is_err() {
         return None;
     }
     context
         .files()
         .find(&context.resolve(path), &context.user)
         .ok()
-        .filter(|entry| entry.is_directory() || !path.ends_with('/'))
 }
 
 /// Returns `true` if `path` exists. `/`, standard programs, and devices count as existing, even

@@ -95,6 +95,9 @@ pub trait Filter {
     /// and fail only when they read it.
     const OPENS_DIRECTORIES: bool = false;
 
+    /// Whether the real program fails if an input file is also its standard output.
+    const REJECTS_OWN_OUTPUT: bool = false;
+
     /// Parses the arguments and returns the files to read, in order. Both `-` and an empty list
     /// mean standard input.
     ///
@@ -257,7 +260,7 @@ impl<F: Filter> FilterProgram<F> {
                     continue;
                 }
             };
-            if !bytes.is_empty() {
+            if F::REJECTS_OWN_OUTPUT && !bytes.is_empty() {
                 context.report_reading_output(&file);
             }
             self.filter.start_input(Some(&file), context);

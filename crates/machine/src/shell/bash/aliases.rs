@@ -2,7 +2,7 @@
 
 use super::{
     Expander, Frame, Halt, Mode, Shell, Version,
-    parser::scanner::units,
+    parser::{self, scanner::units},
     recovery::is_nested_script,
     script::{CommandStep, Script, Step},
 };
@@ -58,13 +58,14 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<(), Halt> {
         // Real Bash attaches the rest of the line to the alias's first or last command.
-        let has_operator =
-            |operators: &[&str]| units(text).any(|(_, unit)| operators.contains(&unit));
-        let is_list = has_operator(&[";", "&", "\n"]) && !text.ends_with('}');
+        let program = parser::parse(text, Version::of(context));
+        let chains: Vec<_> = program.statements.iter().flat_map(|it| &it.list).collect();
+        let is_list = chains.len() > 1 || chains.iter().any(|chain| !chain.rest.is_empty());
+        let is_pipeline = chains.iter().any(|chain| chain.first.commands.len() > 1);
         let might_differ = if command.redirections.is_empty() {
             is_list && (self.is_simple_stage() || self.is_status_tested())
         } else {
-            is_list || has_operator(&["|"]) || text.contains("$(")
+            is_list || is_pipeline || text.contains("$(")
         };
         if might_differ || !command.assignments.is_empty() {
             Expander::new(self, context)
@@ -120,12 +121,15 @@ fn calls(script: &[Step], name: &str) -> bool {
 /// Joins `words` into a command line, replacing the first word with the alias `definition`.
 fn substitute_alias(definition: &str, words: &[String]) -> String {
     // An alias such as `ls='ls | head'` would expand again in its pipeline. Quoting the name prevents
-    // that, and it's harmless if the word is only an argument.
+    // that.
     let units: Vec<_> = units(definition).map(|(_, unit)| unit).collect();
     let mut text = String::new();
     for part in units.split_inclusive(|unit| WORD_SEPARATORS.contains(unit)) {
         let part = part.concat();
-        if part.trim_end_matches(|it| WORD_SEPARATORS.contains(it)) == words[0] {
+        let before = text.trim_end_matches([' ', '\t']);
+        let starts_command = before.is_empty()
+            || (before.ends_with([';', '|', '&', '(', '\n']) && !before.contains("(("));
+        if starts_command && part.trim_end_matches(|it| WORD_SEPARATORS.contains(it)) == words[0] {
             text.push('\\');
         }
         text += &part;

@@ -23,6 +23,8 @@ use crate::{
     support::wording,
 };
 
+const ARGUMENT_BYTES_MAX: usize = 128 << 10;
+
 impl Shell {
     pub(super) fn run_command(
         &mut self,
@@ -207,6 +209,15 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Flow {
         context.report_changed_input();
+        if invocation
+            .arguments
+            .iter()
+            .chain(context.variables.values())
+            .any(|it| it.len() >= ARGUMENT_BYTES_MAX)
+        {
+            Expander::new(self, context)
+                .warn("Linux's 128 KiB limit on an argument or environment variable");
+        }
         let path = self.locate_and_hash(invocation, context);
         self.launch(
             path.as_deref().unwrap_or(invocation.name),

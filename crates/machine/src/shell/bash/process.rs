@@ -23,12 +23,14 @@ const QUICK_WRITES_MAX: u32 = 200;
 pub struct ProcessState {
     /// The values of `$$` and `$PPID`, unless this is the login shell or one of its subshells.
     ids: Option<(u32, u32)>,
+    /// Whether a subshell started this shell. Subshells have no IDs here, so `$PPID` might be wrong.
+    pub has_subshell_parent: bool,
     /// Whether Ctrl-C was pressed while the current children were running.
     was_interrupted: bool,
     /// How many more failed writes to ignore, or `None` for the full allowance.
     quick_writes_left: Option<u32>,
-    /// Whether a program or subshell has run since the last successful write.
-    has_run_program: bool,
+    /// Whether the shell has waited for a child or for input since the last successful write.
+    pub has_waited: bool,
     /// Whether the built-in that just finished wrote to a closed pipe.
     has_broken_pipe: bool,
 }
@@ -57,10 +59,12 @@ impl Shell {
             _ if is_exec => process.ids = parent.bash.process.ids,
             _ => process.ids = Some((FIRST_CHILD_ID.saturating_add(number), parent.process_id())),
         }
+        process.has_subshell_parent |=
+            self.bash.subshell_kind.is_none() && parent.bash.subshell_kind.is_some();
         // Only `(...)` is sure to write to the same pipe as its parent.
         if self.bash.subshell_kind != Some(SubshellKind::Parentheses) {
             process.quick_writes_left = None;
-            process.has_run_program = parent.bash.process.quick_writes_left == Some(0);
+            process.has_waited = parent.bash.process.quick_writes_left == Some(0);
         }
         if parent.ignores_broken_pipe() {
             self.bash
@@ -90,12 +94,12 @@ impl Shell {
         if name == "sleep" {
             process.quick_writes_left = Some(0);
         } else if has_path || !Self::is_shell_built_in(name) {
-            process.has_run_program = true;
+            process.has_waited = true;
         } else if shares_output && has_failed_write {
             process.has_broken_pipe = true;
         } else if shares_output && matches!(name, "echo" | "printf") {
             process.quick_writes_left = None;
-            process.has_run_program = false;
+            process.has_waited = false;
         }
     }
 
@@ -115,7 +119,7 @@ impl Shell {
         let left = process.quick_writes_left.get_or_insert(QUICK_WRITES_MAX);
         if *left > 0 {
             *left -= 1;
-            if process.has_run_program {
+            if process.has_waited {
                 Expander::new(self, context).warn("how soon a command stops when its pipe closes");
             }
         } else if self.bash.traps.contains_key("SIGPIPE") || self.ignores_broken_pipe() {

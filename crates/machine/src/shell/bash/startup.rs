@@ -103,6 +103,7 @@ fn is_valid_interpreter(line: &str) -> bool {
             .strip_prefix("/bin/"),
         arguments,
     ) {
+        (Some(name), _) if !name.chars().all(|it| it.is_ascii_lowercase()) => false,
         (Some("env"), [_] | ["-S", ..]) | (Some(_), []) => true,
         (Some(_), [options]) => options.starts_with('-'),
         _ => false,

@@ -80,8 +80,12 @@ impl Shell {
     ) -> PipelineStage {
         let mut shell = self.clone();
         shell.bash.is_in_condition = self.is_status_tested();
-        shell.bash.is_in_parent_loop =
-            (version == Version::V4_2 || self.bash.capture.is_some()) && self.is_in_loop(version);
+        let is_starting_loop = matches!(
+            self.bash.frames.last().and_then(super::Frame::last_step),
+            Some(Step::For { .. })
+        );
+        shell.bash.is_in_parent_loop = (version == Version::V4_2 || self.bash.capture.is_some())
+            && (self.is_in_loop(version) || is_starting_loop);
         if kind == SubshellKind::CommandSubstitution
             && !self.bash.has_named_option("inherit_errexit")
         {

@@ -20,7 +20,10 @@ impl Shell {
     ) {
         let parts: Vec<String> = variables
             .iter()
-            .map(|(name, value)| format!("{name}={}", quoting::for_trace(value)))
+            .map(|(name, value)| match value.as_str() {
+                "" => format!("{name}="),
+                _ => format!("{name}={}", quoting::for_trace(value)),
+            })
             .chain(words.iter().map(|word| quoting::for_trace(word)))
             .collect();
         if parts.is_empty() {
@@ -41,6 +44,7 @@ impl Shell {
         self.bash.has_reported_untraced = match step {
             Step::Command(command) => {
                 !is_plain(command)
+                    || self.is_in_error_or_signal_trap()
                     || self
                         .variable("PS4", context)
                         .is_some_and(|it| it.contains(['(', '`', '\\']))
@@ -63,8 +67,11 @@ impl Shell {
 
 /// Returns `true` if Bash traces `command` as one line, and runs nothing nested inside it.
 fn is_plain(command: &CommandStep) -> bool {
-    let has_substitution =
-        |word: &String| ["$(", "<(", ">(", "`"].iter().any(|it| word.contains(it));
+    let has_substitution = |word: &String| {
+        ["$(", "<(", ">(", "`"]
+            .iter()
+            .any(|it| word.replace("$((", "").contains(it))
+    };
     match (&*command.assignments, &*command.words) {
         ([], [name, ..]) => {
             !is_declaration(name)

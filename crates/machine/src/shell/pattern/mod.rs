@@ -208,10 +208,8 @@ impl Pattern {
         context: &ProgramContext,
         mut inspect: impl FnMut(&str),
     ) -> Vec<String> {
-        let (root, relative) = match self.source.strip_prefix('/') {
-            Some(rest) => ("/", rest),
-            None => ("", self.source.as_str()),
-        };
+        let relative = self.source.trim_start_matches('/');
+        let root = &self.source[..self.source.len() - relative.len()];
 
         let mut paths = vec![root.to_owned()];
         let mut has_matched = false;
@@ -296,18 +294,18 @@ fn glob_component(
     inspect: &mut impl FnMut(&str),
 ) -> Vec<String> {
     let files = context.files();
-    let join = |name: &str| match parent {
-        "" | "/" => format!("{parent}{name}"),
-        _ => format!("{parent}/{name}"),
+    let separator = if parent.trim_start_matches('/').is_empty() {
+        ""
+    } else {
+        "/"
     };
+    let join = |name: &str| format!("{parent}{separator}{name}");
 
     let literal = component.source.replace('\\', "");
     if !component.has_wildcards() || literal == "." || literal == ".." {
         let path = join(&literal);
         let exists = match literal.as_str() {
-            "" | "." | ".." => files
-                .check_can_enter(&context.resolve(parent), &context.user)
-                .is_ok(),
+            "" | "." | ".." => context.check_path(&path).is_ok(),
             _ => files.find(&context.resolve(&path), &context.user).is_ok(),
         };
         return if exists { vec![path] } else { Vec::new() };

@@ -12,7 +12,10 @@ use super::{
     flags::Flags,
 };
 use crate::{
-    kernel::{context::ProgramContext, streams::Source},
+    kernel::{
+        context::ProgramContext,
+        streams::{Sink, Source},
+    },
     shell::{
         Shell,
         bash::{
@@ -190,7 +193,12 @@ impl Shell {
                     )));
                 }
                 (Some(0.0), Source::Terminal) => return Ok(self.finish_with(1)),
-                (Some(0.0), Source::Pipe(_)) => return Ok(self.finish_with(0)),
+                (Some(0.0), Source::Pipe(pipe)) => {
+                    if context.pipes.unread(pipe).is_empty() && !context.input_is_closed(pipe) {
+                        Expander::new(self, context).warn("whether input arrives before read -t 0");
+                    }
+                    return Ok(self.finish_with(0));
+                }
                 _ => {}
             }
         }
@@ -286,6 +294,7 @@ impl Shell {
 
         self.bash.pending_read = Some(read);
         if !is_complete && !is_closed {
+            self.bash.process.has_waited |= matches!(context.streams.output, Sink::Pipe(_));
             return Flow::Wait;
         }
         self.finish_read(is_complete, context);

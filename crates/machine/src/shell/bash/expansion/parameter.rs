@@ -351,6 +351,8 @@ impl Expander<'_, '_> {
             }
             if name == "PIPESTATUS" && self.shell.bash.is_pipe_status_approximate {
                 self.warn("PIPESTATUS after this error");
+            } else if name == "PPID" && self.shell.bash.process.has_subshell_parent {
+                self.warn("$PPID in a script that a subshell started");
             }
         }
         if matches!(parameter, Parameter::NamedWithIndex { index, .. } if index.is_empty()) {
