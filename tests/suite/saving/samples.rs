@@ -47,6 +47,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("bash-trap-in-eval", &["kim"], "kim 0\n"),
     ("bash-suspended-trap", &["kim"], "kim\nrestored\n"),
     ("bash-open-files", &["41"], "a\n0\n42\n"),
+    ("bash-child-script", &["kim"], "kim\n1\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
         "bash-hashed",

@@ -267,7 +267,8 @@ fn approximated_file_access_runs_with_a_warning() {
             "echo a > f; { read x; read y < /dev/stdin; } < f",
             "rewind a file",
         ),
-        ("echo a > f; cat f >> f", "reads and writes f"),
+        ("echo a > f; cat f >> f", "its own output file"),
+        ("echo a > f; cat < f >> f", "its own output file"),
         ("{ x=$(echo a >> f); } > f", "same output file twice"),
         (
             "{ echo a; echo $(echo b); } | grep -q a",

@@ -99,12 +99,22 @@ impl ProgramContext<'_> {
         );
     }
 
-    /// Shows a notice if a program is about to read its own output.
+    /// Shows a notice if a program is about to read its own output. `-` means standard input.
     pub(crate) fn report_reading_output(&mut self, file: &str) {
-        if self.streams.output == Sink::File(self.resolve(file)) {
-            self.console.notice_once(format!(
-                "This command reads and writes {file}, so it might fail on a real machine."
-            ));
+        let path = match (file, self.streams.input) {
+            ("-", Source::Pipe(pipe)) if let Some((path, _)) = self.pipes.files.input(pipe) => {
+                path.clone()
+            }
+            _ => self.resolve(file),
+        };
+        let has_contents = self
+            .files()
+            .read(&path, &self.user)
+            .is_ok_and(|bytes| !bytes.is_empty());
+        if has_contents && self.streams.output == Sink::File(path) {
+            self.console.notice_once(
+                "This command reads its own output file, so it might fail on a real machine.",
+            );
         }
     }
 

@@ -35,16 +35,22 @@ impl ProgramContext<'_> {
             if end >= MAX_PATH_LEN {
                 return Err(FileError::Missing);
             }
-            let directory = self.resolve(&path[..=end]);
-            // `..` works even if the working directory has been deleted.
-            let is_ancestor = self
-                .directory
-                .components()
-                .starts_with(directory.components());
-            if !is_ancestor && !is_system_path(&self.files().style().display(&directory)) {
-                self.files().check_can_enter(&directory, &self.user)?;
-            }
+            self.check_directory(&path[..=end])?;
         }
         Ok(())
+    }
+
+    /// Checks that a path can pass through the directory `path`.
+    pub(crate) fn check_directory(&self, path: &str) -> Result<(), FileError> {
+        let directory = self.resolve(path);
+        // `..` works even if the working directory has been deleted.
+        let is_ancestor = self
+            .directory
+            .components()
+            .starts_with(directory.components());
+        if is_ancestor || is_system_path(&self.files().style().display(&directory)) {
+            return Ok(());
+        }
+        self.files().check_can_enter(&directory, &self.user)
     }
 }

@@ -236,6 +236,9 @@ impl<F: Filter> FilterProgram<F> {
     /// to be read as a stream, such as standard input.
     fn read_files(&mut self, context: &mut ProgramContext) -> Outcome {
         while let Some(file) = self.files.pop_front() {
+            if F::REJECTS_OWN_OUTPUT {
+                context.report_reading_output(&file);
+            }
             if file == "-" {
                 self.filter.start_input(None, context);
                 return Outcome::Running;
@@ -260,9 +263,6 @@ impl<F: Filter> FilterProgram<F> {
                     continue;
                 }
             };
-            if F::REJECTS_OWN_OUTPUT && !bytes.is_empty() {
-                context.report_reading_output(&file);
-            }
             self.filter.start_input(Some(&file), context);
             if !bytes.is_empty() && self.feed(&bytes, context) == Wants::Nothing {
                 return self.finish(context);

@@ -124,15 +124,20 @@ fn substitute_alias(definition: &str, words: &[String]) -> String {
     // that.
     let units: Vec<_> = units(definition).map(|(_, unit)| unit).collect();
     let mut text = String::new();
+    let mut starts_command = true;
+    let mut is_arithmetic = false;
     for part in units.split_inclusive(|unit| WORD_SEPARATORS.contains(unit)) {
         let part = part.concat();
-        let before = text.trim_end_matches([' ', '\t']);
-        let starts_command = before.is_empty()
-            || (before.ends_with([';', '|', '&', '(', '\n']) && !before.contains("(("));
-        if starts_command && part.trim_end_matches(|it| WORD_SEPARATORS.contains(it)) == words[0] {
+        is_arithmetic |= text.ends_with("((");
+        if starts_command
+            && !is_arithmetic
+            && part.trim_end_matches(|it| WORD_SEPARATORS.contains(it)) == words[0]
+        {
             text.push('\\');
         }
         text += &part;
+        starts_command = part.ends_with([';', '|', '&', '(', '\n'])
+            || (starts_command && part.trim().is_empty());
     }
     [&[text], &words[1..]].concat().join(" ")
 }
