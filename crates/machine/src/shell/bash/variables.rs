@@ -174,6 +174,15 @@ impl Shell {
         }
     }
 
+    /// Returns `true` if a variable exists, even without a value. The placeholder that hides an unset
+    /// predefined variable doesn't count.
+    pub(super) fn is_declared(&self, name: &str, context: &ProgramContext) -> bool {
+        self.find_variable(name, context).is_some_and(|variable| {
+            *variable != Variable::without_value()
+                || self.predefined_variable(name, context).is_none()
+        })
+    }
+
     /// Returns a copy of a variable to modify and pass to [`Self::store`].
     pub(super) fn copy_variable(&self, name: &str, context: &ProgramContext) -> Variable {
         self.find_variable(name, context)

@@ -229,6 +229,8 @@ impl Expander<'_, '_> {
                 .subscript
                 .map(|subscript| self.expand_key_to_change(name, subscript))
                 .transpose()?;
+            // Bash 4.2 ignores the `+` in `declare 'a[1]+=x'`.
+            let appends = appends && (key.is_none() || self.version() == Version::V5_2);
             self.assign(name, key.as_ref(), value, appends)?;
         }
 

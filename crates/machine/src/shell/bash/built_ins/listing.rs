@@ -37,14 +37,9 @@ pub fn variables(
 
     let mut status = 0;
     for name in names {
-        // Unsetting a predefined variable leaves a placeholder that hides it.
-        let was_removed = |variable: &Variable| {
-            *variable == Variable::without_value()
-                && shell.predefined_variable(name, context).is_some()
-        };
         // Bash 4.2 can't find a global scalar that has no value.
         let is_visible = |variable: &Variable| {
-            (Version::of(context) == Version::V5_2 && !was_removed(variable))
+            (Version::of(context) == Version::V5_2 && shell.is_declared(name, context))
                 || !variable.is_unset
                 || variable.array.is_some()
                 || shell.bash.frames.iter().any(|frame| frame.shadows(name))

@@ -226,7 +226,7 @@ impl Expander<'_, '_> {
         let reference = value.items().join(" ");
         let is_undeclared = match &parameter {
             Parameter::Named(name) | Parameter::NamedWithIndex { name, .. } => {
-                self.shell.find_variable(name, self.context).is_none()
+                !self.shell.is_declared(name, self.context)
             }
             _ => false,
         };
