@@ -274,6 +274,10 @@ fn approximated_file_access_runs_with_a_warning() {
             "{ echo a; echo $(echo b); } | grep -q a",
             "when its pipe closes",
         ),
+        (
+            "seq 30000 > f; set -o pipefail; cat f | grep -q 1",
+            "status 141",
+        ),
         ("[ -d /dev/shm ]", "fully simulate /dev/shm"),
     ] {
         assert_warns(BASH_5, command, expected);

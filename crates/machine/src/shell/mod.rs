@@ -154,6 +154,10 @@ impl Shell {
         self.bash.options = letters;
     }
 
+    pub(crate) fn has_pipefail(&self) -> bool {
+        self.bash.named_options.contains("pipefail")
+    }
+
     pub(crate) fn enable_pipefail(&mut self) {
         self.bash.named_options.insert("pipefail".to_owned());
     }

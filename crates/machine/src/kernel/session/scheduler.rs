@@ -40,6 +40,12 @@ const PROCESSES_MAX: usize = 128;
 /// The exit status of a command that can't start because of [`PROCESSES_MAX`].
 const CANNOT_FORK: i32 = 254;
 
+/// How many bytes a real pipe holds before its writer has to wait.
+const LINUX_PIPE_SIZE: usize = 64 << 10;
+
+const EARLY_EXIT_NOTICE: &str = "A command exited before its large input ended. On a real machine, \
+    the writer could fail with status 141, and pipefail would report that.";
+
 /// The scheduler's next step for a process.
 #[derive(Clone, Copy)]
 pub(super) enum Action {
@@ -269,8 +275,14 @@ impl Session {
         world: &mut dyn World,
         console: &mut Console,
     ) {
+        let can_fail_writer = matches!(&event, Event::Bytes(bytes) if bytes.len() > LINUX_PIPE_SIZE)
+            && self.processes.shell_of(id).is_some_and(Shell::has_pipefail);
         let result = self.with_context(id, world, console, |program, context| {
             let mut outcome = program.handle(event, context);
+            if can_fail_writer && matches!(outcome, Outcome::Exited(_))
+                && matches!(context.streams.input, Source::Pipe(pipe) if context.pipes.role(pipe).is_none()) {
+                context.console.notice_once(EARLY_EXIT_NOTICE);
+            }
             if context.disk_is_full && program.as_shell().is_none() {
                 context.print_error_line(&format!(
                     "{}: write error: No space left on device",

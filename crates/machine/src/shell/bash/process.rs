@@ -71,6 +71,7 @@ impl Shell {
                 .parent_traps
                 .insert("SIGPIPE".to_owned(), String::new());
         }
+        // Squaring keeps consecutive shells from getting evenly spaced values.
         self.bash.random ^= u64::from(number).pow(2) << 20;
     }
 
