@@ -319,6 +319,8 @@ fn an_alias_can_use_assignments_and_other_aliases() {
         "alias cat='echo ok | cat'\ncat",
         "alias p='\\printenv X' q=p\nX=ok q",
         "alias k='for k in ok; do echo $k; done'\nk",
+        "touch ok; ll ok | grep -o ok$",
+        "alias ll | grep -q 'ls -l' && echo ok",
         "alias true='echo ok; true'\ntrue",
     ] {
         assert_prints_ok(BASH_5, script);

@@ -9,7 +9,7 @@ use super::{
 use crate::kernel::context::ProgramContext;
 
 /// The definition of the `ll` alias, which Amazon Linux predefines for interactive shells.
-pub const LL_ALIAS: &str = "ls -l --color=auto";
+const LL_ALIAS: &str = "ls -l --color=auto";
 
 const WORD_SEPARATORS: &str = " \t\n;|&()";
 
@@ -22,7 +22,7 @@ impl Shell {
         if let Some(definition) = self.bash.aliases.get(name) {
             return Some(definition);
         }
-        (name == "ll" && self.bash.is_interactive()).then_some(LL_ALIAS)
+        (name == "ll" && !is_script).then_some(LL_ALIAS)
     }
 
     /// Returns the command's words with any alias replaced. If the alias is more than plain words,

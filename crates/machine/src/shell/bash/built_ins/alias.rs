@@ -3,10 +3,7 @@
 use super::report_no_effect;
 use crate::{
     kernel::context::ProgramContext,
-    shell::{
-        Shell,
-        bash::{aliases::LL_ALIAS, quoting},
-    },
+    shell::{Shell, bash::quoting},
 };
 
 impl Shell {
@@ -18,8 +15,10 @@ impl Shell {
         };
         if flags.operands.is_empty() || flags.has('p') {
             // `ll` is predefined and isn't stored in `aliases`, so print it separately.
-            if self.bash.is_interactive() && !self.bash.aliases.contains_key("ll") {
-                context.print_line(&format!("alias ll='{LL_ALIAS}'"));
+            if let Some(definition) = self.alias("ll")
+                && !self.bash.aliases.contains_key("ll")
+            {
+                context.print_line(&alias_command("ll", definition));
             }
             for (name, definition) in &self.bash.aliases {
                 context.print_line(&alias_command(name, definition));
@@ -43,7 +42,13 @@ impl Shell {
                 if previous.as_deref() != Some(definition) {
                     self.warn_if_function_uses_alias(name, context);
                 }
-            } else if let Some(definition) = self.bash.aliases.get(argument) {
+            } else if let Some(definition) = self
+                .bash
+                .aliases
+                .get(argument)
+                .map(String::as_str)
+                .or(self.alias(argument))
+            {
                 context.print_line(&alias_command(argument, definition));
             } else {
                 self.print_error(&format!("alias: {argument}: not found"), context);
@@ -77,7 +82,10 @@ impl Shell {
         let mut status = 0;
         for name in flags.operands {
             self.warn_if_function_uses_alias(name, context);
-            if self.bash.aliases.remove(name).is_none() && name != "ll" {
+            let was_defined = self.bash.aliases.remove(name).is_some();
+            if self.alias(name).is_some() {
+                report_no_effect("Removing the predefined ll alias", context);
+            } else if !was_defined {
                 self.print_error(&format!("unalias: {name}: not found"), context);
                 status = 1;
             }
