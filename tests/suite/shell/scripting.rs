@@ -476,3 +476,9 @@ fn quick_writes_finish_before_their_pipe_closes() {
     let line = "set -o pipefail; for i in 1 2 3; do echo $i; done | head -1; echo $?";
     assert_eq!(run(BASH_5, line, true), "1\n0\n");
 }
+
+#[test]
+fn an_open_output_file_is_remembered_after_a_reload() {
+    let output = run(BASH_5, "{ sleep 1; echo a >> f; } > f", true);
+    assert!(output.contains("same output file twice"), "{output}");
+}

@@ -304,6 +304,10 @@ fn approximated_variables_run_with_a_warning() {
         (": ${!BASH*}", "Bash's own variables"),
         ("set -a; f() { :; }", "exports functions"),
         (r"IFS=$'\v' read x <<< $'a\v'", "vertical tab in IFS"),
+        (
+            "f() { export HOME; }; HOME=/a f",
+            "set for one function call",
+        ),
         ("declare -lu x", "combining -l and -u"),
     ] {
         assert_warns(BASH_5, command, expected);

@@ -98,7 +98,7 @@ impl Processes {
             return;
         };
         let (name, output) = (child.program.name(), child.streams.output.clone());
-        // A child that wrote nothing to a closed pipe didn't use it.
+        // An empty write to a closed pipe counts as neither a success nor a failure.
         let was_usable =
             has_failed_write || matches!(output, Sink::Pipe(pipe) if self.has_reader(pipe));
         if let Some(index) = child.parent.and_then(|parent| self.index(parent))

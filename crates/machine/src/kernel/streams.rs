@@ -304,9 +304,9 @@ impl Pipes {
         self.paths.retain(|_, pipe| self.open.contains_key(pipe));
     }
 
-    /// Returns `true` if no pipe has ever been opened, so there's nothing to save. Even if every
-    /// pipe has since been closed, the last ID must be saved to keep it from being reused.
+    /// Returns `true` if there's nothing to save. Even if every pipe has been closed, the last ID
+    /// must be saved to keep it from being reused.
     pub fn is_unused(&self) -> bool {
-        self.last_id == 0
+        self.last_id == 0 && self.files.is_empty()
     }
 }

@@ -17,8 +17,8 @@ pub fn is_system_path(path: &str) -> bool {
 }
 
 impl ProgramContext<'_> {
-    /// Checks what resolving `path` would hide. It can't be empty, and there has to be a directory
-    /// before each `.`, `..`, or final slash.
+    /// Checks that `path` isn't empty, and that a directory comes before each `.`, `..`, or final
+    /// slash. [`Self::resolve`] doesn't check either.
     pub(crate) fn check_path(&self, path: &str) -> Result<(), FileError> {
         if self.flavour() == Flavour::Windows {
             return Ok(());

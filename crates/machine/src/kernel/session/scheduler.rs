@@ -43,7 +43,7 @@ const CANNOT_FORK: i32 = 254;
 /// How many bytes a real pipe holds before its writer has to wait.
 const LINUX_PIPE_SIZE: usize = 64 << 10;
 
-const EARLY_EXIT_NOTICE: &str = "A command exited before its large input ended. On a real machine, \
+const EARLY_EXIT_NOTICE: &str = "A command exited before reading all of its input. On a real machine, \
     the writer could fail with status 141, and pipefail would report that.";
 
 /// The scheduler's next step for a process.

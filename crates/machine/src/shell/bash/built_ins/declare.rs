@@ -257,6 +257,7 @@ impl Expander<'_, '_> {
     /// Makes the assignment in `name=value function` outlast the call, as `export` and `readonly` do.
     /// `declare` or an outer variable with the same name can change the result, so those get a warning.
     fn keep_temporary_variable(&mut self, name: &str, sets_attribute: bool) {
+        let is_predefined = self.shell.predefined_variable(name, self.context).is_some();
         let is_kept = sets_attribute && self.shell.bash.is_temporary(name);
         let frame = self
             .shell
@@ -274,7 +275,7 @@ impl Expander<'_, '_> {
         if is_kept {
             saved.retain(|(other, _)| other != name);
         }
-        if hides_variable || !is_kept {
+        if hides_variable || is_predefined || !is_kept {
             self.warn(&format!(
                 "exporting {name} when it was set for one function call"
             ));
