@@ -47,6 +47,11 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("bash-trap-in-eval", &["kim"], "kim 0\n"),
     ("bash-suspended-trap", &["kim"], "kim\nrestored\n"),
     ("bash-open-files", &["41"], "a\n0\n42\n"),
+    (
+        "bash-interrupted-child",
+        &["kim", "echo status=$?"],
+        "status=130\n",
+    ),
     ("bash-child-script", &["kim"], "kim\n1\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
@@ -393,8 +398,10 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
         (Value::Object(old), Value::Object(new)) => {
             old.iter().find_map(|(name, value)| match new.get(name) {
                 Some(new) => find_lost_value(value, new, &format!("{path}/{name}")),
-                // The current format stores the user with each program instead of in this field.
-                None if name == "program_user" => None,
+                // The current format stores these with each process instead of with the shell.
+                None if name == "program_user" || name == "was_interrupted" => None,
+                // Without that flag, a shell's process state can be all defaults, which aren't saved.
+                None if name == "process" && value["was_interrupted"] == true => None,
                 // The current format stores an optional `-2fa` path instead of this flag.
                 None if name == "two_factor" && *value == Value::Bool(false) => None,
                 // This flag only triggered a warning about behavior that's now simulated.

@@ -85,3 +85,8 @@ fn blank_line_precedes_every_prompt_except_the_first() {
     terminal.play(&["cls"]);
     assert_eq!(terminal.screen, prompt);
 }
+
+#[test]
+fn exit_status_130_is_not_mistaken_for_ctrl_c() {
+    assert_eq!(cmd("cmd /c exit 130 & echo next"), "next\n");
+}

@@ -7,7 +7,7 @@ use hsm_dojo::{
     lab::{Effect, FIRST_TERMINAL, Input, Lab},
 };
 
-use super::helpers::PROMPT;
+use super::helpers::{PROMPT, last_output};
 use crate::support::Terminal;
 
 /// Enters `lines` and returns the screen without its first line. If `reload` is set, the lab is
@@ -203,4 +203,40 @@ fn sort_rejects_endless_input() {
     );
     assert_eq!(output, "sort: memory exhausted\n2\n");
     assert_eq!(due, None);
+}
+
+#[test]
+fn ctrl_c_stops_a_program_that_is_waiting_for_its_child() {
+    for (command, status) in [
+        ("find s s -exec bash s ';'", "130\n"),
+        ("seq 2 | xargs -n1 bash s", "130\n"),
+        ("watch bash s", "0\n"),
+    ] {
+        let mut terminal = Terminal::sandbox(Preset::Activation);
+        terminal.play(&[r#"echo "trap 'exit 0' INT; sleep 60" > s"#]);
+        let now = terminal.lab.world().clock;
+        terminal
+            .lab
+            .apply(now, FIRST_TERMINAL, Input::Line(command.to_owned()));
+        assert_eq!(
+            last_output(&mut terminal, &["^C", "echo $?"]),
+            status,
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn ctrl_c_is_remembered_while_a_child_cleans_up() {
+    let command = "(trap 'read x' EXIT; cat); echo continued";
+    assert_eq!(
+        screen_after(&[command, "^C", "a"], true),
+        format!("^C\na\n{PROMPT}")
+    );
+}
+
+#[test]
+fn ctrl_c_in_a_nested_shell_does_not_interrupt_the_outer_one() {
+    let screen = screen_after(&["bash; echo status=$?", "cat", "^C", "exit"], true);
+    assert!(screen.contains("status=130\n"), "{screen}");
 }

@@ -103,6 +103,9 @@ pub struct ProgramContext<'a> {
     /// Set when redirected output doesn't fit on the disk. The session then stops the program,
     /// unless it's a shell.
     pub(crate) disk_is_full: bool,
+    /// Whether Ctrl-C was pressed while the program's children were running. Their exit status
+    /// doesn't show this, because a child can also exit with 130 by itself.
+    pub(crate) was_interrupted: bool,
 }
 
 impl ProgramContext<'_> {

@@ -33,6 +33,8 @@ pub struct Process {
     pub is_last_stage: bool,
     /// The pipe that a `>(...)` command reads from, as long as its parent isn't waiting for it.
     pub background_pipe: Option<PipeId>,
+    /// Whether Ctrl-C was pressed while the process was waiting for its current children.
+    pub was_interrupted: bool,
 }
 
 /// An event that's waiting to be delivered to a process.
@@ -115,6 +117,24 @@ impl Processes {
                 was_usable && streams.output == output,
                 has_failed_write,
             );
+        }
+    }
+
+    /// Records Ctrl-C in the ancestors of process `id`. An interactive Bash shell runs its commands
+    /// in their own process group, so the signal doesn't reach the processes above it.
+    pub fn interrupt_ancestors(&mut self, id: ProcessId) {
+        let ancestors: Vec<_> = self
+            .lineage(id)
+            .take_while(|process| {
+                !process
+                    .program
+                    .as_shell()
+                    .is_some_and(Shell::has_job_control)
+            })
+            .filter_map(|process| process.parent)
+            .collect();
+        for process in &mut self.0 {
+            process.was_interrupted |= ancestors.contains(&process.id);
         }
     }
 
@@ -224,6 +244,8 @@ pub struct SavedProcess {
     is_last_stage: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     background_pipe: Option<PipeId>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    was_interrupted: bool,
 }
 
 impl SavedProcess {
@@ -242,6 +264,7 @@ impl SavedProcess {
             pending_event: None,
             is_last_stage: true,
             background_pipe: None,
+            was_interrupted: false,
         }
     }
 
@@ -257,6 +280,7 @@ impl SavedProcess {
             pending_event: process.pending_event.clone(),
             is_last_stage: process.is_last_stage,
             background_pipe: process.background_pipe,
+            was_interrupted: process.was_interrupted,
         }
     }
 
@@ -271,6 +295,9 @@ impl SavedProcess {
                 self.variables.len() < old_len
             }
         };
+        if let Program::Shell(shell) = &mut program {
+            self.was_interrupted |= shell.take_saved_interrupt();
+        }
 
         Process {
             id: self.id,
@@ -284,6 +311,7 @@ impl SavedProcess {
             pending_event: self.pending_event,
             is_last_stage: self.is_last_stage,
             background_pipe: self.background_pipe,
+            was_interrupted: self.was_interrupted,
         }
     }
 }

@@ -103,7 +103,8 @@ impl Run for Find {
                     return Outcome::Exited(status);
                 }
             }
-            Event::ChildrenExited(INTERRUPTED) | Event::Interrupt => {
+            Event::Interrupt => return Outcome::Exited(INTERRUPTED),
+            Event::ChildrenExited(_) if context.was_interrupted => {
                 return Outcome::Exited(INTERRUPTED);
             }
             Event::ChildrenExited(status) => self.action_results.push(status == 0),

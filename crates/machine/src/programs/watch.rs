@@ -49,6 +49,7 @@ impl Run for Watch {
                 Err(status) => return Outcome::Exited(status),
             },
             Event::Time if context.now() >= self.next_run => self.refresh(context),
+            Event::ChildrenExited(_) if context.was_interrupted => return Outcome::Exited(0),
             Event::ChildrenExited(_) => {
                 let delay = self.interval_micros.max(MIN_INTERVAL_MICROS);
                 self.next_run = context.now().plus_micros(delay);

@@ -26,6 +26,9 @@ use crate::{
 /// The exit status if any invocation of the command fails.
 const EXIT_COMMAND_FAILED: i32 = 123;
 
+/// The exit status if the command stops `xargs` by exiting with 255.
+const EXIT_ABORTED: i32 = 124;
+
 /// The limit on the total length of the arguments in one batch, in bytes.
 const MAX_COMMAND_LEN: usize = 131_072;
 
@@ -88,7 +91,14 @@ impl Run for Xargs {
                 context.streams.input = Source::Pipe(context.pipes.open(Vec::new()));
                 self.run_next(context)
             }
-            Event::ChildrenExited(INTERRUPTED) | Event::Interrupt => Outcome::Exited(INTERRUPTED),
+            Event::Interrupt => Outcome::Exited(INTERRUPTED),
+            Event::ChildrenExited(_) if context.was_interrupted => Outcome::Exited(INTERRUPTED),
+            Event::ChildrenExited(255) => {
+                let name = self.command.first().map_or("", String::as_str);
+                context
+                    .print_error_line(&format!("xargs: {name}: exited with status 255; aborting"));
+                Outcome::Exited(EXIT_ABORTED)
+            }
             Event::ChildrenExited(status) => {
                 if status != 0 {
                     self.status = EXIT_COMMAND_FAILED;

@@ -8,6 +8,7 @@
 //! hits the limit, it asks to be woken immediately, which gives the front end a chance to render
 //! and to deliver Ctrl-C.
 
+mod context;
 mod scheduler;
 mod status;
 
@@ -27,10 +28,7 @@ use super::{
     program::{Program, SavedProgram},
     streams::{Pipes, Sink, Streams},
 };
-use crate::{
-    Extension, InstalledProgram, World,
-    system::{flavour::Flavour, machine::MachineId},
-};
+use crate::{Extension, InstalledProgram, World, system::machine::MachineId};
 
 /// The kind of program at the root of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -218,15 +216,8 @@ impl Session {
     /// Sends Ctrl-C to every process that isn't waiting for children.
     pub fn interrupt(&mut self, world: &mut dyn World, console: &mut Console) {
         let ids: Vec<_> = self.processes.leaves().map(|process| process.id).collect();
-        for process in &mut self.processes.0 {
-            if let Program::Shell(shell) = &mut process.program
-                && shell.flavour() == Flavour::Linux
-                && !ids.contains(&process.id)
-            {
-                shell.record_interrupt();
-            }
-        }
         for id in ids {
+            self.processes.interrupt_ancestors(id);
             self.step(id, Event::Interrupt, world, console);
         }
         self.run(world, console);

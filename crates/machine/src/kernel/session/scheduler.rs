@@ -5,21 +5,19 @@ use dojo_base::{
     console::{Console, Effect},
     event::ToolEvent,
     program::{Event, Outcome, Waiting},
-    saved::Value,
 };
 
 use super::Session;
 use crate::{
     World,
-    files::Path,
     kernel::{
-        context::{Launch, PipelineStage, ProgramContext, Variables},
+        context::{Launch, PipelineStage, ProgramContext},
         process::{PendingEvent, Process, ProcessId},
         program::Program,
         run::BROKEN_PIPE,
         streams::{PipeId, Sink, Source, Streams},
     },
-    shell::{BashVersion, Shell},
+    shell::Shell,
     system::{
         flavour::Flavour,
         greeting,
@@ -63,12 +61,6 @@ pub(super) enum Action {
     Turn,
     /// Add more random bytes to the input pipe of a process that's reading `/dev/urandom`.
     Refill,
-}
-
-pub(super) struct Location {
-    pub machine: MachineId,
-    pub user: String,
-    pub directory: Path,
 }
 
 /// The outcome of delivering an event to a program, plus any launch request or write failure.
@@ -278,26 +270,11 @@ impl Session {
         let can_fail_writer = matches!(&event, Event::Bytes(bytes) if bytes.len() > LINUX_PIPE_SIZE)
             && self.processes.shell_of(id).is_some_and(Shell::has_pipefail);
         let result = self.with_context(id, world, console, |program, context| {
-            let mut outcome = program.handle(event, context);
-            if can_fail_writer && matches!(outcome, Outcome::Exited(_))
-                && matches!(context.streams.input, Source::Pipe(pipe) if context.pipes.role(pipe).is_none()) {
-                context.console.notice_once(EARLY_EXIT_NOTICE);
+            let result = deliver(event, program, context);
+            if can_fail_writer && matches!(result.outcome, Outcome::Exited(_)) {
+                report_early_exit(context);
             }
-            if context.disk_is_full && program.as_shell().is_none() {
-                context.print_error_line(&format!(
-                    "{}: write error: No space left on device",
-                    program.name()
-                ));
-                outcome = Outcome::Exited(1);
-                context.launch = None;
-            }
-            StepResult {
-                outcome,
-                launch: context.launch.take(),
-                background: std::mem::take(&mut context.background),
-                broken_pipe: context.broken_pipe,
-                clear_env: context.clear_env,
-            }
+            result
         });
         let Some(result) = result else {
             return;
@@ -363,67 +340,6 @@ impl Session {
         true
     }
 
-    /// Calls `f` with a process's program and context. Returns `None` if the process doesn't exist.
-    fn with_context<T>(
-        &mut self,
-        id: ProcessId,
-        world: &mut dyn World,
-        console: &mut Console,
-        f: impl FnOnce(&mut Program, &mut ProgramContext) -> T,
-    ) -> Option<T> {
-        let index = self.processes.index(id)?;
-        let location = self.location(id, world);
-        let (variables, derived) = self.variables(id, world);
-        let version = BashVersion::on(world.machine(location.machine));
-
-        // Move the streams and pipes into the context. They're moved back after `f` returns.
-        let mut context = ProgramContext {
-            world,
-            console,
-            session: self.number,
-            machine: location.machine,
-            user: location.user,
-            directory: location.directory,
-            shell_prefix: self
-                .processes
-                .shell_of(id)
-                .map(|shell| shell.error_prefix(version))
-                .unwrap_or_default(),
-            shell_process_ids: self
-                .processes
-                .iter()
-                .filter_map(|process| process.program.as_shell())
-                .map(Shell::process_id)
-                .collect(),
-            ancestor_streams: self
-                .processes
-                .lineage(id)
-                .skip(1)
-                .map(|process| process.streams.clone())
-                .collect(),
-            streams: std::mem::take(&mut self.processes.0[index].streams),
-            pipes_with_writers: self
-                .pipes
-                .open_ids()
-                .filter(|pipe| self.processes.has_writer(*pipe))
-                .collect(),
-            pipes: std::mem::take(&mut self.pipes),
-            variables,
-            clear_env: self.processes.0[index].clear_env,
-            derived,
-            launch: None,
-            background: Vec::new(),
-            broken_pipe: false,
-            disk_is_full: false,
-        };
-        let process = &mut self.processes.0[index];
-        let result = f(&mut process.program, &mut context);
-
-        process.streams = context.streams;
-        self.pipes = context.pipes;
-        Some(result)
-    }
-
     /// Adds a process for each stage of a pipeline. The processes don't run until the scheduler
     /// delivers their start events.
     pub(super) fn start(
@@ -459,6 +375,7 @@ impl Session {
                 pending_event: Some(PendingEvent::Started(stage.arguments)),
                 is_last_stage: index + 1 == stage_count,
                 background_pipe: None,
+                was_interrupted: false,
             });
         }
     }
@@ -477,6 +394,7 @@ impl Session {
             pending_event: None,
             is_last_stage: true,
             background_pipe: None,
+            was_interrupted: false,
         });
     }
 
@@ -492,62 +410,6 @@ impl Session {
         greeting::print_login_banner(world.machine_mut(machine), now, console);
         console.report(ToolEvent::Connected);
         self.open_shell(parent, world.machine(machine));
-    }
-
-    /// Returns a process's machine, user, and working directory.
-    ///
-    /// The machine and directory come from the nearest shell. A standalone program runs as root on
-    /// the instance.
-    pub(super) fn location(&self, id: ProcessId, world: &dyn World) -> Location {
-        let Some(shell) = self.processes.shell_of(id) else {
-            return Location {
-                machine: MachineId::Instance,
-                user: "root".to_owned(),
-                directory: world.machine(MachineId::Instance).home.clone(),
-            };
-        };
-
-        let machine = world.machine(shell.machine());
-        let user = self
-            .processes
-            .get(id)
-            .and_then(|process| process.user.clone());
-        Location {
-            machine: machine.id,
-            user: user.unwrap_or_else(|| machine.user.clone()),
-            directory: shell.directory().clone(),
-        }
-    }
-
-    /// Returns a process's environment variables and the simulator state derived from them.
-    ///
-    /// The environment starts with the nearest shell's exported variables. Each process below that
-    /// shell, down to process `id`, then adds its own variables.
-    fn variables(&self, id: ProcessId, world: &dyn World) -> (Variables, Value) {
-        let Some(shell) = self.processes.shell_of(id) else {
-            return (Variables::new(), self.derived.clone());
-        };
-        let mut variables = shell.exported();
-        let mut derived = shell.derived().clone();
-
-        let mut overrides = Vec::new();
-        for process in self.processes.lineage(id) {
-            if process.program.as_shell().is_some() {
-                break;
-            }
-            overrides.push(&process.variables);
-            if process.is_isolated {
-                variables.clear();
-                derived = Value::default();
-                break;
-            }
-        }
-
-        for (name, value) in overrides.into_iter().rev().flatten() {
-            world.variable_set(name, value, &mut derived);
-            variables.insert(name.clone(), value.clone());
-        }
-        (variables, derived)
     }
 
     /// Removes a process that has exited and notifies its parent. If the process was the session's
@@ -593,5 +455,37 @@ impl Session {
         if let Some(index) = self.processes.index(id) {
             self.processes.0[index].pending_event = Some(event);
         }
+    }
+}
+
+fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) -> StepResult {
+    let has_finished_waiting = matches!(event, Event::ChildrenExited(_));
+    let mut outcome = program.handle(event, context);
+    if has_finished_waiting {
+        context.was_interrupted = false;
+    }
+    if context.disk_is_full && program.as_shell().is_none() {
+        context.print_error_line(&format!(
+            "{}: write error: No space left on device",
+            program.name()
+        ));
+        outcome = Outcome::Exited(1);
+        context.launch = None;
+    }
+    StepResult {
+        outcome,
+        launch: context.launch.take(),
+        background: std::mem::take(&mut context.background),
+        broken_pipe: context.broken_pipe,
+        clear_env: context.clear_env,
+    }
+}
+
+/// Shows a notice if the program that just exited was reading from a pipeline instead of a file.
+fn report_early_exit(context: &mut ProgramContext) {
+    if let Source::Pipe(pipe) = context.streams.input
+        && context.pipes.role(pipe).is_none()
+    {
+        context.console.notice_once(EARLY_EXIT_NOTICE);
     }
 }

@@ -3,9 +3,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Expander, Frame, Mode, Shell, SubshellKind, script::Step};
-use crate::kernel::{
-    context::ProgramContext,
-    run::{BROKEN_PIPE, INTERRUPTED},
+use crate::{
+    kernel::{
+        context::ProgramContext,
+        run::{BROKEN_PIPE, INTERRUPTED},
+    },
+    system::flavour::Flavour,
 };
 
 const LOGIN_ID: u32 = 3347;
@@ -25,7 +28,8 @@ pub struct ProcessState {
     ids: Option<(u32, u32)>,
     /// Whether a subshell started this shell. Subshells have no IDs here, so `$PPID` might be wrong.
     pub has_subshell_parent: bool,
-    /// Whether Ctrl-C was pressed while the current children were running.
+    /// Only older saves have this. Loading moves it to the shell's process.
+    #[serde(skip_serializing)]
     was_interrupted: bool,
     /// How many more failed writes to ignore, or `None` for the full allowance.
     quick_writes_left: Option<u32>,
@@ -75,8 +79,12 @@ impl Shell {
         self.bash.random ^= u64::from(number).pow(2) << 20;
     }
 
-    pub(crate) fn record_interrupt(&mut self) {
-        self.bash.process.was_interrupted = true;
+    pub(crate) fn has_job_control(&self) -> bool {
+        self.flavour() == Flavour::Linux && self.bash.is_interactive()
+    }
+
+    pub(crate) fn take_saved_interrupt(&mut self) -> bool {
+        std::mem::take(&mut self.bash.process.was_interrupted)
     }
 
     /// Records that the child `name` exited while this shell's output was a pipe. Built-ins such as
@@ -106,9 +114,8 @@ impl Shell {
 
     /// Acts on any signal that arrived while the children, which exited with `status`, were running.
     pub(super) fn handle_signals(&mut self, status: i32, context: &mut ProgramContext) {
-        let was_interrupted = std::mem::take(&mut self.bash.process.was_interrupted);
         let has_broken_pipe = std::mem::take(&mut self.bash.process.has_broken_pipe);
-        if was_interrupted && status == INTERRUPTED {
+        if context.was_interrupted && status == INTERRUPTED {
             self.interrupt(context);
         } else if has_broken_pipe {
             self.handle_broken_pipe(context);

@@ -424,7 +424,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     fn handle_child_exit(&mut self, status: i32) {
         self.shell.status = status;
         self.shell.cmd.has_failed = status != 0;
-        if status == INTERRUPTED {
+        if self.context.was_interrupted && status == INTERRUPTED {
             self.interrupt();
         }
     }
