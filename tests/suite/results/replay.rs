@@ -288,3 +288,17 @@ fn verify_command_prints_the_verdict_and_sets_the_exit_status() {
         assert!(printed.contains(expected), "{printed}");
     }
 }
+
+/// The first release recorded these exams with different values for a script's `$$` and a
+/// subshell's `$RANDOM`. One learner kept the values in a variable, and the other retyped one.
+#[test]
+fn an_older_exam_that_used_shell_generated_values_never_fails_verification() {
+    let samples = include_str!("../../samples/results_shell_1.txt");
+    assert_eq!(
+        samples.lines().map(verdict).collect::<Vec<_>>(),
+        [
+            Verdict::Verified(Vec::new()),
+            Verdict::OtherVersion("0.1.0+610d2820".to_owned())
+        ]
+    );
+}
