@@ -5,7 +5,7 @@ use hsm_dojo::{
     lab::{Lab, Start},
 };
 
-use super::real_shell::run_line;
+use super::{helpers::assert_runs_with_warning, real_shell::run_line};
 
 const JQ_1_5: Preset = Preset::Activation;
 const JQ_1_7: Preset = Preset::EmptyAccount;
@@ -320,7 +320,6 @@ fn approximated_results_come_with_a_notice() {
         (JQ_1_7, "[1, 2] | .[:1] | .[2] = 0", "fills a gap"),
         (JQ_1_7, "def format(f): 1; 2", "redefining format"),
         (JQ_1_7, "pow(2; 64) % 10", "numbers this large"),
-        (JQ_1_7, "pow(10; 400) | sqrt", "infinity"),
         (JQ_1_7, ".[200000] = 1", "cannot allocate"),
         (JQ_1_7, r#""abc" * 6000000"#, "cannot allocate"),
         (JQ_1_7, "delpaths([[range(300)]])", "cannot allocate"),
@@ -331,5 +330,21 @@ fn approximated_results_come_with_a_notice() {
     ] {
         let output = run(preset, &format!("jq -n '{filter}'"));
         assert!(output.contains(cause), "{filter}: {output}");
+    }
+}
+
+#[test]
+fn infinity_shows_a_warning_wherever_it_comes_from() {
+    for (preset, arguments) in [
+        (JQ_1_7, "-n '[pow(10; 400)] | unique'"),
+        (JQ_1_7, "-n 'pow(10; 308) * -10'"),
+        (JQ_1_7, "-n '[pow(10; 308, 308)] | add'"),
+        (JQ_1_5, "-n 1e999"),
+        (JQ_1_5, "-n --argjson a 1e999 '$a'"),
+        (JQ_1_5, "-n --arg a 1e999 '$a | tonumber'"),
+        (JQ_1_5, ". <<< '[-1e999]'"),
+    ] {
+        let script = format!("jq {arguments} > /dev/null && echo ok");
+        assert_runs_with_warning(preset, &script, "infinity");
     }
 }

@@ -256,7 +256,6 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("exec > >(tee log)", "doesn't simulate exec with >(…)"),
     ("jq -n '(-1) | sqrt | type'", "NaN in jq"),
     ("echo NaN | jq type", "NaN in jq"),
-    ("jq -n 'pow(10; 999) | . - .'", "arithmetic with infinity"),
     ("awk '{print > \"f\"}'", "printing to a file"),
     (
         "declare a[1 + 2]=x",

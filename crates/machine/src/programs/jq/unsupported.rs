@@ -15,8 +15,6 @@ const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
 /// The Unix times in the years 1000 through 9999.
 const FOUR_DIGIT_YEARS: Range<f64> = -30_610_224_000.0..253_402_300_800.0;
 
-const INFINITY: &str = "arithmetic with infinity";
-
 /// Checks a call to one of the [`functions`](super::functions).
 pub fn check_call(
     name: &str,
@@ -49,8 +47,6 @@ pub fn check_call(
         {
             reject("deleting a fractional index")
         }
-        ("sqrt", _) if is_infinite(input) => reject(INFINITY),
-        ("pow", _) if arguments.iter().any(is_infinite) => reject(INFINITY),
         ("todate", _) if input.is_array() => reject("a date that's stored as an array"),
         ("todate", _)
             if input
@@ -67,7 +63,6 @@ pub fn check_call(
 pub fn check_arithmetic(left: &Value, operator: char, right: &Value) -> Result<(), Unwind> {
     let overflows = |value: &Value| value.as_f64().is_some_and(|it| it.abs() >= i64::MAX as f64);
     match (left, operator, right) {
-        _ if is_infinite(left) || is_infinite(right) => reject(INFINITY),
         (_, '%', _) if overflows(left) || overflows(right) => reject("% with numbers this large"),
         (Value::String(left), '+', Value::String(right))
             if left.len() + right.len() > MAX_STRING_LEN =>
@@ -87,11 +82,6 @@ pub fn check_arithmetic(left: &Value, operator: char, right: &Value) -> Result<(
         }
         _ => Ok(()),
     }
-}
-
-/// Infinity is stored as the largest finite number, so the two can't be told apart.
-pub fn is_infinite(value: &Value) -> bool {
-    value.as_f64().is_some_and(|it| it.abs() == f64::MAX)
 }
 
 fn find_bug_in_1_5(name: &str, input: &Value, arguments: &[Value]) -> Option<&'static str> {

@@ -1,11 +1,18 @@
-//! Finds text that real jq might read differently. Each function returns the behavior to name in a
-//! warning, if there is one.
+//! Finds text and values that real jq might treat differently. Each function returns the behavior
+//! to name in a warning, if there is one.
+
+use serde_json::Value;
 
 use super::{
     BYTE_ORDER_MARK,
     json::{COMPACT, number, parse_one, to_json},
     version::Version,
 };
+
+/// Checks a new value for infinity, which is stored as the largest finite number.
+pub fn for_value(value: &Value) -> Option<String> {
+    (value.as_f64()?.abs() == f64::MAX).then(|| "infinity in jq".to_owned())
+}
 
 /// Checks text that should hold one JSON value.
 pub fn for_json(text: &str, version: Version) -> Option<String> {
@@ -15,7 +22,7 @@ pub fn for_json(text: &str, version: Version) -> Option<String> {
     }
 }
 
-/// Checks the numbers in valid JSON for a NaN, or for digits that jq 1.7.1 would preserve.
+/// Checks the numbers in valid JSON for NaN, infinity, or digits that jq 1.7.1 would preserve.
 pub fn for_numbers(json: &str, version: Version) -> Option<String> {
     unquoted_words(json).find_map(|word| {
         let digits = word.trim_start_matches(['+', '-']);
@@ -27,7 +34,9 @@ pub fn for_numbers(json: &str, version: Version) -> Option<String> {
             && (digits.contains('e')
                 || to_json(&number(value), COMPACT).trim_start_matches('0')
                     != digits.trim_start_matches('0'));
-        is_preserved.then(|| format!("how jq 1.7.1 preserves numbers such as {word}"))
+        is_preserved
+            .then(|| format!("how jq 1.7.1 preserves numbers such as {word}"))
+            .or_else(|| for_value(&number(value)))
     })
 }
 

@@ -375,6 +375,7 @@ impl Interpreter<'_> {
             _ => {}
         }
         let value = function(input, arguments)?;
+        self.warn_if_infinite(&value);
         check_depth(&value)?;
         if let ("getpath" | "setpath", [Value::Array(path), ..]) = (name, arguments)
             && let Some(key) = path.last()

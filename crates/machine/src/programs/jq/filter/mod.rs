@@ -201,6 +201,12 @@ impl Interpreter<'_> {
         self.warning.get_or_init(|| behavior.to_owned());
     }
 
+    fn warn_if_infinite(&self, value: &Value) {
+        if let Some(behavior) = warnings::for_value(value) {
+            self.warn(&behavior);
+        }
+    }
+
     /// Adds `steps` to the filter's step count. Fails if the total exceeds [`MAX_STEPS`].
     fn charge(&self, steps: usize) -> EvalResult {
         self.steps.set(self.steps.get().saturating_add(steps));

@@ -112,14 +112,14 @@ impl Interpreter<'_> {
             self.charge_comparisons(&left, &right)?;
             self.warn_if_comparing_slices([&left, &right]);
         }
-        Ok(calculate(left, symbol, right, self.version)?)
+        let result = calculate(left, symbol, right, self.version)?;
+        self.warn_if_infinite(&result);
+        Ok(result)
     }
 
     fn compare(&self, left: &Value, operator: Cmp, right: &Value) -> bool {
         let order = compare(left, right);
-        if order.is_eq() && unsupported::is_infinite(left) {
-            self.warn("how jq compares numbers this large");
-        } else if order.is_ne() && matches!(operator, Cmp::Eq | Cmp::Ne) {
+        if order.is_ne() && matches!(operator, Cmp::Eq | Cmp::Ne) {
             self.warn_if_comparing_slices([left, right]);
         }
         is_satisfied(operator, order)
