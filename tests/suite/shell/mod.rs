@@ -19,4 +19,5 @@ mod system_programs;
 mod unsupported;
 mod waiting_programs;
 mod walkthroughs;
+mod warnings;
 mod windows;

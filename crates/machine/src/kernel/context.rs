@@ -90,6 +90,8 @@ pub struct ProgramContext<'a> {
     pub(crate) variables: Variables,
     /// Whether the operating system's default variables are omitted, as with `env -i`.
     pub(crate) clear_env: bool,
+    /// Whether [`Self::report_partial_environment`] has shown its notice in this session.
+    pub(crate) has_listed_environment: bool,
     /// Simulator-specific state that [`World::variable_set`] derives from environment variables.
     /// This state is saved with the variables and inherited by child processes.
     pub derived: Value,

@@ -10,6 +10,9 @@ use crate::system::flavour::Flavour;
 /// contain a NUL character.
 pub(crate) const UNSET: &str = "\0";
 
+/// The variables that real Bash adds to a program's environment, but the simulator doesn't.
+const OMITTED: [&str; 2] = ["_", "SHLVL"];
+
 type DefaultValue = fn(&ProgramContext) -> String;
 
 /// The default environment variables on Linux (`docs/reference/host.md` §2).
@@ -70,6 +73,26 @@ impl ProgramContext<'_> {
             .collect();
         variables.retain(|_, value| value != UNSET);
         variables
+    }
+
+    /// Explains that a listing of the environment is incomplete. The notice appears once per
+    /// terminal, because `env | grep` is a common command.
+    pub(crate) fn report_partial_environment(&mut self) {
+        if !std::mem::replace(&mut self.has_listed_environment, true) {
+            self.console.notice(
+                "This lab predefines only the common variables. A real machine has more, such as \
+                 SHLVL.",
+            );
+        }
+    }
+
+    /// Shows a notice if real Bash would have set the environment variable `name`.
+    pub(crate) fn report_omitted_variable(&mut self, name: &str) {
+        if OMITTED.contains(&name) {
+            self.console.notice_once(format!(
+                "Real Bash sets the {name} environment variable, but this lab doesn't."
+            ));
+        }
     }
 
     fn system_variables(&self) -> Vec<(&'static str, String)> {

@@ -7,7 +7,7 @@ use super::{
     search_path,
 };
 use crate::{
-    files::{Contents, EXECUTE, FileError},
+    files::{Contents, EXECUTE, FileError, Path},
     shell::Shell,
     support::wording,
 };
@@ -153,17 +153,22 @@ fn load_file(path: &str, user: &str, context: &ProgramContext) -> Result<Program
         Contents::Program { name, .. } => installed::find_file(context.world.extension(), name)
             .map(Program::new)
             .ok_or(LaunchError::Unsupported),
-        _ => load_script(
-            path,
-            files.read(&resolved, user).map_err(LaunchError::File)?,
-            context,
-        ),
+        _ => load_script(path, resolved, user, context),
     }
 }
 
 /// Creates a shell that runs a script. Fails if the file is binary or its `#!` line names an
 /// interpreter that isn't a shell.
-fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Program, LaunchError> {
+fn load_script(
+    name: &str,
+    path: Path,
+    user: &str,
+    context: &ProgramContext,
+) -> Result<Program, LaunchError> {
+    let bytes = context
+        .files()
+        .read(&path, user)
+        .map_err(LaunchError::File)?;
     let text = str::from_utf8(bytes)
         .ok()
         .filter(|text| !looks_binary(text))
@@ -179,7 +184,8 @@ fn load_script(path: &str, bytes: &[u8], context: &ProgramContext) -> Result<Pro
     if !interpreter.ends_with("sh") || !options.chars().all(|letter| "aeEfux".contains(letter)) {
         return Err(LaunchError::Unsupported);
     }
-    let mut shell = Shell::for_script(path, text, context);
+    let mut shell = Shell::for_script(name, text, context);
+    shell.watch_script(path, text);
     shell.set_options(options.to_owned());
     if let Some(name) = interpreter.rsplit(['/', ' ']).next()
         && name != "bash"

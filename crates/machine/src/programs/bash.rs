@@ -208,17 +208,18 @@ fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
         .search_path()
         .find_script(file, context)
         .filter(|_| context.read(file).is_err());
-    let contents = context.consume(found.as_deref().unwrap_or(file));
+    let path = found.as_deref().unwrap_or(file);
+    let contents = context.consume(path);
     let (message, status) = match contents.map(String::from_utf8) {
         Ok(Ok(text)) if !looks_binary(&text) => {
-            if let Some(path) = found
-                && text.contains("BASH_SOURCE")
-            {
+            if found.is_some() && text.contains("BASH_SOURCE") {
                 context.console.notice(format!(
                     "On a real machine, BASH_SOURCE would be {path} instead of {file}."
                 ));
             }
-            return Ok(Shell::for_script(file, &text, context));
+            let mut shell = Shell::for_script(file, &text, context);
+            shell.watch_script(context.resolve(path), &text);
+            return Ok(shell);
         }
         Ok(_) => ("cannot execute binary file", 126),
         Err(error) => (

@@ -45,6 +45,9 @@ impl SimpleProgram for Env {
             for (name, value) in &variables {
                 context.print_line(&format!("{name}={value}"));
             }
+            if !options.has('i') {
+                context.report_partial_environment();
+            }
             return 0;
         }
 

@@ -14,11 +14,13 @@ impl SimpleProgram for Printenv {
             for (name, value) in &variables {
                 context.print_line(&format!("{name}={value}"));
             }
+            context.report_partial_environment();
             return 0;
         }
 
         let mut status = 0;
         for name in arguments {
+            context.report_omitted_variable(name);
             match variables.get(name) {
                 Some(value) => context.print_line(value),
                 None => status = 1,

@@ -69,6 +69,7 @@ impl Session {
             pipes: std::mem::take(&mut self.pipes),
             variables,
             clear_env: self.processes.0[index].clear_env,
+            has_listed_environment: self.has_listed_environment,
             derived,
             launch: None,
             background: Vec::new(),
@@ -82,6 +83,7 @@ impl Session {
         process.streams = context.streams;
         process.was_interrupted = context.was_interrupted;
         self.pipes = context.pipes;
+        self.has_listed_environment = context.has_listed_environment;
         Some(result)
     }
 

@@ -53,6 +53,7 @@ pub struct Session {
     pipes: Pipes,
     /// How many child shells and subshells have been started.
     shell_count: u32,
+    has_listed_environment: bool,
     /// The [data derived from environment variables](World::variable_set) for a program that runs
     /// without a shell. The front end supplies it, so it isn't saved.
     derived: Value,
@@ -72,6 +73,8 @@ pub struct SavedSession<P = SavedProgram> {
     pipes: Pipes,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     shell_count: Option<NonZeroU32>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_listed_environment: bool,
 }
 
 impl Serialize for Session {
@@ -87,6 +90,7 @@ impl Serialize for Session {
             processes: self.processes.to_saved(),
             pipes: self.pipes.clone(),
             shell_count: NonZeroU32::new(self.shell_count),
+            has_listed_environment: self.has_listed_environment,
         };
         saved.serialize(serializer)
     }
@@ -109,6 +113,7 @@ impl SavedSession {
             processes: Processes::from_saved(programs, self.processes)?,
             pipes: self.pipes,
             shell_count: self.shell_count.map_or(0, NonZeroU32::get),
+            has_listed_environment: self.has_listed_environment,
             derived: Value::Null,
         })
     }
@@ -130,6 +135,7 @@ impl Session {
             processes: Processes::default(),
             pipes: Pipes::default(),
             shell_count: 0,
+            has_listed_environment: false,
             derived,
         }
     }

@@ -119,8 +119,12 @@ impl Filter for Jq {
             .iter()
             .map(|(name, _)| name.as_str())
             .collect();
-        let parsed = filter::Filter::parse(self.filter_source(), version);
-        match parsed.and_then(|filter| filter.check(&variables)) {
+        let checked = filter::Filter::parse(self.filter_source(), version).and_then(|filter| {
+            let warning = filter.check(&variables)?;
+            report_environment_use(&filter, context);
+            Ok(warning)
+        });
+        match checked {
             Ok(warning) => self.warn(warning, context),
             Err(unwind) => return Err(self.report_error(unwind, "", context)),
         }
@@ -396,5 +400,14 @@ impl Jq {
                 EXIT_RUNTIME_ERROR
             }
         }
+    }
+}
+
+fn report_environment_use(filter: &filter::Filter, context: &mut ProgramContext) {
+    let Some(names) = filter.environment_names() else {
+        return context.report_partial_environment();
+    };
+    for name in names {
+        context.report_omitted_variable(name);
     }
 }

@@ -36,6 +36,7 @@ mod recovery;
 mod redirections;
 mod regex;
 mod script;
+mod script_file;
 mod startup;
 mod subshells;
 mod substitution;
@@ -63,7 +64,8 @@ pub(crate) use self::version::Version;
 use self::{
     array::Key, built_ins::PendingRead, call_stack::Call, expansion::Expander, frame::Frame,
     halt::Halt, interpreter::FRAMES_MAX, process::ProcessState, script::Script,
-    subshells::SubshellKind, substitution::PendingReader, variables::Variable,
+    script_file::ScriptFile, subshells::SubshellKind, substitution::PendingReader,
+    variables::Variable,
 };
 use super::Shell;
 use crate::{
@@ -115,6 +117,8 @@ pub(super) struct Bash {
     mode: Mode,
     #[serde(skip_serializing_if = "is_default")]
     process: ProcessState,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    watched_script: Option<ScriptFile>,
     pub variables: BTreeMap<String, Variable>,
     aliases: BTreeMap<String, String>,
     functions: BTreeMap<String, Script>,
@@ -315,6 +319,7 @@ impl Bash {
         self.frames = vec![frame];
         self.parent_traps.extend(self.traps.clone());
         self.readers = Vec::new();
+        self.watched_script = None;
         let inherits_error_trap = self.has_option('E');
         self.traps
             .retain(|name, _| name == "ERR" && inherits_error_trap);
@@ -443,7 +448,9 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
         Event::Time => shell.bash.has_yielded = false,
         Event::Bytes(_) | Event::File(_) | Event::Job(_) => {}
     }
-    shell.resume(context)
+    let outcome = shell.resume(context);
+    shell.report_changed_script(matches!(outcome, Outcome::Exited(_)), context);
+    outcome
 }
 
 impl Shell {

@@ -127,7 +127,7 @@ impl Shell {
         let left = process.quick_writes_left.get_or_insert(QUICK_WRITES_MAX);
         if *left > 0 {
             *left -= 1;
-            if process.has_waited {
+            if *left == 0 || process.has_waited {
                 Expander::new(self, context).warn("how soon a command stops when its pipe closes");
             }
         } else if self.bash.traps.contains_key("SIGPIPE") || self.ignores_broken_pipe() {

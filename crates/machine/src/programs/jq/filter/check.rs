@@ -104,6 +104,28 @@ impl Filter<'_> {
         Ok(warning)
     }
 
+    /// Returns the environment variables that the filter reads by name, as in `env.HOME`. Returns
+    /// `None` if it could read any of them.
+    pub fn environment_names(&self) -> Option<Vec<&str>> {
+        let is_environment = |term: &Term| matches!(term, Term::Call("env", _) | Term::Var("$ENV"));
+        let mut names = Vec::new();
+        let mut pending = vec![&self.term];
+        while let Some(term) = pending.pop() {
+            if let Term::Path(head, path) = term
+                && is_environment(head)
+                && let [(Part::Index(Term::Str(None, key)), _)] = path.0.as_slice()
+                && let [StrPart::Str(name)] = key.as_slice()
+            {
+                names.push(*name);
+            } else if is_environment(term) {
+                return None;
+            } else {
+                pending.extend(children(term));
+            }
+        }
+        Some(names)
+    }
+
     /// Checks a term that doesn't refer to any of the filter's own definitions.
     fn check_global(&self, term: &Term) -> EvalResult {
         match term {

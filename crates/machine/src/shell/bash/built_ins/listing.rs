@@ -32,6 +32,7 @@ pub fn variables(
                 context.print_line(&declaration(&name, &variable, Version::of(context)));
             }
         }
+        context.report_partial_environment();
         return Ok(0);
     }
 
@@ -71,6 +72,7 @@ pub fn assignments(shell: &Shell, context: &mut ProgramContext) {
         };
         context.print_line(&format!("{name}={value}"));
     }
+    context.report_partial_environment();
     if !shell.bash.functions.is_empty() {
         context
             .console
