@@ -242,3 +242,22 @@ fn a_reload_neither_repeats_nor_loses_a_warning() {
     assert!(first.contains("only the common variables"), "{first}");
     assert!(second.contains("The script s changed"), "{second}");
 }
+
+#[test]
+fn every_use_of_an_unsimulated_variable_shows_a_warning() {
+    for (command, expected) in [
+        ("SHLVL+=1", "this change to SHLVL"),
+        ("export BASHPID", "this change to BASHPID"),
+        ("RANDOM=1", "this change to RANDOM"),
+        ("unset RANDOM", "this change to RANDOM"),
+        ("declare -p SHLVL", "the $SHLVL variable"),
+        ("[[ -v BASH_LINENO[0] ]]", "the $BASH_LINENO variable"),
+        ("((BASH_LINENO[0]))", "the $BASH_LINENO variable"),
+        ("env SHELLOPTS=errexit bash -c :", "inheriting SHELLOPTS"),
+        ("env BASH_ENV=f bash -c :", "inheriting BASH_ENV"),
+        ("env PATH=/opt /bin/bash -c :", "PATH no longer includes"),
+    ] {
+        assert_warns(BASH_5, command, expected);
+    }
+    assert_prints_ok(BASH_5, "read _ x <<< 'a ok'; echo $x");
+}

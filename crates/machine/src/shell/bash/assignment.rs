@@ -200,7 +200,8 @@ impl Expander<'_, '_> {
         variable.is_some_and(Variable::is_associative)
     }
 
-    pub fn element(&self, name: &str, key: &Key) -> Option<String> {
+    pub fn element(&mut self, name: &str, key: &Key) -> Option<String> {
+        self.warn_if_unsimulated(name);
         let variable = self.shell.find_variable(name, self.context)?;
         variable.element(key).map(str::to_owned)
     }

@@ -108,7 +108,11 @@ impl Shell {
 impl Expander<'_, '_> {
     /// Implements `-v`, which tests whether a variable or element has a value.
     pub(super) fn is_set(&mut self, reference: &str) -> Result<bool, Halt> {
-        Ok(match split_reference(reference) {
+        let parts = split_reference(reference);
+        if let Some((name, _)) = parts {
+            self.warn_if_inspecting_maintained(name);
+        }
+        Ok(match parts {
             Some((name, None)) if self.version() == Version::V4_2 => {
                 let variable = self.shell.find_variable(name, self.context);
                 variable.is_some_and(|variable| variable.array.is_some())

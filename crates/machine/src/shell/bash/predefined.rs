@@ -7,35 +7,47 @@ use super::{
     built_ins::report_no_effect,
     variables::{DEFAULT_IFS, Variable},
 };
-use crate::kernel::{context::ProgramContext, search_path::is_system_directory};
+use crate::kernel::{
+    context::ProgramContext, environment::UNSET, search_path::is_system_directory,
+};
 
 /// Variables that real Bash provides but the simulator doesn't. Reading one shows a notice.
-const UNSIMULATED: &str = "_ BASHOPTS BASHPID BASH_ALIASES BASH_ARGC BASH_ARGV BASH_CMDS \
-    BASH_COMMAND BASH_LINENO BASH_SUBSHELL DIRSTACK EPOCHREALTIME EPOCHSECONDS GROUPS HISTCMD \
-    MACHTYPE SHELLOPTS SHLVL SRANDOM";
+const UNSIMULATED: &str = "_ BASHOPTS BASHPID BASH_ALIASES BASH_ARGC BASH_ARGV BASH_ARGV0 \
+    BASH_CMDS BASH_COMMAND BASH_EXECUTION_STRING BASH_LINENO BASH_LOADABLES_PATH BASH_SUBSHELL \
+    COMP_WORDBREAKS DIRSTACK EPOCHREALTIME EPOCHSECONDS GROUPS HISTCMD MACHTYPE SHELLOPTS SHLVL \
+    SRANDOM";
 
 /// Variables that change how real Bash behaves, but not the simulator.
-const IGNORED: &str = "BASH_ENV BASH_XTRACEFD CDPATH FUNCNEST GLOBIGNORE POSIXLY_CORRECT \
-    PROMPT_COMMAND RANDOM TIMEFORMAT TMOUT";
+const IGNORED: &str = "BASH_COMPAT BASH_ENV BASH_XTRACEFD CDPATH EXECIGNORE FUNCNEST GLOBIGNORE \
+    POSIXLY_CORRECT PROMPT_COMMAND TIMEFORMAT TMOUT";
+
+fn is_listed(name: &str, list: &str) -> bool {
+    list.split_ascii_whitespace().any(|it| it == name)
+}
 
 /// Shows a notice if an assignment would have an effect in real Bash that it doesn't have here.
 pub fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContext) {
     if name == "PATH" && !value.split(':').any(is_system_directory) {
-        context.console.notice(
+        context.console.notice_once(
             "PATH no longer includes /usr/bin, so a real shell couldn't find commands such as ls. \
              They still work in this lab.",
         );
-    } else if !value.is_empty() && IGNORED.split_ascii_whitespace().any(|it| it == name) {
+    } else if !value.is_empty() && is_listed(name, IGNORED) {
         report_no_effect(&format!("Setting {name}"), context);
     }
 }
 
 /// Variables that Bash maintains. Each has its own rules for assignments, attributes, and `unset`.
-const MAINTAINED: &str = "BASH_SOURCE BASH_VERSINFO FUNCNAME GROUPS LINENO PIPESTATUS SECONDS";
+const MAINTAINED: &str = "BASH_SOURCE BASH_VERSINFO FUNCNAME LINENO PIPESTATUS RANDOM SECONDS";
+
+/// Returns `true` if changing `name` needs a warning. Scripts use `_` to discard values.
+fn is_maintained(name: &str) -> bool {
+    is_listed(name, MAINTAINED) || (is_listed(name, UNSIMULATED) && name != "_")
+}
 
 /// Simulated variables that `${!prefix*}` can't list, because they're computed on demand.
 const OTHER_NAMES: &str =
-    "BASH_VERSION EUID HOSTNAME HOSTTYPE IFS OPTERR OPTIND OSTYPE PPID PS4 RANDOM UID";
+    "BASH_VERSION EUID HOSTNAME HOSTTYPE IFS OPTERR OPTIND OSTYPE PPID PS4 UID";
 
 pub fn has_name_starting_with(prefix: &str) -> bool {
     [UNSIMULATED, MAINTAINED, OTHER_NAMES]
@@ -48,13 +60,37 @@ impl Expander<'_, '_> {
     /// Returns `true` if reading `name` needs a notice. Bash resets `_` after every command, so
     /// assigning it doesn't help.
     pub(super) fn is_unsimulated(&self, name: &str) -> bool {
-        UNSIMULATED.split_ascii_whitespace().any(|it| it == name)
+        is_listed(name, UNSIMULATED)
             && (name == "_" || !self.shell.bash.variables.contains_key(name))
+    }
+
+    pub(super) fn warn_if_unsimulated(&mut self, name: &str) {
+        if self.is_unsimulated(name) {
+            self.warn(&format!("the ${name} variable"));
+        }
+    }
+
+    /// Shows a warning if `declare -p` or `-v` might see `name` differently in real Bash.
+    pub(super) fn warn_if_inspecting_maintained(&mut self, name: &str) {
+        if is_maintained(name) || self.is_unsimulated(name) {
+            self.warn(&format!("the ${name} variable"));
+        }
+    }
+
+    /// Shows a warning for each variable that real Bash would treat specially when it starts.
+    pub(super) fn warn_about_inherited_variables(&mut self) {
+        for (name, value) in self.shell.exported() {
+            if is_maintained(&name) || (!value.is_empty() && is_listed(&name, IGNORED)) {
+                self.warn(&format!("inheriting {name}"));
+            } else if name == "PATH" && value != UNSET {
+                report_ignored_value(&name, &value, self.context);
+            }
+        }
     }
 
     /// Shows a warning if `name`, which is about to change, is a variable that Bash maintains.
     pub(super) fn warn_if_maintained(&mut self, name: &str) {
-        if MAINTAINED.split_ascii_whitespace().any(|it| it == name) {
+        if is_maintained(name) {
             self.warn(&format!("this change to {name}"));
         }
     }

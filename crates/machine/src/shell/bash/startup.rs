@@ -1,6 +1,6 @@
 //! Prepares a new Bash process to run its script or show its first prompt.
 
-use super::{Mode, Shell, Version, built_ins::report_no_effect, variables::Variable};
+use super::{Expander, Mode, Shell, Version, variables::Variable};
 use crate::kernel::context::ProgramContext;
 
 /// The variables that Bash sets if it doesn't inherit them.
@@ -28,18 +28,13 @@ impl Shell {
         }
         if !matches!(self.bash.mode, Mode::Subshell(_)) {
             self.reset_variables(context);
+            Expander::new(self, context).warn_about_inherited_variables();
         }
 
         let Some(mut text) = self.bash.pending_input.take() else {
             return;
         };
         report_bad_interpreter(&text, context);
-        if self
-            .variable("BASH_ENV", context)
-            .is_some_and(|it| !it.is_empty())
-        {
-            report_no_effect("BASH_ENV", context);
-        }
         self.bash.variables.remove("PS1");
         self.bash.variables.remove("PS2");
         // At the end of a file, a backslash is a line continuation.
@@ -53,9 +48,30 @@ impl Shell {
 
     /// Replaces the inherited variables that Bash sets for itself.
     fn reset_variables(&mut self, context: &ProgramContext) {
-        for name in ["IFS", "OPTERR", "OPTIND", "PPID", "PWD"] {
-            self.bash.variables.remove(name);
+        for name in [
+            "BASH",
+            "BASH_VERSION",
+            "IFS",
+            "OPTERR",
+            "OPTIND",
+            "PPID",
+            "PWD",
+        ] {
+            // The value is reset, but the variable stays exported.
+            if self
+                .bash
+                .variables
+                .remove(name)
+                .is_some_and(|it| it.exported)
+            {
+                let variable = Variable {
+                    exported: true,
+                    ..self.copy_variable(name, context)
+                };
+                self.store(name, Some(variable), context);
+            }
         }
+        self.bash.variables.remove("PWD");
         // Without the machine's default variables, programs would get no `PWD` at all.
         if context.clear_env {
             let directory = self.copy_variable("PWD", context);

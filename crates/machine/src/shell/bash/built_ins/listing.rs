@@ -6,14 +6,14 @@ use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Halt, Version, array::Array, quoting, variables::Variable},
+        bash::{Expander, Halt, Version, array::Array, quoting, variables::Variable},
     },
 };
 
 /// Prints the variables in `names`. If there are none, prints those that have one of the attributes
 /// in `options`. Returns the exit status.
 pub fn variables(
-    shell: &Shell,
+    shell: &mut Shell,
     command: &str,
     options: &str,
     names: &[String],
@@ -38,6 +38,7 @@ pub fn variables(
 
     let mut status = 0;
     for name in names {
+        Expander::new(shell, context).warn_if_inspecting_maintained(name);
         // Bash 4.2 can't find a global scalar that has no value.
         let is_visible = |variable: &Variable| {
             (Version::of(context) == Version::V5_2 && shell.is_declared(name, context))

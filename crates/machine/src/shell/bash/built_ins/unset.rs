@@ -33,6 +33,9 @@ impl Shell {
                 continue;
             }
             let reference = split_reference(operand).filter(|_| !flags.has('f'));
+            if let Some((name, _)) = reference {
+                Expander::new(self, context).warn_if_maintained(name);
+            }
             let variable = reference.filter(|(name, _)| {
                 self.find_variable(name, context).is_some()
                     || self.bash.frames.iter().any(|frame| frame.shadows(name))

@@ -281,9 +281,7 @@ impl Expander<'_, '_> {
         if name == "SECONDS" && !self.shell.bash.variables.contains_key(name) {
             return Some(self.shell.seconds_at(self.now()).to_string());
         }
-        if self.is_unsimulated(name) {
-            self.warn(&format!("the ${name} variable"));
-        }
+        self.warn_if_unsimulated(name);
         self.shell.variable(name, self.context)
     }
 
