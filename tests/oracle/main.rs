@@ -6,7 +6,7 @@
 //! program versions. Cases with a `#!` note are never updated.
 //!
 //! `bash_4.txt` needs Bash 4.2, so it's skipped unless `HSM_DOJO_BASH_4` is the absolute path of a
-//! directory that has that version's `bash`.
+//! directory that has that version's `bash`. The commands in `prompt.txt` run in an interactive shell.
 
 #![allow(
     clippy::disallowed_macros,
@@ -73,6 +73,11 @@ fn check_file(file: &Path, renew: bool) -> usize {
         }
     };
     let mut entries = record::parse(&fs::read_to_string(file).unwrap());
+    let run = if file.ends_with("prompt.txt") {
+        run_at_prompt
+    } else {
+        run_in_bash
+    };
     let mut failures = 0;
     let mut is_program_missing = false;
     for entry in &mut entries {
@@ -84,7 +89,7 @@ fn check_file(file: &Path, renew: bool) -> usize {
                 }
             }
             Entry::Case(case) => {
-                if !is_program_missing && !check_case(case, &path, renew) {
+                if !is_program_missing && !check_case(case, run(&case.command, &path), renew) {
                     failures += 1;
                 }
             }
@@ -126,10 +131,9 @@ fn check_program(Program { name, version }: &mut Program, path: &str, renew: boo
     true
 }
 
-/// Runs a case and reports any difference from the recording. Returns `true` if the result matches,
+/// Reports any difference between `actual` and the recording. Returns `true` if the result matches,
 /// the case gives a reason for the difference, or the recording was updated.
-fn check_case(case: &mut Case, path: &str, renew: bool) -> bool {
-    let actual = run_in_bash(&case.command, path);
+fn check_case(case: &mut Case, actual: Outcome, renew: bool) -> bool {
     let is_match = case
         .expected
         .as_ref()
@@ -169,10 +173,7 @@ fn format_outcome(Outcome { output, status }: &Outcome) -> String {
     format!("status {status}, output:\n{lines}")
 }
 
-/// Runs `command` in the real Bash, in an empty directory and with a fixed environment.
 fn run_in_bash(command: &str, path: &str) -> Outcome {
-    // Use `/tmp`, because `$TMPDIR` might contain a space, which could change a case's output.
-    let directory = tempfile::tempdir_in("/tmp").unwrap();
     // Some errors terminate a script but not an interactive shell. Run the command in a subshell so
     // that its exit status is printed even then.
     let script = "exec 2>&1
@@ -180,6 +181,21 @@ fn run_in_bash(command: &str, path: &str) -> Outcome {
         if type -P gawk > /dev/null; then awk() { (exec -a awk gawk \"$@\"); }; fi
         ( eval \"$LINE\" )
         echo \"status $?\"";
+    run_script(script, command, path)
+}
+
+/// Like [`run_in_bash`], but enters each line in an interactive shell whose prompts are empty.
+fn run_at_prompt(command: &str, path: &str) -> Outcome {
+    let script = r#"printf '%s\n' 'exec 2>&1; history -c' "$LINE" 'echo "status $?"; exec true' |
+        PS1= PS2= HISTCONTROL=ignoredups bash --norc --noediting -i"#;
+    run_script(script, command, path)
+}
+
+/// Runs `script` in the real Bash, in an empty directory and with a fixed environment. The script gets
+/// `command` in `$LINE`, and must end by printing the command's exit status.
+fn run_script(script: &str, command: &str, path: &str) -> Outcome {
+    // Use `/tmp`, because `$TMPDIR` might contain a space, which could change a case's output.
+    let directory = tempfile::tempdir_in("/tmp").unwrap();
     let output = Command::new("bash")
         .args(["--norc", "--noprofile", "-c", script])
         .current_dir(directory.path())

@@ -366,6 +366,7 @@ fn ctrl_c_stops_a_loop_whose_delays_are_skipped() {
     );
     wait_for(&mut terminal, "42nd\r\n");
     send_keys(&mut terminal, "\x03");
+    wait_for(&mut terminal, "^C\r\n");
     wait_for(&mut terminal, &rendered_prompt(INSTANCE_PROMPT));
     terminal.type_command("exit", "logout\r\n");
     terminal.expect_exit(130);

@@ -10,6 +10,7 @@ mod jq_versions;
 mod limits;
 mod openssl;
 mod patterns;
+mod prompt;
 mod random;
 mod real_shell;
 mod scripting;

@@ -81,7 +81,7 @@ macro_rules! recording_tests {
     };
 }
 
-recording_tests!(bash_4 bash_5 grammar jq lang openssl scripting scripts system text);
+recording_tests!(bash_4 bash_5 grammar jq lang openssl prompt scripting scripts system text);
 
 fn assert_matches_recording(name: &str) {
     let files = record::files();
@@ -107,7 +107,7 @@ fn assert_matches_recording(name: &str) {
 
     let presets: &[Preset] = match name {
         "bash_5" => &[AMAZON_LINUX_2023],
-        "scripting" => &[AMAZON_LINUX_2, AMAZON_LINUX_2023],
+        "prompt" | "scripting" => &[AMAZON_LINUX_2, AMAZON_LINUX_2023],
         _ => &[AMAZON_LINUX_2],
     };
     let failures: Vec<String> = entries

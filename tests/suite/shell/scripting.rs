@@ -315,6 +315,15 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ),
     (r"x=$'\xff'", "only handles UTF-8"),
     ("printf %f 1e3", "this number format"),
+    ("^a^b", "this form of history expansion"),
+    (
+        "echo '#!/bin/bash -eu -o pipefail' > s; chmod +x s; ./s",
+        "the #! line in ./s",
+    ),
+    (
+        "echo '#!/usr/bin/perl' > s; chmod +x s; sudo ./s",
+        "the #! line in ./s",
+    ),
     ("history -d 1", "doesn't simulate history -d"),
     ("pwd -x", "doesn't simulate pwd -x"),
     ("f() { :; }; set > /dev/null", "each function's definition"),
@@ -345,7 +354,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
     ("export SHELLOPTS", "Exporting SHELLOPTS"),
     ("f() { :; }; type f", "definition"),
     ("alias sudo='sudo '", "end of an alias"),
-    ("shopt -s expand_aliases", "expands an alias"),
+    ("bash -c 'shopt -s expand_aliases'", "expands an alias"),
     ("wait -n", "background processes"),
     ("f() { local -; }; f", "doesn't simulate local -"),
     (

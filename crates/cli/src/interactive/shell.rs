@@ -290,6 +290,10 @@ impl<'a> Shell<'a> {
                 (Some(KeyboardInput::Line(_) | KeyboardInput::EndOfInput), _) => {
                     self.apply(Input::EndOfInput)?
                 }
+                (Some(KeyboardInput::Interrupt), Waiting::Time(_)) => {
+                    self.keyboard.echo_interrupt(&mut self.screen)?;
+                    self.apply(Input::Interrupt)?
+                }
                 (Some(KeyboardInput::Interrupt), _) => self.apply(Input::Interrupt)?,
             };
             waiting = self.print(&effects)?;

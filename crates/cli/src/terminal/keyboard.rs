@@ -265,6 +265,19 @@ impl Keyboard {
         });
     }
 
+    /// Shows `^C` and starts a new line after Ctrl-C interrupts a running command. In line mode, the
+    /// terminal driver has already echoed the `^C`.
+    pub fn echo_interrupt(&self, screen: &mut Screen) -> Result<(), Failure> {
+        if self.is_terminal && screen.is_terminal() {
+            screen.print(if self.key_mode.is_some() {
+                "^C\n"
+            } else {
+                "\n"
+            })?;
+        }
+        Ok(())
+    }
+
     /// Returns to line mode, after buffering any keys that were typed ahead.
     fn enter_line_mode(&mut self) {
         if self.key_mode.is_some() {

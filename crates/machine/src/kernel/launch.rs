@@ -32,6 +32,8 @@ pub enum LaunchError {
     InvalidFormat,
     /// A real machine could run the command, but it isn't simulated.
     Unsupported,
+    /// The script's `#!` line has an interpreter or an option that isn't simulated.
+    UnsupportedInterpreter,
     /// The program is installed only on the other machine, such as a laptop program that was run on
     /// the instance.
     OtherMachine,
@@ -63,7 +65,7 @@ impl LaunchError {
             Self::File(FileError::Denied) | Self::InvalidFormat => "permission-denied",
             Self::File(FileError::IsADirectory) => "is-a-folder",
             Self::File(_) => "no-such-file",
-            Self::Unsupported | Self::OtherMachine => "not-yet",
+            Self::Unsupported | Self::UnsupportedInterpreter | Self::OtherMachine => "not-yet",
         }
     }
 }
@@ -100,6 +102,9 @@ pub fn start(
             0
         }
         Err(LaunchError::Unsupported) => context.report_unsupported(name),
+        Err(LaunchError::UnsupportedInterpreter) => {
+            context.report_unsupported(&format!("the #! line in {name}"))
+        }
         Err(LaunchError::OtherMachine) => context.report_other_machine(name),
         Err(error) => {
             context.print_error_line(&format_error(name, error));
@@ -182,7 +187,7 @@ fn load_script(
         .filter(|(interpreter, _)| !interpreter.contains(' '))
         .unwrap_or((command, ""));
     if !interpreter.ends_with("sh") || !options.chars().all(|letter| "aeEfux".contains(letter)) {
-        return Err(LaunchError::Unsupported);
+        return Err(LaunchError::UnsupportedInterpreter);
     }
     let mut shell = Shell::for_script(name, text, context);
     shell.watch_script(path, text);

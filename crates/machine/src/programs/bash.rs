@@ -111,6 +111,12 @@ impl Bash {
         context: &mut ProgramContext,
     ) -> Result<(), i32> {
         let (modes, operands) = self.parse_options(arguments, context)?;
+        if modes.contains('s') {
+            self.options.push('s');
+        }
+        if modes.contains('l') && !operands.is_empty() {
+            Shell::report_startup_files(&operands[0], context);
+        }
         match operands {
             _ if modes.contains('c') && modes.contains('i') => {
                 return Err(context.report_unsupported("bash -i -c"));

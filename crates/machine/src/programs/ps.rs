@@ -7,10 +7,7 @@ use crate::{
     system::running::{self, ProcessEntry},
 };
 
-const PS_PID: u32 = 3241;
-
-/// The login shell's process ID. It must match the shell's entry in [`running::process_table`].
-const SHELL_PID: u32 = 3187;
+const PS_PID: u32 = 3412;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ps;
@@ -29,7 +26,7 @@ impl SimpleProgram for Ps {
         processes.push(ProcessEntry {
             user: context.user.clone(),
             pid: PS_PID,
-            parent_pid: SHELL_PID,
+            parent_pid: running::LOGIN_SHELL_PID,
             terminal: "pts/0",
             command: [&["ps".to_owned()], arguments].concat().join(" "),
         });

@@ -2,6 +2,10 @@
 
 use crate::kernel::context::ProgramContext;
 
+/// The `sshd` process that started the login shell.
+pub(crate) const SESSION_PID: u32 = 3186;
+pub(crate) const LOGIN_SHELL_PID: u32 = 3347;
+
 /// A simulated Linux process, as listed by `ps`.
 pub struct ProcessEntry {
     pub user: String,
@@ -42,7 +46,13 @@ pub fn process_table(context: &ProgramContext) -> Vec<ProcessEntry> {
     );
 
     let user = &context.machine().user;
-    rows.push(row(user, 3186, 3014, "?", &format!("sshd: {user}@pts/0")));
-    rows.push(row(user, 3187, 3186, "pts/0", "-bash"));
+    rows.push(row(
+        user,
+        SESSION_PID,
+        3014,
+        "?",
+        &format!("sshd: {user}@pts/0"),
+    ));
+    rows.push(row(user, LOGIN_SHELL_PID, SESSION_PID, "pts/0", "-bash"));
     rows
 }

@@ -1,7 +1,7 @@
 //! Expands aliases. This happens when a command runs, whereas real Bash does it while parsing.
 
 use super::{
-    Expander, Frame, Halt, Mode, Shell, Version,
+    Expander, Frame, Halt, Shell, Version,
     parser::{self, scanner::units},
     recovery::is_nested_script,
     script::{CommandStep, Script, Step},
@@ -15,7 +15,7 @@ const WORD_SEPARATORS: &str = " \t\n;|&()";
 
 impl Shell {
     pub(super) fn alias(&self, name: &str) -> Option<&str> {
-        let is_script = matches!(self.bash.mode.original(), Mode::Script(_));
+        let is_script = !self.bash.started_interactively();
         if is_script && !self.bash.has_named_option("expand_aliases") {
             return None;
         }
@@ -97,12 +97,21 @@ impl Shell {
             })
     }
 
-    /// Shows a warning if a function uses the alias `name`, which is being changed. A real function
-    /// keeps the aliases from when it was defined.
-    pub(super) fn warn_if_function_uses_alias(&mut self, name: &str, context: &mut ProgramContext) {
-        if self.alias(name).is_some() && self.bash.functions.values().any(|body| calls(body, name))
-        {
+    /// Shows a warning if the alias `name`, which is being changed, appears in a command that real Bash
+    /// has already parsed.
+    pub(super) fn warn_if_alias_is_in_use(&mut self, name: &str, context: &mut ProgramContext) {
+        if self.alias(name).is_none() {
+            return;
+        }
+        let is_on_current_line = |frame: &Frame| {
+            let rest = frame.script.get(frame.next..).unwrap_or_default();
+            let line = rest.split(|step| matches!(step, Step::Boundary)).next();
+            line.is_some_and(|steps| calls(steps, name))
+        };
+        if self.bash.functions.values().any(|body| calls(body, name)) {
             Expander::new(self, context).warn("changing an alias that a function uses");
+        } else if self.bash.frames.iter().any(is_on_current_line) {
+            Expander::new(self, context).warn("changing an alias on the line that uses it");
         }
     }
 }

@@ -17,9 +17,7 @@ impl Bash {
     pub(super) fn define_function(&mut self, name: String, body: Script, version: Version) {
         let file = match (self.calls().pop(), version) {
             (Some(call), _) => call.file,
-            (None, Version::V4_2) if !self.is_interactive() && self.script_file().is_none() => {
-                String::new()
-            }
+            (None, Version::V4_2) if self.script_file().is_none() => String::new(),
             (None, Version::V5_2) if self.runs_command_string => "environment".to_owned(),
             (None, _) => self.main_file().to_owned(),
         };
@@ -106,7 +104,7 @@ impl Bash {
     }
 
     /// Returns the script that this shell runs, unless its commands came from `-c` or a pipe.
-    fn script_file(&self) -> Option<&str> {
+    pub(super) fn script_file(&self) -> Option<&str> {
         match self.mode.original() {
             _ if self.runs_command_string => None,
             Mode::Script(name) if name != "bash" && name != "sh" => Some(name),

@@ -261,7 +261,13 @@ impl Shell {
     ) {
         let message = match error {
             LaunchError::Unsupported => return self.report_unsupported(name, context),
+            LaunchError::UnsupportedInterpreter => {
+                return self.report_unsupported(&format!("the #! line in {name}"), context);
+            }
             LaunchError::OtherMachine => return self.report_other_machine(name, context),
+            LaunchError::NotFound if name.starts_with('%') => {
+                return self.report_unsupported("job control", context);
+            }
             LaunchError::NotFound => {
                 if self.bash.functions.contains_key("command_not_found_handle") {
                     report_no_effect("command_not_found_handle", context);

@@ -54,6 +54,14 @@ impl Shell {
         Outcome::Running
     }
 
+    fn warn_about_function(&mut self, name: &str, context: &mut ProgramContext) {
+        if self.bash.has_option('a') {
+            Expander::new(self, context).warn("how set -a exports functions");
+        } else if self.alias(name).is_some() {
+            Expander::new(self, context).warn("a function that's named after an alias");
+        }
+    }
+
     /// Runs one step, or handles the end of a frame or the failure of the previous command.
     fn advance(&mut self, context: &mut ProgramContext) -> Flow {
         if self.bash.pipe_statuses.is_empty() {
@@ -281,9 +289,7 @@ impl Shell {
             }
             Step::Evaluate(expression) => self.evaluate_loop_header(&expression, context)?,
             Step::DefineFunction(name, script) => {
-                if self.bash.has_option('a') {
-                    Expander::new(self, context).warn("how set -a exports functions");
-                }
+                self.warn_about_function(&name, context);
                 self.bash
                     .define_function(name, script, Version::of(context));
                 self.status = 0;

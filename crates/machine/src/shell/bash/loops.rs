@@ -78,6 +78,9 @@ impl Shell {
             return Ok(());
         };
         let variable = variable.clone();
+        if variable == "IFS" && Version::of(context) == Version::V4_2 {
+            Expander::new(self, context).warn("IFS as a loop variable");
+        }
         if let Err(halt) = Expander::new(self, context).assign(&variable, None, &word, false) {
             self.report_failure("", halt, context)?;
             self.fail_loop();

@@ -271,6 +271,11 @@ impl Bash {
         matches!(self.mode, Mode::Login | Mode::Interactive | Mode::UserLogin)
     }
 
+    /// Returns `true` for an interactive shell and its subshells.
+    fn started_interactively(&self) -> bool {
+        !matches!(self.mode.original(), Mode::Script(_))
+    }
+
     /// Returns `true` for `bash -c` itself, but not for its subshells.
     fn is_command_string_shell(&self) -> bool {
         self.runs_command_string && !matches!(self.mode, Mode::Subshell(_))
@@ -351,6 +356,21 @@ impl Bash {
     /// Returns `true` if the `set` option `letter` is enabled, such as `'e'` for `set -e`.
     fn has_option(&self, letter: char) -> bool {
         self.options.contains(letter)
+    }
+
+    /// Returns the value of `$-`.
+    fn option_letters(&self, version: Version) -> String {
+        let is_on = |letter: &char| match letter {
+            'h' | 'B' => true,
+            'i' | 'm' => self.started_interactively(),
+            'H' => self.expands_history(),
+            'c' => self.runs_command_string,
+            's' if version == Version::V5_2 && !self.runs_command_string => {
+                self.script_file().is_none()
+            }
+            _ => self.has_option(*letter),
+        };
+        "aefhimuxBEHcs".chars().filter(is_on).collect()
     }
 
     fn set_option(&mut self, letter: char, enables: bool) {
@@ -456,14 +476,7 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
 impl Shell {
     /// Handles a line entered at the prompt, and runs the command if it's now complete.
     fn handle_line(&mut self, line: &str, context: &mut ProgramContext) -> Outcome {
-        // A continuation line may be inside quotes or a here-document, where `!` can be literal, so
-        // expand history only on a command's first line.
-        let line = if self.bash.has_pending_input() {
-            Some(line.to_owned())
-        } else {
-            self.expand_history(line, context)
-        };
-        let Some(line) = line else {
+        let Some(line) = self.expand_history(line, context) else {
             return Outcome::Running;
         };
         let text = match self.bash.pending_input.take() {
@@ -492,6 +505,10 @@ impl Shell {
         if program.is_incomplete {
             self.bash.pending_input = Some(text);
         } else {
+            // A login shell has no start event, so this waits for its first command.
+            if self.bash.history.is_empty() && self.bash.pipe_statuses.is_empty() {
+                Self::report_startup_files(&text, context);
+            }
             self.bash.add_to_history(&text);
             let script = compiler::compile(&program, &source);
             self.bash.frames.push(Frame::new(script));

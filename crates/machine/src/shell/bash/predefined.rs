@@ -21,6 +21,15 @@ const UNSIMULATED: &str = "_ BASHOPTS BASHPID BASH_ALIASES BASH_ARGC BASH_ARGV B
 const IGNORED: &str = "BASH_COMPAT BASH_ENV BASH_XTRACEFD CDPATH EXECIGNORE FUNCNEST GLOBIGNORE \
     POSIXLY_CORRECT PROMPT_COMMAND TIMEFORMAT TMOUT";
 
+/// Settings that only an interactive shell has. The simulator neither defines nor uses them.
+const INTERACTIVE: &str = "HISTCONTROL HISTFILE HISTFILESIZE HISTIGNORE HISTSIZE \
+    HISTTIMEFORMAT IGNOREEOF PS0 PS1 PS2 histchars";
+
+fn is_ignored(name: &str, value: &str) -> bool {
+    let is_off = value.is_empty() || (name == "TMOUT" && value == "0");
+    is_listed(name, IGNORED) && !is_off
+}
+
 fn is_listed(name: &str, list: &str) -> bool {
     list.split_ascii_whitespace().any(|it| it == name)
 }
@@ -32,7 +41,7 @@ pub fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContex
             "PATH no longer includes /usr/bin, so a real shell couldn't find commands such as ls. \
              They still work in this lab.",
         );
-    } else if !value.is_empty() && is_listed(name, IGNORED) {
+    } else if is_ignored(name, value) {
         report_no_effect(&format!("Setting {name}"), context);
     }
 }
@@ -64,23 +73,38 @@ impl Expander<'_, '_> {
             && (name == "_" || !self.shell.bash.variables.contains_key(name))
     }
 
+    fn differs_at_prompt(&self, name: &str) -> bool {
+        let bash = &self.shell.bash;
+        // A real shell counts every line that has been typed since it started.
+        let is_typed_line = name == "LINENO"
+            && bash
+                .source_files()
+                .next()
+                .is_none_or(|it| it == "main" || it.is_empty());
+        let is_missing = (is_listed(name, INTERACTIVE) || matches!(name, "COLUMNS" | "LINES"))
+            && !bash.variables.contains_key(name);
+        bash.started_interactively() && (is_typed_line || is_missing)
+    }
+
     pub(super) fn warn_if_unsimulated(&mut self, name: &str) {
-        if self.is_unsimulated(name) {
+        if self.is_unsimulated(name) || self.differs_at_prompt(name) {
             self.warn(&format!("the ${name} variable"));
         }
     }
 
     /// Shows a warning if `declare -p` or `-v` might see `name` differently in real Bash.
     pub(super) fn warn_if_inspecting_maintained(&mut self, name: &str) {
-        if is_maintained(name) || self.is_unsimulated(name) {
+        if is_maintained(name) {
             self.warn(&format!("the ${name} variable"));
+        } else {
+            self.warn_if_unsimulated(name);
         }
     }
 
     /// Shows a warning for each variable that real Bash would treat specially when it starts.
     pub(super) fn warn_about_inherited_variables(&mut self) {
         for (name, value) in self.shell.exported() {
-            if is_maintained(&name) || (!value.is_empty() && is_listed(&name, IGNORED)) {
+            if is_maintained(&name) || is_ignored(&name, &value) {
                 self.warn(&format!("inheriting {name}"));
             } else if name == "PATH" && value != UNSET {
                 report_ignored_value(&name, &value, self.context);
@@ -88,9 +112,11 @@ impl Expander<'_, '_> {
         }
     }
 
-    /// Shows a warning if `name`, which is about to change, is a variable that Bash maintains.
+    /// Shows a warning if `name`, which is about to change, is a variable that Bash maintains or an
+    /// interactive setting.
     pub(super) fn warn_if_maintained(&mut self, name: &str) {
-        if is_maintained(name) {
+        if is_maintained(name) || (self.shell.bash.is_interactive() && is_listed(name, INTERACTIVE))
+        {
             self.warn(&format!("this change to {name}"));
         }
     }

@@ -8,11 +8,11 @@ use crate::{
         context::ProgramContext,
         run::{BROKEN_PIPE, INTERRUPTED},
     },
-    system::flavour::Flavour,
+    system::{
+        flavour::Flavour,
+        running::{LOGIN_SHELL_PID, SESSION_PID},
+    },
 };
-
-const LOGIN_ID: u32 = 3347;
-const LOGIN_PARENT_ID: u32 = 3186;
 
 /// Child shells are numbered from here, above the machine's other processes.
 const FIRST_CHILD_ID: u32 = 20_000;
@@ -41,11 +41,11 @@ pub struct ProcessState {
 
 impl Shell {
     pub(crate) fn process_id(&self) -> u32 {
-        self.bash.process.ids.map_or(LOGIN_ID, |(id, _)| id)
+        self.bash.process.ids.map_or(LOGIN_SHELL_PID, |(id, _)| id)
     }
 
     pub(super) fn parent_process_id(&self) -> u32 {
-        self.bash.process.ids.map_or(LOGIN_PARENT_ID, |(_, id)| id)
+        self.bash.process.ids.map_or(SESSION_PID, |(_, id)| id)
     }
 
     /// Gives a new shell its own `$RANDOM` sequence and, unless it's a subshell, its own `$$`.

@@ -50,6 +50,10 @@ impl Shell {
                 self.print_error(&message, context);
                 self.exit_immediately(1, context);
             }
+            Halt::Fatal(message) if self.bash.is_interactive() => {
+                self.print_error(&message, context);
+                self.skip_top_level_command(context);
+            }
             Halt::Fatal(message) => {
                 self.print_error(&message, context);
                 self.exit_on_fatal_error(context);

@@ -10,6 +10,8 @@ const FALLBACKS: [(&str, &str); 3] = [
     ("TERM", "dumb"),
 ];
 
+const STARTUP_FILES: [&str; 4] = [".bash_profile", ".bash_login", ".profile", ".bashrc"];
+
 const POSIX_NOTICE: &str = "On a real machine, sh runs in POSIX mode, which is stricter about \
     syntax and errors. This lab runs regular Bash instead.";
 
@@ -27,6 +29,8 @@ impl Shell {
             None => {}
         }
         if !matches!(self.bash.mode, Mode::Subshell(_)) {
+            self.bash.arguments = arguments;
+            self.set_seconds(0, context.now());
             self.reset_variables(context);
             Expander::new(self, context).warn_about_inherited_variables();
         }
@@ -41,22 +45,25 @@ impl Shell {
         if text.ends_with('\\') && !self.bash.runs_command_string {
             text.push('\n');
         }
-        self.bash.arguments = arguments;
-        self.set_seconds(0, context.now());
         self.load_script(&text, context);
+    }
+
+    /// Shows a notice if the learner has created a file that real Bash would run when it starts,
+    /// unless `first_command` already names that file.
+    pub(crate) fn report_startup_files(first_command: &str, context: &mut ProgramContext) {
+        let home = context.variable("HOME").unwrap_or_default();
+        for name in STARTUP_FILES {
+            if !first_command.contains(name) && context.read(&format!("{home}/{name}")).is_ok() {
+                context.console.notice_once(format!(
+                    "This lab doesn't load ~/{name} automatically. To load it, run: source ~/{name}"
+                ));
+            }
+        }
     }
 
     /// Replaces the inherited variables that Bash sets for itself.
     fn reset_variables(&mut self, context: &ProgramContext) {
-        for name in [
-            "BASH",
-            "BASH_VERSION",
-            "IFS",
-            "OPTERR",
-            "OPTIND",
-            "PPID",
-            "PWD",
-        ] {
+        for name in ["BASH", "BASH_VERSION", "IFS", "OPTERR", "OPTIND", "PPID"] {
             // The value is reset, but the variable stays exported.
             if self
                 .bash
@@ -90,6 +97,17 @@ impl Shell {
                 self.store(name, Some(Variable::new(value.to_owned())), context);
             }
         }
+    }
+}
+
+/// Shows a notice if `path`, which couldn't be read, is one of the standard startup files.
+pub fn report_missing_startup_file(path: &str, context: &mut ProgramContext) {
+    if matches!(path, "/etc/profile" | "/etc/bashrc")
+        || STARTUP_FILES.iter().any(|name| path.ends_with(name))
+    {
+        context
+            .console
+            .notice("This lab doesn't have the startup files that come with a real machine.");
     }
 }
 

@@ -3,7 +3,7 @@
 use dojo_base::SIMULATOR;
 
 use super::{
-    Mode, Shell, Version,
+    Expander, Mode, Shell, Version,
     parser::{self, ParseError, Program},
 };
 use crate::kernel::context::ProgramContext;
@@ -30,6 +30,7 @@ impl Shell {
         } else {
             self.status = self.syntax_error_status(&error, version);
             context.report_rejection("", "syntax");
+            self.warn_about_unread_document(text, context);
         }
         if version == Version::V5_2 && !self.bash.exits_on_error() {
             self.bash.reset_pipe_statuses();
@@ -37,7 +38,9 @@ impl Shell {
         // `eval` and sourced files are checked when they end, but a trap isn't.
         self.bash.errexit_applies = self.bash.frames.last().is_some_and(|caller| caller.is_trap);
         self.bash.frames.extend(frame);
-        if self.bash.frames.len() > 1 && self.status != 0 && self.bash.exits_on_error() {
+        let would_continue = self.bash.frames.len() > 1
+            || (self.bash.is_interactive() && !matches!(error, ParseError::Unsupported(_)));
+        if would_continue && self.status != 0 && self.bash.exits_on_error() {
             self.exit_immediately(self.status, context);
         }
     }
@@ -49,6 +52,14 @@ impl Shell {
                 document.line, document.delimiter
             );
             self.print_error(&warning, context);
+        }
+    }
+
+    /// Shows a warning if `text`, which has a syntax error, is a typed line that opens a here-document.
+    fn warn_about_unread_document(&mut self, text: &str, context: &mut ProgramContext) {
+        let opens_document = text.lines().count() == 1 && text.replace("<<<", "").contains("<<");
+        if opens_document && self.bash.is_interactive() && Version::of(context) == Version::V4_2 {
+            Expander::new(self, context).warn("a here-document after a syntax error");
         }
     }
 

@@ -3,7 +3,10 @@
 use super::report_no_effect;
 use crate::{
     kernel::context::ProgramContext,
-    shell::{Shell, bash::quoting},
+    shell::{
+        Shell,
+        bash::{Expander, quoting},
+    },
 };
 
 impl Shell {
@@ -38,9 +41,13 @@ impl Shell {
                 if definition.ends_with(' ') {
                     report_no_effect("A space at the end of an alias", context);
                 }
+                if definition.is_empty() || definition.split(' ').any(|word| word.starts_with('#'))
+                {
+                    Expander::new(self, context).warn("an alias that's empty or has a comment");
+                }
                 let previous = self.bash.aliases.insert(name.to_owned(), definition.into());
                 if previous.as_deref() != Some(definition) {
-                    self.warn_if_function_uses_alias(name, context);
+                    self.warn_if_alias_is_in_use(name, context);
                 }
             } else if let Some(definition) = self
                 .bash
@@ -70,7 +77,7 @@ impl Shell {
         };
         if flags.has('a') {
             for name in self.bash.aliases.clone().keys() {
-                self.warn_if_function_uses_alias(name, context);
+                self.warn_if_alias_is_in_use(name, context);
             }
             self.bash.aliases.clear();
             return 0;
@@ -81,7 +88,7 @@ impl Shell {
 
         let mut status = 0;
         for name in flags.operands {
-            self.warn_if_function_uses_alias(name, context);
+            self.warn_if_alias_is_in_use(name, context);
             let was_defined = self.bash.aliases.remove(name).is_some();
             if self.alias(name).is_some() {
                 report_no_effect("Removing the predefined ll alias", context);

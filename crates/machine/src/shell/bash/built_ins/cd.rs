@@ -84,16 +84,9 @@ impl Shell {
     }
 
     fn enter(&mut self, target: &str, context: &ProgramContext) -> Result<(), FileError> {
-        // Resolving the whole path would drop the directory before `..`, which has to exist.
-        let files = context.files();
-        let mut directory = context.resolve(if target.starts_with('/') { "/" } else { "." });
-        for component in target.split('/') {
-            let parent = files.style().display(&directory);
-            directory = context.resolve(&format!("{parent}/{component}"));
-            if component != ".." && !component.is_empty() {
-                files.check_can_enter(&directory, &context.user)?;
-            }
-        }
-        self.change_directory(&directory, context)
+        // Unlike other commands, `cd` treats an empty path as the current directory.
+        let target = if target.is_empty() { "." } else { target };
+        context.check_path(target)?;
+        self.change_directory(&context.resolve(target), context)
     }
 }

@@ -121,10 +121,7 @@ impl Shell {
             ("trap", _) => self.run_trap(arguments, context)?,
             ("alias", _) => self.run_alias(arguments, context),
             ("unalias", _) => self.run_unalias(arguments, context),
-            ("history", [option, ..]) if option.starts_with('-') && *option != "-c" => {
-                return Err(Halt::Unsupported(format!("history {option}")));
-            }
-            ("history", _) => self.run_history(arguments, context),
+            ("history", _) => self.run_history(arguments, context)?,
             ("read", _) => return self.run_read(invocation, context),
             ("mapfile" | "readarray", _) => return self.run_mapfile(arguments, context),
             ("break" | "continue", _) => self.run_break(name, arguments, context)?,
@@ -286,31 +283,6 @@ impl Shell {
         }
         self.bash.arguments.drain(..count);
         Ok(0)
-    }
-
-    fn run_history(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let count = match arguments.first().map(String::as_str) {
-            None => self.bash.history.len(),
-            Some("-c") => {
-                self.bash.history.clear();
-                return 0;
-            }
-            Some(argument) => {
-                let Ok(count) = argument.parse() else {
-                    let message = format!("history: {argument}: numeric argument required");
-                    self.print_error(&message, context);
-                    return 1;
-                };
-                count
-            }
-        };
-
-        let skipped = self.bash.history.len().saturating_sub(count);
-        for (index, command) in self.bash.history.iter().enumerate().skip(skipped) {
-            let number = self.bash.history_offset + index + 1;
-            context.print_line(&format!("{number:>5}  {command}"));
-        }
-        0
     }
 
     fn run_return(

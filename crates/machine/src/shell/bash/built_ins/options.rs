@@ -5,7 +5,7 @@ use crate::{
     kernel::context::ProgramContext,
     shell::{
         Shell,
-        bash::{Halt, Version},
+        bash::{Halt, Version, history::NO_EXPANSION_OPTION},
     },
 };
 
@@ -60,6 +60,7 @@ impl Shell {
                 let name = match LETTERS.iter().find(|(other, _)| *other == letter) {
                     Some((_, name)) => name,
                     None if letter == 'o' => rest.next().map_or("", String::as_str),
+                    None if letter == 'H' && self.bash.started_interactively() => "histexpand",
                     None if UNSIMULATED_LETTERS.contains(letter) => {
                         report_no_effect(&format!("set {sign}{letter}"), context);
                         continue;
@@ -99,6 +100,8 @@ impl Shell {
             self.bash.set_option(*letter, enables);
         } else if name == "pipefail" {
             self.set_named_option(name, enables);
+        } else if name == "histexpand" && self.bash.started_interactively() {
+            self.set_named_option(NO_EXPANSION_OPTION, !enables);
         } else if name.is_empty() || name.starts_with(['-', '+']) {
             return Err(Halt::Unsupported("listing options with set -o".to_owned()));
         } else if UNSIMULATED_NAMES
@@ -136,6 +139,13 @@ impl Shell {
         for name in flags.operands {
             if name == "inherit_errexit" && Version::of(context) == Version::V4_2 {
                 return Err(Halt::Error(format!("{name}: invalid shell option name")));
+            } else if name == "expand_aliases" && self.bash.started_interactively() {
+                if !flags.has('s') {
+                    context
+                        .console
+                        .notice("This lab always expands aliases at the prompt.");
+                }
+                continue;
             } else if !SHOPT_NAMES.contains(&name.as_str()) {
                 report_no_effect(&format!("shopt {name}"), context);
                 continue;

@@ -4,7 +4,10 @@ use super::Invocation;
 use crate::{
     files::FileError,
     kernel::{context::ProgramContext, streams::Source},
-    shell::{Shell, bash::Halt},
+    shell::{
+        Shell,
+        bash::{Halt, startup::report_missing_startup_file},
+    },
     support::wording,
 };
 
@@ -57,6 +60,7 @@ impl Shell {
             }
             Err(error) => {
                 let message = format!("{file}: {}", wording::linux_error(error));
+                report_missing_startup_file(&file, context);
                 context.report_rejection(name, "no-such-file");
                 if self.bash.exits_on_error() {
                     return Err(Halt::Strict(message));

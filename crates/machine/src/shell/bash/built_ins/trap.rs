@@ -53,7 +53,7 @@ impl Shell {
             return Err(Halt::Unsupported("trap -l".to_owned()));
         }
         if flags.has('p') || flags.operands.is_empty() {
-            self.warn_about_trap_listing(context);
+            self.warn_about_trap_listing(flags.operands.is_empty(), context);
         }
         if flags.operands.is_empty() {
             for name in conditions() {
@@ -103,12 +103,18 @@ impl Shell {
         Ok(status)
     }
 
-    fn warn_about_trap_listing(&mut self, context: &mut ProgramContext) {
+    fn warn_about_trap_listing(&mut self, lists_all: bool, context: &mut ProgramContext) {
         let has_suspended_trap = self.bash.has_option('E')
             && self.bash.parent_traps.contains_key("ERR")
             && !self.bash.traps.contains_key("ERR");
         if self.bash.is_trap_list_approximate || has_suspended_trap {
             Expander::new(self, context).warn("the traps that Bash lists in this subshell");
+        } else if lists_all
+            && self.bash.started_interactively()
+            && Version::of(context) == Version::V4_2
+        {
+            Expander::new(self, context)
+                .warn("the job control signals that trap lists in Bash 4.2");
         }
     }
 

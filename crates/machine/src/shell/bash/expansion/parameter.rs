@@ -9,7 +9,7 @@ use super::{
     lists::{List, Origin, Position},
 };
 use crate::shell::bash::{
-    Mode, Version,
+    Version,
     array::Key,
     parser::{
         parameters::{Action, Conditional, Expression, parse_reference},
@@ -370,15 +370,7 @@ impl Expander<'_, '_> {
             }
             SpecialParameter::PositionalParameterCount => bash.arguments.len().to_string(),
             SpecialParameter::LastExitStatus => self.read_last_status().to_string(),
-            SpecialParameter::CurrentOptionFlags => {
-                let is_script = matches!(bash.mode.original(), Mode::Script(_));
-                let always_on = if is_script { "hB" } else { "himBH" };
-                "aefhimuxBEH"
-                    .chars()
-                    .filter(|letter| always_on.contains(*letter) || bash.has_option(*letter))
-                    .chain(bash.runs_command_string.then_some('c'))
-                    .collect()
-            }
+            SpecialParameter::CurrentOptionFlags => bash.option_letters(self.version()),
             SpecialParameter::ProcessId => self.shell.process_id().to_string(),
             SpecialParameter::LastBackgroundProcessId => {
                 self.context.console.not_simulated(format!(

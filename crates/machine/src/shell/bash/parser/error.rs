@@ -29,6 +29,15 @@ impl ParseError {
         }
     }
 
+    /// Returns the innermost quote or bracket that's missing, if that's the error.
+    pub fn missing_delimiter(&self) -> Option<char> {
+        match self {
+            Self::Unclosed { closing, .. } => Some(*closing),
+            Self::Inside(_, error) => error.missing_delimiter(),
+            _ => None,
+        }
+    }
+
     pub(super) fn inside(self, construct: &'static str) -> Self {
         match self {
             Self::Inside(..) | Self::Unsupported(_) => self,

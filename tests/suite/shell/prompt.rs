@@ -1,0 +1,135 @@
+//! Tests for behavior that only an interactive shell has. See also `real_shell/prompt.txt`.
+
+use super::helpers::{
+    BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_runs_with_warning, last_output,
+    type_script,
+};
+use crate::support::Terminal;
+
+#[test]
+fn an_exclamation_point_in_double_quotes_depends_on_the_version() {
+    for (line, in_4, in_5) in [
+        (
+            r#"echo "Pass!""#,
+            "-bash: !\": event not found\n",
+            "Pass!\n",
+        ),
+        (
+            r#"echo "a!b""#,
+            "-bash: !b\": event not found\n",
+            "-bash: !b: event not found\n",
+        ),
+        (
+            r#"echo "$(echo 'a!b')""#,
+            "-bash: !b': event not found\n",
+            "a!b\n",
+        ),
+        (
+            r#"echo "a # !b""#,
+            "a # !b\n",
+            "-bash: !b: event not found\n",
+        ),
+    ] {
+        assert_eq!(type_script(BASH_4, line).0, in_4, "{line}");
+        assert_eq!(type_script(BASH_5, line).0, in_5, "{line}");
+    }
+}
+
+#[test]
+fn unsimulated_history_expansion_runs_nothing() {
+    for line in ["!!:p", "!!:s/a/b/", "!?ok", "!:0-1", "!:é", "echo ok; !#"] {
+        assert_notice(
+            BASH_5,
+            &format!("echo ok\n{line}"),
+            "this form of history expansion",
+        );
+    }
+    assert_notice(BASH_4, "echo 2>&1\necho ok !$", "selecting words");
+    assert_notice(
+        BASH_5,
+        &format!(": {}\n!! !!; echo ok", "a".repeat(3000)),
+        "longer than 4095 bytes",
+    );
+}
+
+#[test]
+fn approximated_interactive_behavior_runs_with_a_warning() {
+    for (script, expected) in [
+        ("HISTCONTROL=ignorespace", "this change to HISTCONTROL"),
+        ("unset HISTFILE", "this change to HISTFILE"),
+        ("PS1='$ '", "this change to PS1"),
+        ("[ -z \"$PS1\" ]", "the $PS1 variable"),
+        (": $LINENO", "the $LINENO variable"),
+        ("trap", "job control signals"),
+        ("shopt -u expand_aliases", "always expands aliases"),
+        ("alias a=:; a", "on the line that uses it"),
+        ("true\n: \\\n!!", "on a continuation line"),
+        ("{ :\n}\nhistory > f", "joins the lines"),
+        ("touch .bashrc\nbash\ntrue\ntrue", "doesn't load ~/.bashrc"),
+        ("alias g=grep\ng() { :; }", "named after an alias"),
+        ("alias g='ls # all'", "empty or has a comment"),
+        ("set -e\necho <id>\ntrue", "would exit here"),
+        (
+            "cat <<END > <file>\ntrue",
+            "here-document after a syntax error",
+        ),
+        ("x=$(cat <<END\na!b\nEND\n)", "on a continuation line"),
+        ("sudo -i\nhistory > f", "~/.bash_history"),
+        ("source ~/.bashrc\ntrue", "doesn't have the startup files"),
+        ("touch .profile; bash -lc :", "doesn't load ~/.profile"),
+    ] {
+        assert_runs_with_warning(BASH_4, &format!("{script}; echo ok"), expected);
+    }
+    assert_prints_ok(BASH_4, "bash -c 'PS1=$LINENO; echo ok$COLUMNS'");
+    assert_prints_ok(BASH_4, "echo ': $LINENO' > f; . ./f; echo ok");
+}
+
+#[test]
+fn looking_for_dropped_history_shows_a_warning() {
+    let commands = "true\nfalse\n".repeat(60);
+    for line in ["!1", "history"] {
+        let script = format!("{commands}{line}\necho ok");
+        assert_runs_with_warning(BASH_5, &script, "the last 100 commands");
+    }
+    assert_eq!(type_script(BASH_5, &format!("{commands}!120")).0, "false\n");
+    assert_eq!(
+        type_script(BASH_5, &format!("{commands}history -c\nhistory")).0,
+        "    1  history\n"
+    );
+}
+
+#[test]
+fn history_expansion_stays_off_after_a_reload() {
+    let mut terminal = Terminal::sandbox(BASH_5);
+    terminal.play(&["set +H"]);
+    terminal.save_and_reload();
+    assert_eq!(last_output(&mut terminal, &["echo a!b"]), "a!b\n");
+}
+
+#[test]
+fn a_nested_shell_has_its_own_arguments_and_timer() {
+    assert_eq!(
+        type_script(BASH_5, "sleep 600; bash -s a\necho $1 $((SECONDS / 600))").0,
+        "a 0\n"
+    );
+}
+
+#[test]
+fn ps_lists_the_login_shell_under_its_own_id() {
+    assert_prints_ok(BASH_4, r#"ps -f | grep -q " $$ *$PPID .*-bash" && echo ok"#);
+}
+
+#[test]
+fn ordinary_commands_show_no_notice() {
+    for script in [
+        r#"x="$(echo '{"password":"Pass123!"}')""#,
+        r#"x="$(echo "Pass123!")""#,
+        "touch .bashrc; history -c\n\ntrue",
+        "touch .bashrc; bash\n. ~/.bashrc",
+        "export TMOUT=0 LINES=3; shopt -s expand_aliases; bash -c :",
+        ": a \\\nb\nhistory > f",
+    ] {
+        assert_prints_ok(BASH_5, &format!("{script}; echo ok"));
+    }
+    assert_prints_ok(BASH_4, "trap -p EXIT; echo ok");
+}
