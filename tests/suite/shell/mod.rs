@@ -8,6 +8,7 @@ mod cmd;
 mod helpers;
 mod jq_versions;
 mod limits;
+mod notices;
 mod openssl;
 mod patterns;
 mod prompt;

@@ -43,6 +43,9 @@ impl Shell {
 
         let previous = self.variable("PWD", context);
         if let Err(error) = self.enter(&target, context) {
+            if target == "." || (error == FileError::Denied && target.contains("/..")) {
+                Expander::new(self, context).warn("cd through a deleted or inaccessible directory");
+            }
             context.report_rejection("cd", "no-such-file");
             let reason = wording::linux_error(error);
             return Err(Halt::Error(format!("{target}: {reason}")));

@@ -83,9 +83,14 @@ impl Expander<'_, '_> {
         if !pattern.has_wildcards() {
             return Ok(vec![field.text]);
         }
-        if field.text.split('/').any(|part| part == ".*") && self.version() == Version::V4_2 {
+        let matches_parent = |part: &str| {
+            part.starts_with('.')
+                && part.contains(['*', '?', '['])
+                && Pattern::new(part).matches("..")
+        };
+        if self.version() == Version::V4_2 && field.text.split('/').any(matches_parent) {
             self.context.console.notice(
-                "In Bash 4.2, the pattern .* also matches . and .., but this lab skips them.",
+                "In Bash 4.2, a pattern such as .* also matches . and .., but this lab skips them.",
             );
         }
 

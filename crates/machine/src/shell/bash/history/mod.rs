@@ -100,7 +100,7 @@ fn join_continued_lines(command: &str) -> String {
     let mut quotes = Quotes::default();
     for character in command.chars() {
         match character {
-            '\n' if quotes.is_escaping() => _ = joined.pop(),
+            '\n' if quotes.is_escaping() && quotes.open.is_none() => _ = joined.pop(),
             '\n' => return command.to_owned(),
             _ => joined.push(character),
         }

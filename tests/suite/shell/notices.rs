@@ -1,0 +1,256 @@
+//! Checks that each Bash and jq feature that isn't simulated gets a notice.
+
+use hsm_dojo::host::Preset;
+
+use super::{
+    helpers::{BASH_4, BASH_5},
+    scripting::run,
+};
+
+/// Commands that the shell can't run faithfully, and part of what each one shows.
+const UNSIMULATED: &[(&str, &str)] = &[
+    ("compgen -c", "doesn't simulate the compgen command"),
+    ("declare -n a=b", "doesn't simulate declare -n"),
+    ("trap ls DEBUG", "doesn't simulate the DEBUG trap"),
+    ("exec > >(tee log)", "doesn't simulate exec with >(…)"),
+    ("jq -n '(-1) | sqrt | type'", "NaN in jq"),
+    ("echo NaN | jq type", "NaN in jq"),
+    ("awk '{print > \"f\"}'", "printing to a file"),
+    (
+        "declare a[1 + 2]=x",
+        "a space or an equals sign in the subscript",
+    ),
+    ("echo ${!a[@]:1}", "this form of ${…} expansion"),
+    ("set -x; ((1))", "set -x for compound commands"),
+    ("echo ${#BASH_LINENO[@]}", "$BASH_LINENO"),
+    (r"printf %\'d 1000", "printf %'"),
+    ("exec -a name true", "exec -a"),
+    ("BASH_ENV=lib bash -c :", "BASH_ENV"),
+    (". /dev/stdin", "sourcing input"),
+    ("sh -c :", "POSIX mode"),
+    ("echo : | bash --posix", "POSIX mode"),
+    ("echo '#!/bin/sh' > s; chmod +x s; ./s", "POSIX mode"),
+    ("echo '#!/bin/zsh' > s; chmod +x s; ./s", "doesn't simulate"),
+    (
+        r"printf '#!/bin/bash\r\n' > s; chmod +x s; ./s",
+        "Windows line endings",
+    ),
+    ("echo !(x)", "shopt -s extglob"),
+    (
+        "f() { shopt -s extglob; case a in @(a|b)) ;; esac; }",
+        "an earlier line",
+    ),
+    ("{ echo > /dev/stderr; } 2> log", "Use >&2 instead"),
+    (
+        r"bash -c $'x=$(cat <<E\na\nE)'",
+        "the line that ends a here-document",
+    ),
+    ("a=(@(x|y))", "shopt -s extglob"),
+    ("{ :; } > @(x|y)", "shopt -s extglob"),
+    ("sh -c 'echo \"<$0>\"'", "<sh>"),
+    (": < /dev/tcp/10.0.1.10/2223", "doesn't simulate /dev/tcp/"),
+    ("read x < /dev/tty", "doesn't simulate /dev/tty"),
+    ("head -c 1 /dev/zero", "doesn't simulate /dev/zero"),
+    ("[ -c /dev/tty ]", "file tests on /dev/tty"),
+    ("[[ !(-f x) ]]", "without a space"),
+    ("$f() { :; }", "a function's name"),
+    ("x=a; echo ${x~~}", "this form of ${…} expansion"),
+    (r#"echo "$(echo ${u:-$a$'b'})""#, "this use of $'…'"),
+    (
+        r#"bash -c $'cat <<E\n${a/b/${c}\\"}\nE'"#,
+        "with nested ${…}",
+    ),
+    ("<(pwd)", "a process substitution as a command"),
+    ("set 'a b'; echo $@$", "an unquoted literal $"),
+    (r#"echo "${u:-$a$'b'}""#, "this use of $'…'"),
+    (r#"echo "${u:-$'$a'}""#, "this use of $'…'"),
+    (
+        r"bash -c $'cat <<E\n${a/b/$(pwd)}\nE'",
+        "$(…) inside this form",
+    ),
+    (
+        r"bash -c $'cat <<E\n${a:-$\'b\'}\nE'",
+        "inside ${…} in a here-document",
+    ),
+    (r"x=$'\xff'", "only handles UTF-8"),
+    ("printf %f 1e3", "this number format"),
+    ("^a^b", "this form of history expansion"),
+    (
+        "echo '#!/bin/bash -eu -o pipefail' > s; chmod +x s; ./s",
+        "the #! line in ./s",
+    ),
+    (
+        "echo '#!/usr/bin/perl' > s; chmod +x s; sudo ./s",
+        "the #! line in ./s",
+    ),
+    ("history -d 1", "doesn't simulate history -d"),
+    ("pwd -x", "doesn't simulate pwd -x"),
+    ("f() { :; }; set > /dev/null", "each function's definition"),
+    (
+        r"bash -c $'cat <<${a}\nb\n${a}'",
+        "this here-document delimiter",
+    ),
+    ("x=a; echo ${x/[^]]}", "a negated set"),
+    (
+        r"bash -c $'((cat <<E\na\nE\n) | rev)'",
+        "subshells that open with ((",
+    ),
+    ("hash", "listing commands with hash"),
+    ("hash -t ls", "hash -t"),
+    ("builtin pushd /", "doesn't simulate the pushd command"),
+    ("(unset PATH)", "no longer includes /usr/bin"),
+    (
+        "(PATH=.:$PATH; echo '#!/bin/perl' > s; chmod +x s; s)",
+        "doesn't simulate",
+    ),
+    ("CDPATH=/opt", "CDPATH"),
+    ("(PATH=/opt/cloudhsm/bin)", "no longer includes /usr/bin"),
+    (
+        "command_not_found_handle() { :; }; missing",
+        "command_not_found_handle",
+    ),
+    ("echo > f 2> f", "same output file"),
+    ("export SHELLOPTS", "Exporting SHELLOPTS"),
+    ("f() { :; }; type f", "definition"),
+    ("alias sudo='sudo '", "end of an alias"),
+    ("bash -c 'shopt -s expand_aliases'", "expands an alias"),
+    ("wait -n", "background processes"),
+    ("f() { local -; }; f", "doesn't simulate local -"),
+    (
+        "bash <<< $'read x\\npwd'",
+        "consumes the script's next lines",
+    ),
+    ("bash <<< $'cat\\npwd'", "consumes the script's next lines"),
+    ("bash -o noclobber -c pwd", "bash -o noclobber"),
+    ("wait $!", "background processes"),
+    ("wait ''", "an empty process ID"),
+    ("kill -0 $$", "a signal to the shell itself"),
+    ("kill $$; echo status $?", "status 127"),
+    ("exec {fd}> lock", "file descriptors other than"),
+    ("{ case a in a|}) ;; esac; }", "as a case pattern"),
+    ("echo $((a[$unset]))", "an empty subscript"),
+    (r"r='(a)\1'; [[ aa =~ $r ]]", "backreferences"),
+    ("((a = 1, 2 +))", "assignments that come before the error"),
+    ("[[ a == @(a|[b) ]]", "an unclosed ["),
+    ("a=(b)c", "directly after an array literal"),
+    ("a=(1 [a[0]]=2)", "read the same array"),
+    ("declare -A a; a[<(pwd)]=1", "in a subscript"),
+    ("cat 2<<< a", "a standard stream's direction"),
+    ("pwd | time cat", "doesn't simulate the time command"),
+    ("a=([1]=~)", "a tilde or braces"),
+    ("LC_ALL=C; s=é; echo ${#s}", "the C locale"),
+    ("cat < .", "reading input from a directory"),
+    ("ls -l /dev/null", "the details of /dev/null"),
+    ("echo $SHLVL", "doesn't simulate the $SHLVL variable"),
+    ("umask 077", "umask 077 has no effect"),
+    ("set -e; false", "A real shell would exit here"),
+    ("mkdir a; chmod 0 a; cd a/..", "deleted or inaccessible"),
+    ("mkdir a; cd a; rmdir ../a; cd .", "deleted or inaccessible"),
+    ("cd //tmp", "both leading slashes"),
+    ("ls /bin", "the details of /bin"),
+    ("f() { f; }; f", "how deeply functions"),
+    (r#"cat "$(seq 30000)" 2> f"#, "128 KiB limit"),
+    ("(trap : PIPE; sleep 1; echo a) | true", "the PIPE trap"),
+    (
+        "bash -c 'trap : EXIT ERR; f() { exit; }; f'",
+        "this EXIT trap fails",
+    ),
+    ("trap : ERR; true | (false)", "repeats the ERR trap"),
+    ("echo 3> f", "file descriptors other than"),
+    ("time (:) 2> f", "the output of time"),
+    ("case a in a) ;;& esac", "case terminator"),
+    ("a=(1) true", "an array for one command"),
+    (
+        "trap ': $LINENO' ERR; { :; } | false",
+        "$LINENO for a pipeline",
+    ),
+    ("declare -l a=É", "with non-ASCII text"),
+    (
+        ": $((((((((((((((((1))))))))))))))))",
+        "pairs of parentheses",
+    ),
+    (r"eval $': $(\necho $LINENO\n)'", "multiline substitution"),
+    ("cat > f <<< $(echo a > f)", "its command's output file"),
+    ("eval a=(1)", "this command's arguments"),
+    (r"eval $'cat <<E; a=(\nE\n)'", "multiline array literal"),
+    ("a=(1)b", "directly after an array"),
+    (": $((case a in (a) :;; esac) )", "opens with (("),
+    (r"eval $'cat <<E\na\\\n'", "ends with a backslash"),
+    ("coproc cat", "coproc"),
+    ("for i in esac; do :; done", "loop's first word"),
+    ("case a in (esac) ;; esac", "as a case pattern"),
+    ("read -n 1", "press Enter"),
+    ("sleep 1 | read -t 0", "before read -t 0"),
+    ("mapfile -C f", "mapfile -C"),
+    ("read -a x -N 1 <<< a", "both -a and -N"),
+    ("type -a ls", "type -a"),
+    ("trap -l", "trap -l"),
+    ("trap : RTMIN", "real-time signals"),
+    ("set -o", "listing options"),
+    ("shopt", "this form of shopt"),
+    ("wait 1", "waiting for background"),
+    ("%1", "job control"),
+    (": $_", "the $_ variable"),
+    ("cd --help", "cd --help"),
+    ("for i in 1; do break 0; done", "count less than 1"),
+    ("f() { local PWD; }; f", "local PWD"),
+    ("f() { local -p a; }; f", "local -p"),
+    ("set -a; declare +x a", "while set -a is on"),
+    ("declare -a 'a=(1; 2)'", "quoted array literal"),
+    ("unalias ll", "predefined ll alias"),
+    ("declare -p", "listing variables"),
+    ("IFS=; : ${!a*}", "while IFS is empty"),
+    (": ~bin", "system users"),
+    (": $!", "is always unset"),
+    ("((a[]))", "empty subscript"),
+    (": $(($'1'))", "in arithmetic"),
+    ("bash -ic :", "bash -i -c"),
+    ("bash -o vi", "bash -o vi"),
+    ("bash -v", "bash -v"),
+    ("bash /dev/stdin", "bash /dev/stdin"),
+    (
+        "echo ': $BASH_SOURCE' > /tmp/s; PATH+=:/tmp; bash s",
+        "BASH_SOURCE would be",
+    ),
+    ("jq -R .", "jq -R"),
+    ("touch .jq; jq -n 1", "loads ~/.jq"),
+    (r#"jq . <<< '"\ud800"'"#, "unpaired surrogates"),
+    ("jq -n '[1] | del(.[-0.5])'", "fractional index"),
+    ("jq -n '[] | todate'", "stored as an array"),
+    ("jq -n '$ a'", "a space after $"),
+    ("jq -n '. as {$a: $b} | 1'", "patterns such as"),
+    ("jq -n 'error({__jq: 0})'", "internal errors"),
+    ("jq -n '$ARGS'", "$ARGS"),
+];
+
+const UNSIMULATED_ON_AMAZON_LINUX_2: &[(&str, &str)] = &[
+    ("f() { : | :; }; f <(:)", "closes its function's"),
+    ("time; :", "without a command"),
+    (": ${a:-$$'b'}", "inside an expansion"),
+    ("for (($(:;:); 0;)); do :; done", "a nested ;"),
+    ("for IFS in a; do :; done", "IFS as a loop variable"),
+    (": .*", "also matches"),
+    ("printf 1 > f; jq . f f", "into the next file"),
+    (r#"jq -n '"a" * 1e-20'"#, "repeat count this small"),
+    ("jq -n '.a |= empty'", "with no result"),
+    (": a/.?", "also matches"),
+];
+
+fn assert_notices(preset: Preset, cases: &[(&str, &str)]) {
+    for (line, expected) in cases {
+        // `run` puts notices in brackets. An ordinary error could contain the same words.
+        let output = run(preset, line, false);
+        let (_, notices) = output.split_once('[').unwrap_or_default();
+        assert!(notices.contains(expected), "{line}: {output}");
+    }
+}
+
+#[test]
+fn unsimulated_features_show_a_notice() {
+    assert_notices(BASH_5, UNSIMULATED);
+}
+
+#[test]
+fn unsimulated_quirks_of_older_versions_show_a_notice() {
+    assert_notices(BASH_4, UNSIMULATED_ON_AMAZON_LINUX_2);
+}
