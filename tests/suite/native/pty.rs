@@ -620,3 +620,33 @@ fn activation_lesson_resumes_at_every_prompt_after_sigterm() {
         assert_contains(&stderr, &format!("done  {}", step.title));
     }
 }
+
+#[test]
+fn the_prompt_does_not_erase_output_that_has_no_final_newline() {
+    let mut terminal = PtyTerminal::shell();
+    let prompt = rendered_prompt(INSTANCE_PROMPT);
+    terminal.type_command("echo hi | base64 -w0", &format!("aGkK\r\n{prompt}"));
+    terminal.type_command("printf a; sleep 1", &format!("a\r\n{prompt}"));
+    terminal.type_command("exit", "logout\r\n");
+    terminal.expect_exit(0);
+}
+
+#[test]
+fn ctrl_d_after_text_explains_that_it_adds_a_newline() {
+    let mut terminal = PtyTerminal::shell();
+    terminal.type_command("read -p 'Name: '", "Name: ");
+    send_keys(&mut terminal, "a\x04\x04");
+    wait_for(&mut terminal, "adds a newline");
+    wait_for(&mut terminal, &rendered_prompt(INSTANCE_PROMPT));
+    terminal.type_command("exit", "logout\r\n");
+    terminal.expect_exit(0);
+}
+
+/// The terminal driver turns an unread Ctrl-D into a null byte when the line editor starts.
+#[test]
+fn the_line_editor_ignores_a_null_byte() {
+    let mut terminal = PtyTerminal::shell();
+    send_keys(&mut terminal, "\0exit 3\r");
+    wait_for(&mut terminal, "logout\r\n");
+    terminal.expect_exit(3);
+}

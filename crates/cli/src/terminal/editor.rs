@@ -83,6 +83,8 @@ impl LineEditor {
         prompt: &str,
     ) -> Result<KeyboardInput, Failure> {
         keyboard.enter_key_mode();
+        // Drawing the prompt erases its row.
+        screen.finish_line()?;
         screen.print(ENABLE_BRACKETED_PASTE)?;
         let mut view = LineView {
             screen,

@@ -63,7 +63,7 @@ pub(crate) fn read(bytes: &mut impl ByteSource) -> Result<Key, KeyboardInput> {
         0x08 | 0x7f => Key::Edit(Edit::Backspace),
         0x1b => return read_escape_sequence(bytes),
         // Adding 0x40 (`@`) converts a control character to its letter: 0x01 (Ctrl-A) becomes `A`.
-        byte @ 0x01..=0x1f => match byte + b'@' {
+        byte @ 0x00..=0x1f => match byte + b'@' {
             b'A' => Key::Edit(Edit::Home),
             b'B' => Key::Edit(Edit::Left),
             b'C' => Key::Interrupt,

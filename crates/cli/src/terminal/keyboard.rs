@@ -551,11 +551,16 @@ impl Keyboard {
             let is_overlong = !self.is_terminal && self.partial.len() == LINE_BYTES_MAX;
             if is_overlong || (self.wait() && !self.fill_lines()) {
                 let rest = mem::take(&mut self.partial);
-                return if rest.is_empty() {
-                    KeyboardInput::EndOfInput
-                } else {
-                    KeyboardInput::Line(decode(&rest))
-                };
+                if rest.is_empty() {
+                    return KeyboardInput::EndOfInput;
+                }
+                if self.is_terminal {
+                    screen::print_notice(
+                        "Ctrl-D after text works like Enter here, so it adds a newline. To end the \
+                         input, press Ctrl-D on an empty line.",
+                    );
+                }
+                return KeyboardInput::Line(decode(&rest));
             }
         }
     }

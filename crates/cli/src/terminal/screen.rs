@@ -50,6 +50,8 @@ pub(crate) struct Screen {
     /// Whether the last prompt went to standard error. If so, the newline that follows the answer
     /// has to go there too.
     prompted_on_stderr: bool,
+    /// Whether the last thing printed was program output with no final newline.
+    has_unfinished_line: bool,
 }
 
 impl Screen {
@@ -60,6 +62,7 @@ impl Screen {
             strict: false,
             machine_readable: false,
             prompted_on_stderr: false,
+            has_unfinished_line: false,
         }
     }
 
@@ -89,6 +92,7 @@ impl Screen {
 
     /// Prints and flushes text. On a terminal, bidirectional formatting characters are escaped.
     pub fn print(&mut self, text: &str) -> Result<(), Failure> {
+        self.has_unfinished_line = false;
         let text = match text.strip_prefix('\n') {
             Some(rest) if mem::take(&mut self.prompted_on_stderr) => {
                 print_stderr("\n");
@@ -107,6 +111,22 @@ impl Screen {
             .write_all(text.as_bytes())
             .and_then(|()| stdout.flush())
             .map_err(Failure::Output)
+    }
+
+    fn print_output(&mut self, text: &str) -> Result<(), Failure> {
+        if !text.is_empty() {
+            self.print(text)?;
+            self.has_unfinished_line = !text.ends_with('\n');
+        }
+        Ok(())
+    }
+
+    /// Starts a new line if a program's output didn't end with one.
+    pub fn finish_line(&mut self) -> Result<(), Failure> {
+        if self.has_unfinished_line {
+            self.print("\n")?;
+        }
+        Ok(())
     }
 
     /// Prints text, wrapping long lines if standard output is a terminal.
@@ -145,7 +165,7 @@ impl Screen {
     ) -> Result<Waiting, Failure> {
         for effect in effects {
             match effect {
-                Effect::Print(text) => self.print(&text.plain())?,
+                Effect::Print(text) => self.print_output(&text.plain())?,
                 Effect::PrintError(text) => print_stderr(&text.plain()),
                 Effect::NotSimulated(message) if self.strict => {
                     return Err(Failure::NotSimulated(message.clone()));
