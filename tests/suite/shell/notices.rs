@@ -233,6 +233,7 @@ const UNSIMULATED_ON_AMAZON_LINUX_2: &[(&str, &str)] = &[
     ("printf 1 > f; jq . f f", "into the next file"),
     (r#"jq -n '"a" * 1e-20'"#, "repeat count this small"),
     ("jq -n '.a |= empty'", "with no result"),
+    ("f() { a=<(:); }; f", "with an assignment"),
     (": a/.?", "also matches"),
 ];
 

@@ -125,11 +125,59 @@ fn ordinary_commands_show_no_notice() {
         r#"x="$(echo '{"password":"Pass123!"}')""#,
         r#"x="$(echo "Pass123!")""#,
         "touch .bashrc; history -c\n\ntrue",
-        "touch .bashrc; bash\n. ~/.bashrc",
+        "touch .profile; bash\nsource prod.profile 2> f",
         "export TMOUT=0 LINES=3; shopt -s expand_aliases; bash -c :",
         ": a \\\nb\nhistory > f",
     ] {
         assert_prints_ok(BASH_5, &format!("{script}; echo ok"));
     }
     assert_prints_ok(BASH_4, "trap -p EXIT; echo ok");
+}
+
+#[test]
+fn a_script_runs_its_int_trap_and_its_caller_continues() {
+    for (script, expected) in [
+        ("trap 'echo t; exit 130' INT; cat; echo next", "t\n130\n"),
+        ("trap 'echo t' INT; cat; echo next", "t\nnext\n0\n"),
+        ("set -e; trap 'echo t' INT; cat; echo next", "t\n130\n"),
+        (
+            "set -e; trap 'echo t' INT; cat || echo next",
+            "t\nnext\n0\n",
+        ),
+        (
+            "trap 'echo e' ERR; trap 'echo t' INT; cat; echo next",
+            "t\ne\nnext\n0\n",
+        ),
+        ("trap 'echo $(echo t); exit 1' INT; x=$(cat)", "t\n1\n"),
+        (
+            "trap 'echo t; exit 9' INT; (trap 'exit 1' INT; cat); echo next",
+            "t\n9\n",
+        ),
+        ("cat | true; echo next", ""),
+    ] {
+        for preset in [BASH_4, BASH_5] {
+            let mut terminal = Terminal::sandbox(preset);
+            terminal.play(&["cat > s <<'END'", script, "END", "bash s; echo $?"]);
+            terminal.save_and_reload();
+            assert_eq!(last_output(&mut terminal, &["^C"]), expected, "{script}");
+        }
+    }
+}
+
+#[test]
+fn approximated_control_keys_show_a_warning() {
+    for (script, expected) in [
+        ("(trap '' INT; cat)\n^C", "only for the first Ctrl-C"),
+        ("(trap ': $?' EXIT; cat)\n^C", "EXIT trap after Ctrl-C"),
+        ("trap : INT\n^C", "traps at the prompt"),
+        ("(trap cat EXIT)\n^C", "while a trap is running"),
+        ("(trap : EXIT; cat) | cat\n^C", "output pipe"),
+        ("x=$(cat)\n^C", "a partial value"),
+        ("mapfile\n^C", "a partial value"),
+        ("cat | cat\n^C\n: $PIPESTATUS", "PIPESTATUS after"),
+        ("time cat\n^C", "the output of time"),
+        ("echo a |\n^D", "can exit Bash"),
+    ] {
+        assert_runs_with_warning(BASH_5, &format!("{script}\necho ok"), expected);
+    }
 }

@@ -120,21 +120,26 @@ impl Processes {
         }
     }
 
-    /// Records Ctrl-C in the ancestors of process `id`. An interactive Bash shell runs its commands
-    /// in their own process group, so the signal doesn't reach the processes above it.
+    /// Records Ctrl-C in the ancestors of process `id` that should react to it.
     pub fn interrupt_ancestors(&mut self, id: ProcessId) {
-        let ancestors: Vec<_> = self
-            .lineage(id)
-            .take_while(|process| {
-                !process
-                    .program
-                    .as_shell()
-                    .is_some_and(Shell::has_job_control)
-            })
-            .filter_map(|process| process.parent)
-            .collect();
+        let mut affected = Vec::new();
+        let mut is_caught = false;
+        for process in self.lineage(id) {
+            let shell = process.program.as_shell();
+            let catches = shell.is_some_and(Shell::catches_interrupt);
+            // A shell without a trap keeps running if its child handles the signal.
+            if process.id != id && (shell.is_none() || catches || !is_caught) {
+                affected.push(process.id);
+            }
+            // An interactive shell runs its commands in their own process group.
+            if shell.is_some_and(Shell::has_job_control) {
+                break;
+            }
+            is_caught =
+                catches || (is_caught && !process.program.interactive().exits_on_interrupt());
+        }
         for process in &mut self.0 {
-            process.was_interrupted |= ancestors.contains(&process.id);
+            process.was_interrupted |= affected.contains(&process.id);
         }
     }
 

@@ -58,6 +58,12 @@ pub trait Interactive {
         None
     }
 
+    /// Returns `true` if Ctrl-C kills the program even when its child handles the signal. That isn't
+    /// the case for a wrapper such as `sudo`, which passes on its child's result.
+    fn exits_on_interrupt(&self) -> bool {
+        false
+    }
+
     /// Returns the kind of input the current prompt expects, or `None` if there's no prompt.
     fn input_kind(&self) -> Option<InputKind> {
         None

@@ -114,8 +114,10 @@ impl Bash {
         if modes.contains('s') {
             self.options.push('s');
         }
-        if modes.contains('l') && !operands.is_empty() {
-            Shell::report_startup_files(&operands[0], context);
+        if modes.contains('l')
+            && (!operands.is_empty() || context.streams.input != Source::Terminal)
+        {
+            Shell::report_startup_files(true, context);
         }
         match operands {
             _ if modes.contains('c') && modes.contains('i') => {

@@ -93,7 +93,11 @@ enum ParseError {
     Unsupported(String),
 }
 
-impl Interactive for Find {}
+impl Interactive for Find {
+    fn exits_on_interrupt(&self) -> bool {
+        true
+    }
+}
 
 impl Run for Find {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {

@@ -62,7 +62,11 @@ pub struct Xargs {
     status: i32,
 }
 
-impl Interactive for Xargs {}
+impl Interactive for Xargs {
+    fn exits_on_interrupt(&self) -> bool {
+        true
+    }
+}
 
 impl Run for Xargs {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {

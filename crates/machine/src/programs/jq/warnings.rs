@@ -10,7 +10,7 @@ use super::{
 };
 
 /// Checks a new value for infinity, which is stored as the largest finite number.
-pub fn for_value(value: &Value) -> Option<String> {
+pub fn for_infinity(value: &Value) -> Option<String> {
     (value.as_f64()?.abs() == f64::MAX).then(|| "infinity in jq".to_owned())
 }
 
@@ -36,7 +36,7 @@ pub fn for_numbers(json: &str, version: Version) -> Option<String> {
                     != digits.trim_start_matches('0'));
         is_preserved
             .then(|| format!("how jq 1.7.1 preserves numbers such as {word}"))
-            .or_else(|| for_value(&number(value)))
+            .or_else(|| for_infinity(&number(value)))
     })
 }
 

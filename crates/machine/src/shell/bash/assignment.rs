@@ -208,7 +208,7 @@ impl Expander<'_, '_> {
 
     /// Returns a copy of the variable `name` to change, or an error if it's read-only.
     pub(super) fn writable(&mut self, name: &str) -> Result<Variable, Halt> {
-        self.warn_if_maintained(name);
+        self.warn_if_changing_special(name);
         let variable = self.shell.copy_variable(name, self.context);
         if variable.has('r') {
             return Err(Halt::Strict(format!("{name}: readonly variable")));

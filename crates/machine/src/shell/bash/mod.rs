@@ -26,6 +26,7 @@ mod frame;
 mod halt;
 mod history;
 mod interpreter;
+mod interrupt;
 mod locale;
 mod loops;
 mod parser;
@@ -461,7 +462,9 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
         Event::EndOfInput => return shell.handle_end_of_input(context),
         Event::ChildrenExited(status) => shell.handle_child_exit(status, context),
         Event::Interrupt => {
-            shell.bash.pending_input = None;
+            if let Some(text) = shell.bash.pending_input.take() {
+                shell.bash.add_to_history(&text);
+            }
             shell.bash.here_delimiter = None;
             shell.interrupt(context);
         }
@@ -507,7 +510,7 @@ impl Shell {
         } else {
             // A login shell has no start event, so this waits for its first command.
             if self.bash.history.is_empty() && self.bash.pipe_statuses.is_empty() {
-                Self::report_startup_files(&text, context);
+                Self::report_startup_files(self.can_log_out(), context);
             }
             self.bash.add_to_history(&text);
             let script = compiler::compile(&program, &source);
@@ -545,8 +548,12 @@ impl Shell {
     /// Handles Ctrl-D at the prompt, or the end of piped input.
     fn handle_end_of_input(&mut self, context: &mut ProgramContext) -> Outcome {
         if let Some(text) = self.bash.pending_input.take() {
-            self.bash.here_delimiter = None;
-            self.load_script(&text, context);
+            let can_exit = Version::of(context) == Version::V5_2 || text.ends_with('\\');
+            if self.bash.here_delimiter.take().is_none() && can_exit {
+                Expander::new(self, context)
+                    .warn("how Ctrl-D in an unfinished command can exit Bash");
+            }
+            self.load_script(&format!("{text}\n"), context);
             return self.resume(context);
         }
         self.print_exit_message(context);

@@ -104,7 +104,8 @@ impl Expander<'_, '_> {
     /// Shows a warning for each variable that real Bash would treat specially when it starts.
     pub(super) fn warn_about_inherited_variables(&mut self) {
         for (name, value) in self.shell.exported() {
-            if is_maintained(&name) || is_ignored(&name, &value) {
+            let is_for_prompt = matches!(name.as_str(), "PROMPT_COMMAND" | "TMOUT");
+            if is_maintained(&name) || (is_ignored(&name, &value) && !is_for_prompt) {
                 self.warn(&format!("inheriting {name}"));
             } else if name == "PATH" && value != UNSET {
                 report_ignored_value(&name, &value, self.context);
@@ -114,7 +115,7 @@ impl Expander<'_, '_> {
 
     /// Shows a warning if `name`, which is about to change, is a variable that Bash maintains or an
     /// interactive setting.
-    pub(super) fn warn_if_maintained(&mut self, name: &str) {
+    pub(super) fn warn_if_changing_special(&mut self, name: &str) {
         if is_maintained(name) || (self.shell.bash.is_interactive() && is_listed(name, INTERACTIVE))
         {
             self.warn(&format!("this change to {name}"));

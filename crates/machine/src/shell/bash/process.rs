@@ -4,10 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Expander, Frame, Mode, Shell, SubshellKind, script::Step};
 use crate::{
-    kernel::{
-        context::ProgramContext,
-        run::{BROKEN_PIPE, INTERRUPTED},
-    },
+    kernel::{context::ProgramContext, run::BROKEN_PIPE},
     system::{
         flavour::Flavour,
         running::{LOGIN_SHELL_PID, SESSION_PID},
@@ -115,8 +112,8 @@ impl Shell {
     /// Acts on any signal that arrived while the children, which exited with `status`, were running.
     pub(super) fn handle_signals(&mut self, status: i32, context: &mut ProgramContext) {
         let has_broken_pipe = std::mem::take(&mut self.bash.process.has_broken_pipe);
-        if context.was_interrupted && status == INTERRUPTED {
-            self.interrupt(context);
+        if context.was_interrupted {
+            self.interrupt_after_children(status, context);
         } else if has_broken_pipe {
             self.handle_broken_pipe(context);
         }

@@ -147,7 +147,7 @@ impl Shell {
     }
 
     /// Returns to the frame at `index` and ends its current command with status 1.
-    fn skip_command_in_frame(&mut self, index: usize, context: &mut ProgramContext) {
+    pub(super) fn skip_command_in_frame(&mut self, index: usize, context: &mut ProgramContext) {
         while self.bash.frames.len() > index + 1 {
             self.pop_frame(context);
         }

@@ -35,8 +35,8 @@ impl Shell {
         {
             self.bash.watched_script = None;
             context.console.notice(format!(
-                "The script {} changed while it was running. This lab ignores the change, but real \
-                 Bash might run some of the new text.",
+                "The script {} changed while it was running. This lab ignores the change. If the \
+                 file was overwritten in place, real Bash might run some of the new text.",
                 self.script_name()
             ));
         }

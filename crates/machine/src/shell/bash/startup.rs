@@ -48,12 +48,11 @@ impl Shell {
         self.load_script(&text, context);
     }
 
-    /// Shows a notice if the learner has created a file that real Bash would run when it starts,
-    /// unless `first_command` already names that file.
-    pub(crate) fn report_startup_files(first_command: &str, context: &mut ProgramContext) {
+    /// Shows a notice if the learner has created a file that real Bash would run when it starts.
+    pub(crate) fn report_startup_files(is_login: bool, context: &mut ProgramContext) {
         let home = context.variable("HOME").unwrap_or_default();
         for name in STARTUP_FILES {
-            if !first_command.contains(name) && context.read(&format!("{home}/{name}")).is_ok() {
+            if (is_login || name == ".bashrc") && context.read(&format!("{home}/{name}")).is_ok() {
                 context.console.notice_once(format!(
                     "This lab doesn't load ~/{name} automatically. To load it, run: source ~/{name}"
                 ));
@@ -103,7 +102,9 @@ impl Shell {
 /// Shows a notice if `path`, which couldn't be read, is one of the standard startup files.
 pub fn report_missing_startup_file(path: &str, context: &mut ProgramContext) {
     if matches!(path, "/etc/profile" | "/etc/bashrc")
-        || STARTUP_FILES.iter().any(|name| path.ends_with(name))
+        || STARTUP_FILES
+            .iter()
+            .any(|name| path.rsplit('/').next() == Some(name))
     {
         context
             .console

@@ -4,7 +4,7 @@ use super::{
     Expander, Shell, Version, frame::Frame, interpreter::Flow, script::Step,
     subshells::SubshellKind,
 };
-use crate::kernel::{context::ProgramContext, run::INTERRUPTED};
+use crate::kernel::context::ProgramContext;
 
 impl Shell {
     pub(super) fn set_trap(&mut self, name: String, command: &str, context: &mut ProgramContext) {
@@ -73,22 +73,6 @@ impl Shell {
         // With `set -e`, a finished `ERR` trap's frame stays on the stack during the `EXIT` trap.
         let is_running = |frame: &Frame| frame.is_trap && !frame.is_exit_trap() && frame.next == 0;
         self.bash.frames.iter().any(is_running)
-    }
-
-    /// Handles Ctrl-C. A script that traps `INT` continues after running the trap.
-    pub(super) fn interrupt(&mut self, context: &mut ProgramContext) {
-        // A trap that ignores Ctrl-C would leave the learner with no way to stop a loop, so it
-        // applies only once.
-        let trap = (!self.bash.is_interactive()).then(|| self.bash.traps.remove("SIGINT"));
-        match trap.flatten() {
-            Some(command) if self.bash.substitutions.is_empty() => {
-                self.status = INTERRUPTED;
-                self.bash.pending_read = None;
-                self.bash.has_yielded = false;
-                self.start_trap(&command, None, context);
-            }
-            _ => self.abort(INTERRUPTED, context),
-        }
     }
 
     /// Returns the status for `exit` or `return` without an argument. That's normally `$?`. Inside

@@ -202,7 +202,7 @@ impl Interpreter<'_> {
     }
 
     fn warn_if_infinite(&self, value: &Value) {
-        if let Some(behavior) = warnings::for_value(value) {
+        if let Some(behavior) = warnings::for_infinity(value) {
             self.warn(&behavior);
         }
     }

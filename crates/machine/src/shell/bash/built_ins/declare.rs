@@ -177,7 +177,7 @@ impl Expander<'_, '_> {
         if literal.is_some() {
             self.check_array_declaration(declaration, changes)?;
         }
-        self.warn_if_maintained(name);
+        self.warn_if_changing_special(name);
         // A local variable can hide a caller's read-only one, but not a global one.
         if is_local && !self.shell.bash.is_local(name) {
             self.writable(name)?;

@@ -89,6 +89,10 @@ enum Target {
 }
 
 impl PendingRead {
+    pub fn is_mapfile(&self) -> bool {
+        matches!(self.request.target, Target::Records { .. })
+    }
+
     pub fn waiting(&self) -> Waiting {
         if self.request.is_piped {
             Waiting::Input

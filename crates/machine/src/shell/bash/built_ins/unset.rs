@@ -34,7 +34,7 @@ impl Shell {
             }
             let reference = split_reference(operand).filter(|_| !flags.has('f'));
             if let Some((name, _)) = reference {
-                Expander::new(self, context).warn_if_maintained(name);
+                Expander::new(self, context).warn_if_changing_special(name);
             }
             let variable = reference.filter(|(name, _)| {
                 self.find_variable(name, context).is_some()

@@ -29,7 +29,7 @@ use super::parser::{
     words::{self, Context, Piece, WordError},
 };
 use crate::{
-    kernel::context::ProgramContext,
+    kernel::{context::ProgramContext, run::INTERRUPTED},
     shell::{
         Shell,
         bash::{Version, format_warning, variables::is_identifier},
@@ -321,6 +321,10 @@ impl<'a, 'b> Expander<'a, 'b> {
             Some(status) if next < bash.substitutions.len() => *status,
             _ => self.shell.status,
         };
+        // After Ctrl-C, a real `EXIT` trap sees the status of the last command that finished.
+        if status == INTERRUPTED && self.shell.is_in_exit_trap() {
+            self.warn("$? in an EXIT trap after Ctrl-C");
+        }
         self.context.console.report(ToolEvent::StatusRead {
             failed: status != 0,
         });

@@ -40,7 +40,8 @@ impl Shell {
             }
             // Stopping here would make the rest of a pasted command run as separate commands.
             Err(_) if self.bash.has_pending_input() => {
-                Expander::new(self, context).warn("history expansion on a continuation line");
+                Expander::new(self, context)
+                    .warn("history expansion with ! or ^ on a continuation line");
                 Some(line.to_owned())
             }
             Err(halt) => {
@@ -70,7 +71,9 @@ impl Bash {
         if self.here_delimiter.is_some() {
             // Bash 4.2 doesn't know that it's reading a here-document inside a substitution.
             let command = pending.rsplit_once("<<").unwrap_or_default().0;
-            if version == Version::V4_2 && command.rfind('(') > command.rfind(')') {
+            if version == Version::V4_2
+                && command.matches('(').count() > command.matches(')').count()
+            {
                 return Err(unsupported_syntax());
             }
             return Ok(line.to_owned());

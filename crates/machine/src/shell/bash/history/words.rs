@@ -11,7 +11,7 @@ const OPERATORS: [&str; 9] = ["<<<", "&>", "&&", "||", ">>", ">", "<", "|", ";"]
 const NUMBERED_OPERATORS: [&str; 5] = ["2>&1", "1>&2", ">&2", "2>>", "2>"];
 
 /// Returns the words in `command`, with their quotes. Readline doesn't use Bash's parser for this, so
-/// this returns `None` for syntax such as parentheses, where its rules depend on the version.
+/// this returns `None` for syntax such as subshells, where its rules depend on the version.
 pub fn split(command: &str, version: Version) -> Option<Vec<&str>> {
     let mut words = Vec::new();
     let mut rest = command.trim_start_matches([' ', '\t']);
@@ -40,6 +40,8 @@ fn word_length(text: &str, version: Version) -> Option<usize> {
             (None | Some('"' | '`'), '\\') => _ = characters.next(),
             (Some(opening), _) if opening == character => quote = None,
             (None, '"' | '\'' | '`') => quote = Some(character),
+            (None, '(') if text[..offset].ends_with('$') => quote = Some(')'),
+            (Some(')'), '(' | '\\') => return None,
             (None, '(' | ')' | '\n') => return None,
             (None, '<' | '>' | '&') if text[..offset].bytes().all(|it| it.is_ascii_digit()) => {
                 return None;
