@@ -57,6 +57,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["kim", "echo status=$?"],
         "status=130\n",
     ),
+    ("bash-interrupt-trap", &["^C", "echo a!$?"], "a!130\n"),
     ("bash-child-script", &["kim"], "kim\n1\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (

@@ -167,7 +167,7 @@ fn a_script_runs_its_int_trap_and_its_caller_continues() {
 #[test]
 fn approximated_control_keys_show_a_warning() {
     for (script, expected) in [
-        ("(trap '' INT; cat)\n^C", "only for the first Ctrl-C"),
+        ("(trap '' INT; cat)\n^C", "trap didn't exit"),
         ("(trap ': $?' EXIT; cat)\n^C", "EXIT trap after Ctrl-C"),
         ("trap : INT\n^C", "traps at the prompt"),
         ("(trap cat EXIT)\n^C", "while a trap is running"),
@@ -179,5 +179,27 @@ fn approximated_control_keys_show_a_warning() {
         ("echo a |\n^D", "can exit Bash"),
     ] {
         assert_runs_with_warning(BASH_5, &format!("{script}\necho ok"), expected);
+    }
+}
+
+#[test]
+fn a_second_ctrl_c_in_a_row_stops_a_loop_that_traps_it() {
+    for command in [
+        "while :; do (trap 'echo t; exit 130' INT; cat); done",
+        "(while :; do trap 'echo t' INT; cat; done)",
+        "(trap 'echo t' INT; while :; do read x; done)",
+    ] {
+        let mut terminal = Terminal::sandbox(BASH_5);
+        assert_eq!(
+            last_output(&mut terminal, &[command, "^C", "a", "^C"]),
+            "t\n"
+        );
+        terminal.save_and_reload();
+        assert_eq!(
+            last_output(&mut terminal, &["^C", "echo $?"]),
+            "130\n",
+            "{command}"
+        );
+        assert!(terminal.notices.concat().contains("skips the INT trap"));
     }
 }

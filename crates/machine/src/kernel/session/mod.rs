@@ -53,6 +53,8 @@ pub struct Session {
     pipes: Pipes,
     /// How many child shells and subshells have been started.
     shell_count: u32,
+    /// Whether a script has trapped Ctrl-C since the last line of input.
+    has_trapped_interrupt: bool,
     has_listed_environment: bool,
     /// The [data derived from environment variables](World::variable_set) for a program that runs
     /// without a shell. The front end supplies it, so it isn't saved.
@@ -74,6 +76,8 @@ pub struct SavedSession<P = SavedProgram> {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     shell_count: Option<NonZeroU32>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_trapped_interrupt: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_listed_environment: bool,
 }
 
@@ -90,6 +94,7 @@ impl Serialize for Session {
             processes: self.processes.to_saved(),
             pipes: self.pipes.clone(),
             shell_count: NonZeroU32::new(self.shell_count),
+            has_trapped_interrupt: self.has_trapped_interrupt,
             has_listed_environment: self.has_listed_environment,
         };
         saved.serialize(serializer)
@@ -113,6 +118,7 @@ impl SavedSession {
             processes: Processes::from_saved(programs, self.processes)?,
             pipes: self.pipes,
             shell_count: self.shell_count.map_or(0, NonZeroU32::get),
+            has_trapped_interrupt: self.has_trapped_interrupt,
             has_listed_environment: self.has_listed_environment,
             derived: Value::Null,
         })
@@ -135,6 +141,7 @@ impl Session {
             processes: Processes::default(),
             pipes: Pipes::default(),
             shell_count: 0,
+            has_trapped_interrupt: false,
             has_listed_environment: false,
             derived,
         }
@@ -212,6 +219,7 @@ impl Session {
     /// Sends a line, without its newline, to the process that's reading the terminal.
     pub fn line(&mut self, line: &str, world: &mut dyn World, console: &mut Console) {
         let Some(id) = self.reader(world) else { return };
+        self.has_trapped_interrupt = false;
         let event = match self.waiting_of(id, world) {
             Some(Waiting::Input) => Event::Bytes(format!("{line}\n").into_bytes()),
             _ => Event::Line(line.to_owned()),
@@ -221,12 +229,30 @@ impl Session {
 
     /// Sends Ctrl-C to every process that isn't waiting for children.
     pub fn interrupt(&mut self, world: &mut dyn World, console: &mut Console) {
+        self.limit_interrupt_traps(console);
         let ids: Vec<_> = self.processes.leaves().map(|process| process.id).collect();
         for id in ids {
             self.processes.interrupt_ancestors(id);
             self.step(id, Event::Interrupt, world, console);
         }
         self.run(world, console);
+    }
+
+    /// Removes every `INT` trap on the second Ctrl-C in a row. There's no job control, so the learner
+    /// would have no other way to stop a loop that traps it.
+    fn limit_interrupt_traps(&mut self, console: &mut Console) {
+        let is_repeat = self.has_trapped_interrupt;
+        for process in &mut self.processes.0 {
+            if let Program::Shell(shell) = &mut process.program
+                && shell.catches_interrupt()
+            {
+                self.has_trapped_interrupt = true;
+                if is_repeat {
+                    shell.remove_interrupt_trap();
+                    console.notice_once("In this lab, a second Ctrl-C skips the INT trap.");
+                }
+            }
+        }
     }
 
     /// Sends end-of-file (Ctrl-D) to the process that's reading the terminal.

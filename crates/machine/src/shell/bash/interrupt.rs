@@ -4,7 +4,7 @@ use super::{Expander, Frame, PendingRead, Shell, Version, script::Step};
 use crate::kernel::{context::ProgramContext, run::INTERRUPTED, streams::Sink};
 
 const RESUMED_NOTICE: &str = "The INT trap didn't exit, so real Bash might continue differently \
-    from here. In this lab, the trap runs only for the first Ctrl-C.";
+    from here. If the script keeps running, press Ctrl-C again to stop it.";
 
 impl Shell {
     /// Returns `true` if this is a script that runs a trap on Ctrl-C instead of being killed.
@@ -12,7 +12,11 @@ impl Shell {
         !self.bash.is_interactive() && self.bash.traps.contains_key("SIGINT")
     }
 
-    /// Handles a Ctrl-C that arrived while this shell's children, which have now exited, were running.
+    pub(crate) fn remove_interrupt_trap(&mut self) {
+        self.bash.traps.remove("SIGINT");
+    }
+
+    /// Handles a Ctrl-C that arrived while this shell was waiting for its children.
     pub(super) fn interrupt_after_children(&mut self, status: i32, context: &mut ProgramContext) {
         if status == INTERRUPTED
             || self.catches_interrupt()
@@ -26,10 +30,8 @@ impl Shell {
         if let Some(behavior) = self.find_approximation(context) {
             Expander::new(self, context).warn(behavior);
         }
-        // A trap that ignores Ctrl-C would leave the learner with no way to stop a loop, so it
-        // applies only once.
         if self.catches_interrupt()
-            && let Some(command) = self.bash.traps.remove("SIGINT")
+            && let Some(command) = self.bash.traps.get("SIGINT").cloned()
         {
             return self.start_interrupt_trap(&command, context);
         }
