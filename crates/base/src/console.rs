@@ -210,6 +210,17 @@ impl Console {
         }
     }
 
+    /// Returns how many bytes of standard output are queued.
+    pub fn printed_len(&self) -> usize {
+        self.effects
+            .iter()
+            .map(|effect| match effect {
+                Effect::Print(text) => text.0.iter().map(|span| span.text.len()).sum(),
+                _ => 0,
+            })
+            .sum()
+    }
+
     /// Returns `true` if the last effect cleared the screen.
     pub fn is_cleared(&self) -> bool {
         matches!(self.effects.last(), Some(Effect::Clear))

@@ -64,6 +64,8 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         "status=130\n",
     ),
     ("bash-delayed-pipe", &["kim"], "a 1 kim\n"),
+    ("bash-blocked-pipe", &["kim"], "69894\nkim\ngot kim\n"),
+    ("bash-abandoned-pipe", &["kim"], "kim 141\n"),
     ("bash-child-script", &["kim"], "kim\n1\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
@@ -412,12 +414,17 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
                 Some(new) => find_lost_value(value, new, &format!("{path}/{name}")),
                 // The current format stores these with each process instead of with the shell.
                 None if name == "program_user" || name == "was_interrupted" => None,
-                // Without that flag, a shell's process state can be all defaults, which aren't saved.
-                None if name == "process" && value["was_interrupted"] == true => None,
+                // A shell's process state isn't saved if all of its remaining fields are defaults.
+None if name == "process" => {
+let defaults = json!({"ids": null, "has_subshell_parent": false, "has_broken_pipe": false});
+find_lost_value(value, &defaults, &format!("{path}/{name}"))
+}
                 // The current format stores an optional `-2fa` path instead of this flag.
                 None if name == "two_factor" && *value == Value::Bool(false) => None,
                 // This flag only triggered a warning about behavior that's now simulated.
                 None if name == "has_resumed_error_handling" => None,
+                // These only estimated pipe timing, which the session now tracks for each pipe.
+                None if name == "quick_writes_left" || name == "has_waited" => None,
                 None => Some(format!("{path}/{name} is missing")),
             })
         }
@@ -426,6 +433,7 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
             .zip(new)
             .enumerate()
             .find_map(|(index, (old, new))| find_lost_value(old, new, &format!("{path}/{index}"))),
+        _ if path.contains("/pipes/roles/") && old == "delayed" && new == "pipeline" => None,
         _ => (old != new).then(|| format!("{path} changed from {old} to {new}")),
     }
 }

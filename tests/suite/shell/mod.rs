@@ -11,6 +11,7 @@ mod limits;
 mod notices;
 mod openssl;
 mod patterns;
+mod pipes;
 mod prompt;
 mod random;
 mod real_shell;

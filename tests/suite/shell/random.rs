@@ -86,6 +86,7 @@ const LINUX_WORDS: &[&str] = &[
     "a[1+]=1",
     "<(ls)",
     ">(cat)",
+    "grep --line-buffered .",
     "do",
     "done",
     "while",

@@ -79,6 +79,13 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
         "echo 'g() { (sleep 1; echo $BASH_SOURCE); }' > lib; . ./lib; sleep 1; g",
         "./lib\n",
     ),
+    ("{ echo a; sleep 1; echo b; } | tr a c | cat", "c\nb\n"),
+    ("seq 20000 | sort | { sleep 1; wc -l; }", "20000\n"),
+    ("yes | sleep 1; echo $PIPESTATUS", "141\n"),
+    (
+        "{ echo [; seq -s, 20000; sleep 1; echo ]; } | jq length",
+        "20000\n",
+    ),
     ("f() { sleep 1; cat $1; }; f <(echo kept)", "kept\n"),
     (
         "{ echo a; sleep 1; echo b; } | { mapfile -t l; echo ${l[@]}; }",

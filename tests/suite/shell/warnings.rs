@@ -141,14 +141,6 @@ fn approximated_file_access_runs_with_a_warning() {
         ("echo a > f; cat f >> f", "its own output file"),
         ("echo a > f; cat < f >> f", "its own output file"),
         ("{ x=$(echo a >> f); } > f", "same output file twice"),
-        (
-            "{ echo a; echo $(echo b); } | grep -q a",
-            "when its pipe closes",
-        ),
-        (
-            "seq 30000 > f; set -o pipefail; cat f | grep -q 1",
-            "status 141",
-        ),
         ("cd /dev/shm/.. 2> f", "fully simulate /dev,"),
         ("cd /usr; cd share/doc 2> ~/f", "fully simulate /usr/share,"),
         (": 2> f > /var/tmp/key", "fully simulate /var/tmp,"),
@@ -157,15 +149,7 @@ fn approximated_file_access_runs_with_a_warning() {
         ("[[ -f /proc/cpuinfo ]]", "fully simulate /proc,"),
         ("ls -d /var/log 2> f", "fully simulate /var/log,"),
         ("cat /proc/version 2> f", "fully simulate /proc,"),
-        ("{ seq 1; seq 1; } | grep -q 1", "when its pipe closes"),
-        (
-            "{ echo a; echo a; } | grep a | grep -q a",
-            "buffer their output",
-        ),
         ("trap '' PIPE; { sleep 1; seq 1; } | true", "the PIPE trap"),
-        ("seq 3 | sort | true; : $PIPESTATUS", "PIPESTATUS after"),
-        ("(echo a; x=$(seq 2); echo b) | grep -q a", "status 141"),
-        ("(echo a; seq 2) | read x", "status 141"),
         ("[ -d /dev/shm ]", "fully simulate /dev/shm"),
     ] {
         assert_warns(BASH_5, command, expected);
@@ -199,26 +183,6 @@ fn approximated_variables_run_with_a_warning() {
         ("declare -lu x", "combining -l and -u"),
     ] {
         assert_warns(BASH_5, command, expected);
-    }
-}
-
-#[test]
-fn a_long_loop_into_a_closed_pipe_stops_with_a_warning() {
-    for writer in ["while :", "for i in {1..300}"] {
-        let script = format!("{writer}; do echo ok; done | head -1");
-        assert_runs_with_warning(BASH_5, &script, "when its pipe closes");
-    }
-}
-
-#[test]
-fn a_nested_writer_does_not_keep_its_reader_from_running() {
-    let body = r#"while :; do printf "ok\n%999s"; done"#;
-    for writer in [format!("({body})"), format!("bash -c '{body}'")] {
-        assert_runs_with_warning(
-            BASH_5,
-            &format!("{writer} | head -1"),
-            "when its pipe closes",
-        );
     }
 }
 

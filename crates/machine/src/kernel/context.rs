@@ -15,8 +15,9 @@ use dojo_base::{
 use super::{
     installed::{self, InstalledProgram},
     launch::STATUS_NOT_FOUND,
+    output::PendingOutput,
     program::Program,
-    streams::{PIPE_MAX, PipeId, Pipes, Sink, Source, Streams},
+    streams::{PipeId, Pipes, Sink, Source, Streams},
 };
 use crate::{
     World,
@@ -79,6 +80,9 @@ pub struct ProgramContext<'a> {
     /// The value of `$$` in each of the session's shells.
     pub(crate) shell_process_ids: Vec<u32>,
     pub(crate) streams: Streams,
+    pub(crate) output: PendingOutput,
+    /// The pipes that the program has written to during this event.
+    pub(super) written_pipes: Vec<PipeId>,
     /// The streams of the processes that started this one.
     pub(crate) ancestor_streams: Vec<Streams>,
     /// All of the session's pipes, not only this program's.
@@ -307,71 +311,6 @@ impl ProgramContext<'_> {
     /// Returns `true` if `name` is a shell built-in on this machine, such as `cd`.
     pub fn is_built_in(&self, name: &str) -> bool {
         installed::is_built_in(self.flavour(), name)
-    }
-
-    /// Writes bytes to standard output.
-    pub fn write(&mut self, bytes: &[u8]) {
-        let sink = std::mem::take(&mut self.streams.output);
-        self.write_to(&sink, bytes);
-        self.streams.output = sink;
-    }
-
-    /// Writes text to standard output without adding a newline.
-    pub fn print(&mut self, text: &str) {
-        self.write(text.as_bytes());
-    }
-
-    /// Writes text to standard output, followed by a newline.
-    pub fn print_line(&mut self, text: &str) {
-        self.print(&format!("{text}\n"));
-    }
-
-    /// Writes text to standard error without adding a newline.
-    pub fn print_error(&mut self, text: &str) {
-        let sink = std::mem::take(&mut self.streams.errors);
-        self.write_to(&sink, text.as_bytes());
-        self.streams.errors = sink;
-    }
-
-    /// Writes text to standard error, followed by a newline.
-    pub fn print_error_line(&mut self, text: &str) {
-        self.print_error(&format!("{text}\n"));
-    }
-
-    /// Writes an error message with the shell's prefix, such as `-bash: `. Use this in programs
-    /// that imitate Bash built-ins.
-    pub fn print_shell_error(&mut self, message: &str) {
-        self.print_error_line(&format!("{}: {message}", self.shell_prefix));
-    }
-
-    /// Writes bytes to `sink`. A failed write sets `broken_pipe` or `disk_is_full`.
-    pub(crate) fn write_to(&mut self, sink: &Sink, bytes: &[u8]) {
-        match sink {
-            Sink::Terminal => self.console.print(&String::from_utf8_lossy(bytes)),
-            Sink::Stderr => self.console.print_error(&String::from_utf8_lossy(bytes)),
-            Sink::Pipe(pipe) => {
-                if self.pipes.is_full(*pipe) && !self.broken_pipe {
-                    let limit = PIPE_MAX >> 20;
-                    self.console.notice(format!(
-                        "{SIMULATOR} stopped a program because more than {limit} MiB of its \
-                         output was waiting to be read from a pipe."
-                    ));
-                }
-                self.broken_pipe |= !bytes.is_empty() && !self.pipes.write(*pipe, bytes);
-            }
-            Sink::Null => {}
-            Sink::File(path) => {
-                let now = self.now();
-                let user = self.user.clone();
-                if matches!(self.files().find(path, &user), Err(FileError::Missing)) {
-                    self.report_lost_output();
-                }
-                // Permissions were checked when the file was opened. If a directory has replaced
-                // the file since then, the bytes are discarded.
-                let result = self.files_mut().append(path, bytes, &user, now);
-                self.disk_is_full |= result == Err(FileError::Full);
-            }
-        }
     }
 
     /// Forwards the output that a tool wrote to its own `console`. Printed text goes to this

@@ -13,6 +13,7 @@ pub(crate) mod environment;
 pub mod installed;
 pub mod launch;
 mod open_files;
+mod output;
 pub mod process;
 pub mod program;
 pub mod run;

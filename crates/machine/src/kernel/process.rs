@@ -1,9 +1,9 @@
 //! A session's process tree and its saved form.
 
-use dojo_base::console::Console;
 use serde::{Deserialize, Serialize};
 
 use super::{
+    output::PendingOutput,
     program::Program,
     streams::{PipeId, Sink, Source, Streams},
 };
@@ -22,6 +22,7 @@ pub struct Process {
     /// The user that the process runs as, or `None` for the machine's default user.
     pub user: Option<String>,
     pub streams: Streams,
+    pub output: PendingOutput,
     /// Environment variables that were set for this process, on top of the inherited ones.
     pub variables: Vec<(String, String)>,
     /// Whether the process starts without its parent's variables, as with `sudo`.
@@ -38,6 +39,37 @@ pub struct Process {
     pub was_interrupted: bool,
 }
 
+impl Process {
+    pub fn as_bash(&self) -> Option<&Shell> {
+        self.program
+            .as_shell()
+            .filter(|shell| shell.flavour() == Flavour::Linux)
+    }
+
+    pub fn is_exiting(&self) -> bool {
+        matches!(self.pending_event, Some(PendingEvent::Exiting(_)))
+    }
+
+    /// Returns `true` if the process is waiting on its output, so its program can't take events.
+    pub fn is_suspended(&self) -> bool {
+        self.is_exiting() || self.output.is_blocked()
+    }
+
+    /// Returns `true` if stopping the process now could affect more than its output and exit status.
+    pub fn has_side_effects(&self) -> bool {
+        !self.is_exiting() && self.program.interactive().has_side_effects()
+    }
+
+    /// Returns `true` if the process writes to `pipe`, or will when a redirection ends.
+    pub fn writes_to(&self, pipe: PipeId) -> bool {
+        self.streams.writes_to(pipe)
+            || self
+                .program
+                .as_shell()
+                .is_some_and(|shell| shell.will_write_to(pipe))
+    }
+}
+
 /// An event that's waiting to be delivered to a process.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -48,16 +80,8 @@ pub enum PendingEvent {
     /// every process in the pipeline has exited.
     #[serde(rename = "ended")]
     ChildrenExited(i32),
-}
-
-/// A program that exited while its shell was writing to a pipe.
-pub struct PipedChild {
-    pub name: &'static str,
-    /// Whether the shell started it without a wrapper such as `sudo`.
-    pub is_direct: bool,
-    /// Whether its output went to the shell's pipe.
-    pub shares_output: bool,
-    pub has_failed_write: bool,
+    /// The program ended with this exit status, but the process hasn't finished writing its output.
+    Exiting(i32),
 }
 
 /// A session's processes, sorted by ID. The first one is the root of the tree.
@@ -105,48 +129,16 @@ impl Processes {
         })
     }
 
-    /// Tells the shell that started process `id` that it's exiting, if that's a Bash shell that writes
-    /// to a pipe. Returns `true` if `SIGPIPE` killed the process.
-    pub fn report_to_piped_shell(
-        &mut self,
-        id: ProcessId,
-        has_failed_write: bool,
-        console: &mut Console,
-    ) -> bool {
-        let ancestor = self
-            .lineage(id)
-            .skip(1)
-            .find(|it| it.program.as_shell().is_some());
-        let (Some(process), Some(ancestor)) = (self.get(id), ancestor) else {
-            return false;
-        };
-        let Sink::Pipe(pipe) = ancestor.streams.output else {
-            return false;
-        };
-        // An empty write to a closed pipe counts as neither a success nor a failure.
-        let was_usable = has_failed_write || self.has_reader(pipe);
-        let child = PipedChild {
-            name: process.program.name(),
-            is_direct: process.parent == Some(ancestor.id),
-            shares_output: was_usable && process.streams.output == Sink::Pipe(pipe),
-            has_failed_write,
-        };
-        let (shell_id, outer_id) = (ancestor.id, ancestor.parent);
-        let Some(shell) = self.bash_mut(shell_id) else {
-            return false;
-        };
-        let is_killed = shell.record_piped_child(&child, console);
-        // The stage keeps its own status here, but a real one might get 141.
-        if has_failed_write
-            && shell.runs_one_program()
-            && let Some(outer) = outer_id.and_then(|id| self.bash_mut(id))
-        {
-            outer.mark_pipe_status_approximate();
+    /// Returns `true` if process `id` stands in for a built-in of the Bash shell that started it.
+    pub fn is_built_in(&self, id: ProcessId) -> bool {
+        let mut lineage = self.lineage(id);
+        match (lineage.next(), lineage.next().and_then(Process::as_bash)) {
+            (Some(process), Some(shell)) => shell.is_running_built_in(process.program.name()),
+            _ => false,
         }
-        is_killed
     }
 
-    fn bash_mut(&mut self, id: ProcessId) -> Option<&mut Shell> {
+    pub fn bash_mut(&mut self, id: ProcessId) -> Option<&mut Shell> {
         let index = self.index(id)?;
         match &mut self.0[index].program {
             Program::Shell(shell) if shell.flavour() == Flavour::Linux => Some(shell),
@@ -247,8 +239,7 @@ impl Processes {
 
     /// Returns `true` if any process may still write to `pipe`.
     pub fn has_writer(&self, pipe: PipeId) -> bool {
-        self.iter().any(|process| process.streams.writes_to(pipe))
-            || self.shells().any(|shell| shell.will_write_to(pipe))
+        self.iter().any(|process| process.writes_to(pipe))
     }
 
     /// Returns `true` if any process may still read from `pipe`.
@@ -272,6 +263,8 @@ pub struct SavedProcess {
     user: Option<String>,
     #[serde(default)]
     streams: Streams,
+    #[serde(default, skip_serializing_if = "PendingOutput::is_default")]
+    output: PendingOutput,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     variables: Vec<(String, String)>,
     #[serde(
@@ -302,6 +295,7 @@ impl SavedProcess {
             parent: id.checked_sub(1).filter(|parent| *parent > 0),
             user: None,
             streams: Streams::default(),
+            output: PendingOutput::default(),
             variables: Vec::new(),
             is_isolated: false,
             clear_env: false,
@@ -318,6 +312,7 @@ impl SavedProcess {
             parent: process.parent,
             user: process.user.clone(),
             streams: process.streams.clone(),
+            output: process.output.clone(),
             variables: process.variables.clone(),
             is_isolated: process.is_isolated,
             clear_env: process.clear_env,
@@ -349,6 +344,7 @@ impl SavedProcess {
             program,
             user: self.user,
             streams: self.streams,
+            output: self.output,
             variables: self.variables,
             is_isolated: self.is_isolated,
             clear_env: self.clear_env || has_nameless_variable,

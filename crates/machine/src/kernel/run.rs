@@ -64,6 +64,11 @@ pub trait Interactive {
         None
     }
 
+    /// Returns `false` if all that's left for the program to do is write to standard output.
+    fn has_side_effects(&self) -> bool {
+        true
+    }
+
     /// Returns the kind of input the current prompt expects, or `None` if there's no prompt.
     fn input_kind(&self) -> Option<InputKind> {
         None
@@ -117,6 +122,10 @@ pub trait SimpleProgram {
 }
 
 impl<P: SimpleProgram> Interactive for P {
+    fn has_side_effects(&self) -> bool {
+        false
+    }
+
     fn complete_argument(&self, command: PartialCommand) -> Completions {
         self.argument_completions(command)
     }

@@ -116,6 +116,12 @@ impl Pipe {
 /// would use up all available memory.
 pub(super) const PIPE_MAX: usize = 8 << 20;
 
+/// How many bytes a Linux pipe holds before its writer has to wait.
+const PIPE_CAPACITY: usize = 64 << 10;
+
+/// How many bytes a program in a pipeline reads at a time, like C's `BUFSIZ`.
+const READ_SIZE: usize = 8 << 10;
+
 /// The number of 32-byte blocks that each refill adds to a pipe that emulates `/dev/urandom`.
 const RANDOM_BLOCKS: usize = 64;
 
@@ -127,11 +133,25 @@ pub(crate) enum PipeRole {
     File,
     /// The input that a running shell has read its script from.
     Script,
-    /// A pipe whose writer started another program before the reader got a turn.
-    Delayed,
+    /// A Linux pipe between two commands that run at the same time.
+    #[serde(alias = "delayed")]
+    Pipeline,
+    /// A [`Self::Pipeline`] pipe that has lost its reader but still accepts writes.
+    Abandoned { late_writes: u32 },
 }
 
-/// A session's open pipes. A pipe stays open as long as it has a reader.
+/// Returns where to split `bytes` so that the first chunk has at most `limit` bytes. This never
+/// splits a UTF-8 character, because the terminal decodes each chunk separately.
+pub(super) fn chunk_end(bytes: &[u8], limit: usize) -> usize {
+    if bytes.len() <= limit {
+        return bytes.len();
+    }
+    (limit.saturating_sub(3)..=limit)
+        .rfind(|end| !matches!(bytes[*end], 0x80..=0xbf))
+        .unwrap_or(limit)
+}
+
+/// A session's open pipes. A pipe stays open at least as long as it has a reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pipes {
     #[serde(rename = "last")]
@@ -159,6 +179,37 @@ impl Pipes {
         };
         self.open.insert(self.last_id, buffer);
         self.last_id
+    }
+
+    /// Opens an empty pipe that blocks its writers when it fills up.
+    pub(crate) fn open_pipeline(&mut self) -> PipeId {
+        let pipe = self.open(Vec::new());
+        self.set_role(pipe, PipeRole::Pipeline);
+        pipe
+    }
+
+    pub(crate) fn is_pipeline(&self, pipe: PipeId) -> bool {
+        matches!(
+            self.role(pipe),
+            Some(PipeRole::Pipeline | PipeRole::Abandoned { .. })
+        )
+    }
+
+    pub(super) fn has_late_writes(&self, pipe: PipeId) -> bool {
+        matches!(
+            self.role(pipe),
+            Some(PipeRole::Abandoned { late_writes: 1.. })
+        )
+    }
+
+    pub(super) fn feeds_pipeline(&self, streams: &Streams) -> bool {
+        matches!(streams.output, Sink::Pipe(pipe) if self.is_pipeline(pipe))
+    }
+
+    /// Returns `true` if `pipe` holds more than a real one could. The excess stands for a write that
+    /// hasn't finished.
+    pub(super) fn blocks_writers(&self, pipe: PipeId) -> bool {
+        self.is_pipeline(pipe) && self.unread(pipe).len() > PIPE_CAPACITY
     }
 
     /// Opens a pipe that holds a copy of the file at `path`.
@@ -227,7 +278,7 @@ impl Pipes {
     /// at once doesn't lose any.
     pub fn write(&mut self, pipe: PipeId, bytes: &[u8]) -> bool {
         match self.open.get_mut(&pipe) {
-            Some(buffer) if buffer.bytes.len() <= PIPE_MAX => {
+            Some(buffer) if buffer.unread().len() <= PIPE_MAX => {
                 buffer.bytes.extend_from_slice(bytes);
                 true
             }
@@ -239,7 +290,7 @@ impl Pipes {
     pub fn is_full(&self, pipe: PipeId) -> bool {
         self.open
             .get(&pipe)
-            .is_some_and(|buffer| buffer.bytes.len() > PIPE_MAX)
+            .is_some_and(|buffer| buffer.unread().len() > PIPE_MAX)
     }
 
     /// Returns a pipe's unread bytes without consuming them.
@@ -253,6 +304,22 @@ impl Pipes {
             .get_mut(&pipe)
             .map(|buffer| buffer.take(buffer.unread().len()))
             .unwrap_or_default()
+    }
+
+    /// Consumes and returns up to [`READ_SIZE`] bytes.
+    pub(super) fn take_chunk(&mut self, pipe: PipeId) -> Vec<u8> {
+        self.open
+            .get_mut(&pipe)
+            .map(|buffer| buffer.take(chunk_end(buffer.unread(), READ_SIZE)))
+            .unwrap_or_default()
+    }
+
+    /// Returns bytes that a reader didn't need to the front of `pipe`.
+    pub(crate) fn put_back(&mut self, pipe: PipeId, bytes: &[u8]) {
+        if let Some(buffer) = self.open.get_mut(&pipe) {
+            buffer.bytes = [bytes, buffer.unread()].concat();
+            buffer.read_offset = 0;
+        }
     }
 
     /// Consumes and returns one line, including its newline. If there's no newline, this takes all
@@ -276,7 +343,7 @@ impl Pipes {
         }
     }
 
-    /// Gives `pipe` a path such as `/dev/fd/63`, which works until the pipe is closed. As in Bash,
+    /// Gives `pipe` a path such as `/dev/fd/63`, which works until both ends are closed. As in Bash,
     /// the numbers count down.
     pub fn path_for(&mut self, pipe: PipeId) -> String {
         let path = (3..=63)
@@ -298,12 +365,29 @@ impl Pipes {
         self.open.keys().copied()
     }
 
-    /// Closes every pipe for which `keep_open` returns `false`.
-    pub fn retain(&mut self, keep_open: impl Fn(PipeId) -> bool) {
-        self.open.retain(|pipe, _| keep_open(*pipe));
-        self.random.retain(|pipe, _| self.open.contains_key(pipe));
-        self.roles.retain(|pipe, _| self.open.contains_key(pipe));
-        self.paths.retain(|_, pipe| self.open.contains_key(pipe));
+    pub(crate) fn is_open(&self, pipe: PipeId) -> bool {
+        self.open.contains_key(&pipe)
+    }
+
+    pub(super) fn close(&mut self, pipe: PipeId) {
+        self.open.remove(&pipe);
+        self.random.remove(&pipe);
+        self.roles.remove(&pipe);
+    }
+
+    /// Ends the grace period of each pipe that has lost its reader.
+    pub(super) fn close_abandoned(&mut self) {
+        for pipe in self.open_ids().collect::<Vec<_>>() {
+            if let Some(PipeRole::Abandoned { .. }) = self.role(pipe) {
+                self.close(pipe);
+            }
+        }
+    }
+
+    /// Frees the paths of closed pipes that no process can write to anymore.
+    pub(super) fn release_paths(&mut self, has_writer: impl Fn(PipeId) -> bool) {
+        self.paths
+            .retain(|_, pipe| self.open.contains_key(pipe) || has_writer(*pipe));
     }
 
     /// Returns `true` if there's nothing to save. Even if every pipe has been closed, the last ID

@@ -34,6 +34,7 @@ pub struct Cat {
 
 impl Filter for Cat {
     const NAME: &'static str = "cat";
+    const BUFFERS_OUTPUT: bool = false;
     const REJECTS_OWN_OUTPUT: bool = true;
     const BY_LINES: bool = false;
 

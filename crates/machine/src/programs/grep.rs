@@ -25,11 +25,12 @@ use crate::{
 /// The exit status for errors. Status 1 is reserved for a search that selects no lines.
 const EXIT_ERROR: i32 = 2;
 
-// `Options` identifies each option by a character. These three options have no short form, so their
+// `Options` identifies each option by a character. These options have no short form, so their
 // characters are arbitrary.
 const INCLUDE: char = '+';
 const EXCLUDE: char = '-';
 const EXCLUDE_DIR: char = '/';
+const LINE_BUFFERED: char = '|';
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Grep {
@@ -139,6 +140,9 @@ impl Filter for Grep {
             }
         };
 
+        if options.has(LINE_BUFFERED) {
+            context.disable_buffering();
+        }
         self.ignores_case = options.has('i') || options.has('y');
         self.is_inverted = options.has('v');
         self.prints_line_numbers = options.has('n');
@@ -357,7 +361,7 @@ fn report_error(message: &str, context: &mut ProgramContext) -> i32 {
 fn parse_options(arguments: &[String], context: &mut ProgramContext) -> Result<Options, i32> {
     const UNSUPPORTED: &str = "\
         bdDfIPTuUVzZ0123456789 binary binary-files byte-offset devices directories exclude-from \
-        file initial-tab label line-buffered null null-data perl-regexp unix-byte-offsets";
+        file initial-tab label null null-data perl-regexp unix-byte-offsets";
     let supported = [
         flag('E', "extended-regexp"),
         flag('F', "fixed-strings"),
@@ -389,6 +393,7 @@ fn parse_options(arguments: &[String], context: &mut ProgramContext) -> Result<O
         // `--color` is accepted but ignored, because emulated programs don't print color codes.
         optional_value('#', "color"),
         optional_value('#', "colour"),
+        flag(LINE_BUFFERED, "line-buffered").long_only(),
         value(INCLUDE, "include").long_only(),
         value(EXCLUDE, "exclude").long_only(),
         value(EXCLUDE_DIR, "exclude-dir").long_only(),

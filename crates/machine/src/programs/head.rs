@@ -63,7 +63,7 @@ impl Filter for Head {
             && self.is_reading_stdin
             && (self.range.is_bytes || context.pipes.role(pipe) == Some(PipeRole::File))
         {
-            context.pipes.write(pipe, rest);
+            context.pipes.put_back(pipe, rest);
         }
         self.remaining -= if self.range.is_bytes {
             part.len()

@@ -98,6 +98,7 @@ impl<const IS_MORE: bool> Run for Pager<IS_MORE> {
 
 impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
     const NAME: &'static str = if IS_MORE { "more" } else { "less" };
+    const BUFFERS_OUTPUT: bool = false;
     const BY_LINES: bool = false;
 
     fn start(

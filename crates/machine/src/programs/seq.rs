@@ -38,6 +38,10 @@ pub struct Seq {
 }
 
 impl Interactive for Seq {
+    fn has_side_effects(&self) -> bool {
+        false
+    }
+
     fn waiting(&self, _view: View) -> Waiting {
         Waiting::Turn
     }
@@ -47,6 +51,7 @@ impl Run for Seq {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => {
+                context.enable_buffering();
                 if let Err(status) = self.start(&arguments, context) {
                     return Outcome::Exited(status);
                 }

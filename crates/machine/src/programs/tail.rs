@@ -87,6 +87,7 @@ impl Run for Tail {
 
 impl Filter for TailFilter {
     const NAME: &'static str = "tail";
+    const BUFFERS_OUTPUT: bool = false;
     const OPENS_DIRECTORIES: bool = true;
 
     fn start(

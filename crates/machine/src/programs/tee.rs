@@ -20,6 +20,8 @@ pub struct Tee {
 
 impl Filter for Tee {
     const NAME: &'static str = "tee";
+    const BUFFERS_OUTPUT: bool = false;
+    const WRITES_FILES: bool = true;
     const BY_LINES: bool = false;
 
     fn start(
@@ -50,6 +52,9 @@ impl Filter for Tee {
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         context.write(bytes);
         for sink in &self.sinks {
+            if context.broken_pipe {
+                break;
+            }
             context.write_to(sink, bytes);
         }
         Wants::MoreInput

@@ -144,7 +144,9 @@ fn column_width(files: &[String], context: &ProgramContext) -> usize {
     let total_size = match (files, context.streams.input) {
         // The shell implements `< file` as a closed pipe that holds the whole file, so the pipe's
         // length is the file's size.
-        ([], Source::Pipe(pipe)) if context.input_is_closed(pipe) => {
+        ([], Source::Pipe(pipe))
+            if context.input_is_closed(pipe) && !context.pipes.is_pipeline(pipe) =>
+        {
             Some(context.pipes.unread(pipe).len() as u64)
         }
         ([], _) => None,

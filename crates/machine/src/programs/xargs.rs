@@ -13,7 +13,7 @@ use crate::{
         context::ProgramContext,
         launch,
         launch::LaunchError,
-        run::{INTERRUPTED, Interactive, Run},
+        run::{BROKEN_PIPE, INTERRUPTED, Interactive, Run},
         streams::Source,
     },
     support::{
@@ -28,6 +28,8 @@ const EXIT_COMMAND_FAILED: i32 = 123;
 
 /// The exit status if the command stops `xargs` by exiting with 255.
 const EXIT_ABORTED: i32 = 124;
+
+const EXIT_COMMAND_KILLED: i32 = 125;
 
 /// The limit on the total length of the arguments in one batch, in bytes.
 const MAX_COMMAND_LEN: usize = 131_072;
@@ -100,6 +102,11 @@ impl Run for Xargs {
                 context
                     .print_error_line(&format!("xargs: {name}: exited with status 255; aborting"));
                 Outcome::Exited(EXIT_ABORTED)
+            }
+            Event::ChildrenExited(BROKEN_PIPE) if context.is_output_closed() => {
+                let name = self.command.first().map_or("", String::as_str);
+                context.print_error_line(&format!("xargs: {name}: terminated by signal 13"));
+                Outcome::Exited(EXIT_COMMAND_KILLED)
             }
             Event::ChildrenExited(status) => {
                 if status != 0 {

@@ -17,6 +17,10 @@ pub struct Yes {
 }
 
 impl Interactive for Yes {
+    fn has_side_effects(&self) -> bool {
+        false
+    }
+
     fn waiting(&self, _view: View) -> Waiting {
         Waiting::Turn
     }

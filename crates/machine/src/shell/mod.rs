@@ -84,6 +84,10 @@ pub const BASH: ProgramCode = ProgramCode::shell(Flavour::Linux, bash::handle);
 pub const CMD: ProgramCode = ProgramCode::shell(Flavour::Windows, cmd::handle);
 
 impl Interactive for Shell {
+    fn has_side_effects(&self) -> bool {
+        !self.is_running_last_command()
+    }
+
     fn waiting(&self, view: View) -> Waiting {
         let machine = view.world.machine(self.machine);
         match self.flavour {
@@ -263,9 +267,7 @@ impl Shell {
 
     /// Records how a pipeline stage other than the last one ended, for `pipefail` and `PIPESTATUS`.
     pub(crate) fn record_stage_status(&mut self, process: u32, status: i32) {
-        if self.flavour == Flavour::Linux {
-            self.bash.stage_statuses.push((process, status));
-        }
+        self.bash.stage_statuses.push((process, status));
     }
 
     /// Returns `true` if the shell will resume writing to `pipe` when an active redirection ends.

@@ -98,6 +98,12 @@ pub trait Filter {
     /// Whether the real program fails if an input file is also its standard output.
     const REJECTS_OWN_OUTPUT: bool = false;
 
+    /// Whether the real program writes to pipes and files in blocks.
+    const BUFFERS_OUTPUT: bool = true;
+
+    /// Whether the program writes to files in addition to standard output.
+    const WRITES_FILES: bool = false;
+
     /// Parses the arguments and returns the files to read, in order. Both `-` and an empty list
     /// mean standard input.
     ///
@@ -164,19 +170,31 @@ pub struct FilterProgram<F> {
     has_reported_encoding: bool,
 }
 
-impl<F: Filter> Interactive for FilterProgram<F> {}
+impl<F: Filter> Interactive for FilterProgram<F> {
+    fn has_side_effects(&self) -> bool {
+        F::WRITES_FILES
+    }
+}
 
 impl<F: Filter> Run for FilterProgram<F> {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => match self.filter.start(&arguments, context) {
-                Ok(files) if files.is_empty() => self.files.push_back("-".to_owned()),
-                Ok(files) => self.files = files.into(),
-                Err(status) => return Outcome::Exited(status),
-            },
+            Event::Started(arguments) => {
+                if F::BUFFERS_OUTPUT {
+                    context.enable_buffering();
+                }
+                match self.filter.start(&arguments, context) {
+                    Ok(files) if files.is_empty() => self.files.push_back("-".to_owned()),
+                    Ok(files) => self.files = files.into(),
+                    Err(status) => return Outcome::Exited(status),
+                }
+            }
             Event::Bytes(bytes) => {
                 if self.partial_line.add(&bytes, F::NAME, context) == Wants::Nothing {
                     return Outcome::Exited(1);
+                }
+                if F::BY_LINES && !bytes.contains(&b'\n') {
+                    return Outcome::Running;
                 }
                 let ready = self.take_ready_input();
                 if ready.is_empty() {

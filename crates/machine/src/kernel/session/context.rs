@@ -61,6 +61,8 @@ impl Session {
                 .map(|process| process.streams.clone())
                 .collect(),
             streams: std::mem::take(&mut self.processes.0[index].streams),
+            output: std::mem::take(&mut self.processes.0[index].output),
+            written_pipes: Vec::new(),
             pipes_with_writers: self
                 .pipes
                 .open_ids()
@@ -81,6 +83,7 @@ impl Session {
         let result = f(&mut process.program, &mut context);
 
         process.streams = context.streams;
+        process.output = context.output;
         process.was_interrupted = context.was_interrupted;
         self.pipes = context.pipes;
         self.has_listed_environment = context.has_listed_environment;

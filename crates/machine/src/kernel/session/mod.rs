@@ -2,14 +2,18 @@
 //!
 //! A session acts as the operating system for its programs. It delivers events, starts child
 //! processes, moves bytes through pipes, serves file requests, and propagates exit statuses. This
-//! file handles input, [`scheduler`] runs the processes, [`signals`] delivers Ctrl-C, and [`status`]
-//! has the read-only queries.
+//! file handles input, [`scheduler`] runs the processes in the order that [`priority`] picks,
+//! [`pipelines`] handles full and closed pipes, [`signals`] delivers Ctrl-C, and [`status`] has the
+//! read-only queries.
 //!
-//! After each input, the session runs until every program is idle or it hits its event limit. If it
-//! hits the limit, it asks to be woken immediately, which gives the front end a chance to render
+//! After each input, the session runs until every program is idle or its [`budget`] is spent. If
+//! there's work left, it asks to be woken immediately, which gives the front end a chance to render
 //! and to deliver Ctrl-C.
 
+mod budget;
 mod context;
+mod pipelines;
+mod priority;
 mod scheduler;
 mod signals;
 mod status;
@@ -239,7 +243,7 @@ impl Session {
     /// Wakes the processes whose timers have expired, and resumes any unfinished work.
     pub fn tick(&mut self, world: &mut dyn World, console: &mut Console) {
         let mut expired = Vec::new();
-        for process in self.processes.iter() {
+        for process in self.processes.iter().filter(|it| !it.is_suspended()) {
             let deadline = match self.waiting_of(process.id, world) {
                 Some(Waiting::Time(time)) => Some(time),
                 _ => process.program.interactive().deadline(),

@@ -7,15 +7,15 @@ use dojo_base::{
     program::{Event, Outcome, Waiting},
 };
 
-use super::Session;
+use super::{Session, budget::Budget};
 use crate::{
     World,
     kernel::{
         context::{Launch, PipelineStage, ProgramContext},
+        output::PendingOutput,
         process::{PendingEvent, Process, ProcessId},
         program::Program,
-        run::BROKEN_PIPE,
-        streams::{PipeId, PipeRole, Sink, Source, Streams},
+        streams::{PipeId, Source, Streams},
     },
     shell::Shell,
     system::{
@@ -25,24 +25,11 @@ use crate::{
     },
 };
 
-/// The maximum number of events to process before yielding to the front end.
-const EVENTS_MAX: usize = 256;
-
-/// The maximum number of work batches to run for busy programs such as `yes` before yielding to the
-/// front end. It's much lower than [`EVENTS_MAX`] because each batch can print a lot.
-const TURNS_MAX: usize = 6;
-
 /// The maximum number of processes in a session, like `ulimit -u` on a real machine.
 const PROCESSES_MAX: usize = 128;
 
 /// The exit status of a command that can't start because of [`PROCESSES_MAX`].
 const CANNOT_FORK: i32 = 254;
-
-/// How many bytes a real pipe holds before its writer has to wait.
-const LINUX_PIPE_SIZE: usize = 64 << 10;
-
-const EARLY_EXIT_NOTICE: &str = "A command exited before reading all of its input. On a real machine, \
-    the writer could fail with status 141, and pipefail would report that.";
 
 /// The scheduler's next step for a process.
 #[derive(Clone, Copy)]
@@ -51,7 +38,7 @@ pub(super) enum Action {
     DeliverPending,
     /// Deliver one line from the process's input pipe.
     ReadLine,
-    /// Deliver all the unread bytes in the process's input pipe.
+    /// Deliver unread bytes from the process's input pipe.
     ReadBytes,
     /// Tell the process that its input pipe is closed and empty.
     EndInput,
@@ -68,8 +55,22 @@ struct StepResult {
     outcome: Outcome,
     launch: Option<Launch>,
     background: Vec<(PipeId, PipelineStage)>,
+    written_pipes: Vec<PipeId>,
     broken_pipe: bool,
     clear_env: bool,
+}
+
+impl StepResult {
+    fn take(outcome: Outcome, context: &mut ProgramContext) -> Self {
+        Self {
+            outcome,
+            launch: context.launch.take(),
+            background: std::mem::take(&mut context.background),
+            written_pipes: std::mem::take(&mut context.written_pipes),
+            broken_pipe: context.broken_pipe,
+            clear_env: context.clear_env,
+        }
+    }
 }
 
 impl Session {
@@ -90,36 +91,41 @@ impl Session {
             process.program.load(world.extension());
         }
 
-        let mut turns = 0;
-        for _ in 0..EVENTS_MAX {
-            if turns == TURNS_MAX {
-                break;
-            }
-            let Some((id, action)) = self.next_action(world) else {
-                break;
-            };
-            if matches!(action, Action::Turn | Action::Refill) {
-                turns += 1;
-            }
+        let mut budget = Budget::FULL;
+        while !budget.is_spent()
+            && let Some((process, action)) = self.next_action(world)
+        {
+            budget.charge(action, process, self, console);
+            let id = process.id;
             if let Some(event) = self.prepare_event(id, action, world, console) {
                 self.step(id, event, world, console);
             }
         }
 
-        self.deliver_pending(world, console);
+        if self.processes.leaves().count() > 1 {
+            self.advance_each_process(world, console);
+        }
+        if !self.lacks_code(world) && self.next_action(world).is_none() {
+            self.pipes.close_abandoned();
+        }
 
         if let Some(Program::Shell(shell)) = self.foreground_mut() {
             shell.print_pending_newline(console);
         }
     }
 
-    /// Delivers each process's pending event, so that a busy loop can't hold up the other stages of
-    /// its pipeline.
-    fn deliver_pending(&mut self, world: &mut dyn World, console: &mut Console) {
-        let ids: Vec<_> = self.processes.leaves().map(|process| process.id).collect();
-        for id in ids {
+    /// Runs one step of each ready process, so that a busy loop can't hold up the rest of its pipeline.
+    fn advance_each_process(&mut self, world: &mut dyn World, console: &mut Console) {
+        let ids: Vec<_> = self
+            .ordered_leaves()
+            .iter()
+            .map(|process| process.id)
+            .collect();
+        for id in ids.into_iter().rev() {
             if !self.lacks_code(world)
-                && let Some(event) = self.prepare_event(id, Action::DeliverPending, world, console)
+                && let Some(process) = self.processes.get(id)
+                && let Some(action) = self.action_for(process, world)
+                && let Some(event) = self.prepare_event(id, action, world, console)
             {
                 self.step(id, event, world, console);
             }
@@ -140,37 +146,24 @@ impl Session {
     }
 
     /// Picks the next process to run and the action to take, or returns `None` if all are idle.
-    ///
-    /// Processes with an event or input ready take priority over busy programs such as `yes`. That
-    /// way, a reader drains its pipe before the writer adds more. For the same reason, background
-    /// readers go first, followed by readers whose pipe would be full on a real machine.
-    pub(super) fn next_action(&self, world: &dyn World) -> Option<(ProcessId, Action)> {
+    pub(super) fn next_action(&self, world: &dyn World) -> Option<(&Process, Action)> {
         if self.lacks_code(world) {
             return None;
         }
 
-        let mut candidates: Vec<_> = self.processes.leaves().rev().collect();
-        candidates.sort_by_key(|process| {
-let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
-                if self.pipes.unread(pipe).len() >= LINUX_PIPE_SIZE && self.processes.has_writer(pipe));
-(!self.processes.is_in_background(process.id), !has_full_input)
-});
-
-        let mut low_priority = None;
-        for process in candidates {
-            match self.action_for(process, world) {
-                Some(action @ (Action::Turn | Action::Refill)) => {
-                    low_priority = Some((process.id, action));
-                }
-                Some(action) => return Some((process.id, action)),
-                None => {}
-            }
-        }
-        low_priority
+        let ready = self
+            .ordered_leaves()
+            .into_iter()
+            .filter_map(|process| Some((process, self.action_for(process, world)?)))
+            .collect();
+        self.pick(ready)
     }
 
     /// Returns the action that lets a process make progress, or `None` if it's blocked.
     fn action_for(&self, process: &Process, world: &dyn World) -> Option<Action> {
+        if process.output.is_blocked() {
+            return None;
+        }
         if process.pending_event.is_some() {
             return Some(Action::DeliverPending);
         }
@@ -228,6 +221,10 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
             Action::DeliverPending => match self.processes.0[index].pending_event.take()? {
                 PendingEvent::Started(arguments) => Event::Started(arguments),
                 PendingEvent::ChildrenExited(status) => Event::ChildrenExited(status),
+                PendingEvent::Exiting(status) => {
+                    self.continue_exit(id, status, world, console);
+                    return None;
+                }
             },
             Action::Turn => Event::Time,
             Action::Refill => {
@@ -237,6 +234,9 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
                     world.chance(&format!("urandom {session} {now} {label}"))
                 });
                 return None;
+            }
+            Action::ReadBytes if self.pipes.is_pipeline(pipe) || self.writes_to_pipeline(id) => {
+                Event::Bytes(self.pipes.take_chunk(pipe))
             }
             Action::ReadBytes => Event::Bytes(self.pipes.take(pipe)),
             Action::EndInput => {
@@ -286,22 +286,47 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
         world: &mut dyn World,
         console: &mut Console,
     ) {
-        let can_fail_writer = matches!(&event, Event::Bytes(bytes) if bytes.len() > LINUX_PIPE_SIZE)
-            && self.processes.shell_of(id).is_some_and(Shell::has_pipefail);
-        let is_reading = matches!(event, Event::Bytes(_));
         let result = self.with_context(id, world, console, |program, context| {
-            let result = deliver(event, program, context);
-            if matches!(result.outcome, Outcome::Exited(_))
-                && (is_reading || abandons_input(context))
-            {
-                report_early_exit(can_fail_writer, context);
-            }
-            result
+            deliver(event, program, context)
         });
-        let Some(result) = result else {
-            return;
-        };
+        if let Some(result) = result {
+            self.apply(id, result, world, console);
+        }
+    }
 
+    /// Flushes the output of a process whose program has ended, or removes it if there's none left.
+    fn continue_exit(
+        &mut self,
+        id: ProcessId,
+        status: i32,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
+        if self
+            .processes
+            .get(id)
+            .is_some_and(|it| it.output.has_buffered_bytes())
+        {
+            let result = self.with_context(id, world, console, |_, context| {
+                context.flush();
+                StepResult::take(Outcome::Exited(status), context)
+            });
+            if let Some(result) = result {
+                self.apply(id, result, world, console);
+            }
+        } else {
+            self.exit(id, status, world, console);
+            self.update_pipes(world, console);
+        }
+    }
+
+    fn apply(
+        &mut self,
+        id: ProcessId,
+        result: StepResult,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
         for (pipe, stage) in result.background {
             if self.fork(id, vec![stage], result.clear_env, world, console)
                 && let Some(process) = self.processes.0.last_mut()
@@ -309,13 +334,13 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
                 process.background_pipe = Some(pipe);
             }
         }
+        let is_writing = self.writes_to_pipeline(id) || !result.written_pipes.is_empty();
         match result.launch {
             Some(Launch::Join(pipes)) => {
                 self.processes.join(&pipes);
                 self.queue_event(id, PendingEvent::ChildrenExited(0));
             }
             Some(Launch::Programs(stages)) => {
-                self.mark_delayed_output(id, &stages);
                 if !self.fork(id, stages, result.clear_env, world, console) {
                     self.queue_event(id, PendingEvent::ChildrenExited(CANNOT_FORK));
                 }
@@ -325,39 +350,28 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
                 self.log_in(parent, machine, world, console);
             }
             None => match result.outcome {
-                Outcome::Exited(status) => {
-                    let is_killed =
-                        self.processes
-                            .report_to_piped_shell(id, result.broken_pipe, console);
-                    let status = if is_killed { BROKEN_PIPE } else { status };
-                    self.exit(id, status, world, console);
+                // Later stages get a chance to react to the output before the process is gone.
+                Outcome::Exited(status) if is_writing && !self.processes.has_children(id) => {
+                    self.queue_event(id, PendingEvent::Exiting(status));
                 }
-                Outcome::Running if result.broken_pipe => {
-                    self.report_stopped_filter(id, console);
-                    self.exit(id, BROKEN_PIPE, world, console);
-                }
+                Outcome::Exited(status) => self.exit(id, status, world, console),
                 Outcome::Running => {}
             },
         }
 
-        self.pipes.retain(|pipe| self.processes.has_reader(pipe));
-        self.pipes.files.retain(
-            |pipe| self.processes.has_reader(pipe),
-            |path| self.processes.has_sink(&Sink::File(path.clone())),
-        );
+        for pipe in result.written_pipes {
+            self.record_write(pipe, console);
+        }
+        if result.broken_pipe {
+            self.send_sigpipe(id, console);
+        }
+        self.update_pipes(world, console);
     }
 
-    /// Marks the output pipe of process `id` if a real reader would catch up while `stages` start.
-    fn mark_delayed_output(&mut self, id: ProcessId, stages: &[PipelineStage]) {
-        if let Some(process) = self.processes.get(id)
-            && let Sink::Pipe(pipe) = process.streams.output
-            && !self.pipes.unread(pipe).is_empty()
-            && stages
-                .iter()
-                .any(|it| !Shell::is_shell_built_in(it.program.name()))
-        {
-            self.pipes.set_role(pipe, PipeRole::Delayed);
-        }
+    fn writes_to_pipeline(&self, id: ProcessId) -> bool {
+        self.processes
+            .get(id)
+            .is_some_and(|process| self.pipes.feeds_pipeline(&process.streams))
     }
 
     /// Starts a pipeline for `parent`. If that would exceed [`PROCESSES_MAX`], prints an error and
@@ -411,6 +425,7 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
                 clear_env,
                 user: stage.user.or_else(|| parent_user.clone()),
                 streams: stage.streams,
+                output: PendingOutput::default(),
                 variables: stage.variables,
                 pending_event: Some(PendingEvent::Started(stage.arguments)),
                 is_last_stage: index + 1 == stage_count,
@@ -428,6 +443,7 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
             program: Program::Shell(Shell::new(machine)),
             user: None,
             streams: Streams::default(),
+            output: PendingOutput::default(),
             variables: Vec::new(),
             is_isolated: false,
             clear_env: false,
@@ -484,10 +500,8 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
         if let Some(parent) = process.parent {
             if process.is_last_stage {
                 self.queue_event(parent, PendingEvent::ChildrenExited(status));
-            } else if let Some(index) = self.processes.index(parent)
-                && let Program::Shell(shell) = &mut self.processes.0[index].program
-            {
-                shell.record_stage_status(id, status);
+            } else {
+                self.record_stage_status(&process, status, console);
             }
         } else {
             console.emit(Effect::Exit(status));
@@ -498,7 +512,7 @@ let has_full_input = matches!(process.streams.input, Source::Pipe(pipe)
         }
     }
 
-    fn queue_event(&mut self, id: ProcessId, event: PendingEvent) {
+    pub(super) fn queue_event(&mut self, id: ProcessId, event: PendingEvent) {
         if let Some(index) = self.processes.index(id) {
             self.processes.0[index].pending_event = Some(event);
         }
@@ -516,6 +530,9 @@ fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) ->
     if has_finished_waiting {
         context.was_interrupted = false;
     }
+    if outcome != Outcome::Running && !context.pipes.feeds_pipeline(&context.streams) {
+        context.flush();
+    }
     if context.disk_is_full && program.as_shell().is_none() {
         context.print_error_line(&format!(
             "{}: write error: No space left on device",
@@ -524,35 +541,5 @@ fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) ->
         outcome = Outcome::Exited(1);
         context.launch = None;
     }
-    StepResult {
-        outcome,
-        launch: context.launch.take(),
-        background: std::mem::take(&mut context.background),
-        broken_pipe: context.broken_pipe,
-        clear_env: context.clear_env,
-    }
-}
-
-/// Shows a notice if the program that just exited was reading from a pipe whose real writer might
-/// still be running. `can_fail_writer` means that `pipefail` is on and a real pipe would have filled up.
-fn report_early_exit(can_fail_writer: bool, context: &mut ProgramContext) {
-    if let Source::Pipe(pipe) = context.streams.input
-        && context.flavour() == Flavour::Linux
-        && context
-            .pipes
-            .role(pipe)
-            .map_or(can_fail_writer, |role| role == PipeRole::Delayed)
-    {
-        context.console.notice_once(EARLY_EXIT_NOTICE);
-    }
-}
-
-/// Returns `true` if an exiting program leaves piped input that none of its ancestors can read.
-fn abandons_input(context: &ProgramContext) -> bool {
-    let input = context.streams.input;
-    matches!(input, Source::Pipe(pipe) if !context.pipes.unread(pipe).is_empty())
-        && context
-            .ancestor_streams
-            .iter()
-            .all(|streams| streams.input != input)
+    StepResult::take(outcome, context)
 }

@@ -5,13 +5,12 @@ use dojo_base::{console::Console, program::Event};
 use super::Session;
 use crate::{
     kernel::{
-        process::ProcessId,
+        output::PendingOutput,
+        process::{PendingEvent, Process, ProcessId},
         program::Program,
         run::INTERRUPTED,
-        streams::{Sink, Source},
     },
     shell::Shell,
-    system::flavour::Flavour,
     world::World,
 };
 
@@ -22,14 +21,34 @@ impl Session {
         if self.has_trapped_interrupt {
             self.override_handlers(world, console);
         }
-        self.has_trapped_interrupt |=
-            self.processes.shells().any(Shell::catches_interrupt) || self.find_handler().is_some();
+        self.has_trapped_interrupt |= self.processes.shells().any(Shell::catches_interrupt)
+            || self.find_interrupt_catcher().is_some();
 
         for id in ids {
             self.processes.interrupt_ancestors(id);
-            self.step(id, Event::Interrupt, world, console);
+            self.discard_pending_output(id, console);
+            if self.processes.get(id).is_some_and(Process::is_exiting) {
+                self.queue_event(id, PendingEvent::Exiting(INTERRUPTED));
+            } else {
+                self.step(id, Event::Interrupt, world, console);
+            }
         }
         self.run(world, console);
+    }
+
+    fn discard_pending_output(&mut self, id: ProcessId, console: &mut Console) {
+        let Some(index) = self.processes.index(id) else {
+            return;
+        };
+        let process = &mut self.processes.0[index];
+        if process.output.has_buffered_bytes() {
+            console.notice_once(format!(
+                "Ctrl-C discarded some output from {}. Like the real program, it writes to pipes \
+                 and files only when it has 4 KiB or finishes.",
+                process.program.name()
+            ));
+        }
+        process.output = PendingOutput::default();
     }
 
     /// Keeps processes from catching the second Ctrl-C in a row. There's no job control, so the
@@ -43,7 +62,7 @@ impl Session {
                 console.notice_once("In this lab, a second Ctrl-C skips the INT trap.");
             }
         }
-        while let Some(id) = self.find_handler() {
+        while let Some(id) = self.find_interrupt_catcher() {
             self.processes.interrupt_ancestors(id);
             self.exit(id, INTERRUPTED, world, console);
             console
@@ -53,7 +72,7 @@ impl Session {
 
     /// Finds a program that would keep a loop running by exiting successfully on Ctrl-C, as `watch`
     /// does.
-    fn find_handler(&self) -> Option<ProcessId> {
+    fn find_interrupt_catcher(&self) -> Option<ProcessId> {
         self.processes
             .iter()
             .filter(|process| {
@@ -64,29 +83,6 @@ impl Session {
             })
             .find(|process| process.program.interactive().status_on_interrupt() == Some(0))
             .map(|process| process.id)
-    }
-
-    /// Shows a notice when `SIGPIPE` stops process `id` in the middle of a pipeline. The timing
-    /// matters only with `pipefail`, or if an earlier stage has more commands to run.
-    pub(super) fn report_stopped_filter(&self, id: ProcessId, console: &mut Console) {
-        let is_filter = self
-            .processes
-            .get(id)
-            .is_some_and(|it| matches!(it.streams.input, Source::Pipe(_)));
-        let has_unfinished_writer = self
-            .processes
-            .iter()
-            .filter(|process| matches!(process.streams.output, Sink::Pipe(_)))
-            .filter(|process| self.processes.lineage(id).all(|it| it.id != process.id))
-            .filter_map(|process| process.program.as_shell())
-            .any(|shell| shell.flavour() == Flavour::Linux && !shell.runs_one_program());
-        let has_pipefail = self.processes.shell_of(id).is_some_and(Shell::has_pipefail);
-        if is_filter && (has_pipefail || has_unfinished_writer) {
-            console.notice_once(
-                "A command in this pipeline stopped because its reader had exited. Many real \
-                 programs buffer their output, so it might run longer on a real machine.",
-            );
-        }
     }
 
     /// Shows a notice if removing process `id` also removes a script that has cleanup to do, as

@@ -48,9 +48,10 @@ impl Session {
         let mut wake_time = self
             .processes
             .iter()
+            .filter(|process| !process.is_suspended())
             .filter_map(|process| process.program.interactive().deadline())
             .min();
-        for process in self.processes.leaves() {
+        for process in self.processes.leaves().filter(|it| !it.is_suspended()) {
             let view = self.view(process, world);
             match process.program.interactive().waiting(view) {
                 Waiting::Keyboard(prompt) => return Some(Waiting::Line(prompt)),
@@ -249,10 +250,11 @@ impl Session {
         View { world, user }
     }
 
-    /// Returns what a process is waiting for, or `None` if it has exited or has running children.
+    /// Returns what a process is waiting for, or `None` if it has exited, is suspended, or has
+    /// running children.
     pub(super) fn waiting_of(&self, id: ProcessId, world: &dyn World) -> Option<Waiting> {
         let process = self.processes.get(id)?;
-        if self.processes.has_children(id) {
+        if process.is_suspended() || self.processes.has_children(id) {
             return None;
         }
         let view = self.view(process, world);
@@ -271,7 +273,7 @@ impl Session {
                 }
                 _ => false,
             })
-            .or_else(|| self.processes.foreground())
+            .or_else(|| self.processes.foreground().filter(|it| !it.is_suspended()))
             .map(|process| process.id)
     }
 }

@@ -77,6 +77,11 @@ impl Awk {
                 };
                 Value::String(substring(&text, start, length))
             }
+            "fflush" if arguments.is_empty() || matches!(&*text, "" | "/dev/stdout") => {
+                self.flushed_len = Some(self.output.len());
+                Value::Number(0.0)
+            }
+            "fflush" => Value::Number(if text == "/dev/stderr" { 0.0 } else { -1.0 }),
             "tolower" => Value::String(text.to_lowercase()),
             "toupper" => Value::String(text.to_uppercase()),
             _ => Value::Uninitialized,

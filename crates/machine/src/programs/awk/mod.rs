@@ -60,6 +60,9 @@ pub struct Awk {
     #[serde(rename = "ranges")]
     active_ranges: BTreeSet<usize>,
     output: String,
+    /// How much of `output` came before the last call to `fflush`.
+    #[serde(skip)]
+    flushed_len: Option<usize>,
     /// The exit status, or `None` until the program calls `exit` or hits a fatal error.
     #[serde(rename = "ended")]
     exit_status: Option<i32>,
@@ -274,7 +277,14 @@ impl Awk {
 
     fn flush(&mut self, context: &mut ProgramContext) {
         self.steps = 0;
-        context.print(&std::mem::take(&mut self.output));
+        let mut output = std::mem::take(&mut self.output).into_bytes();
+        if let Some(length) = self.flushed_len.take() {
+            let rest = output.split_off(length.min(output.len()));
+            context.write(&output);
+            context.flush();
+            output = rest;
+        }
+        context.write(&output);
     }
 
     /// Prints a parse error in gawk's format and returns the exit status.

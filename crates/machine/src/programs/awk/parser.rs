@@ -22,7 +22,8 @@ pub enum ParseError {
 type ParseResult<T> = Result<T, ParseError>;
 
 /// Each built-in function's name, with its minimum and maximum number of arguments.
-const FUNCTIONS: [(&str, usize, usize); 12] = [
+const FUNCTIONS: [(&str, usize, usize); 13] = [
+    ("fflush", 0, 1),
     ("gsub", 2, 3),
     ("index", 2, 2),
     ("int", 1, 1),
@@ -40,7 +41,7 @@ const FUNCTIONS: [(&str, usize, usize); 12] = [
 /// gawk keywords, functions, and special variables that aren't implemented. The variables are
 /// listed so that setting one shows a notice instead of silently having no effect.
 const UNSUPPORTED_NAMES: &str = "\
-    asort asorti atan2 case close cos default exp fflush func function gensub getline log nextfile \
+    asort asorti atan2 case close cos default exp func function gensub getline log nextfile \
     rand return sin srand strftime strtonum switch system systime BEGINFILE CONVFMT ENDFILE \
     FIELDWIDTHS FPAT IGNORECASE OFMT PROCINFO RT";
 

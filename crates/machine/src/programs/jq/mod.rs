@@ -13,6 +13,7 @@ mod deletion;
 mod filter;
 mod functions;
 mod json;
+mod nesting;
 mod oniguruma;
 mod operations;
 mod options;
@@ -31,6 +32,7 @@ use serde_json::Value;
 use self::{
     filter::Unwind,
     json::{COMPACT, Position, ReadError, Reader, Style, to_json},
+    nesting::Nesting,
     operations::is_true,
     version::Version,
 };
@@ -54,6 +56,9 @@ const EXIT_ABORTED: i32 = 134;
 
 /// The maximum amount of unparsed input to buffer, in bytes.
 const MAX_INPUT_LEN: usize = 16 << 20;
+
+/// A value longer than this isn't checked for syntax errors until it ends.
+const LARGE_VALUE_LEN: usize = 64 << 10;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
@@ -91,6 +96,9 @@ pub struct Jq {
     /// Whether a file couldn't be read. jq then stops after the next value.
     #[serde(default, skip_serializing_if = "Not::not")]
     has_skipped_file: bool,
+    /// Avoids parsing a large value again for each chunk of it that arrives.
+    #[serde(skip)]
+    nesting: Nesting,
 }
 
 impl Filter for Jq {
@@ -158,8 +166,9 @@ impl Filter for Jq {
             return Wants::Nothing;
         }
 
+        let is_mid_value = self.nesting.scan(bytes) && self.pending_input.len() > LARGE_VALUE_LEN;
         // `--slurp` needs all of the input before the filter can run.
-        if self.has_flag('s') {
+        if self.has_flag('s') || is_mid_value {
             Wants::MoreInput
         } else {
             self.process_input(false, context)
@@ -259,7 +268,7 @@ impl Jq {
                         Version::V1_5 => ("", EXIT_NO_JSON),
                         Version::V1_7 => ("jq: ", EXIT_RUNTIME_ERROR),
                     };
-                    context.print_error_line(&format!("{prefix}parse error: {message}"));
+                    print_error(&format!("{prefix}parse error: {message}"), context);
                     self.status = status;
                     return Wants::Nothing;
                 }
@@ -275,6 +284,8 @@ impl Jq {
 
         self.position = (reader.position.line, reader.position.column);
         self.pending_input = reader.rest.into();
+        self.nesting = Nesting::default();
+        self.nesting.scan(reader.rest.as_bytes());
         Wants::MoreInput
     }
 
@@ -350,7 +361,10 @@ impl Jq {
     /// the error isn't tied to an input value, as with a syntax error.
     fn report_error(&self, unwind: Unwind, location: &str, context: &mut ProgramContext) -> i32 {
         let report_compile_error = |message: String, context: &mut ProgramContext| {
-            context.print_error_line(&format!("jq: error: {message}\njq: 1 compile error"));
+            print_error(
+                &format!("jq: error: {message}\njq: 1 compile error"),
+                context,
+            );
             EXIT_COMPILE_ERROR
         };
         let source = self.filter_source();
@@ -377,18 +391,19 @@ impl Jq {
                 report_compile_error(message, context)
             }
             Unwind::Error(Value::String(message)) => {
-                context.print_error_line(&format!("jq: error (at {location}): {message}"));
+                print_error(&format!("jq: error (at {location}): {message}"), context);
                 EXIT_RUNTIME_ERROR
             }
             Unwind::Error(value) => {
                 let value = to_json(&value, COMPACT);
-                context.print_error_line(&format!(
-                    "jq: error (at {location}) (not a string): {value}"
-                ));
+                print_error(
+                    &format!("jq: error (at {location}) (not a string): {value}"),
+                    context,
+                );
                 EXIT_RUNTIME_ERROR
             }
             Unwind::OutOfMemory => {
-                context.print_error_line("error: cannot allocate memory");
+                print_error("error: cannot allocate memory", context);
                 context.console.notice(format!(
                     "This exceeds the size and time limits for jq in {SIMULATOR}. The real program \
                      might have finished."
@@ -396,7 +411,7 @@ impl Jq {
                 EXIT_ABORTED
             }
             Unwind::Break(_) | Unwind::Aborted => {
-                context.print_error_line(&format!("jq: error (at {location}): break"));
+                print_error(&format!("jq: error (at {location}): break"), context);
                 EXIT_RUNTIME_ERROR
             }
         }
@@ -410,4 +425,9 @@ fn report_environment_use(filter: &filter::Filter, context: &mut ProgramContext)
     for name in names {
         context.report_omitted_variable(name);
     }
+}
+
+/// jq doesn't flush its results first, so with `2>&1`, its errors appear ahead of them.
+fn print_error(message: &str, context: &mut ProgramContext) {
+    context.write_error(&format!("{message}\n"));
 }

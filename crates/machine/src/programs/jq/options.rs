@@ -23,7 +23,7 @@ const SHORT_OPTIONS: &str = "cejMnrsS";
 
 const UNSUPPORTED_LONG_OPTIONS: &str = "\
     args ascii-output color-output from-file help indent jsonargs raw-input rawfile seq slurpfile \
-    stream tab unbuffered argfile raw-output0 stream-errors binary build-configuration \
+    stream tab argfile raw-output0 stream-errors binary build-configuration \
     debug-dump-disasm debug-trace run-tests";
 const UNSUPPORTED_SHORT_OPTIONS: &str = "abCfhLRV";
 
@@ -66,6 +66,8 @@ impl Jq {
                     self.filter = rest.next().cloned();
                 }
                 files.extend(rest.by_ref().cloned());
+            } else if argument == "--unbuffered" {
+                context.disable_buffering();
             } else if argument == "--version" {
                 let name = Version::installed(context).name();
                 context.print(&format!("{name}\n"));

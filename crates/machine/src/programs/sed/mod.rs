@@ -132,6 +132,9 @@ impl Filter for Sed {
             scripts.push(operands.remove(0));
         }
 
+        if options.has('u') {
+            context.disable_buffering();
+        }
         self.is_quiet = options.has('n');
         self.is_extended = options.has('E') || options.has('r');
         self.in_place_suffix = options.get('i').map(str::to_owned);

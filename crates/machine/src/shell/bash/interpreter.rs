@@ -34,7 +34,7 @@ impl Shell {
     pub(super) fn resume(&mut self, context: &mut ProgramContext) -> Outcome {
         for _ in 0..STEPS_PER_TURN {
             self.handle_failed_write(context);
-            if context.launch.is_some() || context.broken_pipe || self.bash.pending_read.is_some() {
+            if context.launch.is_some() || self.bash.pending_read.is_some() {
                 return Outcome::Running;
             }
             if self.join_readers(context) {
@@ -42,6 +42,9 @@ impl Shell {
             }
             if self.bash.frames.is_empty() && self.bash.is_interactive() {
                 return Outcome::Running;
+            }
+            if context.output.is_blocked() {
+                break;
             }
             match self.advance(context) {
                 Flow::Wait => return Outcome::Running,
@@ -208,7 +211,9 @@ impl Shell {
                 }
             }
         }
-        self.handle_signals(status, context);
+        if context.was_interrupted {
+            self.interrupt_after_children(status, context);
+        }
     }
 
     pub(super) fn current_frame(&mut self) -> &mut Frame {

@@ -393,7 +393,10 @@ impl Bash {
     /// Returns `true` if `pipe` holds the output of a command or process substitution.
     pub fn captures(&self, pipe: PipeId) -> bool {
         self.capture == Some(pipe)
-            || self.feeds(pipe)
+            || self
+                .readers
+                .iter()
+                .any(|reader| reader.pipe == pipe && reader.script.is_some())
             || self
                 .frames
                 .iter()

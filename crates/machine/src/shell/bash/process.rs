@@ -3,9 +3,9 @@
 use dojo_base::console::Console;
 use serde::{Deserialize, Serialize};
 
-use super::{Frame, Mode, Shell, SubshellKind, script::Step, warn};
+use super::{Frame, Mode, Shell, script::Step, warn};
 use crate::{
-    kernel::{context::ProgramContext, process::PipedChild, run::BROKEN_PIPE, streams::Sink},
+    kernel::{context::ProgramContext, run::BROKEN_PIPE},
     system::{
         flavour::Flavour,
         running::{LOGIN_SHELL_PID, SESSION_PID},
@@ -14,10 +14,6 @@ use crate::{
 
 /// Child shells are numbered from here, above the machine's other processes.
 const FIRST_CHILD_ID: u32 = 20_000;
-
-/// How many writes to a closed pipe are ignored, unless the shell sleeps. Real built-ins are
-/// fast enough that `{ echo a; echo b; } | head -1` finishes before the pipe closes.
-const QUICK_WRITES_MAX: u32 = 200;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -29,33 +25,11 @@ pub struct ProcessState {
     /// Only older saves have this. Loading moves it to the shell's process.
     #[serde(skip_serializing)]
     was_interrupted: bool,
-    /// How many more failed writes to ignore, or `None` for the full allowance.
-    quick_writes_left: Option<u32>,
-    /// Whether the shell has waited for a child or for input since the last successful write.
-    pub has_waited: bool,
-    /// Whether the built-in that just finished wrote to a closed pipe.
+    /// Whether the shell has a `SIGPIPE` to handle.
     has_broken_pipe: bool,
     /// The exit status for the signal that's killing the shell. The `EXIT` trap can't change it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub signal_status: Option<i32>,
-}
-
-impl ProcessState {
-    /// Returns `true` if a write to a closed pipe might have finished before a real pipe closed.
-    fn ignore_failed_write(&mut self, console: &mut Console) -> bool {
-        let Some(left) = self
-            .quick_writes_left
-            .unwrap_or(QUICK_WRITES_MAX)
-            .checked_sub(1)
-        else {
-            return false;
-        };
-        self.quick_writes_left = Some(left);
-        if left == 0 || self.has_waited {
-            warn("how soon a command stops when its pipe closes", console);
-        }
-        true
-    }
 }
 
 impl Shell {
@@ -85,11 +59,6 @@ impl Shell {
         }
         process.has_subshell_parent |=
             self.bash.subshell_kind.is_none() && parent.bash.subshell_kind.is_some();
-        // Only `(...)` is sure to write to the same pipe as its parent.
-        if self.bash.subshell_kind != Some(SubshellKind::Parentheses) {
-            process.quick_writes_left = None;
-            process.has_waited = parent.bash.process.quick_writes_left == Some(0);
-        }
         if parent.ignores_broken_pipe() {
             self.bash
                 .parent_traps
@@ -111,9 +80,22 @@ impl Shell {
             .any(|name| name == "EXIT" || name.starts_with("SIG"))
     }
 
-    /// Returns `true` for a pipeline stage that has nothing left to run after its current program.
-    pub(crate) fn runs_one_program(&self) -> bool {
-        self.is_simple_stage() && self.bash.frames.len() <= 1
+    pub(crate) fn is_subshell(&self) -> bool {
+        self.bash.subshell_kind.is_some()
+    }
+
+    /// Returns `true` if the shell will exit as soon as its current command does.
+    pub(crate) fn is_running_last_command(&self) -> bool {
+        let is_finished = |frame: &Frame| {
+            frame.script.iter().skip(frame.next).all(|step| match step {
+                Step::Jump(target) => *target >= frame.next,
+                _ => matches!(step, Step::Boundary | Step::Line(_)),
+            })
+        };
+        !self.bash.is_interactive()
+            && self.bash.traps.is_empty()
+            && self.bash.readers.is_empty()
+            && self.bash.frames.iter().all(is_finished)
     }
 
     pub(crate) fn mark_pipe_status_approximate(&mut self) {
@@ -128,69 +110,41 @@ impl Shell {
         std::mem::take(&mut self.bash.process.was_interrupted)
     }
 
-    /// Records that `child` exited while this shell's output was a pipe. Returns `true` if `SIGPIPE`
-    /// killed it. Built-ins such as `echo` run as children here, but their signal belongs to the shell.
-    pub(crate) fn record_piped_child(&mut self, child: &PipedChild, console: &mut Console) -> bool {
+    /// Returns `true` if the shell's child program `name` was started as a built-in, not by its path.
+    pub(crate) fn is_running_built_in(&self, name: &str) -> bool {
         let command = self.bash.frames.last().and_then(Frame::last_command);
         let has_path = command
             .and_then(|it| it.words.first())
             .is_some_and(|word| word.contains('/'));
-        let is_built_in = child.is_direct && !has_path && Self::is_shell_built_in(child.name);
-        let has_failed_write = child.shares_output && child.has_failed_write;
-        let status_matters = !self.runs_one_program() || self.has_pipefail();
+        !has_path && Self::is_shell_built_in(name)
+    }
 
-        if has_failed_write && !is_built_in && self.ignores_broken_pipe() {
+    pub(crate) fn receive_sigpipe(&mut self) {
+        self.bash.process.has_broken_pipe = true;
+    }
+
+    /// Shows a warning if a real child of this shell would get a write error instead of `SIGPIPE`.
+    pub(crate) fn warn_about_ignored_sigpipe(&self, console: &mut Console) {
+        if self.ignores_broken_pipe() {
             warn("the PIPE trap", console);
         }
-
-        let process = &mut self.bash.process;
-        // An earlier `sleep` doesn't matter if the pipe is still open.
-        if child.shares_output && !child.has_failed_write {
-            process.quick_writes_left = None;
-        }
-        if child.name == "sleep" {
-            process.quick_writes_left = Some(0);
-        } else if !is_built_in {
-            process.has_waited |= status_matters;
-            return has_failed_write && !process.ignore_failed_write(console);
-        } else if has_failed_write {
-            process.has_broken_pipe = true;
-        } else if child.shares_output && matches!(child.name, "echo" | "printf") {
-            process.has_waited = false;
-        }
-        false
     }
 
-    /// Acts on any signal that arrived while the children, which exited with `status`, were running.
-    pub(super) fn handle_signals(&mut self, status: i32, context: &mut ProgramContext) {
-        let has_broken_pipe = std::mem::take(&mut self.bash.process.has_broken_pipe);
-        if context.was_interrupted {
-            self.interrupt_after_children(status, context);
-        } else if has_broken_pipe {
-            self.handle_broken_pipe(context);
-        }
-    }
-
-    /// Handles a write to a closed pipe by a built-in that runs inside the shell, such as `declare`.
-    /// If the pipe is full instead, the scheduler ends the shell.
+    /// Handles `SIGPIPE` if one of the shell's built-ins has written to a closed pipe.
     pub(super) fn handle_failed_write(&mut self, context: &mut ProgramContext) {
-        if context.broken_pipe
-            && context.launch.is_none()
-            && !self.bash.is_interactive()
-            && matches!(context.streams.output, Sink::Pipe(pipe) if !context.pipes.is_full(pipe))
-        {
-            context.broken_pipe = false;
-            self.handle_broken_pipe(context);
-        }
-    }
-
-    fn handle_broken_pipe(&mut self, context: &mut ProgramContext) {
-        if self.bash.process.ignore_failed_write(context.console) {
+        self.bash.process.has_broken_pipe |= std::mem::take(&mut context.broken_pipe);
+        if context.launch.is_some() || !std::mem::take(&mut self.bash.process.has_broken_pipe) {
             return;
         }
         if self.bash.traps.contains_key("SIGPIPE") || self.ignores_broken_pipe() {
             warn("the PIPE trap", context.console);
             self.status = 1;
+        } else if self.bash.is_interactive() {
+            warn(
+                "how a closed pipe can end an interactive shell",
+                context.console,
+            );
+            self.abort(BROKEN_PIPE, context);
         } else {
             self.exit_on_signal(BROKEN_PIPE, context);
         }

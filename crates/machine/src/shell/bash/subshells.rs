@@ -161,7 +161,7 @@ impl Shell {
                 ..context.streams.clone()
             };
             if index + 1 < count {
-                let pipe = context.pipes.open(Vec::new());
+                let pipe = context.pipes.open_pipeline();
                 streams.output = Sink::Pipe(pipe);
                 input = Source::Pipe(pipe);
             }

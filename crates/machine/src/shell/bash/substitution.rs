@@ -26,7 +26,7 @@ use crate::kernel::{
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PendingReader {
     /// The command, until it has started.
-    script: Option<Script>,
+    pub script: Option<Script>,
     pub pipe: PipeId,
     /// The streams that the command inherits.
     pub streams: Streams,
@@ -130,7 +130,7 @@ impl Shell {
             Ok(script) => script,
             Err(halt) => return self.handle_halt(halt, context),
         };
-        let pipe = context.pipes.open(Vec::new());
+        let pipe = context.pipes.open_pipeline();
         self.bash.substitutions.push(context.pipes.path_for(pipe));
         self.bash.readers.push(PendingReader {
             script: Some(script),

@@ -12,10 +12,7 @@ use super::{
     flags::Flags,
 };
 use crate::{
-    kernel::{
-        context::ProgramContext,
-        streams::{Sink, Source},
-    },
+    kernel::{context::ProgramContext, streams::Source},
     shell::{
         Shell,
         bash::{
@@ -298,7 +295,6 @@ impl Shell {
 
         self.bash.pending_read = Some(read);
         if !is_complete && !is_closed {
-            self.bash.process.has_waited |= matches!(context.streams.output, Sink::Pipe(_));
             return Flow::Wait;
         }
         self.finish_read(is_complete, context);
@@ -318,7 +314,7 @@ impl Shell {
         read.prompt.clear();
         if let Some(used) = read.request.feed(input) {
             if let Source::Pipe(pipe) = context.streams.input {
-                context.pipes.write(pipe, &input[used..]);
+                context.pipes.put_back(pipe, &input[used..]);
             }
             self.finish_read(true, context);
         }

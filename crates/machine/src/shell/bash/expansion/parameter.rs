@@ -348,7 +348,7 @@ impl Expander<'_, '_> {
                 return Err(Halt::Unsupported(format!("the ${name} variable")));
             }
             if name == "PIPESTATUS" && self.shell.bash.is_pipe_status_approximate {
-                self.warn("PIPESTATUS after this error");
+                self.warn("PIPESTATUS after this command");
             } else if name == "PPID" && self.shell.bash.process.has_subshell_parent {
                 self.warn("$PPID in a script that a subshell started");
             }

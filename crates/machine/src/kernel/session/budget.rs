@@ -1,0 +1,62 @@
+//! Limits how much work a session does before it yields to the front end.
+//!
+//! A recorded attempt includes each time that the front end resumed the session. If a command needs
+//! more of those than it did when it was recorded, the replay loses the line that was typed next.
+
+use dojo_base::console::Console;
+
+use super::{Session, scheduler::Action};
+use crate::kernel::process::Process;
+
+/// Once this many bytes are waiting to be displayed, a pipeline gets only the usual few turns.
+const PRINTED_BYTES_MAX: usize = 8 << 10;
+
+/// How many more steps of each kind the session can take.
+pub struct Budget {
+    events: usize,
+    /// Batches of work by a busy program. There are few, because each one can print a lot.
+    turns: usize,
+    /// Batches that a program such as `yes` writes to a pipeline. It takes dozens to fill a pipe.
+    piped_turns: usize,
+    /// Steps that only move existing output along.
+    transfers: usize,
+}
+
+impl Budget {
+    pub const FULL: Self = Self {
+        events: 256,
+        turns: 6,
+        piped_turns: 256,
+        transfers: 2048,
+    };
+
+    pub fn is_spent(&self) -> bool {
+        [self.events, self.turns, self.piped_turns, self.transfers].contains(&0)
+    }
+
+    /// Deducts one step. The budget must not be spent.
+    pub fn charge(
+        &mut self,
+        action: Action,
+        process: &Process,
+        session: &Session,
+        console: &Console,
+    ) {
+        let remaining = match action {
+            Action::Turn | Action::Refill if is_filling_pipe(process, session, console) => {
+                &mut self.piped_turns
+            }
+            Action::Turn | Action::Refill => &mut self.turns,
+            Action::DeliverPending if process.is_exiting() => &mut self.transfers,
+            Action::ReadBytes if process.program.as_shell().is_none() => &mut self.transfers,
+            _ => &mut self.events,
+        };
+        *remaining -= 1;
+    }
+}
+
+fn is_filling_pipe(process: &Process, session: &Session, console: &Console) -> bool {
+    session.pipes.feeds_pipeline(&process.streams)
+        && !process.has_side_effects()
+        && console.printed_len() < PRINTED_BYTES_MAX
+}
