@@ -150,6 +150,13 @@ fn approximated_file_access_runs_with_a_warning() {
         ("ls -d /var/log 2> f", "fully simulate /var/log,"),
         ("cat /proc/version 2> f", "fully simulate /proc,"),
         ("trap '' PIPE; { sleep 1; seq 1; } | true", "the PIPE trap"),
+        ("/var/tmp/x.sh", "fully simulate /var/tmp,"),
+        ("sudo /var/tmp/x.sh", "fully simulate /var/tmp,"),
+        ("find /var/tmp", "fully simulate /var/tmp,"),
+        ("touch f; cp f /var/tmp/", "fully simulate /var/tmp,"),
+        ("touch /var/tmp/f", "fully simulate /var/tmp,"),
+        (": | tee /var/tmp/f", "fully simulate /var/tmp,"),
+        ("mktemp -p /var/tmp", "fully simulate /var/tmp,"),
         ("[ -d /dev/shm ]", "fully simulate /dev/shm"),
     ] {
         assert_warns(BASH_5, command, expected);

@@ -119,6 +119,9 @@ pub fn start(
         Err(LaunchError::Unsupported(part)) => context.report_unsupported(&part.describe(name)),
         Err(LaunchError::OtherMachine) => context.report_other_machine(name),
         Err(error) => {
+            if error == LaunchError::File(FileError::Missing) {
+                context.report_missing_system_path(name);
+            }
             context.print_error_line(&format_error(name, error));
             context.report_rejection(name, error.reason());
             error.status()

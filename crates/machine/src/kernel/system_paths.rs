@@ -69,6 +69,9 @@ impl ProgramContext<'_> {
     /// Shows a notice if `path` is in a standard directory that only a real machine has. The caller
     /// must rule out devices and standard programs, which work without an entry.
     pub(crate) fn report_missing_system_path(&mut self, path: &str) {
+        if self.flavour() == Flavour::Windows {
+            return;
+        }
         let files = self.files();
         let resolved = self.resolve(path);
         let missing = SYSTEM_PATHS.split(' ').rfind(|name| {

@@ -146,6 +146,7 @@ impl Find {
             roots
         };
         for root in roots {
+            context.report_missing_system_path(root);
             for found in walk_tree(root, parser.max_depth, context) {
                 let exists = found.error.is_none() || context.find(&found.path).is_ok();
                 self.pending.push_back(File {

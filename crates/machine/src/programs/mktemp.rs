@@ -74,6 +74,7 @@ impl SimpleProgram for Mktemp {
                 "file"
             };
             let template = format!("{prefix}{template}{suffix}");
+            context.report_missing_system_path(&template);
             let reason = wording::linux_error(error);
             context.print_error_line(&format!(
                 "mktemp: failed to create {kind} via template ‘{template}’: {reason}"

@@ -42,6 +42,7 @@ impl Filter for Tee {
                 Err(error) => {
                     context
                         .print_error_line(&format!("tee: {file}: {}", wording::linux_error(error)));
+                    context.report_missing_system_path(file);
                     self.has_failed = true;
                 }
             }

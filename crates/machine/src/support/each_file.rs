@@ -126,6 +126,7 @@ impl<W: FileOperation> EachFile<W> {
                 context.print_error_line(&format!("{}: {message}", W::NAME));
                 context.report_rejection(W::NAME, W::REJECTION_REASON);
             }
+            context.report_missing_system_path(&file);
             self.status = 1;
         }
     }

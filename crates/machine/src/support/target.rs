@@ -43,6 +43,9 @@ impl Target {
         let Some(path) = target_option.or_else(|| sources.pop()) else {
             return Err(report_missing_operand(program, "file operand", context));
         };
+        if context.device(&path).is_none() {
+            context.report_missing_system_path(&path);
+        }
         if sources.is_empty() {
             let operand = if has_target_option {
                 "file operand".to_owned()

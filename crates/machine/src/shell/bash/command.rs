@@ -274,7 +274,10 @@ impl Shell {
                 "command not found"
             }
             LaunchError::InvalidFormat => "cannot execute binary file",
-            LaunchError::File(error) => wording::linux_error(error),
+            LaunchError::File(error) => {
+                context.report_missing_system_path(path);
+                wording::linux_error(error)
+            }
         };
         self.print_error(&format!("{path}: {message}"), context);
         self.reject(name, error.reason(), error.status(), context);
