@@ -348,3 +348,11 @@ fn an_open_output_file_is_remembered_after_a_reload() {
     let output = run(BASH_5, "{ sleep 1; echo a >> f; } > f", true);
     assert!(output.contains("same output file twice"), "{output}");
 }
+
+#[test]
+fn su_passes_a_later_dash_to_its_command() {
+    assert_eq!(
+        run(BASH_5, "sudo su - root -c 'echo $1 $PWD' name -", true),
+        "- /root\n"
+    );
+}

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    files::Entry,
     kernel::context::ProgramContext,
     support::{
         each_file::{FileOperation, report_missing_operand},
@@ -76,7 +77,9 @@ impl Mkdir {
         let fail = |reason| Err(format_error(name, reason));
 
         let files = context.files_mut();
-        if files.check_can_enter(&path, &user).is_ok() && self.with_parents {
+        let is_directory =
+            path.components().is_empty() || files.find(&path, &user).is_ok_and(Entry::is_directory);
+        if is_directory && self.with_parents {
             return Ok(());
         }
         if files.find(&path, &user).is_ok() || path.components().is_empty() {

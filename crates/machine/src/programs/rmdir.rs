@@ -52,6 +52,10 @@ impl FileOperation for Rmdir {
                 return Err(format!("failed to remove ‘{name}’: Invalid argument"));
             }
 
+            if name.rsplit('/').next() == Some("..") {
+                return Err(format!("failed to remove ‘{name}’: Directory not empty"));
+            }
+
             let path = context.resolve(name);
             let user = context.user.clone();
             let result = match context.find(name) {

@@ -55,10 +55,10 @@ fn start(arguments: &[String], context: &mut ProgramContext) -> Outcome {
         Err(status) => return Outcome::Exited(status),
     };
 
-    // A lone `-` means the same as `-l`.
-    let (dashes, names): (Vec<&String>, Vec<&String>) =
-        options.operands.iter().partition(|operand| *operand == "-");
-    let is_login = options.has('l') || !dashes.is_empty();
+    // A `-` before the username means the same as `-l`.
+    let has_dash = options.operands.first().is_some_and(|first| first == "-");
+    let names = &options.operands[usize::from(has_dash)..];
+    let is_login = options.has('l') || has_dash;
     let user = names.first().map_or("root", |name| name).to_owned();
     if context.uid_of(&user).is_none() {
         context.print_error_line(&format!("su: user {user} does not exist"));
@@ -76,14 +76,14 @@ fn start(arguments: &[String], context: &mut ProgramContext) -> Outcome {
         context.directory = context.machine().home_of(&user);
     }
     // The operands after the username become `$0`, `$1`, and so on.
-    let mut arguments = names.into_iter().skip(1);
+    let mut arguments = names.iter().skip(1);
     let name = arguments.next().map(String::as_str);
     let shell = match options.get('c') {
         Some(command) => {
             let default_name = if is_login { Shell::LOGIN_NAME } else { "bash" };
             Shell::for_command_string(name.unwrap_or(default_name), command, context)
         }
-        None if name.is_some() => {
+        None if name.is_some_and(|name| name != "-") => {
             return Outcome::Exited(context.report_unsupported("su with a script but no -c"));
         }
         None if is_login => Shell::user_login(context),
