@@ -66,6 +66,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("bash-delayed-pipe", &["kim"], "a 1 kim\n"),
     ("bash-blocked-pipe", &["kim"], "69894\nkim\ngot kim\n"),
     ("bash-abandoned-pipe", &["kim"], "kim 141\n"),
+    ("bash-streaming-filters", &["kim"], "matches\nb\nkim\n"),
     ("bash-child-script", &["kim"], "kim\n1\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (
@@ -415,10 +416,14 @@ fn find_lost_value(old: &Value, new: &Value, path: &str) -> Option<String> {
                 // The current format stores these with each process instead of with the shell.
                 None if name == "program_user" || name == "was_interrupted" => None,
                 // A shell's process state isn't saved if all of its remaining fields are defaults.
-None if name == "process" => {
-let defaults = json!({"ids": null, "has_subshell_parent": false, "has_broken_pipe": false});
-find_lost_value(value, &defaults, &format!("{path}/{name}"))
-}
+                None if name == "process" => {
+                    let defaults = json!({
+                        "ids": null,
+                        "has_subshell_parent": false,
+                        "has_broken_pipe": false,
+                    });
+                    find_lost_value(value, &defaults, &format!("{path}/{name}"))
+                }
                 // The current format stores an optional `-2fa` path instead of this flag.
                 None if name == "two_factor" && *value == Value::Bool(false) => None,
                 // This flag only triggered a warning about behavior that's now simulated.

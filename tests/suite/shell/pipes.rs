@@ -17,6 +17,10 @@ fn a_race_that_could_change_the_result_shows_a_warning() {
         "(echo a; x=$(seq 2); echo b; touch x) | cat | grep -q a",
         "(seq 20000; echo z; touch x) | grep -q 1",
         "seq 20000 | tee log | sleep 1",
+        "seq 5 | while read x; do echo $x >> f; echo $x; done | grep -q 1",
+        "while :; do printf '%99s\\n' a; done | grep a | grep -q a",
+        "set -o pipefail; seq 17000 > f; cat f | grep -q 1",
+        "set -o pipefail; for i in 1 2; do seq 5000 | grep -q 1; sleep 1; done",
         "seq 5000 | tee log | grep -q 1",
         "seq 5000 | tee >(grep -q 1) > log",
         "set -o pipefail; seq 5000 | grep -q 1",
@@ -32,6 +36,11 @@ fn a_harmless_race_shows_no_warning() {
     for command in [
         "seq 5000 | grep -q 1",
         "f() { seq 5000; }; f | grep -q 1",
+        "timeout 5 seq 5000 | grep -q 1",
+        "for i in $(seq 5); do echo $i; done | grep -q 1",
+        "seq 5 | while IFS= read -r x; do echo $x; done | grep -q 1",
+        "bash -c 'echo 1; echo 2; echo 3' | grep -q 1",
+        "set -E; trap 'touch x' ERR; yes | grep -q y",
         "sudo seq 5000 | cat | grep -q 1",
         "set -o pipefail; echo a | true",
     ] {
@@ -41,7 +50,7 @@ fn a_harmless_race_shows_no_warning() {
 
 #[test]
 fn a_long_loop_into_a_closed_pipe_stops_with_a_warning() {
-    for writer in ["while :", "for i in {1..300}"] {
+    for writer in ["while :", "for i in {1..400}"] {
         let script = format!("{writer}; do echo ok; done | head -1");
         assert_runs_with_warning(BASH_5, &script, RACE);
     }
@@ -49,7 +58,7 @@ fn a_long_loop_into_a_closed_pipe_stops_with_a_warning() {
 
 #[test]
 fn a_nested_writer_does_not_keep_its_reader_from_running() {
-    let body = r#"while :; do printf "ok\n%999s"; done"#;
+    let body = r#"while :; do printf "ok\n%999s"; : > x; done"#;
     for writer in [format!("({body})"), format!("bash -c '{body}'")] {
         assert_runs_with_warning(BASH_5, &format!("{writer} | head -1"), RACE);
     }
@@ -79,7 +88,12 @@ fn ctrl_c_discards_buffered_output_and_says_so() {
     let mut terminal = Terminal::sandbox(BASH_5);
     terminal.play(&["grep a > f", "a", "^C", "wc -c f"]);
     assert!(terminal.screen.contains("\n0 f\n"), "{}", terminal.screen);
-    assert!(terminal.notices.concat().contains("output from grep"));
+    assert!(
+        terminal
+            .notices
+            .concat()
+            .contains("discarded buffered output")
+    );
 }
 
 #[test]
@@ -115,4 +129,24 @@ fn common_pipelines_finish_without_yielding() {
         let effects = lab.apply(lab.world().clock, FIRST_TERMINAL, Input::Line(line.into()));
         assert!(matches!(effects.last(), Some(Effect::Prompt(_))), "{line}");
     }
+}
+
+#[test]
+fn a_signal_that_might_belong_to_a_child_shows_a_warning() {
+    for command in ["missing", "cat < missing", "e=/bin/echo; $e"] {
+        let line = format!("(sleep 1; {command}) 2>&1 | true; echo ok");
+        assert_runs_with_warning(BASH_5, &line, "a closed pipe");
+    }
+}
+
+#[test]
+fn prompts_for_piped_answers_stay_out_of_the_output() {
+    let lines = [
+        "yes '' | openssl req -new -newkey rsa:1024 -nodes -keyout k > csr",
+        "head -1 csr",
+    ];
+    assert_eq!(
+        last_output(&mut Terminal::sandbox(BASH_5), &lines),
+        "-----BEGIN CERTIFICATE REQUEST-----\n"
+    );
 }

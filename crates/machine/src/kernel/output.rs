@@ -10,7 +10,7 @@ use super::{
 use crate::{files::FileError, system::flavour::Flavour};
 
 /// Buffered output is written in multiples of this many bytes.
-const BLOCK_SIZE: usize = 4096;
+pub(super) const BLOCK_SIZE: usize = 4096;
 
 /// A process's unfinished writes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -144,7 +144,7 @@ impl ProgramContext<'_> {
         if bytes.is_empty() {
             return;
         }
-        if self.pipes.is_full(pipe) && !self.broken_pipe {
+        if self.pipes.exceeds_limit(pipe) && !self.broken_pipe {
             let limit = PIPE_MAX >> 20;
             self.console.notice(format!(
                 "{SIMULATOR} stopped a program because more than {limit} MiB of its output was \

@@ -22,6 +22,9 @@ pub const INTERRUPTED: i32 = 130;
 /// The exit status of a program that writes to a closed pipe (128 + `SIGPIPE`).
 pub(crate) const BROKEN_PIPE: i32 = 141;
 
+/// How many bytes most programs read at a time, like C's `BUFSIZ`.
+pub(crate) const READ_SIZE: usize = 8 << 10;
+
 /// The read-only context that a program receives when the session queries it between events.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
@@ -67,6 +70,16 @@ pub trait Interactive {
     /// Returns `false` if all that's left for the program to do is write to standard output.
     fn has_side_effects(&self) -> bool {
         true
+    }
+
+    /// Returns the most that the program takes from a pipeline at once, given the `unread` bytes.
+    fn read_size(&self, _unread: &[u8]) -> usize {
+        READ_SIZE
+    }
+
+    /// Returns `true` if the Linux program writes its prompts to standard error.
+    fn prompts_on_stderr(&self) -> bool {
+        false
     }
 
     /// Returns the kind of input the current prompt expects, or `None` if there's no prompt.

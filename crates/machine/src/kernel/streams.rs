@@ -117,10 +117,7 @@ impl Pipe {
 pub(super) const PIPE_MAX: usize = 8 << 20;
 
 /// How many bytes a Linux pipe holds before its writer has to wait.
-const PIPE_CAPACITY: usize = 64 << 10;
-
-/// How many bytes a program in a pipeline reads at a time, like C's `BUFSIZ`.
-const READ_SIZE: usize = 8 << 10;
+pub(crate) const PIPE_CAPACITY: usize = 64 << 10;
 
 /// The number of 32-byte blocks that each refill adds to a pipe that emulates `/dev/urandom`.
 const RANDOM_BLOCKS: usize = 64;
@@ -146,7 +143,7 @@ pub(super) fn chunk_end(bytes: &[u8], limit: usize) -> usize {
     if bytes.len() <= limit {
         return bytes.len();
     }
-    (limit.saturating_sub(3)..=limit)
+    (limit.saturating_sub(3).max(1)..=limit)
         .rfind(|end| !matches!(bytes[*end], 0x80..=0xbf))
         .unwrap_or(limit)
 }
@@ -286,8 +283,8 @@ impl Pipes {
         }
     }
 
-    /// Returns `true` if `pipe` still has a reader but can't hold any more bytes.
-    pub fn is_full(&self, pipe: PipeId) -> bool {
+    /// Returns `true` if `pipe` has passed the simulator's memory limit, [`PIPE_MAX`].
+    pub fn exceeds_limit(&self, pipe: PipeId) -> bool {
         self.open
             .get(&pipe)
             .is_some_and(|buffer| buffer.unread().len() > PIPE_MAX)
@@ -306,12 +303,19 @@ impl Pipes {
             .unwrap_or_default()
     }
 
-    /// Consumes and returns up to [`READ_SIZE`] bytes.
-    pub(super) fn take_chunk(&mut self, pipe: PipeId) -> Vec<u8> {
+    /// Consumes and returns up to `limit` bytes.
+    pub(super) fn take_chunk(&mut self, pipe: PipeId, limit: usize) -> Vec<u8> {
         self.open
             .get_mut(&pipe)
-            .map(|buffer| buffer.take(chunk_end(buffer.unread(), READ_SIZE)))
+            .map(|buffer| buffer.take(chunk_end(buffer.unread(), limit)))
             .unwrap_or_default()
+    }
+
+    /// Drops the part of a blocked write that didn't fit in `pipe`.
+    pub(super) fn cancel_write(&mut self, pipe: PipeId) {
+        if let Some(buffer) = self.open.get_mut(&pipe) {
+            buffer.bytes.truncate(buffer.read_offset + PIPE_CAPACITY);
+        }
     }
 
     /// Returns bytes that a reader didn't need to the front of `pipe`.

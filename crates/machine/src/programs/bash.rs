@@ -37,7 +37,11 @@ pub struct Bash {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sh(Bash);
 
-impl Interactive for Sh {}
+impl Interactive for Sh {
+    fn has_side_effects(&self) -> bool {
+        false
+    }
+}
 
 impl Run for Sh {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
@@ -62,7 +66,11 @@ const UNSIMULATED_OPTIONS: &[&str] = &[
 
 const MAX_SCRIPT_BYTES: usize = 1 << 24;
 
-impl Interactive for Bash {}
+impl Interactive for Bash {
+    fn has_side_effects(&self) -> bool {
+        false
+    }
+}
 
 impl Run for Bash {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    kernel::context::ProgramContext,
+    kernel::{context::ProgramContext, streams::PIPE_CAPACITY},
     support::{
         filter::{Filter, Wants},
         options::{flag, parse},
@@ -65,6 +65,10 @@ impl Filter for Cat {
         self.shows_tabs = has_any("AtT");
         self.shows_nonprinting = has_any("Aetv");
         Ok(options.operands)
+    }
+
+    fn read_size(&self, _unread: &[u8]) -> usize {
+        PIPE_CAPACITY
     }
 
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     files::FileError,
-    kernel::{context::ProgramContext, launch, run::SimpleProgram},
+    kernel::{context::ProgramContext, launch, run::SimpleProgram, streams::PIPE_CAPACITY},
     shell::Pattern,
     support::{
         expression::{PatternError, Syntax, any_of, compile, translate},
@@ -105,6 +105,8 @@ struct FileState {
     /// The line number of the last line printed from this file, or 0 if there isn't one.
     #[serde(rename = "shown")]
     last_printed_line: usize,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_binary: bool,
 }
 
 impl Filter for Grep {
@@ -174,18 +176,22 @@ impl Filter for Grep {
         };
     }
 
+    fn read_size(&self, _unread: &[u8]) -> usize {
+        PIPE_CAPACITY
+    }
+
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         // `start` validated the patterns, so compiling fails only if the saved state is corrupt.
         let Ok(regex) = compile(&self.regex_source, self.ignores_case) else {
             return Wants::Nothing;
         };
 
-        let is_binary = !self.treats_binary_as_text && bytes.contains(&0);
+        self.file.is_binary |= !self.treats_binary_as_text && bytes.contains(&0);
         let mut output = Vec::new();
         let mut wants = Wants::MoreInput;
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = line.strip_suffix(b"\n").unwrap_or(line);
-            wants = self.process_line(line, &regex, is_binary, &mut output);
+            wants = self.process_line(line, &regex, self.file.is_binary, &mut output);
             if wants != Wants::MoreInput {
                 break;
             }

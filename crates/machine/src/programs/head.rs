@@ -42,6 +42,11 @@ impl Filter for Head {
     ) -> Result<Vec<String>, i32> {
         let (range, options) = HeadTailRange::parse(Self::NAME, arguments, &[], "z", context)?;
         self.range = range;
+        // With nothing to print, `head` doesn't wait for input.
+        if self.range.count == 0 && self.range.sign != Some('-') && options.operands.is_empty() {
+            self.range.print_header(None, context);
+            return Err(0);
+        }
         Ok(options.operands)
     }
 

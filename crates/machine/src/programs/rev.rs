@@ -17,6 +17,7 @@ pub struct Rev;
 
 impl Filter for Rev {
     const NAME: &'static str = "rev";
+    const FLUSHES_ON_ERROR: bool = false;
 
     fn start(
         &mut self,

@@ -41,6 +41,7 @@ impl<const BITS: usize> Filter for Sum<BITS> {
     } else {
         "sha256sum"
     };
+    const BUFFERS_OUTPUT: bool = false;
     const BY_LINES: bool = false;
 
     fn start(

@@ -23,6 +23,7 @@ pub struct Tac {
 
 impl Filter for Tac {
     const NAME: &'static str = "tac";
+    const FLUSHES_ON_ERROR: bool = false;
 
     fn start(
         &mut self,

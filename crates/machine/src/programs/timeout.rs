@@ -35,6 +35,10 @@ const INTERRUPT_NOTICE: &str = "On a real machine, Ctrl-C stops timeout only whe
     prompt. Inside a script, its command keeps running.";
 
 impl Interactive for Timeout {
+    fn has_side_effects(&self) -> bool {
+        false
+    }
+
     fn deadline(&self) -> Option<LabTime> {
         Some(self.until)
     }

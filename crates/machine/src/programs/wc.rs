@@ -39,6 +39,7 @@ pub struct Wc {
 
 impl Filter for Wc {
     const NAME: &'static str = "wc";
+    const BUFFERS_OUTPUT: bool = false;
     const OPENS_DIRECTORIES: bool = true;
 
     fn start(

@@ -85,7 +85,7 @@ pub const CMD: ProgramCode = ProgramCode::shell(Flavour::Windows, cmd::handle);
 
 impl Interactive for Shell {
     fn has_side_effects(&self) -> bool {
-        !self.is_running_last_command()
+        !self.only_prints()
     }
 
     fn waiting(&self, view: View) -> Waiting {

@@ -74,6 +74,10 @@ pub struct EachFile<W> {
 }
 
 impl<W> Interactive for EachFile<W> {
+    fn prompts_on_stderr(&self) -> bool {
+        true
+    }
+
     fn waiting(&self, _view: View) -> Waiting {
         Waiting::Line(Prompt::answer(&*self.question))
     }

@@ -14,7 +14,7 @@ use crate::{
     files::FileError,
     kernel::{
         context::ProgramContext,
-        run::{INTERRUPTED, Interactive, Run},
+        run::{INTERRUPTED, Interactive, READ_SIZE, Run},
         streams::Source,
     },
 };
@@ -101,6 +101,9 @@ pub trait Filter {
     /// Whether the real program writes to pipes and files in blocks.
     const BUFFERS_OUTPUT: bool = true;
 
+    /// Whether the real program flushes its output before it reports an unreadable file.
+    const FLUSHES_ON_ERROR: bool = true;
+
     /// Whether the program writes to files in addition to standard output.
     const WRITES_FILES: bool = false;
 
@@ -119,6 +122,11 @@ pub trait Filter {
     /// bytes through unchanged.
     fn decodes_input(&self) -> bool {
         false
+    }
+
+    /// See [`Interactive::read_size`].
+    fn read_size(&self, _unread: &[u8]) -> usize {
+        READ_SIZE
     }
 
     /// Called at the start of each input. `file` is `None` for standard input.
@@ -171,6 +179,10 @@ pub struct FilterProgram<F> {
 }
 
 impl<F: Filter> Interactive for FilterProgram<F> {
+    fn read_size(&self, unread: &[u8]) -> usize {
+        self.filter.read_size(unread)
+    }
+
     fn has_side_effects(&self) -> bool {
         F::WRITES_FILES
     }
@@ -298,7 +310,10 @@ impl<F: Filter> FilterProgram<F> {
 
         let (message, status) = self.filter.read_error(file, error);
         if !message.is_empty() {
-            context.print_error_line(&format!("{}: {message}", F::NAME));
+            if F::FLUSHES_ON_ERROR {
+                context.flush();
+            }
+            context.write_error(&format!("{}: {message}\n", F::NAME));
         }
         self.error_status = status;
         self.filter.skip_input();

@@ -8,7 +8,7 @@ use dojo_base::console::Console;
 use super::{Session, scheduler::Action};
 use crate::kernel::process::Process;
 
-/// Once this many bytes are waiting to be displayed, a pipeline gets only the usual few turns.
+/// Once this many bytes are waiting to be displayed, piped turns count as regular turns.
 const PRINTED_BYTES_MAX: usize = 8 << 10;
 
 /// How many more steps of each kind the session can take.
@@ -49,6 +49,7 @@ impl Budget {
             Action::Turn | Action::Refill => &mut self.turns,
             Action::DeliverPending if process.is_exiting() => &mut self.transfers,
             Action::ReadBytes if process.program.as_shell().is_none() => &mut self.transfers,
+            Action::FinishWrite => &mut self.transfers,
             _ => &mut self.events,
         };
         *remaining -= 1;
@@ -57,6 +58,7 @@ impl Budget {
 
 fn is_filling_pipe(process: &Process, session: &Session, console: &Console) -> bool {
     session.pipes.feeds_pipeline(&process.streams)
+        && process.program.as_shell().is_none()
         && !process.has_side_effects()
         && console.printed_len() < PRINTED_BYTES_MAX
 }

@@ -61,6 +61,8 @@ pub struct Session {
     shell_count: u32,
     /// Whether a script or program has caught Ctrl-C since the last line of input.
     has_trapped_interrupt: bool,
+    /// Whether a pipeline race has been reported since the last line of input.
+    has_reported_race: bool,
     has_listed_environment: bool,
     /// The [data derived from environment variables](World::variable_set) for a program that runs
     /// without a shell. The front end supplies it, so it isn't saved.
@@ -84,6 +86,8 @@ pub struct SavedSession<P = SavedProgram> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_trapped_interrupt: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_reported_race: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_listed_environment: bool,
 }
 
@@ -101,6 +105,7 @@ impl Serialize for Session {
             pipes: self.pipes.clone(),
             shell_count: NonZeroU32::new(self.shell_count),
             has_trapped_interrupt: self.has_trapped_interrupt,
+            has_reported_race: self.has_reported_race,
             has_listed_environment: self.has_listed_environment,
         };
         saved.serialize(serializer)
@@ -125,6 +130,7 @@ impl SavedSession {
             pipes: self.pipes,
             shell_count: self.shell_count.map_or(0, NonZeroU32::get),
             has_trapped_interrupt: self.has_trapped_interrupt,
+            has_reported_race: self.has_reported_race,
             has_listed_environment: self.has_listed_environment,
             derived: Value::Null,
         })
@@ -148,6 +154,7 @@ impl Session {
             pipes: Pipes::default(),
             shell_count: 0,
             has_trapped_interrupt: false,
+            has_reported_race: false,
             has_listed_environment: false,
             derived,
         }
@@ -226,6 +233,7 @@ impl Session {
     pub fn line(&mut self, line: &str, world: &mut dyn World, console: &mut Console) {
         let Some(id) = self.reader(world) else { return };
         self.has_trapped_interrupt = false;
+        self.has_reported_race = false;
         let event = match self.waiting_of(id, world) {
             Some(Waiting::Input) => Event::Bytes(format!("{line}\n").into_bytes()),
             _ => Event::Line(line.to_owned()),

@@ -11,11 +11,12 @@ use super::Session;
 use crate::{
     World,
     kernel::{
-        output::PendingOutput,
+        output::{BLOCK_SIZE, PendingOutput},
         process::{PendingEvent, Process, ProcessId},
         run::BROKEN_PIPE,
         streams::{PipeId, PipeRole, Sink, Source},
     },
+    shell::Shell,
 };
 
 /// Ends the grace period for a loop that would take too long to fill its pipe.
@@ -25,14 +26,9 @@ const EARLY_EXIT_NOTICE: &str = "A command exited before reading all of its inpu
     machine, timing determines how far the commands writing to it get before they stop with status 141.";
 
 impl Session {
-    /// Closes the pipes that are no longer needed, and updates the processes blocked on a write.
-    pub(super) fn update_pipes(&mut self, world: &dyn World, console: &mut Console) {
+    /// Closes the pipes that are no longer needed, and signals the writers blocked on them.
+    pub(super) fn update_pipes(&mut self, console: &mut Console) {
         for pipe in self.pipes.open_ids().collect::<Vec<_>>() {
-            if !self.pipes.blocks_writers(pipe) || self.awaits_end_of_line(pipe, world) {
-                for process in &mut self.processes.0 {
-                    process.output.blocked_on.retain(|it| *it != pipe);
-                }
-            }
             if !self.processes.has_reader(pipe) && !self.extend_grace_period(pipe) {
                 self.pipes.close(pipe);
             }
@@ -63,17 +59,44 @@ impl Session {
                 .get(id)
                 .is_some_and(|it| it.as_bash().is_none() && it.has_side_effects())
             {
-                console.notice_once(EARLY_EXIT_NOTICE);
+                self.report_race(console);
             }
             self.send_sigpipe(id, console);
         }
     }
 
-    /// Returns `true` if a pipe that has no reader should stay open for now.
+    pub(super) fn can_finish_write(&self, process: &Process, world: &dyn World) -> bool {
+        process
+            .output
+            .blocked_on
+            .iter()
+            .all(|pipe| !self.pipes.blocks_writers(*pipe) || self.awaits_end_of_line(*pipe, world))
+    }
+
+    pub(super) fn finish_write(&mut self, id: ProcessId, console: &mut Console) {
+        if let Some(index) = self.processes.index(id) {
+            for pipe in std::mem::take(&mut self.processes.0[index].output.blocked_on) {
+                self.record_write(pipe, console);
+            }
+        }
+    }
+
+    /// Discards the blocked writes of process `id` and its descendants, which are being stopped.
+    pub(super) fn cancel_writes(&mut self, id: ProcessId) {
+        for process in self.processes.iter() {
+            for pipe in &process.output.blocked_on {
+                if self.processes.lineage(process.id).any(|it| it.id == id) {
+                    self.pipes.cancel_write(*pipe);
+                }
+            }
+        }
+    }
+
+    /// Marks a pipe that has no reader as abandoned. Returns `false` if it should close now instead.
     fn extend_grace_period(&mut self, pipe: PipeId) -> bool {
         let late_writes = match self.pipes.role(pipe) {
             // Filling the pipe with random bytes would be slow, and would end the same way.
-            Some(PipeRole::Pipeline) if self.only_carries_random_bytes(pipe) => return false,
+            Some(PipeRole::Pipeline) if self.is_endless_random_stream(pipe) => return false,
             Some(PipeRole::Pipeline) => 0,
             Some(PipeRole::Abandoned { late_writes }) => late_writes,
             _ => return false,
@@ -85,15 +108,18 @@ impl Session {
             && self.processes.has_writer(pipe)
     }
 
-    fn only_carries_random_bytes(&self, pipe: PipeId) -> bool {
+    fn is_endless_random_stream(&self, pipe: PipeId) -> bool {
         let upstream = self.upstream_of(pipe);
-        upstream
-            .iter()
-            .all(|it| !it.has_side_effects() && !it.is_exiting())
-            && upstream.iter().any(|it| match it.streams.input {
-                Source::Pipe(input) => self.pipes.is_random(input),
-                Source::Terminal => false,
-            })
+        let is_endless = |process: &&Process| match process.streams.input {
+            Source::Pipe(input) => {
+                self.pipes.is_random(input) && matches!(process.program.name(), "cat" | "tr")
+            }
+            Source::Terminal => false,
+        };
+        upstream.iter().any(is_endless)
+            && upstream
+                .iter()
+                .all(|it| !it.has_side_effects() && !it.is_exiting())
     }
 
     /// Counts a write to `pipe` if it's late, and warns if a failure could have skipped other work.
@@ -101,17 +127,28 @@ impl Session {
         let Some(PipeRole::Abandoned { late_writes }) = self.pipes.role(pipe) else {
             return;
         };
-        if late_writes == 0
-            && self
-                .upstream_of(pipe)
-                .into_iter()
-                .any(Process::has_side_effects)
-        {
-            console.notice_once(EARLY_EXIT_NOTICE);
+        let upstream = self.upstream_of(pipe);
+        // Each block that a filter passes on can take a loop thousands of writes to produce.
+        let is_filtered_loop = self.pipes.unread(pipe).len() >= BLOCK_SIZE
+            && upstream
+                .iter()
+                .any(|it| !it.writes_to(pipe) && it.as_bash().is_some_and(Shell::has_running_loop));
+        let late_writes = if is_filtered_loop {
+            LATE_WRITES_MAX
+        } else {
+            late_writes.saturating_add(1)
+        };
+        if late_writes >= LATE_WRITES_MAX || upstream.into_iter().any(Process::has_side_effects) {
+            self.report_race(console);
         }
-        let late_writes = late_writes.saturating_add(1);
         self.pipes
             .set_role(pipe, PipeRole::Abandoned { late_writes });
+    }
+
+    fn report_race(&mut self, console: &mut Console) {
+        if !std::mem::replace(&mut self.has_reported_race, true) {
+            console.notice(EARLY_EXIT_NOTICE);
+        }
     }
 
     /// Returns the processes whose output reaches `pipe`, directly or through other processes.
@@ -154,7 +191,7 @@ impl Session {
         if status != BROKEN_PIPE && has_late_writes {
             shell.mark_pipe_status_approximate();
             if shell.has_pipefail() {
-                console.notice_once(EARLY_EXIT_NOTICE);
+                self.report_race(console);
             }
         }
     }
@@ -177,6 +214,7 @@ impl Session {
         if self.processes.is_built_in(id)
             && let Some(shell) = parent.and_then(|id| self.processes.bash_mut(id))
         {
+            shell.warn_about_expanded_built_in(console);
             shell.receive_sigpipe();
         } else if let Some(shell) = self.processes.shell_of(id) {
             shell.warn_about_ignored_sigpipe(console);

@@ -53,7 +53,7 @@ impl Session {
 
     /// Returns `true` if a real process would normally finish `action` before its reader reacts.
     fn is_quick(&self, process: &Process, action: Action) -> bool {
-        if matches!(action, Action::Turn | Action::Refill) {
+        if matches!(action, Action::Turn | Action::Refill | Action::FinishWrite) {
             return false;
         }
         let outputs: Vec<_> = self

@@ -36,6 +36,8 @@ const CANNOT_FORK: i32 = 254;
 pub(super) enum Action {
     /// Deliver the process's [`PendingEvent`].
     DeliverPending,
+    /// Complete a write that was waiting for room in a pipe.
+    FinishWrite,
     /// Deliver one line from the process's input pipe.
     ReadLine,
     /// Deliver unread bytes from the process's input pipe.
@@ -162,7 +164,9 @@ impl Session {
     /// Returns the action that lets a process make progress, or `None` if it's blocked.
     fn action_for(&self, process: &Process, world: &dyn World) -> Option<Action> {
         if process.output.is_blocked() {
-            return None;
+            return self
+                .can_finish_write(process, world)
+                .then_some(Action::FinishWrite);
         }
         if process.pending_event.is_some() {
             return Some(Action::DeliverPending);
@@ -235,10 +239,11 @@ impl Session {
                 });
                 return None;
             }
-            Action::ReadBytes if self.pipes.is_pipeline(pipe) || self.writes_to_pipeline(id) => {
-                Event::Bytes(self.pipes.take_chunk(pipe))
+            Action::FinishWrite => {
+                self.finish_write(id, console);
+                return None;
             }
-            Action::ReadBytes => Event::Bytes(self.pipes.take(pipe)),
+            Action::ReadBytes => Event::Bytes(self.read_bytes(index, pipe)),
             Action::EndInput => {
                 self.pipes.report_script_read(pipe, console);
                 Event::EndOfInput
@@ -247,7 +252,15 @@ impl Session {
                 // Print the prompt even though the input is piped. The input isn't echoed, so the
                 // program's next output appears on the same line as the prompt.
                 if let Some(Waiting::Line(prompt)) = self.waiting_of(id, world) {
-                    self.with_context(id, world, console, |_, context| context.print(&prompt.text));
+                    self.with_context(id, world, console, |program, context| {
+                        if program.interactive().prompts_on_stderr()
+                            && context.flavour() == Flavour::Linux
+                        {
+                            context.print_error(&prompt.text);
+                        } else {
+                            context.print(&prompt.text);
+                        }
+                    });
                 }
 
                 let line = self.pipes.take_line(pipe);
@@ -275,6 +288,22 @@ impl Session {
             }
         };
         Some(event)
+    }
+
+    /// Reads from `pipe` for the process at `index`. A file is read all at once, unless a closed pipe
+    /// could stop the reader partway through its work.
+    fn read_bytes(&mut self, index: usize, pipe: PipeId) -> Vec<u8> {
+        let process = &self.processes.0[index];
+        let can_stop_partway =
+            process.has_side_effects() && self.pipes.feeds_pipeline(&process.streams);
+        if !can_stop_partway && !self.pipes.is_pipeline(pipe) {
+            return self.pipes.take(pipe);
+        }
+        let limit = process
+            .program
+            .interactive()
+            .read_size(self.pipes.unread(pipe));
+        self.pipes.take_chunk(pipe, limit)
     }
 
     /// Delivers one event to a process, then starts any programs that the process requested.
@@ -316,7 +345,7 @@ impl Session {
             }
         } else {
             self.exit(id, status, world, console);
-            self.update_pipes(world, console);
+            self.update_pipes(console);
         }
     }
 
@@ -365,7 +394,7 @@ impl Session {
         if result.broken_pipe {
             self.send_sigpipe(id, console);
         }
-        self.update_pipes(world, console);
+        self.update_pipes(console);
     }
 
     fn writes_to_pipeline(&self, id: ProcessId) -> bool {
@@ -478,6 +507,7 @@ impl Session {
         console: &mut Console,
     ) {
         self.report_skipped_traps(id, console);
+        self.cancel_writes(id);
         let Some(process) = self.processes.remove(id) else {
             return;
         };

@@ -1,11 +1,13 @@
 //! Delivers Ctrl-C, and shows notices where other signals are only approximated.
 
-use dojo_base::{console::Console, program::Event};
+use dojo_base::{
+    console::Console,
+    program::{Event, Waiting},
+};
 
 use super::Session;
 use crate::{
     kernel::{
-        output::PendingOutput,
         process::{PendingEvent, Process, ProcessId},
         program::Program,
         run::INTERRUPTED,
@@ -26,7 +28,7 @@ impl Session {
 
         for id in ids {
             self.processes.interrupt_ancestors(id);
-            self.discard_pending_output(id, console);
+            self.discard_pending_output(id, world, console);
             if self.processes.get(id).is_some_and(Process::is_exiting) {
                 self.queue_event(id, PendingEvent::Exiting(INTERRUPTED));
             } else {
@@ -36,19 +38,19 @@ impl Session {
         self.run(world, console);
     }
 
-    fn discard_pending_output(&mut self, id: ProcessId, console: &mut Console) {
+    fn discard_pending_output(&mut self, id: ProcessId, world: &dyn World, console: &mut Console) {
+        let is_idle = self.waiting_of(id, world) == Some(Waiting::Input);
         let Some(index) = self.processes.index(id) else {
             return;
         };
-        let process = &mut self.processes.0[index];
-        if process.output.has_buffered_bytes() {
-            console.notice_once(format!(
-                "Ctrl-C discarded some output from {}. Like the real program, it writes to pipes \
-                 and files only when it has 4 KiB or finishes.",
-                process.program.name()
-            ));
+        let output = std::mem::take(&mut self.processes.0[index].output);
+        if is_idle && output.has_buffered_bytes() {
+            console.notice_once(
+                "Ctrl-C discarded buffered output, as it would on a real machine. Most programs \
+                 write to pipes and files in 4 KiB blocks unless you use an option such as \
+                 grep --line-buffered.",
+            );
         }
-        process.output = PendingOutput::default();
     }
 
     /// Keeps processes from catching the second Ctrl-C in a row. There's no job control, so the

@@ -103,6 +103,7 @@ pub struct Jq {
 
 impl Filter for Jq {
     const NAME: &'static str = "jq";
+    const FLUSHES_ON_ERROR: bool = false;
 
     fn start(
         &mut self,

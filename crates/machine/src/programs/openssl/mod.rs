@@ -97,6 +97,10 @@ pub struct Openssl {
 }
 
 impl Interactive for Openssl {
+    fn prompts_on_stderr(&self) -> bool {
+        true
+    }
+
     fn waiting(&self, _view: View) -> Waiting {
         match &self.progress.waits_for {
             None => Waiting::Turn,

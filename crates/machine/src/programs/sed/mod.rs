@@ -20,7 +20,7 @@ use self::script::{
 };
 use crate::{
     files::FileError,
-    kernel::context::ProgramContext,
+    kernel::{context::ProgramContext, run::READ_SIZE},
     support::{
         expression::compile,
         filter::{Filter, Wants},
@@ -85,6 +85,9 @@ pub struct Sed {
     #[serde(rename = "is_output_open")]
     output_lacks_newline: bool,
     status: i32,
+    /// Whether to read and write one line at a time (`-u`).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_unbuffered: bool,
 }
 
 /// The reason [`Sed::run_cycle`] stopped processing the current line.
@@ -99,6 +102,7 @@ enum CycleEnd {
 
 impl Filter for Sed {
     const NAME: &'static str = "sed";
+    const FLUSHES_ON_ERROR: bool = false;
 
     fn start(
         &mut self,
@@ -132,7 +136,8 @@ impl Filter for Sed {
             scripts.push(operands.remove(0));
         }
 
-        if options.has('u') {
+        self.is_unbuffered = options.has('u');
+        if self.is_unbuffered {
             context.disable_buffering();
         }
         self.is_quiet = options.has('n');
@@ -171,6 +176,13 @@ impl Filter for Sed {
 
     fn decodes_input(&self) -> bool {
         true
+    }
+
+    fn read_size(&self, unread: &[u8]) -> usize {
+        match unread.iter().position(|byte| *byte == b'\n') {
+            Some(end) if self.is_unbuffered => end + 1,
+            _ => READ_SIZE,
+        }
     }
 
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {

@@ -39,6 +39,7 @@ mod redirections;
 mod regex;
 mod script;
 mod script_file;
+mod side_effects;
 mod startup;
 mod subshells;
 mod substitution;
@@ -501,6 +502,10 @@ impl Shell {
     fn print_error(&self, message: &str, context: &mut ProgramContext) {
         let prefix = self.error_prefix(Version::of(context));
         context.print_error_line(&format!("{prefix}: {message}"));
+        // Real Bash prints some errors from a child process, which would get the signal instead.
+        if context.broken_pipe {
+            warn("writing an error to a closed pipe", context.console);
+        }
     }
 
     fn print_error_at(&self, line: usize, message: &str, context: &mut ProgramContext) {

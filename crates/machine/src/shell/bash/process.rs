@@ -84,20 +84,6 @@ impl Shell {
         self.bash.subshell_kind.is_some()
     }
 
-    /// Returns `true` if the shell will exit as soon as its current command does.
-    pub(crate) fn is_running_last_command(&self) -> bool {
-        let is_finished = |frame: &Frame| {
-            frame.script.iter().skip(frame.next).all(|step| match step {
-                Step::Jump(target) => *target >= frame.next,
-                _ => matches!(step, Step::Boundary | Step::Line(_)),
-            })
-        };
-        !self.bash.is_interactive()
-            && self.bash.traps.is_empty()
-            && self.bash.readers.is_empty()
-            && self.bash.frames.iter().all(is_finished)
-    }
-
     pub(crate) fn mark_pipe_status_approximate(&mut self) {
         self.bash.is_pipe_status_approximate = true;
     }
@@ -112,11 +98,22 @@ impl Shell {
 
     /// Returns `true` if the shell's child program `name` was started as a built-in, not by its path.
     pub(crate) fn is_running_built_in(&self, name: &str) -> bool {
+        !self.command_word().contains('/') && Self::is_shell_built_in(name)
+    }
+
+    /// Returns the first word of the running command, before expansion.
+    fn command_word(&self) -> &str {
         let command = self.bash.frames.last().and_then(Frame::last_command);
-        let has_path = command
+        command
             .and_then(|it| it.words.first())
-            .is_some_and(|word| word.contains('/'));
-        !has_path && Self::is_shell_built_in(name)
+            .map_or("", String::as_str)
+    }
+
+    /// Shows a warning if the built-in that got `SIGPIPE` could really be a path such as `/bin/echo`.
+    pub(crate) fn warn_about_expanded_built_in(&self, console: &mut Console) {
+        if self.command_word().contains(['$', '`']) {
+            warn("how a closed pipe stops this command", console);
+        }
     }
 
     pub(crate) fn receive_sigpipe(&mut self) {
