@@ -3,8 +3,8 @@
 //! A session acts as the operating system for its programs. It delivers events, starts child
 //! processes, moves bytes through pipes, serves file requests, and propagates exit statuses. This
 //! file handles input, [`scheduler`] runs the processes in the order that [`priority`] picks,
-//! [`pipelines`] handles full and closed pipes, [`signals`] delivers Ctrl-C, and [`status`] has the
-//! read-only queries.
+//! [`lifecycle`] starts and removes them, [`pipelines`] handles full and closed pipes, [`signals`]
+//! delivers Ctrl-C, and [`status`] has the read-only queries.
 //!
 //! After each input, the session runs until every program is idle or its [`budget`] is spent. If
 //! there's work left, it asks to be woken immediately, which gives the front end a chance to render
@@ -12,6 +12,7 @@
 
 mod budget;
 mod context;
+mod lifecycle;
 mod pipelines;
 mod priority;
 mod scheduler;
