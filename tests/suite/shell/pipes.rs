@@ -21,6 +21,7 @@ fn a_race_that_could_change_the_result_shows_a_warning() {
         "while :; do printf '%99s\\n' a; done | grep a | grep -q a",
         "set -o pipefail; seq 17000 > f; cat f | grep -q 1",
         "set -o pipefail; for i in 1 2; do seq 5000 | grep -q 1; sleep 1; done",
+        "for i in $(seq 5); do echo $i; x=$(touch $i) true; done | grep -q 1",
         "seq 5000 | tee log | grep -q 1",
         "seq 5000 | tee >(grep -q 1) > log",
         "set -o pipefail; seq 5000 | grep -q 1",
@@ -41,6 +42,7 @@ fn a_harmless_race_shows_no_warning() {
         "seq 5 | while IFS= read -r x; do echo $x; done | grep -q 1",
         "bash -c 'echo 1; echo 2; echo 3' | grep -q 1",
         "set -E; trap 'touch x' ERR; yes | grep -q y",
+        "seq 5 | while read x; do y=$((x)); case $y in *) echo $y;; esac; done | grep -q 1",
         "sudo seq 5000 | cat | grep -q 1",
         "set -o pipefail; echo a | true",
     ] {
@@ -94,6 +96,12 @@ fn ctrl_c_discards_buffered_output_and_says_so() {
             .concat()
             .contains("discarded buffered output")
     );
+}
+
+#[test]
+fn timeout_discards_buffered_output_and_says_so() {
+    let line = "timeout 1 bash -c '{ echo a; sleep 9; } | grep a > f'; cat f; echo ok";
+    assert_runs_with_warning(BASH_5, line, "discarded buffered output");
 }
 
 #[test]

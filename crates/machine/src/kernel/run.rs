@@ -72,7 +72,7 @@ pub trait Interactive {
         true
     }
 
-    /// Returns the most that the program takes from a pipeline at once, given the `unread` bytes.
+    /// Returns the most that the program takes from a Linux pipe at once, given the `unread` bytes.
     fn read_size(&self, _unread: &[u8]) -> usize {
         READ_SIZE
     }

@@ -42,8 +42,9 @@ impl Filter for Head {
     ) -> Result<Vec<String>, i32> {
         let (range, options) = HeadTailRange::parse(Self::NAME, arguments, &[], "z", context)?;
         self.range = range;
+        let reads_only_stdin = options.operands.is_empty() || options.operands == ["-"];
         // With nothing to print, `head` doesn't wait for input.
-        if self.range.count == 0 && self.range.sign != Some('-') && options.operands.is_empty() {
+        if self.range.count == 0 && self.range.sign != Some('-') && reads_only_stdin {
             self.range.print_header(None, context);
             return Err(0);
         }

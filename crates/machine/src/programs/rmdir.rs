@@ -52,7 +52,7 @@ impl FileOperation for Rmdir {
                 return Err(format!("failed to remove ‘{name}’: Invalid argument"));
             }
 
-            if name.rsplit('/').next() == Some("..") {
+            if name.rsplit('/').next() == Some("..") && context.check_path(name).is_ok() {
                 return Err(format!("failed to remove ‘{name}’: Directory not empty"));
             }
 

@@ -131,7 +131,7 @@ impl Session {
         console: &mut Console,
     ) {
         self.report_skipped_traps(id, console);
-        self.cancel_writes(id);
+        self.discard_pending_output(id, world, console);
         let Some(process) = self.processes.remove(id) else {
             return;
         };

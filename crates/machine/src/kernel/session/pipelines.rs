@@ -81,17 +81,6 @@ impl Session {
         }
     }
 
-    /// Discards the blocked writes of process `id` and its descendants, which are being stopped.
-    pub(super) fn cancel_writes(&mut self, id: ProcessId) {
-        for process in self.processes.iter() {
-            for pipe in &process.output.blocked_on {
-                if self.processes.lineage(process.id).any(|it| it.id == id) {
-                    self.pipes.cancel_write(*pipe);
-                }
-            }
-        }
-    }
-
     /// Marks a pipe that has no reader as abandoned. Returns `false` if it should close now instead.
     fn extend_grace_period(&mut self, pipe: PipeId) -> bool {
         let late_writes = match self.pipes.role(pipe) {

@@ -13,7 +13,7 @@ use crate::{
         context::{Launch, PipelineStage, ProgramContext},
         process::{PendingEvent, Process, ProcessId},
         program::Program,
-        streams::{PipeId, Source},
+        streams::{PipeId, PipeRole, Source},
     },
     system::flavour::Flavour,
 };
@@ -239,18 +239,9 @@ impl Session {
                 Event::EndOfInput
             }
             Action::ReadLine => {
-                // Print the prompt even though the input is piped. The input isn't echoed, so the
-                // program's next output appears on the same line as the prompt.
-                if let Some(Waiting::Line(prompt)) = self.waiting_of(id, world) {
-                    self.with_context(id, world, console, |program, context| {
-                        if program.interactive().prompts_on_stderr()
-                            && context.flavour() == Flavour::Linux
-                        {
-                            context.print_error(&prompt.text);
-                        } else {
-                            context.print(&prompt.text);
-                        }
-                    });
+                self.print_prompt(id, world, console);
+                if self.processes.get(id)?.is_exiting() {
+                    return None;
                 }
 
                 let line = self.pipes.take_line(pipe);
@@ -280,13 +271,34 @@ impl Session {
         Some(event)
     }
 
+    /// Prints the prompt of a program whose input is piped. The input isn't echoed, so the program's
+    /// next output appears on the same line.
+    fn print_prompt(&mut self, id: ProcessId, world: &mut dyn World, console: &mut Console) {
+        let Some(Waiting::Line(prompt)) = self.waiting_of(id, world) else {
+            return;
+        };
+        self.run_in_process(id, world, console, |program, context| {
+            if program.interactive().prompts_on_stderr() && context.flavour() == Flavour::Linux {
+                context.print_error(&prompt.text);
+            } else {
+                context.print(&prompt.text);
+            }
+            Outcome::Running
+        });
+    }
+
     /// Reads from `pipe` for the process at `index`. A file is read all at once, unless a closed pipe
     /// could stop the reader partway through its work.
     fn read_bytes(&mut self, index: usize, pipe: PipeId) -> Vec<u8> {
         let process = &self.processes.0[index];
         let can_stop_partway =
             process.has_side_effects() && self.pipes.feeds_pipeline(&process.streams);
-        if !can_stop_partway && !self.pipes.is_pipeline(pipe) {
+        let is_linux = self
+            .processes
+            .shell_of(process.id)
+            .is_some_and(|it| it.flavour() == Flavour::Linux);
+        let is_file = self.pipes.role(pipe) == Some(PipeRole::File);
+        if !is_linux || (is_file && !can_stop_partway) {
             return self.pipes.take(pipe);
         }
         let limit = process
@@ -305,12 +317,9 @@ impl Session {
         world: &mut dyn World,
         console: &mut Console,
     ) {
-        let result = self.with_context(id, world, console, |program, context| {
+        self.run_in_process(id, world, console, |program, context| {
             deliver(event, program, context)
         });
-        if let Some(result) = result {
-            self.apply(id, result, world, console);
-        }
     }
 
     /// Flushes the output of a process whose program has ended, or removes it if there's none left.
@@ -326,16 +335,29 @@ impl Session {
             .get(id)
             .is_some_and(|it| it.output.has_buffered_bytes())
         {
-            let result = self.with_context(id, world, console, |_, context| {
+            self.run_in_process(id, world, console, |_, context| {
                 context.flush();
-                StepResult::take(Outcome::Exited(status), context)
+                Outcome::Exited(status)
             });
-            if let Some(result) = result {
-                self.apply(id, result, world, console);
-            }
         } else {
             self.exit(id, status, world, console);
             self.update_pipes(console);
+        }
+    }
+
+    /// Calls `work` for process `id`, then acts on its outcome, launch requests, and writes.
+    fn run_in_process(
+        &mut self,
+        id: ProcessId,
+        world: &mut dyn World,
+        console: &mut Console,
+        work: impl FnOnce(&mut Program, &mut ProgramContext) -> Outcome,
+    ) {
+        let result = self.with_context(id, world, console, |program, context| {
+            StepResult::take(work(program, context), context)
+        });
+        if let Some(result) = result {
+            self.apply(id, result, world, console);
         }
     }
 
@@ -400,7 +422,7 @@ impl Session {
     }
 }
 
-fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) -> StepResult {
+fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) -> Outcome {
     let has_finished_waiting = matches!(event, Event::ChildrenExited(_));
     let is_interrupt =
         matches!(event, Event::Interrupt) || (has_finished_waiting && context.was_interrupted);
@@ -422,5 +444,5 @@ fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) ->
         outcome = Outcome::Exited(1);
         context.launch = None;
     }
-    StepResult::take(outcome, context)
+    outcome
 }

@@ -16,6 +16,10 @@ use crate::{
     world::World,
 };
 
+const LOST_OUTPUT_NOTICE: &str = "Stopping this command discarded buffered output, as it would on a \
+    real machine. Most programs write to pipes and files in 4 KiB blocks unless you use an option \
+    such as grep --line-buffered.";
+
 impl Session {
     /// Sends Ctrl-C to every process that isn't waiting for children.
     pub fn interrupt(&mut self, world: &mut dyn World, console: &mut Console) {
@@ -38,18 +42,28 @@ impl Session {
         self.run(world, console);
     }
 
-    fn discard_pending_output(&mut self, id: ProcessId, world: &dyn World, console: &mut Console) {
+    /// Drops the unfinished writes of process `id` and its descendants, which are being stopped.
+    pub(super) fn discard_pending_output(
+        &mut self,
+        id: ProcessId,
+        world: &dyn World,
+        console: &mut Console,
+    ) {
+        let children: Vec<_> = self.processes.children(id).map(|child| child.id).collect();
+        for child in children {
+            self.discard_pending_output(child, world, console);
+        }
+
         let is_idle = self.waiting_of(id, world) == Some(Waiting::Input);
         let Some(index) = self.processes.index(id) else {
             return;
         };
         let output = std::mem::take(&mut self.processes.0[index].output);
+        for pipe in &output.blocked_on {
+            self.pipes.cancel_write(*pipe);
+        }
         if is_idle && output.has_buffered_bytes() {
-            console.notice_once(
-                "Ctrl-C discarded buffered output, as it would on a real machine. Most programs \
-                 write to pipes and files in 4 KiB blocks unless you use an option such as \
-                 grep --line-buffered.",
-            );
+            console.notice_once(LOST_OUTPUT_NOTICE);
         }
     }
 

@@ -179,8 +179,10 @@ impl Filter for Sed {
     }
 
     fn read_size(&self, unread: &[u8]) -> usize {
+        // Reading one line at a time is slow, and matters only if input can be left over.
+        let might_quit = self.script.contains(['q', 'Q']);
         match unread.iter().position(|byte| *byte == b'\n') {
-            Some(end) if self.is_unbuffered => end + 1,
+            Some(end) if self.is_unbuffered && might_quit => end + 1,
             _ => READ_SIZE,
         }
     }

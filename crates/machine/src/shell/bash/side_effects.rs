@@ -35,6 +35,9 @@ impl Shell {
             Step::For { words, .. } => {
                 index < frame.next || !words.iter().flatten().any(|it| runs_command(it))
             }
+            Step::Case { word, patterns, .. } => {
+                !runs_command(word) && !patterns.iter().any(|(it, _)| runs_command(it))
+            }
             Step::Test(words) => !words.iter().any(|it| runs_command(it)),
             Step::Arithmetic(text) | Step::Evaluate(text) => !runs_command(text),
             Step::Boundary
@@ -55,19 +58,25 @@ impl Shell {
     }
 
     fn is_harmless_command(&self, command: &CommandStep) -> bool {
-        let Some(name) = command.words.first() else {
-            return false;
-        };
-        HARMLESS_COMMANDS.split(' ').any(|it| it == name) && !self.bash.functions.contains_key(name)
-// `IFS= read` is the only common use of an assignment with these commands.
-&& (command.assignments.is_empty() || name == "read")
-&& command.redirections.is_empty() && !command.words.iter().any(|it| runs_command(it))
+        let has_harmless_name = command.words.first().is_none_or(|name| {
+            HARMLESS_COMMANDS.split(' ').any(|it| it == name)
+                && !self.bash.functions.contains_key(name)
+        });
+        let has_plain_assignments = command
+            .assignments
+            .iter()
+            .all(|it| it.subscript.is_none() && it.elements.is_none() && !runs_command(&it.value));
+        has_harmless_name
+            && has_plain_assignments
+            && command.redirections.is_empty()
+            && !command.words.iter().any(|it| runs_command(it))
     }
 }
 
 /// Returns `true` if expanding `word` might run a command.
 fn runs_command(word: &str) -> bool {
+    let without_arithmetic = word.replace("$((", "");
     ["$(", "<(", ">(", "`"]
         .iter()
-        .any(|opening| word.contains(opening))
+        .any(|opening| without_arithmetic.contains(opening))
 }
