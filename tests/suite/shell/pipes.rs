@@ -124,11 +124,12 @@ fn buffering_does_not_split_a_character() {
     assert_eq!(output, "€€\n".repeat(3000));
 }
 
-/// Earlier releases recorded no ticks for these commands, so a replay doesn't supply any.
+/// Earlier releases recorded no ticks for these commands, and a replay can add only a few.
 #[test]
 fn common_pipelines_finish_without_yielding() {
     for line in [
         "yes | grep y | head -1",
+        "tr -dc 0-9 < /dev/urandom | head -c 9",
         "cat /dev/urandom | tr -dc 0-9 | head -c 9",
         "printf %999s {1..900} | cat | cat | wc -c",
         "(for i in {1..100}; do echo $i; done) | sort",

@@ -6,7 +6,7 @@
 use dojo_base::console::Console;
 
 use super::{Session, scheduler::Action};
-use crate::kernel::process::Process;
+use crate::kernel::{process::Process, streams::Sink};
 
 /// Once this many bytes are waiting to be displayed, piped turns count as regular turns.
 const PRINTED_BYTES_MAX: usize = 8 << 10;
@@ -57,7 +57,11 @@ impl Budget {
 }
 
 fn is_filling_pipe(process: &Process, session: &Session, console: &Console) -> bool {
-    session.pipes.feeds_pipeline(&process.streams)
+    let Sink::Pipe(pipe) = process.streams.output else {
+        return false;
+    };
+    // A buffered program doesn't notice a closed pipe until it has another block to write.
+    (session.pipes.is_pipeline(pipe) || !session.pipes.is_open(pipe))
         && process.program.as_shell().is_none()
         && !process.has_side_effects()
         && console.printed_len() < PRINTED_BYTES_MAX
