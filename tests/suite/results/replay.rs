@@ -90,6 +90,25 @@ fn result_keeps_every_attempt_and_contains_no_passwords() {
 }
 
 #[test]
+fn a_command_that_took_fewer_ticks_when_recorded_is_still_verified() {
+    let mut learner = Learner::start("activate-linux", 1, None);
+    learner.play(&[
+        "^connect",
+        "tr -dc a < /dev/urandom | head -c 5",
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
+    ]);
+    let mut result = learner.result("Ann");
+    let expected = verdict(&result.write());
+    assert!(matches!(expected, Verdict::Verified(_)));
+
+    let inputs = &mut result.attempts[0].inputs;
+    let count = inputs.len();
+    inputs.retain(|it| it.input != RecordedInput::Tick || it.delay_micros > 0);
+    assert!(inputs.len() < count);
+    assert_eq!(verdict(&result.write()), expected);
+}
+
+#[test]
 fn lesson_solutions_are_verified() {
     for lesson in course::lessons().iter().step_by(effort::stride(9, 3)) {
         let mut learner = Learner::start(&lesson.id, 1, None);

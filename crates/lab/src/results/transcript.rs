@@ -8,7 +8,7 @@ use dojo_cluster::secret;
 
 use super::{
     AttemptEntry, ReplayRunner, ResultFile,
-    verify::{replay_input, start_lab},
+    verify::{CatchUp, replay_input, start_lab},
 };
 use crate::{
     course::Lesson,
@@ -61,7 +61,11 @@ pub async fn full_transcript(
 
     let mut transcript = Transcript::default();
     let mut elapsed_micros = 0_u64;
+    let mut catch_up = CatchUp::default();
     for recorded in &attempt.inputs {
+        for effect in catch_up.run(&mut lab, recorded, runner).await? {
+            transcript.apply(recorded.terminal, None, &effect);
+        }
         elapsed_micros = elapsed_micros.saturating_add(recorded.delay_micros);
         transcript.seconds = usize::try_from(elapsed_micros / 1_000_000).unwrap_or(usize::MAX);
         let terminal = recorded.terminal;

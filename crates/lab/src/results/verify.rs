@@ -261,6 +261,7 @@ async fn replay(
         ));
     };
 
+    let mut catch_up = CatchUp::default();
     for (number, recorded) in (1..).zip(&entry.inputs) {
         if matches!(
             recorded.input,
@@ -272,6 +273,10 @@ async fn replay(
             )));
         }
 
+        catch_up
+            .run(&mut lab, recorded, runner)
+            .await
+            .map_err(ReplayError::NotReplayed)?;
         for _ in 0..=recorded.repeats {
             replay_input(&mut lab, recorded, runner)
                 .await
@@ -283,6 +288,45 @@ async fn replay(
     match entry.claim.contradiction(&replayed) {
         Some(mismatch) => Err(ReplayError::Mismatch(mismatch)),
         None => Ok((lab, replayed)),
+    }
+}
+
+/// Finishes commands that take more ticks now than in the release that recorded the attempt.
+#[derive(Default)]
+pub(super) struct CatchUp {
+    ticks: usize,
+}
+
+impl CatchUp {
+    /// The limit for one attempt. It keeps the total work within twice [`MAX_REPLAY_COST`].
+    const TICKS_MAX: usize = ATTEMPT_START_COST;
+
+    /// Runs the terminal until it's ready for `next`, if that's a line that was typed at a prompt.
+    pub(super) async fn run(
+        &mut self,
+        lab: &mut Lab,
+        next: &RecordingEntry,
+        runner: &mut impl ReplayRunner,
+    ) -> Result<Vec<Effect>, &'static str> {
+        let mut effects = Vec::new();
+        // A line that was typed while a program was busy is recorded without its text.
+        let was_at_prompt = match &next.input {
+            RecordedInput::Line(line) | RecordedInput::Hidden(line) | RecordedInput::Show(line) => {
+                !line.is_empty()
+            }
+            _ => false,
+        };
+        let tick = RecordingEntry {
+            delay_micros: 0,
+            input: RecordedInput::Tick,
+            repeats: 0,
+            ..*next
+        };
+        while was_at_prompt && self.ticks < Self::TICKS_MAX && lab.prompt(next.terminal).is_none() {
+            self.ticks += 1;
+            effects.extend(replay_input(lab, &tick, runner).await?);
+        }
+        Ok(effects)
     }
 }
 

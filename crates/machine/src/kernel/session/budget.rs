@@ -1,7 +1,7 @@
 //! Limits how much work a session does before it yields to the front end.
 //!
-//! A recorded attempt includes each time that the front end resumed the session. If a command needs
-//! more of those than it did when it was recorded, the replay loses the line that was typed next.
+//! A recorded attempt has a tick for each time that the front end resumed the session. A replay can
+//! add only a few, so lowering these limits can keep old results from passing verification.
 
 use dojo_base::console::Console;
 
