@@ -55,7 +55,8 @@ impl Process {
         self.is_exiting() || self.output.is_blocked()
     }
 
-    /// Returns `true` if stopping the process now could affect more than its output and exit status.
+    /// Returns `true` if stopping the process now could affect more than its output and exit
+    /// status.
     pub fn has_side_effects(&self) -> bool {
         !self.is_exiting() && self.program.interactive().has_side_effects()
     }

@@ -203,8 +203,8 @@ impl Pipes {
         matches!(streams.output, Sink::Pipe(pipe) if self.is_pipeline(pipe))
     }
 
-    /// Returns `true` if `pipe` holds more than a real one could. The excess stands for a write that
-    /// hasn't finished.
+    /// Returns `true` if `pipe` holds more than a real one could. The excess stands for a write
+    /// that hasn't finished.
     pub(super) fn blocks_writers(&self, pipe: PipeId) -> bool {
         self.is_pipeline(pipe) && self.unread(pipe).len() > PIPE_CAPACITY
     }
@@ -347,8 +347,8 @@ impl Pipes {
         }
     }
 
-    /// Gives `pipe` a path such as `/dev/fd/63`, which works until both ends are closed. As in Bash,
-    /// the numbers count down.
+    /// Gives `pipe` a path such as `/dev/fd/63`, which works until both ends are closed. As in
+    /// Bash, the numbers count down.
     pub fn path_for(&mut self, pipe: PipeId) -> String {
         let path = (3..=63)
             .rev()

@@ -23,7 +23,8 @@ use crate::{
 const LATE_WRITES_MAX: u32 = 200;
 
 const EARLY_EXIT_NOTICE: &str = "A command exited before reading all of its input. On a real \
-    machine, timing determines how far the commands writing to it get before they stop with status 141.";
+    machine, timing determines how far the commands writing to it get before they stop with \
+    status 141.";
 
 impl Session {
     /// Closes the pipes that are no longer needed, and signals the writers blocked on them.
@@ -81,7 +82,8 @@ impl Session {
         }
     }
 
-    /// Marks a pipe that has no reader as abandoned. Returns `false` if it should close now instead.
+    /// Marks a pipe that has no reader as abandoned. Returns `false` if it should close now
+    /// instead.
     fn extend_grace_period(&mut self, pipe: PipeId) -> bool {
         let late_writes = match self.pipes.role(pipe) {
             // Filling the pipe with random bytes would be slow, and would end the same way.
@@ -185,7 +187,8 @@ impl Session {
         }
     }
 
-    /// Stops a process whose write failed. Bash handles the signal itself, so that it can run traps.
+    /// Stops a process whose write failed. Bash handles the signal itself, so that it can run
+    /// traps.
     pub(super) fn send_sigpipe(&mut self, id: ProcessId, console: &mut Console) {
         let Some(index) = self.processes.index(id) else {
             return;

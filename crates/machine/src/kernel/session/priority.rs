@@ -1,7 +1,7 @@
 //! Decides which process runs first when several are ready.
 //!
-//! The order imitates real timing. Bash runs built-ins much faster than a program can start, so
-//! `{ echo a; echo b; } | head -1` writes both lines before `head` reads any. After that head start,
+//! The order imitates real timing. Bash runs built-ins much faster than a program can start, so `{
+//! echo a; echo b; } | head -1` writes both lines before `head` reads any. After that head start,
 //! the later stages of a pipeline go first, so a reader exits as early as a real one could.
 
 use super::{Session, scheduler::Action};
@@ -82,7 +82,8 @@ impl Session {
                 .is_none_or(|pipe| self.has_head_start(*pipe))
     }
 
-    /// Returns `true` if the reader of `pipe` is still starting, and its writer isn't too far ahead.
+    /// Returns `true` if the reader of `pipe` is still starting, and its writer isn't too far
+    /// ahead.
     fn has_head_start(&self, pipe: PipeId) -> bool {
         let unread = self.pipes.unread(pipe);
         let is_reader_starting = self.processes.iter().any(|process| {

@@ -1,5 +1,5 @@
-//! Runs a session's processes: finds the ones that are ready, delivers their events, and carries out
-//! their requests.
+//! Runs a session's processes: finds the ones that are ready, delivers their events, and carries
+//! out their requests.
 
 use dojo_base::{
     console::Console,
@@ -106,7 +106,8 @@ impl Session {
         }
     }
 
-    /// Runs one step of each ready process, so that a busy loop can't hold up the rest of its pipeline.
+    /// Runs one step of each ready process, so that a busy loop can't hold up the rest of its
+    /// pipeline.
     fn advance_each_process(&mut self, world: &mut dyn World, console: &mut Console) {
         let ids: Vec<_> = self
             .ordered_leaves()
@@ -271,8 +272,8 @@ impl Session {
         Some(event)
     }
 
-    /// Prints the prompt of a program whose input is piped. The input isn't echoed, so the program's
-    /// next output appears on the same line.
+    /// Prints the prompt of a program whose input is piped. The input isn't echoed, so the
+    /// program's next output appears on the same line.
     fn print_prompt(&mut self, id: ProcessId, world: &mut dyn World, console: &mut Console) {
         let Some(Waiting::Line(prompt)) = self.waiting_of(id, world) else {
             return;
@@ -287,8 +288,8 @@ impl Session {
         });
     }
 
-    /// Reads from `pipe` for the process at `index`. A file is read all at once, unless a closed pipe
-    /// could stop the reader partway through its work.
+    /// Reads from `pipe` for the process at `index`. A file is read all at once, unless a closed
+    /// pipe could stop the reader partway through its work.
     fn read_bytes(&mut self, index: usize, pipe: PipeId) -> Vec<u8> {
         let process = &self.processes.0[index];
         let can_stop_partway =

@@ -16,9 +16,9 @@ use crate::{
     world::World,
 };
 
-const LOST_OUTPUT_NOTICE: &str = "Stopping this command discarded buffered output, as it would on a \
-    real machine. Most programs write to pipes and files in 4 KiB blocks unless you use an option \
-    such as grep --line-buffered.";
+const LOST_OUTPUT_NOTICE: &str = "Stopping this command discarded buffered output, as it would on \
+    a real machine. Most programs write to pipes and files in 4 KiB blocks unless you use an \
+    option such as grep --line-buffered.";
 
 impl Session {
     /// Sends Ctrl-C to every process that isn't waiting for children.

@@ -96,7 +96,8 @@ impl Shell {
         std::mem::take(&mut self.bash.process.was_interrupted)
     }
 
-    /// Returns `true` if the shell's child program `name` was started as a built-in, not by its path.
+    /// Returns `true` if the shell's child program `name` was started as a built-in, not by its
+    /// path.
     pub(crate) fn is_running_built_in(&self, name: &str) -> bool {
         !self.command_word().contains('/') && Self::is_shell_built_in(name)
     }
@@ -109,7 +110,8 @@ impl Shell {
             .map_or("", String::as_str)
     }
 
-    /// Shows a warning if the built-in that got `SIGPIPE` could really be a path such as `/bin/echo`.
+    /// Shows a warning if the built-in that got `SIGPIPE` could really be a path such as
+    /// `/bin/echo`.
     pub(crate) fn warn_about_expanded_built_in(&self, console: &mut Console) {
         if self.command_word().contains(['$', '`']) {
             warn("how a closed pipe stops this command", console);
