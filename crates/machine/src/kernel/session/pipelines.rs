@@ -29,6 +29,7 @@ const EARLY_EXIT_NOTICE: &str = "A command exited before reading all of its inpu
 impl Session {
     /// Closes the pipes that are no longer needed, and signals the writers blocked on them.
     pub(super) fn update_pipes(&mut self, console: &mut Console) {
+        self.unblock_parents();
         for pipe in self.pipes.open_ids().collect::<Vec<_>>() {
             if !self.processes.has_reader(pipe) && !self.extend_grace_period(pipe) {
                 self.pipes.close(pipe);
@@ -63,6 +64,17 @@ impl Session {
                 self.report_race(console);
             }
             self.send_sigpipe(id, console);
+        }
+    }
+
+    /// Completes the writes of processes that the scheduler skips because they have children.
+    fn unblock_parents(&mut self) {
+        for index in 0..self.processes.0.len() {
+            let process = &self.processes.0[index];
+            if process.output.is_blocked() && self.processes.has_children(process.id) {
+                let blocked_on = &mut self.processes.0[index].output.blocked_on;
+                blocked_on.retain(|pipe| self.pipes.blocks_writers(*pipe));
+            }
         }
     }
 
