@@ -67,6 +67,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("bash-blocked-pipe", &["kim"], "69894\nkim\ngot kim\n"),
     ("bash-abandoned-pipe", &["kim"], "kim 141\n"),
     ("bash-streaming-filters", &["kim"], "matches\nb\nkim\n"),
+    ("bash-external-echo", &["kim"], "kim 3\n"),
     ("bash-child-script", &["kim"], "kim\n1\n"),
     ("bash-call-stack", &["kim"], "kim y 1 ask ./lib\nbye\n"),
     (

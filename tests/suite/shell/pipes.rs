@@ -142,7 +142,7 @@ fn common_pipelines_finish_without_yielding() {
 
 #[test]
 fn a_signal_that_might_belong_to_a_child_shows_a_warning() {
-    for command in ["missing", "cat < missing", "e=/bin/echo; $e"] {
+    for command in ["missing", "cat < missing"] {
         let line = format!("(sleep 1; {command}) 2>&1 | true; echo ok");
         assert_runs_with_warning(BASH_5, &line, "a closed pipe");
     }

@@ -23,10 +23,6 @@ pub struct PendingOutput {
 }
 
 impl PendingOutput {
-    pub(super) fn is_default(&self) -> bool {
-        *self == Self::default()
-    }
-
     pub(crate) fn is_blocked(&self) -> bool {
         !self.blocked_on.is_empty()
     }

@@ -264,7 +264,7 @@ pub struct SavedProcess {
     user: Option<String>,
     #[serde(default)]
     streams: Streams,
-    #[serde(default, skip_serializing_if = "PendingOutput::is_default")]
+    #[serde(default, skip_serializing_if = "dojo_base::saved::is_default")]
     output: PendingOutput,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     variables: Vec<(String, String)>,

@@ -22,8 +22,11 @@ pub const INTERRUPTED: i32 = 130;
 /// The exit status of a program that writes to a closed pipe (128 + `SIGPIPE`).
 pub(crate) const BROKEN_PIPE: i32 = 141;
 
-/// How many bytes most programs read at a time, like C's `BUFSIZ`.
-pub(crate) const READ_SIZE: usize = 8 << 10;
+/// How many bytes most programs read at a time, as with C's standard library.
+pub(crate) const READ_SIZE: usize = 4 << 10;
+
+/// C's `BUFSIZ`, which programs such as `head` use for direct reads.
+pub(crate) const DIRECT_READ_SIZE: usize = 8 << 10;
 
 /// The read-only context that a program receives when the session queries it between events.
 #[derive(Clone, Copy)]

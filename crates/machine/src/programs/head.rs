@@ -6,6 +6,7 @@ use crate::{
     files::FileError,
     kernel::{
         context::ProgramContext,
+        run::DIRECT_READ_SIZE,
         streams::{PipeRole, Source},
     },
     support::{
@@ -55,6 +56,10 @@ impl Filter for Head {
         self.range.print_header(file, context);
         self.remaining = self.range.count;
         self.is_reading_stdin = file.is_none();
+    }
+
+    fn read_size(&self, _unread: &[u8]) -> usize {
+        DIRECT_READ_SIZE
     }
 
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    kernel::{context::ProgramContext, streams::Sink},
+    kernel::{context::ProgramContext, run::DIRECT_READ_SIZE, streams::Sink},
     support::{
         filter::{Filter, Wants},
         options::{flag, parse},
@@ -48,6 +48,10 @@ impl Filter for Tee {
             }
         }
         Ok(Vec::new())
+    }
+
+    fn read_size(&self, _unread: &[u8]) -> usize {
+        DIRECT_READ_SIZE
     }
 
     fn process(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {

@@ -218,7 +218,6 @@ impl Session {
         if self.processes.is_built_in(id)
             && let Some(shell) = parent.and_then(|id| self.processes.bash_mut(id))
         {
-            shell.warn_about_expanded_built_in(console);
             shell.receive_sigpipe();
         } else if let Some(shell) = self.processes.shell_of(id) {
             shell.warn_about_ignored_sigpipe(console);

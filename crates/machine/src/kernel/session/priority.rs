@@ -1,8 +1,8 @@
 //! Decides which process runs first when several are ready.
 //!
-//! The order imitates real timing. Bash runs built-ins much faster than a program can start, so `{
-//! echo a; echo b; } | head -1` writes both lines before `head` reads any. After that head start,
-//! the later stages of a pipeline go first, so a reader exits as early as a real one could.
+//! The order imitates real timing. Bash runs built-ins much faster than a program can start, so
+//! `{ echo a; echo b; } | head -1` writes both lines before `head` reads any. After that, the later
+//! stages of a pipeline go first, so a reader exits as early as a real one could.
 
 use super::{Session, scheduler::Action};
 use crate::kernel::{

@@ -437,6 +437,10 @@ fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) ->
     if outcome != Outcome::Running && !context.pipes.feeds_pipeline(&context.streams) {
         context.flush();
     }
+    // `SIGPIPE` would have stopped the program before it started anything else.
+    if context.broken_pipe && program.as_shell().is_none() {
+        context.launch = None;
+    }
     if context.disk_is_full && program.as_shell().is_none() {
         context.print_error_line(&format!(
             "{}: write error: No space left on device",

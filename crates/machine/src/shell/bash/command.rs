@@ -233,6 +233,7 @@ impl Shell {
         invocation: &Invocation,
         context: &mut ProgramContext,
     ) -> Flow {
+        self.record_launch(path);
         match launch::load(path, &context.user, context) {
             Ok(program) => {
                 let stage = PipelineStage {

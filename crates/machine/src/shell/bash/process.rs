@@ -3,7 +3,7 @@
 use dojo_base::console::Console;
 use serde::{Deserialize, Serialize};
 
-use super::{Frame, Mode, Shell, script::Step, warn};
+use super::{Mode, Shell, script::Step, warn};
 use crate::{
     kernel::{context::ProgramContext, run::BROKEN_PIPE},
     system::{
@@ -25,6 +25,9 @@ pub struct ProcessState {
     /// Only older saves have this. Loading moves it to the shell's process.
     #[serde(skip_serializing)]
     was_interrupted: bool,
+    /// Whether the last program started was the external version of a built-in, like `/bin/echo`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    bypasses_built_in: bool,
     /// Whether the shell has a `SIGPIPE` to handle.
     has_broken_pipe: bool,
     /// The exit status for the signal that's killing the shell. The `EXIT` trap can't change it.
@@ -96,26 +99,16 @@ impl Shell {
         std::mem::take(&mut self.bash.process.was_interrupted)
     }
 
-    /// Returns `true` if the shell's child program `name` was started as a built-in, not by its
-    /// path.
+    /// Records the expanded name of the command that the shell is starting.
+    pub(super) fn record_launch(&mut self, command: &str) {
+        self.bash.process.bypasses_built_in = command
+            .rsplit_once('/')
+            .is_some_and(|(_, name)| Self::is_shell_built_in(name));
+    }
+
+    /// Returns `true` if the shell started its child program `name` as a built-in.
     pub(crate) fn is_running_built_in(&self, name: &str) -> bool {
-        !self.command_word().contains('/') && Self::is_shell_built_in(name)
-    }
-
-    /// Returns the first word of the running command, before expansion.
-    fn command_word(&self) -> &str {
-        let command = self.bash.frames.last().and_then(Frame::last_command);
-        command
-            .and_then(|it| it.words.first())
-            .map_or("", String::as_str)
-    }
-
-    /// Shows a warning if the built-in that got `SIGPIPE` could really be a path such as
-    /// `/bin/echo`.
-    pub(crate) fn warn_about_expanded_built_in(&self, console: &mut Console) {
-        if self.command_word().contains(['$', '`']) {
-            warn("how a closed pipe stops this command", console);
-        }
+        !self.bash.process.bypasses_built_in && Self::is_shell_built_in(name)
     }
 
     pub(crate) fn receive_sigpipe(&mut self) {
