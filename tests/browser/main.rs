@@ -8,6 +8,7 @@
 
 #![cfg(target_arch = "wasm32")]
 
+mod activation;
 mod addresses;
 mod audit_tab;
 mod browser_tabs;
