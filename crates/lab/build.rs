@@ -12,11 +12,13 @@
     reason = "the ban on I/O applies to the simulator, not to its build script"
 )]
 
+mod source_digest;
+
 use std::{
     env,
     error::Error,
     fmt::Write,
-    fs, io,
+    fs,
     path::{Path, PathBuf},
 };
 
@@ -95,30 +97,17 @@ const DEFAULT_LESSON: &str = "activate-linux";
 /// The file that defines the coach notes and situations shared by all lessons.
 const SHARED_FILE: &str = "static/courses/shared.toml";
 
-/// The files and directories that can affect how an attempt replays. The front ends are omitted
-/// because they have no effect on replay. A test checks that the list covers every file embedded by
-/// these sources.
-const SOURCES: [&str; 14] = [
-    "Cargo.lock",
-    "Cargo.toml",
-    "crates/base",
-    "crates/cluster",
-    "crates/jobs",
-    "crates/lab",
-    "crates/lesson",
-    "crates/machine",
-    "crates/pkcs11",
-    "static/assets.pem",
-    "static/courses",
-    "static/lesson-template-cloudhsm-cli.toml",
-    "static/lesson-template.toml",
-    "static/lesson.schema.json",
-];
-
 fn main() -> Result<(), Box<dyn Error>> {
     // All paths in this script are relative to the workspace root.
     env::set_current_dir("../..")?;
-    println!("cargo::rustc-env=HSM_DOJO_BUILD={}", source_digest()?);
+    let sources = source_digest::files(Path::new(""))?;
+    // Watching the directories would also watch the tests in them. A new file is still noticed,
+    // because it has no effect until an existing file refers to it.
+    for file in &sources {
+        println!("cargo::rerun-if-changed=../../{}", file.display());
+    }
+    let digest = source_digest::digest(&sources)?;
+    println!("cargo::rustc-env=HSM_DOJO_BUILD={digest}");
 
     let out_dir = PathBuf::from(env::var("OUT_DIR")?);
     let lessons_dir = out_dir.join("lessons");
@@ -168,50 +157,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         copy_lessons(&lessons_dir, profile_dir)?;
     }
     Ok(())
-}
-
-/// Returns a short digest of [`SOURCES`]. Result files record it, because an attempt is only
-/// guaranteed to replay on the same simulator code.
-fn source_digest() -> io::Result<String> {
-    for path in SOURCES {
-        println!("cargo::rerun-if-changed=../../{path}");
-    }
-
-    let mut digest = Sha256::new();
-    for file in source_files(Path::new(""))? {
-        let mut bytes = fs::read(file)?;
-        // A checkout with Windows line endings must produce the same digest.
-        bytes.retain(|byte| *byte != b'\r');
-        digest.update(bytes);
-    }
-    Ok(digest.finalize()[..4]
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect())
-}
-
-/// Lists the files in [`SOURCES`] in sorted order, skipping hidden files and editor backups.
-pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut files = Vec::new();
-    let mut queue = SOURCES.map(|path| root.join(path)).to_vec();
-    while let Some(path) = queue.pop() {
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        let is_backup = ["~", ".bak", ".orig", ".rej"]
-            .iter()
-            .any(|suffix| name.ends_with(suffix));
-        if name.starts_with(['.', '#']) || is_backup {
-            continue;
-        }
-        if path.is_dir() {
-            for entry in fs::read_dir(&path)? {
-                queue.push(entry?.path());
-            }
-        } else {
-            files.push(path);
-        }
-    }
-    files.sort();
-    Ok(files)
 }
 
 /// Loads a lesson from its TOML file. The Linux and Windows versions of a lesson share one file,

@@ -1,19 +1,20 @@
-//! Checks that the version digest in a result file covers every file compiled into the simulator.
+//! Checks that the version digest in a result file covers every file compiled into the simulator,
+//! and none of its tests.
 
 use std::fs;
 
 use regex_lite::Regex;
 
-use super::helpers::{has_extension, root};
+use super::helpers::{has_extension, read, root};
 
-#[allow(dead_code, reason = "this test uses only `source_files`")]
-#[path = "../../../crates/lab/build.rs"]
-mod build;
+// This module is part of a build script, so there's no library to import it from.
+#[path = "../../../crates/lab/source_digest.rs"]
+mod source_digest;
 
 #[test]
 fn every_included_file_is_part_of_the_digest() {
     let root = root().canonicalize().unwrap();
-    let files = build::source_files(&root).unwrap();
+    let files = source_digest::files(&root).unwrap();
     let include = Regex::new(r#"include(?:_str|_bytes)?!\(\s*"([^"]+)""#).unwrap();
 
     let mut included = Vec::new();
@@ -40,4 +41,52 @@ fn every_included_file_is_part_of_the_digest() {
 
     included.retain(|path| !files.contains(path));
     assert!(included.is_empty(), "not in the digest: {included:?}");
+}
+
+#[test]
+fn a_module_is_left_out_exactly_when_it_is_test_only() {
+    let files = source_digest::files(root()).unwrap();
+    assert!(!files.contains(&root().join("crates/cluster/tests/suite/main.rs")));
+
+    let mut test_modules = 0;
+    for parent in files.iter().filter(|path| has_extension(path, "rs")) {
+        let text = read(parent);
+        for (previous, line) in text.lines().zip(text.lines().skip(1)) {
+            let words: Vec<_> = line.split(' ').collect();
+            let [.., "mod", name] = words[..] else {
+                continue;
+            };
+            let Some(name) = name.trim_start_matches("r#").strip_suffix(';') else {
+                continue;
+            };
+            let module = [
+                parent.with_extension("").join(name),
+                parent.with_file_name(name),
+            ]
+            .into_iter()
+            .flat_map(|path| [path.with_extension("rs"), path.join("mod.rs")])
+            .find(|path| path.exists())
+            .unwrap();
+            let is_test = previous == "#[cfg(test)]";
+            assert_eq!(files.contains(&module), !is_test, "{}", module.display());
+            test_modules += usize::from(is_test);
+        }
+    }
+    assert!(test_modules > 0);
+}
+
+#[test]
+fn the_digest_changes_with_the_code_but_not_with_its_inline_tests() {
+    let directory = tempfile::tempdir().unwrap();
+    let digest = |text: &str| {
+        let file = directory.path().join("lib.rs");
+        fs::write(&file, text).unwrap();
+        source_digest::digest(&[file]).unwrap()
+    };
+    let code = "#[cfg(test)]\nfn helper() {}\n\nconst LIMIT: u8 = 1;\n";
+    let tested = format!("{code}\n#[cfg(test)]\nmod tests {{\n    fn check() {{}}\n}}\n");
+
+    assert_eq!(digest(&tested), digest(code));
+    assert_eq!(digest(&tested.replace('\n', "\r\n")), digest(code));
+    assert_ne!(digest(&tested.replace('1', "2")), digest(code));
 }
