@@ -9,7 +9,7 @@
 //! [`lab::Lab::resume`], and then call [`lab::Lab::apply`] for each input. When an effect requests
 //! a wake-up, apply a tick at that time. This example activates a cluster:
 //!
-//! ```
+//! ```ignore-wasm32
 //! use hsm_dojo::{
 //!     clock::LabTime,
 //!     host::{Flavour, Preset},

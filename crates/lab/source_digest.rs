@@ -16,6 +16,7 @@ const SOURCES: &[&str] = &[
     "Cargo.toml",
     "crates/base",
     "crates/cluster",
+    "crates/features",
     "crates/jobs",
     "crates/lab",
     "crates/lesson",

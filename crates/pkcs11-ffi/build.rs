@@ -10,9 +10,9 @@ fn main() {
     if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "linux") {
         // Every PKCS #11 module exports the same names. Without this option, the function list
         // could point to another module in the process, such as a logging proxy.
-        println!("cargo::rustc-cdylib-link-arg=-Wl,-Bsymbolic");
+        println!("cargo::rustc-link-arg=-Wl,-Bsymbolic");
         // Old versions of `pthread_atfork` keep calling a library's handlers after `dlclose`.
-        println!("cargo::rustc-cdylib-link-arg=-Wl,-z,nodelete");
+        println!("cargo::rustc-link-arg=-Wl,-z,nodelete");
     }
     println!("cargo::rerun-if-changed=build.rs");
 }

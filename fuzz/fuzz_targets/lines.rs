@@ -2,6 +2,8 @@
 
 #![no_main]
 
+use dojo_test_support::fuzz;
+
 libfuzzer_sys::fuzz_target!(|data: &[u8]| {
-    entries::lines(data);
+    fuzz::lines(data);
 });

@@ -2,4 +2,6 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|data: &[u8]| entries::pem(data));
+use dojo_test_support::fuzz;
+
+libfuzzer_sys::fuzz_target!(|data: &[u8]| fuzz::pem(data));

@@ -2,7 +2,11 @@
 //!
 //! Most tests type lines into a lab through [`support::Terminal`] and check the output or the
 //! resulting state. Tests with many cases run only a sample by default; see [`support::effort`].
+//!
+//! These tests can run Bash and the standard Unix utilities. A test that needs any other program
+//! belongs in `e2e/tests/programs`.
 
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
@@ -10,22 +14,17 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
-// The fuzz targets' entry points, so that the suite can call them without a fuzzer.
-#[path = "../../fuzz/entries.rs"]
-mod entries;
-
 mod aws;
 mod keys;
 mod lab;
 mod lessons;
 mod models;
 mod native;
-#[cfg(target_os = "linux")]
-mod pkcs11;
 mod repository;
 mod results;
 mod saving;
 mod serve;
 mod shell;
-mod support;
 mod tools;
+
+use dojo_test_support as support;

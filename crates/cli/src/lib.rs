@@ -17,6 +17,7 @@
 //! simulator's rules and the tools' output live in other crates. HSM Dojo's own messages go to
 //! standard error with an `hsm-dojo:` prefix, so they can't be mistaken for a tool's output.
 
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,

@@ -14,6 +14,8 @@ mod hsm;
 mod keys;
 mod search;
 mod signature_algorithm;
+#[cfg(target_arch = "wasm32")]
+pub mod worker;
 
 use dojo_base::{
     bytes::Bytes,

@@ -9,6 +9,7 @@
 //! null is valid for its type, or for the length that's passed with it, until the call returns.
 //! Pointers don't have to be aligned, and none is kept after the call.
 
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::disallowed_types,
     reason = "the library has to find its own file"

@@ -8,6 +8,7 @@
 //! The crate handles atomic writes and the append-only journal for large files. It also reads every
 //! format written by earlier releases.
 
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,

@@ -1,14 +1,12 @@
 //! Tests key management in CloudHSM CLI, CMU, and KMU. Some tests compare results with
-//! `docs/reference` or a real OpenSSL.
+//! `docs/reference`.
 
 mod availability;
 mod client_api;
 mod commands;
 mod common;
 mod kms_user;
-mod kmu_openssl;
 mod kmu_transfer;
-mod openssl;
 mod reference;
 mod restrictions;
 mod scale;

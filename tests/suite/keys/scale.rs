@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::{
     keys::common::{GENERATE_AES, count, set_attribute, share},
-    support::{Terminal, aws_shell::Shell, load_lab, native::NativeEnv, real_programs},
+    support::{Terminal, aws_shell::Shell, load_lab, native::NativeEnv},
 };
 
 /// Adds copies of the first key in the `keys` preset until each HSM has `total` keys.
@@ -109,7 +109,6 @@ fn full_hsm_lists_its_keys_and_saves_incrementally() {
 
 #[test]
 fn scripts_share_many_keys_through_a_state_file() {
-    real_programs::require("jq");
     let native = NativeEnv::installed("--preset keys");
     let kmu = "key_mgmt_util singlecmd loginHSM -u CU -s alice -p";
     assert!(
@@ -136,10 +135,9 @@ fn scripts_share_many_keys_through_a_state_file() {
         size()
     );
 
-    assert_eq!(
-        native.bash_ok(&format!("{as_alice} key list | jq .data.total_key_count")),
-        "307\n"
-    );
+    let listing = native.bash_ok(&format!("{as_alice} key list"));
+    let listing: Value = serde_json::from_str(&listing).unwrap();
+    assert_eq!(listing["data"]["total_key_count"], 307);
     native.bash_ok(
         "hsm-dojo check w.json 'key label=k150,shared=bob' 'not key label=k151,shared=bob'",
     );

@@ -11,10 +11,7 @@ use hsm_dojo::{
 };
 use proptest::prelude::*;
 
-use crate::{
-    entries,
-    support::{Terminal, effort, load_lab},
-};
+use crate::support::{Terminal, effort, fuzz, load_lab};
 
 proptest! {
     #![proptest_config(effort::slow_proptest_config(100, 300))]
@@ -52,17 +49,17 @@ proptest! {
         lines in prop::collection::vec(line(), 0..60),
     ) {
         let text = lines.join("\n");
-        let interrupts = entries::lines(&[&[start], text.as_bytes()].concat());
+        let interrupts = fuzz::lines(&[&[start], text.as_bytes()].concat());
         prop_assert_eq!(interrupts, 0, "none of these commands should run indefinitely");
     }
 
     #[test]
     fn corrupted_saves_do_not_panic(mutations in prop::collection::vec(mutation(), 1..4)) {
         for seed in seeds("lab") {
-            entries::lab(&mutate(seed, &mutations));
+            fuzz::lab(&mutate(seed, &mutations));
         }
         for seed in seeds("world") {
-            entries::world(&mutate(seed, &mutations));
+            fuzz::world(&mutate(seed, &mutations));
         }
     }
 }
@@ -73,7 +70,7 @@ proptest! {
     #[test]
     fn corrupted_files_do_not_panic(mutations in prop::collection::vec(mutation(), 0..4)) {
         for seed in seeds("files") {
-            entries::files(&mutate(seed, &mutations));
+            fuzz::files(&mutate(seed, &mutations));
         }
     }
 
@@ -84,7 +81,7 @@ proptest! {
     ) {
         for seed in seeds("pem") {
             let bytes = if as_pem { seed } else { pem_to_der(&seed) };
-            entries::pem(&mutate(bytes, &mutations));
+            fuzz::pem(&mutate(bytes, &mutations));
         }
     }
 }
@@ -110,21 +107,21 @@ fn pem_to_der(seed: &[u8]) -> Vec<u8> {
 #[test]
 fn fuzz_seeds_load_and_run() {
     for bytes in seeds("lines") {
-        assert_eq!(entries::lines(&bytes), 0);
+        assert_eq!(fuzz::lines(&bytes), 0);
     }
     for bytes in seeds("files") {
-        entries::files(&bytes);
+        fuzz::files(&bytes);
     }
     for bytes in seeds("lab") {
         assert!(load_lab(std::str::from_utf8(&bytes).unwrap()).is_ok());
-        entries::lab(&bytes);
+        fuzz::lab(&bytes);
     }
     for bytes in seeds("world") {
         assert!(saved::read::<World>(std::str::from_utf8(&bytes).unwrap()).is_ok());
-        entries::world(&bytes);
+        fuzz::world(&bytes);
     }
     for bytes in seeds("pem") {
-        entries::pem(&bytes);
+        fuzz::pem(&bytes);
     }
 }
 
@@ -137,7 +134,7 @@ fn ctrl_c_stops_endless_commands() {
         "for ((;;)); do :; done",
     ] {
         let data = [&[START_IN_SHELL], line.as_bytes()].concat();
-        assert_eq!(entries::lines(&data), 1, "{line}");
+        assert_eq!(fuzz::lines(&data), 1, "{line}");
     }
 }
 
@@ -214,7 +211,7 @@ impl Mutation {
     }
 }
 
-/// Generates a plausible input line for the [`entries::lines`] fuzz target. A leading control
+/// Generates a plausible input line for the [`fuzz::lines`] fuzz target. A leading control
 /// character encodes a key press, a fault, or input for a second terminal.
 fn line() -> impl Strategy<Value = String> {
     let word = prop_oneof![

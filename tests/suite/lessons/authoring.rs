@@ -3,13 +3,11 @@
 
 use std::{fs, process::Command, rc::Rc};
 
-use dojo_lesson::loader;
 use hsm_dojo::{
-    authoring::{self, CLI_TEMPLATE, Handout, LessonTests, SCHEMA, TEMPLATE},
+    authoring::{self, CLI_TEMPLATE, Handout, LessonTests, TEMPLATE},
     course,
     lab::Lab,
     results::{self, Verdict},
-    saved::{self, Value},
 };
 
 use crate::support::{
@@ -413,51 +411,6 @@ fn custom_lesson_can_be_played_submitted_and_edited_in_progress() {
         continue_after_edit("password1", "password3").is_none(),
         "progress can't carry over if the starting state changes"
     );
-}
-
-#[test]
-fn the_schema_is_up_to_date_and_accepts_the_built_in_lessons() {
-    let schema = saved::write_pretty(&loader::schema()) + "\n";
-    if std::env::var_os("RENEW").is_some() {
-        fs::write(
-            concat!(env!("CARGO_MANIFEST_DIR"), "/static/lesson.schema.json"),
-            &schema,
-        )
-        .unwrap();
-    }
-    // Avoid `assert_eq!`, which would print both schemas in full on failure.
-    assert!(
-        SCHEMA == schema,
-        "static/lesson.schema.json is out of date. To regenerate it, rerun this test with RENEW=1"
-    );
-
-    let (_, printed_schema) = run_lesson_command("", &["schema"]);
-    let mut schemas = boon::Schemas::new();
-    let mut compiler = boon::Compiler::new();
-    compiler
-        .add_resource("urn:lesson", saved::parse(&printed_schema).unwrap())
-        .unwrap();
-    let index = compiler.compile("urn:lesson", &mut schemas).unwrap();
-    let is_valid = |text: &str| {
-        schemas
-            .validate(&toml::from_str::<Value>(text).unwrap(), index)
-            .is_ok()
-    };
-
-    for entry in course::catalog().iter().step_by(effort::stride(9, 4)) {
-        let text = support::course_file(entry.id).unwrap();
-        assert!(is_valid(&text), "{}", entry.id);
-    }
-    assert!(is_valid(TEMPLATE));
-    assert!(is_valid(CLI_TEMPLATE));
-    for (from, to) in [
-        ("minutes", "minuts"),
-        ("\"connected\"", "\"conected\""),
-        ("user-type =", "usertype ="),
-        ("minutes = 5", "minutes = \"5\""),
-    ] {
-        assert!(!is_valid(&TEMPLATE.replace(from, to)), "{to}");
-    }
 }
 
 #[test]

@@ -8,28 +8,13 @@ use dojo_cluster::cloudhsm_cli::Config;
 use super::helpers::{EXIT_NOT_SIMULATED, assert_status};
 use crate::support::{
     assert_contains, assert_occurrences,
-    native::{CMU_CONFIG_PATH, NativeEnv},
-    real_programs,
+    native::{CMU_CONFIG_PATH, NativeEnv, run_failing},
 };
 
 const ACTIVATE: &str = "cloudhsm-cli cluster activate --password Kiyomizu7";
 const EXPORT_ADMIN_LOGIN: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345";
 const CREATE_ALICE: &str =
     "cloudhsm-cli user create --username alice --role crypto-user --password Kiyomizu8";
-
-/// Runs a Bash script that must exit with status 1, and returns its standard error.
-#[track_caller]
-fn run_failing(native: &NativeEnv, script: &str) -> String {
-    let result = native.bash(script);
-    assert_eq!(
-        result.status,
-        Some(1),
-        "{script}: {}{}",
-        result.stdout,
-        result.stderr
-    );
-    result.stderr
-}
 
 #[test]
 fn etc_is_next_to_bin_or_inside_any_other_target() {
@@ -41,45 +26,6 @@ fn etc_is_next_to_bin_or_inside_any_other_target() {
         native.bash_ok("hsm-dojo install tools --state w.json; cd tools/etc; echo *"),
         files
     );
-}
-
-#[test]
-fn scripts_and_tools_see_each_others_config_edits() {
-    real_programs::require("jq");
-    let native = NativeEnv::installed("--preset three-hsms");
-    let hostnames = native.bash_ok(
-        "configure-cli -a 10.0.3.11; \
-         jq -r '.clusters[0].cluster.servers[].hostname' etc/cloudhsm-cli.cfg",
-    );
-    assert_eq!(hostnames, "10.0.3.11\n");
-
-    let edit = "sed s/10.0.3.11/10.9.9.9/ etc/cloudhsm-cli.cfg >new; mv new etc/cloudhsm-cli.cfg";
-    let stderr = run_failing(&native, &format!("{edit}; cloudhsm-cli user list"));
-    assert!(stderr.starts_with("Failed to initialize hsm1"), "{stderr}");
-
-    native.bash_ok("configure -a 10.0.1.12; grep 10.0.1.12 etc/cloudhsm_client.cfg");
-    native.bash_ok(
-        "jq '.servers[0].name = \"mine\"' etc/cloudhsm_mgmt_util.cfg >new; \
-         mv new etc/cloudhsm_mgmt_util.cfg",
-    );
-    for path in [CMU_CONFIG_PATH, "etc/cloudhsm_mgmt_util.cfg"] {
-        let output = native.bash_ok(&format!("cloudhsm_mgmt_util {path} <<<quit"));
-        assert_contains(&output, "E2E enabled on server 0(mine)");
-    }
-
-    // `configure-cli` preserves fields that a script added or changed.
-    native.bash_ok(
-        "jq '.clusters[0].type = \"hsm2m\" | .mine = 7' etc/cloudhsm-cli.cfg >new; \
-         mv new etc/cloudhsm-cli.cfg",
-    );
-    native.bash_ok("configure-cli -a 10.0.2.9; cloudhsm-cli user list");
-    assert_eq!(
-        native.bash_ok("jq -c '[.clusters[0].type, .mine]' etc/cloudhsm-cli.cfg"),
-        "[\"hsm2m\",7]\n"
-    );
-
-    let stderr = run_failing(&native, "rm etc/customerCA.crt; cloudhsm-cli user list");
-    assert_contains(&stderr, "No such file or directory");
 }
 
 #[test]

@@ -121,6 +121,7 @@ fn interactive_activation_matches_the_aws_guide() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "other systems echo Ctrl-D")]
 fn handles_ctrl_c_and_ctrl_d_at_every_prompt() {
     let activate = ["cluster", "activate"];
     // Each case lists the arguments, the lines to type first, what Ctrl-C echoes, the prompt after

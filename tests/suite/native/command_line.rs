@@ -181,7 +181,8 @@ fn bash_completions(line: &str) -> String {
         "source completions && function=$(complete -p hsm-dojo | \
          sed 's/.* -F \\([^ ]*\\).*/\\1/') && COMP_WORDS=({line}) && \
          COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1)) && \
-         $function hsm-dojo \"${{COMP_WORDS[-1]}}\" \"${{COMP_WORDS[-2]}}\" && \
+         $function hsm-dojo \"${{COMP_WORDS[COMP_CWORD]}}\" \
+         \"${{COMP_WORDS[COMP_CWORD-1]}}\" && \
          echo \"${{COMPREPLY[*]}}\""
     );
     let result = run(native.command("bash", &["--norc", "-c", &script]), "");

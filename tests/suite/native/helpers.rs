@@ -4,6 +4,7 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 
+pub use crate::support::native::assert_status;
 use crate::support::native::{NativeEnv, RunOutput, run};
 
 /// The exit status when a command uses a feature that HSM Dojo doesn't simulate.
@@ -14,17 +15,6 @@ pub const UNSIMULATED_COMMAND: &str = "quorum token-sign set-timeout --generated
 
 /// The start of the notice that [`UNSIMULATED_COMMAND`] produces.
 pub const UNSIMULATED_NOTICE: &str = "HSM Dojo doesn't simulate quorum token-sign set-timeout";
-
-#[track_caller]
-pub fn assert_status(result: &RunOutput, status: i32) {
-    assert_eq!(
-        result.status,
-        Some(status),
-        "{}{}",
-        result.stdout,
-        result.stderr
-    );
-}
 
 /// Runs `hsm-dojo` to completion with no input.
 pub fn run_dojo(native: &NativeEnv, args: &[&str]) -> RunOutput {

@@ -158,7 +158,7 @@ fn install_reports_damaged_settings_existing_files_and_bad_arguments() {
     };
     native.write_file("real/configure", "the real one");
     assert_not_overwritten("configure");
-    symlink("/bin/true", native.path("real/cloudhsm_mgmt_util")).unwrap();
+    symlink("/bin/sh", native.path("real/cloudhsm_mgmt_util")).unwrap();
     assert_not_overwritten("cloudhsm_mgmt_util");
     native.write_file("real/hsm-dojo.json", "shopping list");
     assert_not_overwritten("hsm-dojo.json");

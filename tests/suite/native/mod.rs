@@ -5,13 +5,11 @@
 //! keep it alive while any process is using the directory.
 
 mod audit;
-mod broken_scripts;
 mod check;
 mod client_directory;
 mod cloudhsm_cli;
 mod cmu_config;
 mod command_line;
-mod custom_ca;
 mod daemon;
 mod determinism;
 mod faults_and_users;
@@ -22,11 +20,11 @@ mod kmu_wording;
 mod large_state;
 mod long_logs;
 mod pipe;
-mod pipelines;
+// These tests depend on how Linux's terminal driver echoes control keys and buffers input.
+#[cfg(target_os = "linux")]
 mod pty;
 mod real_time;
 mod review;
-mod scripts;
 mod shared_state;
 mod shell;
 mod state_files;

@@ -129,6 +129,7 @@ fn end_of_input_exits_at_every_prompt() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs /proc")]
 fn signal_ignored_at_startup_stays_ignored() {
     let native = NativeEnv::new();
     let script = format!("trap '' HUP; exec ./cloudhsm_mgmt_util {CMU_CONFIG_PATH}");

@@ -16,8 +16,8 @@ use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 
 use super::helpers::run_dojo;
 use crate::support::{
-    assert_contains,
-    native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run},
+    assert_contains, executable,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
     pty::{
         CMU_BANNER, DISABLE_BRACKETED_PASTE, INSTANCE_PROMPT, LOGIN_OUTPUT, MAIN_PROMPT,
         PtyTerminal, QUIT_OUTPUT, TIMEOUT_MILLIS,
@@ -154,7 +154,7 @@ fn sigterm_restores_the_terminal() {
     terminal.expect("\r\n");
     terminal.expect_exit(143);
 
-    let mut shell = PtyTerminal::new(PROGRAM, &[]);
+    let mut shell = PtyTerminal::new(executable(), &[]);
     // Type a key and wait for its echo, so that the signal arrives while the line editor is active.
     wait_for(&mut shell, "$ ");
     send_keys(&mut shell, "x");
@@ -186,7 +186,7 @@ fn shell_runs_type_ahead_line_by_line() {
     ));
     terminal.expect_exit(0);
 
-    let mut early = PtyTerminal::new(PROGRAM, &[]);
+    let mut early = PtyTerminal::new(executable(), &[]);
     // Depending on timing, this input reaches either the terminal driver or the line editor.
     send_keys(&mut early, "pwd\rexit\r");
     wait_for(&mut early, "/home/ec2-user\r\n");
@@ -231,7 +231,7 @@ fn type_ahead_reaches_programs_that_the_shell_starts() {
 #[test]
 fn type_ahead_after_exit_is_left_for_the_parent_process() {
     let script = r#""$0"; read -r line; echo "outside: $line""#;
-    let mut terminal = PtyTerminal::new("/bin/sh", &["-c", script, PROGRAM]);
+    let mut terminal = PtyTerminal::new("/bin/sh", &["-c", script, executable()]);
     wait_for(&mut terminal, INSTANCE_PROMPT);
     send_keys(&mut terminal, "pwd\rexit\recho OUTER\r");
     wait_for(&mut terminal, "logout\r\n");
@@ -265,7 +265,7 @@ fn ctrl_c_in_type_ahead_interrupts_the_program_that_reads_it() {
 #[test]
 fn blocked_output_can_be_interrupted() {
     let native = NativeEnv::new();
-    let mut command = native.command(PROGRAM, &["--preset", "big"]);
+    let mut command = native.command(executable(), &["--preset", "big"]);
     command.env("TERM", "xterm");
     let process = PtyProcess::new(command).unwrap();
     let mut terminal = process.get_file_handle().unwrap();
@@ -323,7 +323,7 @@ fn suspend_restores_the_terminal_and_resume_hides_passwords_again() {
     terminal.type_line("quit", QUIT_OUTPUT);
     terminal.expect_exit(0);
 
-    let mut shell = PtyTerminal::with_job_control(PROGRAM, &[]);
+    let mut shell = PtyTerminal::with_job_control(executable(), &[]);
     wait_for(&mut shell, INSTANCE_PROMPT);
     send_keys(&mut shell, "pw");
     shell.expect("pw");
@@ -477,7 +477,7 @@ fn pager_responds_to_single_keys() {
 
 #[test]
 fn shell_has_a_line_editor_but_cmu_does_not() {
-    let mut terminal = PtyTerminal::new(PROGRAM, &[]);
+    let mut terminal = PtyTerminal::new(executable(), &[]);
     let start = cmu_command();
     wait_for(&mut terminal, "[ec2-user@");
     terminal.session.send_line(&start).unwrap();
@@ -493,7 +493,7 @@ fn shell_has_a_line_editor_but_cmu_does_not() {
 
 #[test]
 fn pasted_lines_answer_successive_prompts() {
-    let mut terminal = PtyTerminal::new(PROGRAM, &[]);
+    let mut terminal = PtyTerminal::new(executable(), &[]);
     wait_for(&mut terminal, "$ ");
     let lines = format!(
         "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}\nloginHSM PRECO admin -hpswd\npassword\nquit"
@@ -530,7 +530,7 @@ fn messages_wrap_between_words_at_the_terminal_width() {
         let mut terminal = PtyTerminal::in_directory(
             Rc::clone(&native),
             "/bin/sh",
-            &["-c", in_80_columns, PROGRAM, args[0], args[1]],
+            &["-c", in_80_columns, executable(), args[0], args[1]],
         );
         let mut wrapped = wait_for(&mut terminal, "\x1b[?2004h");
         for line in [":help", "scp x y"] {
@@ -552,8 +552,11 @@ fn messages_wrap_between_words_at_the_terminal_width() {
     }
 
     let unwrapped = run_dojo(&native, &["--list"]).stdout;
-    let mut terminal =
-        PtyTerminal::in_directory(native, "/bin/sh", &["-c", in_80_columns, PROGRAM, "--list"]);
+    let mut terminal = PtyTerminal::in_directory(
+        native,
+        "/bin/sh",
+        &["-c", in_80_columns, executable(), "--list"],
+    );
     let wrapped = wait_for(&mut terminal, "status 0");
     assert!(
         wrapped.lines().all(|line| line.chars().count() <= 80),
@@ -569,7 +572,7 @@ fn messages_wrap_between_words_at_the_terminal_width() {
 fn open_activation_lesson(native: &Rc<NativeEnv>, prompt: &str) -> PtyTerminal {
     let script = r#"exec "$0" --lesson activate-linux --state lab 2>/dev/null"#;
     let mut terminal =
-        PtyTerminal::in_directory(Rc::clone(native), "/bin/sh", &["-c", script, PROGRAM]);
+        PtyTerminal::in_directory(Rc::clone(native), "/bin/sh", &["-c", script, executable()]);
     if matches!(prompt, LAPTOP | INSTANCE_PROMPT) {
         wait_for(&mut terminal, prompt);
     } else {

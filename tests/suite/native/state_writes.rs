@@ -10,8 +10,8 @@ use std::{
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::{
-    assert_not_contains,
-    native::{CMU_CONFIG_PATH, NativeEnv, PROGRAM, run},
+    assert_not_contains, executable,
+    native::{CMU_CONFIG_PATH, NativeEnv, run},
 };
 
 /// Returns a command that runs the shell line `setup`, then executes `program` in the same process.
@@ -27,6 +27,7 @@ fn command_with_setup(
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs /dev/full")]
 fn reports_failure_to_write_stdout() {
     let native = NativeEnv::new();
     let message =
@@ -41,9 +42,9 @@ fn reports_failure_to_write_stdout() {
     cmu.env("HSM_DOJO_STATE", "world");
     for command in [
         cmu,
-        command_with_setup(&native, redirect_to_full, PROGRAM, &["--state", "lab"]),
-        command_with_setup(&native, redirect_to_full, PROGRAM, &["--list"]),
-        command_with_setup(&native, redirect_to_full, PROGRAM, &["audit", "lab"]),
+        command_with_setup(&native, redirect_to_full, executable(), &["--state", "lab"]),
+        command_with_setup(&native, redirect_to_full, executable(), &["--list"]),
+        command_with_setup(&native, redirect_to_full, executable(), &["audit", "lab"]),
     ] {
         let result = run(command, "pwd\n");
         assert_eq!(result.stderr, message);
@@ -66,8 +67,8 @@ fn rejects_device_file_and_dangling_link_as_state_file() {
     symlink("nowhere/lab", native.path("link")).unwrap();
     for (file, message) in [
         (
-            "/dev/full",
-            "hsm-dojo: /dev/full: this isn't a regular file. Specify the path to a state file.\n",
+            "/dev/zero",
+            "hsm-dojo: /dev/zero: this isn't a regular file. Specify the path to a state file.\n",
         ),
         (
             "link",
@@ -106,7 +107,7 @@ fn file_size_limit_leaves_saved_state_unchanged() {
                    Raise the file size limit (ulimit -f).\n";
 
     let fresh = run(
-        limited(PROGRAM, &["--lesson", "users", "--state", "lab"]),
+        limited(executable(), &["--lesson", "users", "--state", "lab"]),
         "pwd\n",
     );
     assert_eq!(fresh.stdout, "");
@@ -128,8 +129,8 @@ fn file_size_limit_leaves_saved_state_unchanged() {
     cmu.env("HSM_DOJO_STATE", "world");
     for command in [
         cmu,
-        limited(PROGRAM, &["--state", "lab"]),
-        limited(PROGRAM, &["fault", "world", "10.0.1.12", "slow"]),
+        limited(executable(), &["--state", "lab"]),
+        limited(executable(), &["fault", "world", "10.0.1.12", "slow"]),
     ] {
         let result = run(command, "listUsers\n");
         assert_status(&result, 1);
@@ -160,7 +161,7 @@ fn state_file_respects_umask_and_lock_file_is_world_writable() {
     for (umask, expected_mode) in [("022", 0o644), ("007", 0o660), ("077", 0o600)] {
         let init = ["init", umask];
         let result = run(
-            command_with_setup(&native, &format!("umask {umask}"), PROGRAM, &init),
+            command_with_setup(&native, &format!("umask {umask}"), executable(), &init),
             "",
         );
         assert_status(&result, 0);

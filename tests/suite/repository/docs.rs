@@ -28,9 +28,11 @@ fn every_path_and_link_resolves() {
     for page in pages() {
         let text = read(&page);
         let is_path = |span: &&str| {
-            ["src/", "crates/", "tests/", "static/", "scripts/", "docs/"]
-                .iter()
-                .any(|prefix| span.starts_with(prefix))
+            [
+                "src/", "crates/", "tests/", "e2e/", "static/", "scripts/", "docs/",
+            ]
+            .iter()
+            .any(|prefix| span.starts_with(prefix))
         };
         for path in text.split('`').filter(is_path) {
             assert!(root().join(path).exists(), "{}: {path}", page.display());

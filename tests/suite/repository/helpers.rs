@@ -5,9 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-pub fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-}
+pub use crate::support::root;
 
 /// Reads a text file. A relative `path` is resolved against the repository root.
 pub fn read(path: impl AsRef<Path>) -> String {
@@ -35,7 +33,7 @@ pub fn has_extension(path: &Path, extension: &str) -> bool {
 /// benchmarks.
 pub fn rust_files() -> Vec<PathBuf> {
     let mut files = vec![root().join("build.rs")];
-    for directory in ["src", "crates", "tests", "benches"] {
+    for directory in ["src", "crates", "tests", "e2e"] {
         files.extend(files_under(&root().join(directory)));
     }
     files.retain(|path| has_extension(path, "rs"));

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::helpers::{assert_no_problems, read, root, rust_files};
+use super::helpers::{assert_no_problems, files_under, has_extension, read, root, rust_files};
 
 /// The compiler silently ignores a file without a `mod` declaration, so its tests would never run.
 #[test]
@@ -14,7 +14,7 @@ fn every_test_file_is_declared_as_a_module() {
             .unwrap()
             .iter()
             .any(|component| component == "tests");
-        if !is_test || path.ends_with("main.rs") {
+        if !is_test || path.ends_with("main.rs") || path.ends_with("lib.rs") {
             continue;
         }
 
@@ -28,8 +28,9 @@ fn every_test_file_is_declared_as_a_module() {
         let parents = [
             directory.join("mod.rs"),
             directory.join("main.rs"),
+            directory.join("lib.rs"),
             directory.with_extension("rs"),
-            // `tests/journey/main.rs` declares the modules in `shipped` inline.
+            // The end-to-end tests declare some directories as inline modules.
             directory.with_file_name("main.rs"),
         ];
         let parent = parents
@@ -40,6 +41,17 @@ fn every_test_file_is_declared_as_a_module() {
             problems.push(format!("{} isn't declared as a module", path.display()));
         }
     }
+    assert_no_problems(&problems);
+}
+
+#[test]
+fn no_test_is_in_a_library_that_cargo_test_skips() {
+    let problems: Vec<_> = ["src", "tests/effort", "tests/support"]
+        .into_iter()
+        .flat_map(|directory| files_under(&root().join(directory)))
+        .filter(|path| has_extension(path, "rs") && read(path).contains("test]\n"))
+        .map(|path| format!("the tests in {} would never run", path.display()))
+        .collect();
     assert_no_problems(&problems);
 }
 
@@ -83,6 +95,24 @@ fn every_locked_npm_package_has_a_hash_and_no_url() {
         .map(|(name, _)| name.clone())
         .collect();
     assert_no_problems(&problems);
+}
+
+#[test]
+fn every_locked_pip_package_has_a_version_and_a_hash() {
+    let mut lists = files_under(&root().join("scripts/tools"));
+    lists.retain(|path| has_extension(path, "txt"));
+    assert!(!lists.is_empty());
+    for list in lists {
+        for requirement in read(&list).replace("\\\n", "").lines() {
+            for part in ["==", "--hash=sha256:"] {
+                assert!(
+                    requirement.contains(part),
+                    "{}: {requirement}",
+                    list.display()
+                );
+            }
+        }
+    }
 }
 
 #[test]

@@ -1,5 +1,5 @@
 //! Grades the sample class, whose learners solve a task, solve part of it, time out, replace a key,
-//! practice first, copy, and edit their file. `tests/journey/shipped/results.rs` checks the class
+//! practice first, copy, and edit their file. `e2e/tests/journey/shipped/results.rs` checks the class
 //! page against the same expectations.
 
 use std::{collections::BTreeMap, fs, process::Command};

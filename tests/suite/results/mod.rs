@@ -5,7 +5,6 @@ mod class;
 mod common;
 mod exams;
 mod grading;
-mod packages;
 mod platform;
 mod replay;
 mod rewording;

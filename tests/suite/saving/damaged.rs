@@ -12,13 +12,10 @@ use hsm_dojo::{
 };
 use serde_json::{Value, json};
 
-use crate::{
-    entries,
-    support::{
-        Terminal,
-        aws_shell::{SUBNETS, Shell},
-        effort, load_lab,
-    },
+use crate::support::{
+    Terminal,
+    aws_shell::{SUBNETS, Shell},
+    effort, fuzz, load_lab,
 };
 
 /// Returns at least eight values to try in place of `value`.
@@ -122,7 +119,7 @@ fn assert_lab_survives(text: &str) {
         load_lab(&rewritten).is_ok(),
         "the lab should still load after it's reserialized without changes"
     );
-    assert_survives(text, entries::lab);
+    assert_survives(text, fuzz::lab);
 }
 
 #[test]
@@ -246,7 +243,7 @@ fn command_with_mismatched_saved_answers_terminates() {
 #[test]
 fn modified_world_is_rejected_or_usable() {
     let world = hsm_dojo::saved::write(Terminal::cmu(Preset::Single).lab.world());
-    assert_survives(&world, entries::world);
+    assert_survives(&world, fuzz::world);
 }
 
 #[test]

@@ -5,13 +5,11 @@ use hsm_dojo::{
     lab::Start,
 };
 
+pub use crate::support::BASH_PROMPT as PROMPT;
 use crate::support::Terminal;
 
 pub const BASH_4: Preset = Preset::Single;
 pub const BASH_5: Preset = Preset::ActiveCluster;
-
-/// The Bash prompt in the home directory of the Linux instance.
-pub const PROMPT: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
 
 /// Runs `line` on a new Linux instance and returns its output, without the echo or the next prompt.
 pub fn bash(line: &str) -> String {

@@ -1,6 +1,5 @@
 //! Tests the output of the emulated `openssl` command (`docs/reference/host.md` §7 and 19).
 
-mod interop;
 mod key_search;
 mod passphrases;
 
@@ -10,47 +9,10 @@ use hsm_dojo::{
     lab::{Effect, FIRST_TERMINAL, Input},
 };
 
-use super::helpers::PROMPT;
-use crate::support::Terminal;
-
-/// The thread ID at the start of each error message from the emulated OpenSSL library.
-const THREAD_ID: &str = "140271926343568";
-
-/// Enters `lines` and returns a transcript, with the prompt shortened to `$ `, the thread ID
-/// replaced with `<tid>`, and each row of progress dots shortened to `...`.
-///
-/// Panics if the simulator has shown a notice, such as one about an unsupported option.
-fn transcript(terminal: &mut Terminal, lines: &[&str]) -> String {
-    terminal.screen = PROMPT.to_owned();
-    terminal.play(lines);
-
-    let shorten_dots = |line: &str| {
-        let rest = line.trim_start_matches('.');
-        if rest.starts_with('+') {
-            format!("...{rest}\n")
-        } else {
-            format!("{line}\n")
-        }
-    };
-    let screen: String = terminal.screen.lines().map(shorten_dots).collect();
-    assert!(
-        terminal.notices.is_empty(),
-        "{screen}{:?}",
-        terminal.notices
-    );
-    screen
-        .replace(THREAD_ID, "<tid>")
-        .replace(PROMPT, "$ ")
-        .trim_end_matches("$ \n")
-        .to_owned()
-}
-
-fn exit_status(terminal: &mut Terminal) -> String {
-    transcript(terminal, &["echo $?"])
-        .replace("$ echo $?\n", "")
-        .trim()
-        .to_owned()
-}
+use crate::support::{
+    Terminal,
+    openssl::{exit_status, transcript},
+};
 
 #[test]
 fn output_matches_openssl_1_0_2k() {

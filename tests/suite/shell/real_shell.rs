@@ -2,7 +2,7 @@
 //! status as the real programs.
 //!
 //! The expected results are recorded in `real_shell/` (see [`record`] for the format), and each
-//! file there gets its own test. These tests never start the real programs. `tests/oracle` runs
+//! file there gets its own test. These tests never start the real programs. `e2e/tests/oracle` runs
 //! them to check and update the recordings.
 
 use std::{collections::BTreeSet, fs};
@@ -11,11 +11,11 @@ use hsm_dojo::{
     host::{Flavour, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
 };
-use record::{Case, Entry, Outcome};
 
-use crate::support;
-
-pub mod record;
+use crate::support::{
+    self,
+    record::{self, Case, Entry, Outcome},
+};
 
 /// The maximum number of ticks to wait for a command to finish.
 const MAX_TICKS: usize = 200;

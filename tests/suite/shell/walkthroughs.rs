@@ -3,24 +3,7 @@
 use hsm_dojo::host::Preset;
 
 use super::helpers::windows_terminal;
-use crate::support::{Terminal, walk_through, walk_through::WalkThroughTerminal};
-
-impl WalkThroughTerminal for Terminal {
-    fn prompt(&self) -> String {
-        Self::prompt(self)
-    }
-
-    fn output(&self) -> String {
-        self.screen
-            .strip_suffix(&Self::prompt(self))
-            .unwrap()
-            .to_owned()
-    }
-
-    fn type_line(&mut self, line: &str) {
-        self.play(&[line]);
-    }
-}
+use crate::support::{Terminal, walk_through};
 
 #[test]
 fn walkthroughs_match_the_reference() {

@@ -1,5 +1,5 @@
 //! Tests that `getCert` saves an HSM's certificates byte for byte, both in a lab and on the real
-//! file system, and that the real OpenSSL accepts the chain.
+//! file system.
 
 use std::{fs, rc::Rc};
 
@@ -15,7 +15,6 @@ use hsm_dojo::{
 use crate::support::{
     Terminal,
     native::{CMU_CONFIG_PATH, NativeEnv, run},
-    real_programs,
 };
 
 /// Every certificate type that `getCert` accepts.
@@ -146,7 +145,7 @@ fn certificates_survive_undo_redo_and_reset() {
 }
 
 #[test]
-fn real_openssl_verifies_the_saved_chain() {
+fn native_cmu_saves_certificates_to_real_files() {
     let native = NativeEnv::new();
     let lines: String = KINDS
         .iter()
@@ -180,18 +179,4 @@ fn real_openssl_verifies_the_saved_chain() {
             expected_certificate(world.cluster.nodes()[0].hsm(), kind)
         );
     }
-
-    let now = (LabTime::default().unix_micros() / 1_000_000).to_string();
-    let verify = |options: &str| {
-        let mut args = vec!["verify", "-attime", &now];
-        args.extend(options.split(' '));
-        String::from_utf8(real_programs::openssl(&native.path("."), &args).stdout).unwrap()
-    };
-    assert_eq!(verify("-CAfile 1.crt 2.crt"), "2.crt: OK\n");
-    assert_eq!(
-        verify("-CAfile 1.crt -untrusted 2.crt 16.crt"),
-        "16.crt: OK\n"
-    );
-    assert_eq!(verify("-CAfile 4.crt 8.crt"), "8.crt: OK\n");
-    assert_ne!(verify("-CAfile 4.crt 16.crt"), "16.crt: OK\n");
 }

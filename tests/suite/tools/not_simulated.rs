@@ -3,10 +3,7 @@
 
 use std::fs;
 
-use crate::support::{
-    native::{CMU_CONFIG_PATH, NativeEnv},
-    real_programs,
-};
+use crate::support::native::{CMU_CONFIG_PATH, NativeEnv};
 
 const ADMIN: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345";
 
@@ -133,15 +130,15 @@ fn every_cmu_command_works_or_fails_in_strict_mode() {
 
 #[test]
 fn unsupported_option_does_not_block_the_other_options() {
-    real_programs::require("jq");
     let native = NativeEnv::installed("--preset new-client");
     native.bash_ok(
         "hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12 \
          --disable-key-availability-check",
     );
-    native.bash_ok(
-        "jq -e .clusters[0].cluster.options.disable_key_availability_check etc/cloudhsm-cli.cfg",
-    );
+    let config = fs::read(native.path("etc/cloudhsm-cli.cfg")).unwrap();
+    let config: serde_json::Value = serde_json::from_slice(&config).unwrap();
+    let options = &config["clusters"][0]["cluster"]["options"];
+    assert_eq!(options["disable_key_availability_check"], true);
     native.bash_ok("cloudhsm-cli cluster activate --password Kiyomizu7");
 
     for (line, option) in [

@@ -13,7 +13,7 @@ pub mod markdown;
 mod missing;
 mod problems;
 mod raw;
-#[cfg(feature = "schema")]
+#[cfg(any(test, feature = "schema"))]
 mod schema;
 mod shape;
 mod source;
@@ -26,7 +26,7 @@ use toml::{
     de::{DeTable, Deserializer},
 };
 
-#[cfg(feature = "schema")]
+#[cfg(any(test, feature = "schema"))]
 pub use self::schema::schema;
 pub use self::{
     problems::{LessonError, Problems},

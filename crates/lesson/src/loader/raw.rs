@@ -24,7 +24,7 @@ impl<T> Deref for Spanned<T> {
 /// An HSM Dojo lesson. For a full guide, see docs/lesson-format.md.
 #[derive(Deserialize)]
 #[cfg_attr(
-    feature = "schema",
+    any(test, feature = "schema"),
     derive(schemars::JsonSchema),
     schemars(title = "Lesson")
 )]
@@ -102,7 +102,7 @@ fn default_client() -> Spanned<String> {
 
 /// Situations, coach notes, and key pairs shared by several lessons.
 #[derive(Default, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawShared {
     #[serde(default)]
@@ -115,7 +115,7 @@ pub(super) struct RawShared {
 
 /// A crypto officer's sample key pair, which lessons can refer to by name.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawKey {
     pub name: String,
@@ -125,7 +125,7 @@ pub(super) struct RawKey {
 
 /// A test that runs from the start of the lesson and checks which steps are completed.
 #[derive(Clone, Debug, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RawRoute {
     /// The lines to enter, starting from the beginning of the lesson.
@@ -142,7 +142,7 @@ pub struct RawRoute {
 
 /// A password that "Show me" sets for a user.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChoice {
     /// The user whose password is set.
@@ -154,7 +154,7 @@ pub(super) struct RawChoice {
 /// A change to the preset scenario. Apart from `after`, `until`, and `server`, set exactly one kind
 /// of change.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChange {
     /// Applies the change when the step with this ID is completed. By default, changes apply at the
@@ -200,7 +200,7 @@ pub(super) struct RawChange {
 
 /// A file to create. Set exactly one of `text`, `key`, or `public`.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawFile {
     /// The file's name in the learner's home directory.
@@ -215,7 +215,7 @@ pub(super) struct RawFile {
 
 /// A change to a user. Set exactly one of `password`, `failures`, `absent`, `elsewhere`, or `key`.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawUser {
     /// The user type, such as `CO` or `CU`.
@@ -240,7 +240,7 @@ pub(super) struct RawUser {
 
 /// A step in the lesson, with instructions, hints, a solution, and a goal.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawStep {
     /// A short identifier that's unique among the lesson's steps.
@@ -293,7 +293,7 @@ pub(super) struct RawStep {
 
 /// Extra instructions that appear only while a condition is true.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawAside {
     /// When to show the text. Use facts only, not events.
@@ -304,7 +304,7 @@ pub(super) struct RawAside {
 
 /// A state in which a step's solution won't work, with a way to recover.
 #[derive(Clone, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawSituation {
     /// A short identifier that's unique among the lesson's situations.
@@ -330,7 +330,7 @@ pub(super) struct RawSituation {
 
 /// A note that the coach shows in response to what the learner does.
 #[derive(Clone, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawNote {
     /// A short identifier that's unique among the lesson's notes.

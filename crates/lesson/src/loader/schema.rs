@@ -360,3 +360,29 @@ fn unwrap_description(schema: &mut Schema) {
         *value = description.replace('\n', " ").into();
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::{env, fs};
+
+    #[test]
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "this test maintains a generated file"
+    )]
+    fn the_schema_is_up_to_date() {
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../static/lesson.schema.json"
+        );
+        let schema = serde_json::to_string_pretty(&super::schema()).unwrap() + "\n";
+        if env::var_os("RENEW").is_some() {
+            fs::write(path, &schema).unwrap();
+        }
+        // Avoid `assert_eq!`, which would print both schemas in full on failure.
+        assert!(
+            fs::read_to_string(path).unwrap() == schema,
+            "static/lesson.schema.json is out of date. To regenerate it, rerun this test with RENEW=1"
+        );
+    }
+}

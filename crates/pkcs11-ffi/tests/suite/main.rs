@@ -8,9 +8,5 @@
 )]
 
 mod c_interface;
-#[allow(
-    dead_code,
-    reason = "other test suites share this file and use more of it"
-)]
-#[path = "../../../../tests/suite/support/effort.rs"]
-mod effort;
+
+use dojo_test_effort as effort;

@@ -1,5 +1,5 @@
 //! Tests of the token on a cluster in memory. Tests that use the shared library and real PKCS #11
-//! clients are in the workspace's `tests/suite/pkcs11`.
+//! clients are in the workspace's `e2e/tests/programs/pkcs11`.
 
 mod ciphers;
 mod cluster_changes;

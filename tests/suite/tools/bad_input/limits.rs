@@ -54,43 +54,6 @@ fn cli_command(native: &NativeEnv, arguments: &str) -> Command {
 }
 
 #[test]
-fn signature_covers_the_whole_file() {
-    let native = cluster_with_large_file();
-    generate_key_pair(
-        &native,
-        "rsa --modulus-size-bits 2048 --public-exponent 65537",
-    );
-    let pss = "-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:32";
-    for (mechanism, openssl) in [
-        ("rsa-pkcs --hash-function sha256", "-sha256".to_owned()),
-        (
-            "rsa-pkcs-pss --hash-function sha384 --mgf mgf1-sha384 --salt-length 32",
-            format!("-sha384 {pss}"),
-        ),
-    ] {
-        let verify = format!(
-            "crypto verify {mechanism} --key-filter attr.label=public --signature-path signature"
-        );
-        native.bash_ok(&format!(
-            "{LOGIN}
-            cat large | cloudhsm-cli crypto sign {mechanism} --key-filter attr.label=private \
-                --data-path /dev/stdin |
-                jq -r .data.signature | openssl base64 -d -A >signature
-            openssl dgst {openssl} -verify public.pem -signature signature large
-            cloudhsm-cli {verify} --data-path large
-            echo changed >>large"
-        ));
-        let changed = run_cli(&native, &format!("{verify} --data-path large"));
-        assert_eq!(changed.status, Some(1));
-        assert!(
-            changed.stdout.contains("Signature verification failed"),
-            "{}",
-            changed.stdout
-        );
-    }
-}
-
-#[test]
 fn sigterm_stops_signing_an_endless_stream() {
     let native = cluster_with_large_file();
     generate_key_pair(&native, "ec --curve secp256r1");

@@ -1,0 +1,114 @@
+//! Real AWS clients. Every service's endpoint is a server that the test started.
+
+use std::{ffi::OsStr, fs, process::Command};
+
+use dojo_e2e::moto::{self, PYTHON};
+
+use crate::support::{
+    native::{NativeEnv, run},
+    root,
+    server::{Server, isolated, serve},
+};
+
+fn client(program: impl AsRef<OsStr>, native: &NativeEnv, server: &Server) -> Command {
+    let mut command = isolated(program, &native.path(""));
+    command.env("AWS_ENDPOINT_URL", &server.url);
+    command
+}
+
+fn python(script: &str, args: &[&str], native: &NativeEnv, server: &Server) -> Command {
+    let mut command = client(&*PYTHON, native, server);
+    command.arg("-S").arg(root().join(script)).args(args);
+    command
+}
+
+#[track_caller]
+fn succeed(command: Command) -> String {
+    let result = run(command, "");
+    assert_eq!(result.status, Some(0), "{}{}", result.stdout, result.stderr);
+    result.stdout
+}
+
+fn create_ca(native: &NativeEnv) {
+    native.bash_ok(
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=Example -days 3652 \
+         -keyout customerCA.key -out customerCA.crt
+         cp customerCA.crt etc/",
+    );
+}
+
+#[test]
+fn boto3_runs_the_whole_lifecycle_and_every_response_matches_its_model() {
+    for protocol in ["json", "smithy-rpc-v2-cbor"] {
+        let (native, server) = serve("empty-account", &[]);
+        create_ca(&native);
+        succeed(python(
+            "e2e/tests/programs/serve/lifecycle.py",
+            &[protocol],
+            &native,
+            &server,
+        ));
+        let check = native.bash("hsm-dojo check world all-simulated");
+        assert!(check.stderr.contains("4 calls"), "{}", check.stderr);
+    }
+}
+
+#[test]
+fn the_boto3_example_builds_a_cluster_that_can_be_activated() {
+    let (native, server) = serve("empty-account", &[]);
+    create_ca(&native);
+    let id = succeed(python(
+        "examples/aws/create_cluster.py",
+        &["subnet-fd54af9b"],
+        &native,
+        &server,
+    ));
+    native.bash_ok(&format!(
+        "configure-cli --cluster-id {id}
+         cloudhsm-cli cluster activate --password Kiyomizu7
+         hsm-dojo check world all-simulated 'state ACTIVE'"
+    ));
+}
+
+#[test]
+fn moto_can_handle_every_other_service() {
+    let (native, dojo) = serve("empty-account", &["--any-subnet"]);
+    let moto = moto::start(&native.path(""));
+    let mut command = python("e2e/tests/programs/serve/with_moto.py", &[], &native, &moto);
+    command.env("AWS_ENDPOINT_URL_CLOUDHSM_V2", &dojo.url);
+    assert_eq!(succeed(command).trim(), native.world().cluster.id());
+    native.bash_ok("hsm-dojo check world all-simulated");
+}
+
+#[test]
+#[ignore = "the provider's waiters take two minutes; run by make test-long"]
+fn opentofu_applies_plans_nothing_and_destroys() {
+    let native = NativeEnv::new();
+    let dojo = Server::dojo(
+        &native.path(""),
+        &["--preset=empty-account", "--any-subnet"],
+    );
+    let moto = moto::start(&native.path(""));
+    fs::copy(root().join("examples/aws/main.tf"), native.path("main.tf")).unwrap();
+    let tofu = |args: &[&str]| {
+        let mut command = client(root().join(".tools/opentofu/bin/tofu"), &native, &dojo);
+        command
+            .args(args)
+            .env("TF_VAR_dojo_url", &dojo.url)
+            .env("TF_VAR_moto_url", &moto.url);
+        succeed(command)
+    };
+    let clusters = || native.world().account().unwrap().clusters.clone();
+
+    let providers = root().join(".tools/opentofu/providers");
+    tofu(&["init", &format!("-plugin-dir={}", providers.display())]);
+    tofu(&["apply", "-auto-approve"]);
+    assert!(
+        clusters()[0].identity().is_some(),
+        "the HSM should be ready"
+    );
+    assert!(tofu(&["plan", "-detailed-exitcode"]).contains("No changes."));
+    tofu(&["destroy", "-auto-approve"]);
+    assert!(clusters().is_empty());
+    native.bash_ok("unset HSM_DOJO_SEED; hsm-dojo check world all-simulated");
+}

@@ -1,0 +1,3 @@
+//! Compares the emulated OpenSSL with the real one.
+
+mod interop;

@@ -1,0 +1,91 @@
+//! Scales the number of cases in large tests, based on the `HSM_DOJO_TEST_EFFORT` variable:
+//!
+//! - Unset: a normal run. The slowest tests try a fixed sample of their cases.
+//! - `full`: every case runs, and property tests use a different random seed each time.
+//! - `quick`: only a small sample runs. `make mutants` uses this because it runs the suite once per
+//!   mutant.
+
+#![allow(
+    clippy::disallowed_methods,
+    reason = "tests may read environment variables, unlike the simulator"
+)]
+
+use std::env::{self, VarError};
+
+use proptest::{prelude::ProptestConfig, test_runner::RngSeed};
+
+/// The factor by which a quick run reduces the number of test cases.
+const QUICK_DIVISOR: u32 = 25;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Effort {
+    Quick,
+    Usual,
+    Full,
+}
+
+fn effort() -> Effort {
+    match env::var("HSM_DOJO_TEST_EFFORT").as_deref() {
+        Err(VarError::NotPresent) => Effort::Usual,
+        Ok("quick") => Effort::Quick,
+        Ok("full") => Effort::Full,
+        other => panic!("HSM_DOJO_TEST_EFFORT must be `quick` or `full`, not {other:?}"),
+    }
+}
+
+/// Returns the number of cases to try: `all`, or a fraction of it in a quick run.
+pub fn cases(all: u32) -> u32 {
+    slow_cases(all, all)
+}
+
+/// Returns how many cases a slow test should try: `usual` in a normal run and `all` in a full run.
+pub fn slow_cases(usual: u32, all: u32) -> u32 {
+    select(all.div_ceil(QUICK_DIVISOR), usual, all)
+}
+
+/// Configures a property test with `all` cases, or fewer in a quick run. Failures aren't saved to
+/// regression files.
+pub fn proptest_config(all: u32) -> ProptestConfig {
+    slow_proptest_config(all, all)
+}
+
+/// Configures a slow property test, with `usual` cases in a normal run and `all` in a full run.
+pub fn slow_proptest_config(usual: u32, all: u32) -> ProptestConfig {
+    let rng_seed = if effort() == Effort::Full {
+        RngSeed::Random
+    } else {
+        RngSeed::Fixed(1)
+    };
+    ProptestConfig {
+        cases: slow_cases(usual, all),
+        failure_persistence: None,
+        rng_seed,
+        ..ProptestConfig::default()
+    }
+}
+
+/// Returns the `step_by` interval for sampling test cases: `quick` in a quick run, `usual` in a
+/// normal run, and 1 (every case) in a full run.
+pub fn stride(quick: usize, usual: usize) -> usize {
+    select(quick, usual, 1)
+}
+
+/// Returns `quick`, `usual`, or `full`, depending on `HSM_DOJO_TEST_EFFORT`.
+pub fn select<T>(quick: T, usual: T, full: T) -> T {
+    match effort() {
+        Effort::Quick => quick,
+        Effort::Usual => usual,
+        Effort::Full => full,
+    }
+}
+
+/// Splits `cases` across `test_count` similar tests and returns the share for test `index`. In a
+/// full run, every test gets every case.
+pub fn shard<T>(
+    cases: impl IntoIterator<Item = T>,
+    index: usize,
+    test_count: usize,
+) -> impl Iterator<Item = T> {
+    let step = stride(test_count, test_count);
+    cases.into_iter().skip(index % step).step_by(step)
+}
