@@ -4,7 +4,8 @@
 //! DOM. They never sleep for a fixed time. Instead, they poll for a condition once per frame.
 //!
 //! All the tests share one document and one local storage, so a test that depends on what's stored
-//! has to clear it first, usually with [`support::TestPage::fresh`].
+//! has to clear it first, usually with [`support::TestPage::fresh`]. After a failure,
+//! `scripts/browser-runner` runs the remaining tests in a new browser.
 
 #![cfg(target_arch = "wasm32")]
 
@@ -31,6 +32,7 @@ mod panic_page;
 mod platform;
 mod production;
 mod records;
+mod runner_fixtures;
 mod sandbox;
 mod saved_chunks;
 mod scrollback;

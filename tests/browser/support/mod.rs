@@ -9,6 +9,7 @@ mod files;
 mod lessons;
 mod mock;
 mod page;
+mod panics;
 mod storage;
 mod wait;
 

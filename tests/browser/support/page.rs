@@ -16,7 +16,8 @@ use yew::AppHandle;
 
 use super::{
     document, fire_event, keydown_event, lessons::serve_lessons, local_storage,
-    mock::simulate_slow_machine, wait_for_lab, wait_for_render, wait_until, window,
+    mock::simulate_slow_machine, panics::end_run_on_panic, wait_for_lab, wait_for_render,
+    wait_until, window,
 };
 
 /// A running instance of the app, mounted in the test document. Dropping it unmounts the app.
@@ -63,6 +64,7 @@ impl TestPage {
 
     /// Opens `address` without clearing local storage or waiting for a lesson to be fetched.
     pub async fn mount(address: &str) -> Self {
+        end_run_on_panic();
         simulate_slow_machine();
         let document = document();
         window().location().set_hash(address).unwrap();
