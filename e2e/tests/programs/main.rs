@@ -41,6 +41,11 @@ mod shell {
     mod bash;
     mod openssl;
 }
+mod tooling {
+    mod browser_runner;
+    #[cfg(target_os = "linux")]
+    mod shared_builds;
+}
 mod tools {
     mod get_cert;
     mod large_files;

@@ -6,5 +6,8 @@ mod citations;
 mod docs;
 mod helpers;
 mod inferred_messages;
+// On macOS, the script would also find the browsers in /Applications.
+#[cfg(target_os = "linux")]
+mod system_packages;
 mod tidy;
 mod version_digest;

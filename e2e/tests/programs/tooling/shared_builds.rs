@@ -1,0 +1,72 @@
+//! Checks that the project's Cargo commands select the same features, so they can share artifacts.
+
+use std::{collections::BTreeSet, process::Command};
+
+use crate::support::{
+    native::{assert_status, run},
+    root,
+};
+
+/// Lists the packages that `cargo tree` finds with `options`, as `NAME VERSION|FEATURES`.
+fn packages(options: &str) -> BTreeSet<String> {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo
+        .current_dir(root())
+        .args(["tree", "--color=never", "--prefix=none", "--format={p}|{f}"])
+        .args(options.split_whitespace());
+    let result = run(cargo, "");
+    assert_status(&result, 0);
+    result
+        .stdout
+        .lines()
+        .filter(|line| !line.is_empty())
+        .map(|line| line.trim_end_matches(" (*)").to_owned())
+        .collect()
+}
+
+/// Asserts that `tests` uses every package in `build` with the same features, apart from `except`.
+#[track_caller]
+fn assert_shared(build: &str, tests: &str, except: &[&str]) {
+    let built = packages(&format!("{build} --edges=no-dev"));
+    let tested = packages(tests);
+    assert!(!built.is_empty());
+
+    let mut problems = Vec::new();
+    for package in built.difference(&tested) {
+        let name = package.split(' ').next().unwrap();
+        let prefix = format!("{name} ");
+        let others: Vec<_> = tested
+            .iter()
+            .filter(|other| other.starts_with(&prefix))
+            .collect();
+        if !others.is_empty() && !except.contains(&name) {
+            problems.push(format!("{package}\n    but the tests use {others:?}"));
+        }
+    }
+    assert!(
+        problems.is_empty(),
+        "add the missing features to crates/features/Cargo.toml:\n{}",
+        problems.join("\n")
+    );
+}
+
+#[test]
+fn native_builds_share_artifacts_with_cargo_test() {
+    assert_shared("", "", &[]);
+    assert_shared("--package=dojo-pkcs11-ffi", "", &[]);
+}
+
+#[test]
+fn end_to_end_tests_share_the_simulator_with_cargo_test() {
+    // Only dojo-cli uses these. Compiling it twice is better than adding an HTTP client to it.
+    let http_client = ["hyper", "hyper-util", "percent-encoding"];
+    assert_shared("", "--package=dojo-e2e", &http_client);
+}
+
+#[test]
+fn the_app_and_its_worker_share_artifacts_with_the_browser_tests() {
+    let target = "--target=wasm32-unknown-unknown";
+    let tests = format!("{target} --package=hsm-dojo");
+    assert_shared(target, &tests, &[]);
+    assert_shared(&format!("{target} --package=dojo-worker"), &tests, &[]);
+}
