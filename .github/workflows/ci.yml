@@ -1,8 +1,6 @@
-# On GitHub: `.ci/run` for each push and pull request. Once a week the checks whose result can change without a commit.
-# A tag such as v0.1.0 is a release: its page is published, and its archives are attached to it. The environment
-# github-pages of the repository must allow tags v* to deploy; at first it allows only the main branch.
-# As on any Debian, scripts/setup installs the browsers and tools. Git fetches the commit, so that the only actions are
-# GitHub's own for pages and files between jobs, each pinned by its commit.
+# Runs `.ci/run` for each push and pull request. The slow checks, and those that can fail without a new commit, run weekly.
+# A tag such as v0.1.0 publishes the web app and attaches the archives to a release. For that to work, allow `v*` tags to
+# deploy to the repository's github-pages environment, which initially allows only the main branch.
 name: CI
 
 on:
@@ -18,6 +16,26 @@ permissions:
   contents: read
 
 jobs:
+  # These runners use an ordinary account, not root.
+  cargo-test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - name: Check out the commit
+        uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+
+      - name: Install Rust
+        run: scripts/setup rust
+
+      - name: Test
+        run: cargo test --locked --no-fail-fast
+
   check:
     runs-on: ubuntu-latest
     env:
@@ -36,14 +54,20 @@ jobs:
       - name: Install what the README asks for
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends build-essential ca-certificates git npm openssl python3 python3-pip rustup
-
-      - name: Fetch the commit
-        run: |
+          apt-get install --yes --no-install-recommends build-essential ca-certificates git rustup
           git config --global --add safe.directory "$PWD"
-          git init --quiet
-          git fetch --quiet --depth 1 "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" "$GITHUB_SHA"
-          git checkout --quiet FETCH_HEAD
+
+      - name: Check out the commit
+        uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+
+      - name: Install micromamba, which downloads OpenTofu
+        if: env.WEEKLY == 'true'
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
 
       - name: Test
         if: env.WEEKLY == 'false'
