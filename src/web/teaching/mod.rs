@@ -2,7 +2,7 @@
 //!
 //! The overview page creates exam links. From there, an instructor can go on to verify a class's
 //! results, look up the answers to drills, or test a custom lesson. [`page`] does the routing.
-//! The [`task_editor()`] is part of the lab page instead, because it needs a terminal.
+//! The task editor is part of the lab page instead, because it needs a terminal.
 //!
 //! These pages and the lesson loader ([`load_lesson`]) form a chunk, a part of the app that's
 //! downloaded on demand. The rest of the web app must reach them through `deferred`, because a
