@@ -131,3 +131,69 @@ fn rejects_a_key_file_that_other_users_can_read() {
     terminal.play(&["chmod 600 cloudhsm-client.pem", ssh]);
     assert_eq!(terminal.prompt(), PROMPT);
 }
+
+fn ssh_with(arguments: &str) -> Terminal {
+    let mut terminal = Terminal::lesson("activate-linux");
+    terminal.play(&[format!(
+        "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10 {arguments}"
+    )]);
+    terminal
+}
+
+#[test]
+fn common_options_connect_without_a_host_key_prompt() {
+    for options in [
+        "-o StrictHostKeyChecking=no",
+        "-tt -p22 -ostricthostkeychecking=accept-new -o BatchMode=yes",
+        "-o 'StrictHostKeyChecking no' -o ServerAliveInterval=60 -o IdentitiesOnly=yes",
+        "-o StrictHostKeyChecking=no -o StrictHostKeyChecking=yes",
+    ] {
+        let terminal = ssh_with(options);
+        assert_eq!(terminal.prompt(), PROMPT, "{options}");
+        assert!(terminal.screen.contains("Permanently added"), "{options}");
+        assert!(terminal.notes.is_empty(), "{options}");
+    }
+}
+
+#[test]
+fn options_can_make_the_connection_fail() {
+    for (options, error) in [
+        ("-o StrictHostKeyChecking=yes", "requested strict checking"),
+        ("-o BatchMode=yes", "Host key verification failed."),
+        ("-o Port=2222", "port 2222: Connection timed out"),
+        ("-o", "usage: ssh"),
+        ("-é", "usage: ssh"),
+    ] {
+        let terminal = ssh_with(options);
+        assert!(terminal.screen.contains(error), "{}", terminal.screen);
+        assert!(terminal.completed_steps().is_empty(), "{options}");
+    }
+}
+
+#[test]
+fn host_key_is_not_remembered_without_a_known_hosts_file() {
+    let mut terminal = ssh_with("-o UserKnownHostsFile=/dev/null -o LogLevel=ERROR");
+    terminal.save_and_reload();
+    terminal.play(&["yes"]);
+    assert_eq!(terminal.prompt(), PROMPT);
+    assert!(!terminal.screen.contains("Permanently added"));
+
+    terminal.play(&["exit", "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10"]);
+    assert!(terminal.prompt().starts_with("Are you sure"));
+}
+
+#[test]
+fn other_valid_usage_gets_a_notice_and_is_not_a_mistake() {
+    for (arguments, feature) in [
+        ("ls -l", "with a remote command"),
+        ("-L 2225:10.0.1.12:2225", "-L"),
+        ("-tN", "-N"),
+        ("-o ProxyJump=bastion", "-o ProxyJump=bastion"),
+    ] {
+        let terminal = ssh_with(arguments);
+        let notice = format!("HSM Dojo doesn't simulate ssh {feature}. Nothing was run.");
+        assert_eq!(terminal.notices, [notice]);
+        assert!(terminal.notes.is_empty(), "{:?}", terminal.notes);
+        assert!(!terminal.screen.contains("usage"), "{arguments}");
+    }
+}

@@ -4,6 +4,8 @@
 //! saves it in `known_hosts` so that the prompt doesn't appear again. The messages match OpenSSH 8
 //! (`docs/reference/README.md`, "The learner's own computer").
 
+mod options;
+
 use dojo_base::{
     console::Prompt,
     event::ToolEvent,
@@ -11,6 +13,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
+use self::options::{OptionError, Options, SSH_PORT, UnknownHost};
 use crate::{
     files::{Contents, PathStyle},
     kernel::{
@@ -37,6 +40,12 @@ pub struct Ssh {
         skip_serializing_if = "Option::is_none"
     )]
     unprotected_key: Option<(String, u16)>,
+    /// Whether to leave the accepted host key out of `known_hosts`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    forgets_host: bool,
+    /// Whether to omit the warning about the accepted host key.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_quiet: bool,
 }
 
 const EXIT_ERROR: i32 = 255;
@@ -59,42 +68,6 @@ usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-B bind_interface]
            [-l login_name] [-m mac_spec] [-O ctl_cmd] [-o option] [-p port]
            [-Q query_option] [-R address] [-S ctl_path] [-W host:port]
            [-w local_tun[:remote_tun]] destination [command [argument ...]]";
-
-struct Options<'a> {
-    user: Option<&'a str>,
-    host: &'a str,
-    /// The path of the private key file (`-i`).
-    key: Option<&'a str>,
-}
-
-impl<'a> Options<'a> {
-    /// Parses the arguments. Returns `None` if they're invalid or unsupported.
-    fn parse(arguments: &'a [String]) -> Option<Self> {
-        let mut user = None;
-        let mut host = None;
-        let mut key = None;
-
-        let mut arguments = arguments.iter().map(String::as_str);
-        while let Some(argument) = arguments.next() {
-            match argument {
-                "-i" => key = Some(arguments.next()?),
-                "-l" => user = Some(arguments.next()?),
-                "-p" => _ = arguments.next()?,
-                "-v" | "-4" => {}
-                option if option.starts_with('-') => return None,
-                destination if host.is_none() => match destination.rsplit_once('@') {
-                    Some((name, address)) => {
-                        user = Some(name);
-                        host = Some(address);
-                    }
-                    None => host = Some(destination),
-                },
-                _ => return None,
-            }
-        }
-        host.map(|host| Self { user, host, key })
-    }
-}
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum HostKeyAnswer {
@@ -162,9 +135,15 @@ impl Interactive for Ssh {
 
 impl Ssh {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Outcome {
-        let Some(options) = Options::parse(arguments) else {
-            context.print_error_line(USAGE);
-            return fail(context, "usage");
+        let options = match Options::parse(arguments) {
+            Ok(options) => options,
+            Err(OptionError::Usage) => {
+                context.print_error_line(USAGE);
+                return fail(context, "usage");
+            }
+            Err(OptionError::Unsupported(option)) => {
+                return Outcome::Exited(context.report_unsupported(&format!("ssh {option}")));
+            }
         };
         if let Some(key) = options.key
             && context.read(key).is_err()
@@ -174,8 +153,12 @@ impl Ssh {
             ));
         }
         let host = options.host;
-        if host != LINUX_ADDRESS {
-            return report_unreachable(host, context);
+        let port = options.port.unwrap_or(SSH_PORT);
+        if host != LINUX_ADDRESS || port != SSH_PORT {
+            return report_unreachable(host, port, context);
+        }
+        if options.has_command {
+            return Outcome::Exited(context.report_unsupported("ssh with a remote command"));
         }
 
         self.unprotected_key = options
@@ -183,11 +166,29 @@ impl Ssh {
             .and_then(|key| Some((key.to_owned(), unprotected_mode(key, context)?)));
         self.is_authorized =
             self.unprotected_key.is_none() && has_valid_credentials(&options, context);
+        self.forgets_host = options.forgets_host;
+        self.is_quiet = options.is_quiet;
+        self.check_host_key(&options, context)
+    }
 
+    fn check_host_key(&self, options: &Options, context: &mut ProgramContext) -> Outcome {
+        let host = options.host;
         let laptop = context.machine();
         let known_hosts = PathStyle::Linux.path(KNOWN_HOSTS);
-        if laptop.files.read(&known_hosts, &laptop.user).is_ok() {
+        if !self.forgets_host && laptop.files.read(&known_hosts, &laptop.user).is_ok() {
             return self.connect(context);
+        }
+        match options.unknown_host.unwrap_or(UnknownHost::Ask) {
+            UnknownHost::Accept => return self.accept_host_key(context),
+            UnknownHost::Reject => {
+                context.print_error_line(&format!(
+                    "No ED25519 host key is known for {host} and you have requested strict \
+                     checking."
+                ));
+                return reject_host_key(context);
+            }
+            UnknownHost::Ask if options.is_batch == Some(true) => return reject_host_key(context),
+            UnknownHost::Ask => {}
         }
         context.print_error_line(&format!(
             "The authenticity of host '{host} ({host})' can't be established."
@@ -215,15 +216,19 @@ impl Ssh {
     }
 
     fn accept_host_key(&self, context: &mut ProgramContext) -> Outcome {
-        context.print_error_line(&format!(
-            "Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."
-        ));
-        let line = format!("{LINUX_ADDRESS} {HOST_KEY}\n");
-        let now = context.now();
-        let user = context.machine().user.clone();
-        context
-            .files_mut()
-            .put(KNOWN_HOSTS, Contents::text(line), &user, 0o600, now);
+        if !self.is_quiet {
+            context.print_error_line(&format!(
+                "Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."
+            ));
+        }
+        if !self.forgets_host {
+            let line = format!("{LINUX_ADDRESS} {HOST_KEY}\n");
+            let now = context.now();
+            let user = context.machine().user.clone();
+            context
+                .files_mut()
+                .put(KNOWN_HOSTS, Contents::text(line), &user, 0o600, now);
+        }
         self.connect(context)
     }
 
@@ -280,10 +285,10 @@ fn reject_host_key(context: &mut ProgramContext) -> Outcome {
     fail(context, "host-key")
 }
 
-fn report_unreachable(host: &str, context: &mut ProgramContext) -> Outcome {
+fn report_unreachable(host: &str, port: u16, context: &mut ProgramContext) -> Outcome {
     if host.parse::<std::net::Ipv4Addr>().is_ok() {
         context.print_error_line(&format!(
-            "ssh: connect to host {host} port 22: Connection timed out"
+            "ssh: connect to host {host} port {port}: Connection timed out"
         ));
         fail(context, "timed-out")
     } else {
