@@ -8,6 +8,7 @@ use serde::Serialize;
 use strum::{EnumIter, IntoStaticStr};
 
 use crate::{
+    copying::CopyMistake,
     program::InputKind,
     saved::{self, Value},
 };
@@ -58,6 +59,8 @@ pub enum ToolEvent {
     PasswordShown { alone: bool },
     /// The learner typed a shell command at an HSM tool's prompt.
     ShellCommandTyped,
+    /// The line has something in it that came from copying, such as a prompt or a curly quote.
+    Miscopied { mistake: CopyMistake },
     /// The learner answered a prompt. For a multiple-choice prompt, `answer` is the choice in
     /// lowercase, or `"invalid"`. For a free-text prompt, it's `"given"` or `"blank"`.
     PromptAnswered {

@@ -18,6 +18,7 @@ pub mod bytes;
 pub mod clock;
 pub mod completion;
 pub mod console;
+pub mod copying;
 pub mod crypto;
 #[doc(hidden)]
 mod deprecated;

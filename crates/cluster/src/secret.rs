@@ -12,6 +12,7 @@ use std::{fmt, ops::Range};
 
 use dojo_base::{
     bytes::{from_hex, to_hex},
+    copying::CopyMistake,
     text::MASK,
 };
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,14 @@ const STAND_IN_PREFIX: &str = "typed-digest:";
 
 /// Leading characters that make a tool treat a word as a placeholder, an option, or a comment.
 const SIGILS: [char; 3] = ['<', '-', '#'];
+
+/// How a stand-in ends if its password looks miscopied. Recorded attempts depend on these suffixes.
+const MISTAKE_SUFFIXES: [(CopyMistake, &str); 4] = [
+    (CopyMistake::QuotedPassword, ":a"),
+    (CopyMistake::CurlyQuote, ":b"),
+    (CopyMistake::LongDash, ":c"),
+    (CopyMistake::NonbreakingSpace, ":d"),
+];
 
 /// The per-lab salt for password digests and deterministic random bytes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -72,6 +81,8 @@ pub struct Secret {
     length: usize,
     printable: bool,
     placeholder: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    copy_mistake: Option<CopyMistake>,
 }
 
 impl Secret {
@@ -99,12 +110,17 @@ impl Secret {
             .trim_end_matches('>')
             .strip_prefix(STAND_IN_PREFIX)?;
         let (digest, rest) = fields.split_once(':')?;
+        let (copy_mistake, rest) = MISTAKE_SUFFIXES
+            .iter()
+            .find_map(|(mistake, suffix)| Some((Some(*mistake), rest.strip_suffix(suffix)?)))
+            .unwrap_or((None, rest));
         let (length, printable) = rest.split_once(':')?;
         Some(Self {
             digest: Hex(from_hex(digest)?.try_into().ok()?),
             length: length.parse().ok()?,
             printable: printable == "1",
             placeholder: is_placeholder(text),
+            copy_mistake,
         })
     }
 
@@ -119,6 +135,7 @@ impl Secret {
                 c.is_control() || c.is_whitespace() || c == char::REPLACEMENT_CHARACTER
             }),
             placeholder: is_placeholder(text),
+            copy_mistake: CopyMistake::in_password(text),
         }
     }
 
@@ -137,6 +154,11 @@ impl Secret {
     pub fn is_placeholder(&self) -> bool {
         self.placeholder
     }
+
+    /// Returns what the password seems to have picked up from being copied, if anything.
+    pub fn copy_mistake(&self) -> Option<CopyMistake> {
+        self.copy_mistake
+    }
 }
 
 fn is_placeholder(text: &str) -> bool {
@@ -152,14 +174,19 @@ pub fn stand_in(salt: &Salt, password: &str) -> String {
         digest,
         length,
         printable,
+        copy_mistake,
         ..
     } = Secret::new(salt, password);
 
     let sigil_count = password.len() - password.trim_start_matches(SIGILS).len();
     let sigils = &password[..sigil_count.min(2)];
     let suffix = if password.ends_with('>') { ">" } else { "" };
+    let mistake = MISTAKE_SUFFIXES
+        .iter()
+        .find(|(mistake, _)| Some(*mistake) == copy_mistake)
+        .map_or("", |(_, suffix)| suffix);
     format!(
-        "{sigils}{STAND_IN_PREFIX}{}:{length}:{}{suffix}",
+        "{sigils}{STAND_IN_PREFIX}{}:{length}:{}{mistake}{suffix}",
         to_hex(&digest.0),
         u8::from(printable)
     )
@@ -178,6 +205,12 @@ pub fn with_stand_ins(salt: &Salt, line: &str, ranges: Vec<Range<usize>>) -> Str
         }
     }
     redacted
+}
+
+/// Decodes the password stand-ins in a recorded line.
+pub fn recorded_secrets(line: &str) -> impl Iterator<Item = Secret> {
+    line.split_whitespace()
+        .filter_map(|word| Secret::from_stand_in(&word[word.find(STAND_IN_PREFIX)?..]))
 }
 
 /// Prepares a recorded line for display by replacing each password stand-in with asterisks.

@@ -97,6 +97,7 @@ pub static EVENTS: &[EventKind] = &[
     event("placeholder-typed", &[]),
     event("password-shown", &["alone"]),
     event("shell-command-typed", &[]),
+    event("miscopied", &["mistake"]),
     event("prompt-answered", &["prompt", "answer"]),
     event(
         "command-refused",
@@ -208,6 +209,14 @@ pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
         ],
         "check" => ReviewCheck::VARIANTS,
         "class" => &["secret", "public", "private"],
+        "mistake" => &[
+            "prompt",
+            "call-operator",
+            "quoted-password",
+            "curly-quote",
+            "long-dash",
+            "nonbreaking-space",
+        ],
         "mode" => &["global", "server", "limited"],
         "alone" | "single" | "placeholder" | "right-password" | "unchanged" | "new" | "failed"
         | "verbose" => &["true", "false"],

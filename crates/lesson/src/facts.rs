@@ -248,6 +248,12 @@ pub enum Fact {
         /// The username to look for.
         name: String,
     },
+    /// On at least one HSM, a user's password is in quotation marks or has a word processor's
+    /// punctuation.
+    PasswordIsMiscopied {
+        /// The username to look for.
+        name: String,
+    },
     /// The production readiness review has nothing that must be fixed.
     ProductionReady,
     /// One check in the production readiness review has a particular result.
@@ -404,6 +410,11 @@ pub static FACTS: &[FactKind] = &[
     }),
     kind("placeholder-password", &["name"], |fields| {
         Ok(Fact::PasswordIsPlaceholder {
+            name: fields.text("name")?,
+        })
+    }),
+    kind("miscopied-password", &["name"], |fields| {
+        Ok(Fact::PasswordIsMiscopied {
             name: fields.text("name")?,
         })
     }),

@@ -10,6 +10,7 @@ mod authoring;
 mod catalog;
 mod coaching;
 mod common;
+mod copying;
 mod course;
 mod drills;
 mod hosts;

@@ -216,6 +216,14 @@ impl User {
         self.password.as_ref().is_some_and(Secret::is_placeholder)
     }
 
+    /// Returns `true` if the password is in quotation marks or has a word processor's punctuation.
+    pub fn has_miscopied_password(&self) -> bool {
+        self.password
+            .as_ref()
+            .and_then(Secret::copy_mistake)
+            .is_some()
+    }
+
     /// Returns `true` if the user has two-factor authentication and must sign a challenge to log
     /// in.
     pub fn has_two_factor(&self) -> bool {

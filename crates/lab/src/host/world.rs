@@ -152,12 +152,16 @@ impl World {
 
     /// Returns `true` if `text` is the password of any user on any of the current cluster's HSMs.
     pub(crate) fn is_user_password(&self, text: &str) -> bool {
-        let secret = Secret::new(&self.salt, text);
+        self.is_user_secret(&Secret::new(&self.salt, text))
+    }
+
+    /// Like [`Self::is_user_password`], for a password that's already hashed.
+    pub(crate) fn is_user_secret(&self, secret: &Secret) -> bool {
         self.cluster
             .nodes()
             .iter()
             .flat_map(|node| node.hsm().users())
-            .any(|user| user.has_password(&secret))
+            .any(|user| user.has_password(secret))
     }
 
     /// Returns `true` if CMU's configuration on the client instance lists exactly the HSMs in the

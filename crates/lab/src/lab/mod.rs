@@ -11,6 +11,7 @@
 
 mod chunked;
 pub mod chunks;
+mod copy_mistakes;
 mod custom_lesson;
 mod drill_goals;
 mod edits;

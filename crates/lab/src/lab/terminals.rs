@@ -9,8 +9,8 @@ use dojo_base::{
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
 
 use super::{
-    FIRST_TERMINAL, Input, Lab, RecordedInput, TerminalId, state::State,
-    typing_mistakes::typing_mistakes,
+    FIRST_TERMINAL, Input, Lab, RecordedInput, TerminalId, copy_mistakes::copy_mistake,
+    state::State, typing_mistakes::typing_mistakes,
 };
 use crate::{
     course::InputSource,
@@ -251,6 +251,9 @@ impl Lab {
                 if self.lesson.is_some() {
                     for mistake in typing_mistakes(line, session, world) {
                         console.report(mistake);
+                    }
+                    if let Some(mistake) = copy_mistake(line, session, world) {
+                        console.report(ToolEvent::Miscopied { mistake });
                     }
                 }
                 session.line(line, world, console);

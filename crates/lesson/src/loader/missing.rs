@@ -97,6 +97,9 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::PasswordIsPlaceholder { name } => {
             format!("The password for `{name}` isn't enclosed in angle brackets.")
         }
+        Fact::PasswordIsMiscopied { name } => {
+            format!("The password for `{name}` has no quotation marks or long dashes.")
+        }
         Fact::HsmsInSync {
             comparison,
             name: Some(name),
@@ -301,6 +304,9 @@ fn fact_is_true(fact: &Fact) -> Option<String> {
         Fact::PasswordIs { name, .. } => format!("`{name}` still has the old password."),
         Fact::PasswordIsPlaceholder { name } => {
             format!("The password for `{name}` still includes the angle brackets.")
+        }
+        Fact::PasswordIsMiscopied { name } => {
+            format!("The password for `{name}` still has quotation marks or long dashes.")
         }
         Fact::KeyRegistered { name, on, .. } => {
             format!("`{name}` still has a registered key{}.", positive_scope(on))

@@ -84,6 +84,10 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "lines",
         "Words that must all appear on every line of the output.",
     ),
+    (
+        "mistake",
+        "What the line picked up from being copied, such as `prompt` or `long-dash`.",
+    ),
     ("mode", "The CMU mode: `global`, `server`, or `limited`."),
     (
         "name",

@@ -77,6 +77,11 @@ impl dojo_lesson::FactSource for Scene<'_> {
                     user.has_placeholder_password()
                 })
             }
+            Fact::PasswordIsMiscopied { name } => {
+                self.check_user(&Quantifier::Somewhere, name, &|_, user| {
+                    user.has_miscopied_password()
+                })
+            }
             Fact::HsmsInSync { comparison, name } => cluster.nodes().windows(2).all(|pair| {
                 users_agree(pair[0].hsm(), pair[1].hsm(), *comparison, name.as_deref())
             }),
