@@ -176,6 +176,9 @@ pub struct Step {
     pub title: String,
     /// Whether the learner can skip the step.
     pub optional: bool,
+    /// Whether an optional step remains current after the learner completes a later one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stays_open: bool,
     /// A warning that explains why the step can't be undone on a real cluster, if that's the case.
     pub irreversible: Option<String>,
     /// The step's main instructions, which are always shown.

@@ -118,8 +118,8 @@ fn cmu_activation_lessons_follow_the_aws_procedure() {
                 ("log-in", false),
                 ("change-password", false),
                 ("list-again", true),
-                ("quit", false),
                 ("prove", true),
+                ("quit", false),
             ],
         );
     }
@@ -140,9 +140,9 @@ fn cloudhsm_cli_activation_lessons_follow_the_aws_procedure() {
                 ("start-tool", false),
                 ("list-users", true),
                 ("activate-cluster", false),
+                ("prove", true),
                 ("list-again", true),
                 ("quit", false),
-                ("prove", true),
             ],
         );
     }

@@ -43,7 +43,7 @@ fn errors_name_the_file_line_and_field() {
             .unwrap()
             + 1
     };
-    let locked_line = line_of("when = { all = [{ fact = \"locked\"");
+    let locked_line = line_of("    { fact = \"locked\"");
     let locked = "fact = \"locked\", name = \"admin\", on = \"somewhere\"";
 
     for (from, to, line, field) in [
@@ -70,7 +70,7 @@ fn errors_name_the_file_line_and_field() {
         (
             "id = \"quit\"",
             "id = \"prove\"",
-            line_of("id = \"prove\""),
+            line_of("id = \"quit\""),
             "steps.id",
         ),
         (
@@ -86,9 +86,9 @@ fn errors_name_the_file_line_and_field() {
             "a goal",
         ),
         (
-            "solution = [\"quit\"]",
+            "solution = [\"listUsers\"]",
             "solution = []",
-            line_of("solution = [\"quit\"]"),
+            line_of("solution = [\"listUsers\"]"),
             "solution",
         ),
         (

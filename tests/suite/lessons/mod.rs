@@ -6,6 +6,7 @@
 //!
 //! Set `HSM_DOJO_LESSON` to a lesson's ID to limit the slowest tests to that lesson.
 
+mod activation;
 mod authoring;
 mod catalog;
 mod coaching;

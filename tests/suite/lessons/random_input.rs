@@ -86,6 +86,16 @@ fn guide_completes_the_step_after_random_input() {
             let Some(step) = terminal.lab.current_step().cloned() else {
                 continue;
             };
+            // **Show me** can quit CMU in only one other terminal, and only at its main prompt.
+            for other in terminal.lab.terminals().skip(1).collect::<Vec<_>>() {
+                let is_idle = terminal
+                    .lab
+                    .prompt(other)
+                    .is_some_and(|prompt| prompt.kind == PromptKind::Command);
+                if step.id == "quit" && (other > 2 || !is_idle) {
+                    terminal.lab.close_shell(other);
+                }
+            }
             terminal.follow_guide(&step);
 
             // During cluster setup, a random line can become the CA key's passphrase. **Show me**

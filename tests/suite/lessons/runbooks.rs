@@ -3,8 +3,9 @@
 use hsm_dojo::{
     course::{self, Course, Lesson},
     host::Flavour,
+    lab::{Effect, FIRST_TERMINAL, Input, TerminalId},
     review::Review,
-    runbook::{Entry, Runbook, Variable},
+    runbook::{self, Entry, Runbook, Variable},
 };
 
 use crate::support::Terminal;
@@ -46,6 +47,7 @@ fn course_runbook() -> Runbook {
 struct Reader {
     terminal: Terminal,
     flavour: Flavour,
+    current: TerminalId,
 }
 
 impl Reader {
@@ -53,6 +55,7 @@ impl Reader {
         let mut reader = Self {
             terminal,
             flavour: runbook.flavour,
+            current: FIRST_TERMINAL,
         };
         for step in runbook.steps() {
             let start = reader.terminal.screen.len();
@@ -75,6 +78,13 @@ impl Reader {
             Entry::Variables(variables) => variables.iter().for_each(|variable| self.set(variable)),
             Entry::Command(command) => self.type_line(command),
             Entry::Answers(answers) => answers.iter().for_each(|answer| self.type_line(answer)),
+            Entry::Switch(terminal) => {
+                self.current = match terminal {
+                    runbook::Terminal::First => FIRST_TERMINAL,
+                    runbook::Terminal::New => self.terminal.lab.open_shell(),
+                    runbook::Terminal::Second => FIRST_TERMINAL + 1,
+                };
+            }
             Entry::Poll(command) => {
                 assert!(!expected.is_empty(), "nothing to wait for: {command}");
                 for _ in 0..MAX_POLLS {
@@ -94,7 +104,21 @@ impl Reader {
             .fold(line.to_owned(), |line, (placeholder, answer)| {
                 line.replace(placeholder, answer)
             });
-        self.terminal.play(&[line]);
+        if self.current == FIRST_TERMINAL {
+            return self.terminal.play(&[line]);
+        }
+
+        let lab = &mut self.terminal.lab;
+        let mut next = Some((lab.world().clock, Input::Line(line)));
+        while let Some((at, input)) = next.take() {
+            for effect in lab.apply(at, self.current, input) {
+                match effect {
+                    Effect::Print(text) => self.terminal.screen += &text.plain(),
+                    Effect::WakeAt(at) => next = Some((at, Input::Tick)),
+                    _ => {}
+                }
+            }
+        }
     }
 
     /// Sets a variable. The subnets, zones, and mode differ from the ones in the lessons, to show
@@ -220,9 +244,11 @@ fn markdown_marks_the_irreversible_step_and_has_a_box_for_each_step() {
     for expected in [
         "# Runbook: Activate a cluster from Linux\n",
         "```\nssh -i \"$SSH_KEY_FILE\" ec2-user@\"$CLIENT_IP\"\n```\n\nWhen prompted, enter `yes`.",
-        "## 5. Change the password\n\n> **You can't undo this step.** A crypto officer",
+        "## 5. Change the password\n\n> **You can't undo this step.** No one can",
         "```\nchangePswd PRECO admin <AdminPassword>\n```",
         "**If it fails:** If `admin` is still a `PRECO`",
+        "## 7. Test your new password",
+        "Stay logged in. Open a second terminal",
         "- Witnessed by: ___",
     ] {
         assert!(markdown.contains(expected), "{expected} in {markdown}");
@@ -236,12 +262,13 @@ fn aws_cli_confirms_a_cmu_activation() {
         --query Clusters[].State";
     for id in ["activate-linux", "activate-windows"] {
         let mut terminal = Terminal::before(id, "prove");
+        terminal.play(&["quit"]);
         terminal.save_and_reload();
         terminal.play(&[describe]);
         let mut lines = terminal.screen.lines().filter(|line| !line.is_empty());
         let output = lines.nth_back(1);
         assert_eq!(output, Some("ACTIVE"), "{id}: {}", terminal.screen);
-        terminal.play_solution("prove");
+        terminal.play(&["^start", "^as-admin"]);
         assert!(
             terminal.completed_steps().contains(&"prove".to_owned()),
             "{id}"

@@ -6,9 +6,14 @@ pub const SAVED_SAMPLES: &str = include_str!("../../samples/saved.txt");
 
 /// Returns the name and text of every sample of one kind. The oldest samples have empty names.
 pub fn samples_of_kind(kind: &str) -> Vec<(&'static str, &'static str)> {
+    samples_in(SAVED_SAMPLES, kind)
+}
+
+/// Like [`samples_of_kind`], for another file in the same format.
+pub fn samples_in(file: &'static str, kind: &str) -> Vec<(&'static str, &'static str)> {
     let mut records = Vec::new();
     let mut name = "";
-    for line in SAVED_SAMPLES.lines() {
+    for line in file.lines() {
         let (line_kind, text) = line.split_once(' ').unwrap();
         if line_kind == "name" {
             name = text;

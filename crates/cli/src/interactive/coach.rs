@@ -65,6 +65,10 @@ impl Coach {
         self.catch_up(lab);
         if self.is_complete && !was_complete {
             lines.extend(lesson_completed(lab, lesson, width));
+            if lab.current_step().is_some() {
+                lines.push(view::OPTIONAL_STEP_REMAINS.to_owned());
+                self.announced_step = None;
+            }
         }
 
         if let Some(step) = lab.current_step()
@@ -141,6 +145,9 @@ const COMMANDS_OVERVIEW: &str = "Simulator commands start with a colon and work 
     current step again, and :done to check your work. Use :terminal to switch between two \
     terminals and :sheet to see this introduction again. Run :help for the full list.";
 
+const SECOND_TERMINAL_TIP: &str =
+    "Run :terminal to open a second terminal, and again to switch back.";
+
 /// Formats the message for a completed step. If the learner finished the step out of order, the
 /// message includes its instructions, since they haven't been shown yet.
 fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) -> Vec<String> {
@@ -174,11 +181,17 @@ pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String>
         step.title,
         optional_suffix(step)
     )];
+    let (lead, rest) = view::split_at_command(lab.step_text(step, terminal));
+    let mut sections = vec![prose::lines(&lead, width)];
     if let Some(warning) = &step.irreversible {
-        lines.extend(prose::wrap(warning, "! ", width));
-        lines.push(String::new());
+        sections.push(prose::wrap(warning, "! ", width));
     }
-    lines.extend(prose::lines(&lab.step_text(step, terminal), width));
+    if lab.needs_second_terminal() {
+        sections.push(prose::wrap(SECOND_TERMINAL_TIP, "", width));
+    }
+    sections.push(prose::lines(&rest, width));
+    sections.retain(|section| !section.is_empty());
+    lines.extend(sections.join(&String::new()));
     if step.needs_confirmation {
         lines.push("Run :done when you're finished.".to_owned());
     }

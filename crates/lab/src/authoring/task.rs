@@ -226,6 +226,7 @@ impl Draft {
             explanation: None,
             expected_output: None,
             on_failure: None,
+            stays_open: false,
             lab_only: false,
             asides: Vec::new(),
             hidden_views: HIDEABLE[HIDDEN_BY_DEFAULT..]

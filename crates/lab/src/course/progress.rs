@@ -184,7 +184,7 @@ impl Progress {
                     self.done_early.insert(step.id.clone());
                 }
             }
-            is_after_current |= is_current;
+            is_after_current |= is_current && !step.stays_open;
         }
         Observation { completed, notes }
     }
@@ -202,7 +202,8 @@ impl Progress {
     }
 
     /// Returns every step with its state. A step that was completed early isn't reported as done
-    /// until the learner gets to it.
+    /// until the learner gets to it, unless the current step is one that [stays
+    /// open](Step::stays_open).
     pub fn states<'a>(&self, lesson: &'a Lesson) -> Vec<(&'a Step, StepState)> {
         let last_done = lesson
             .steps
@@ -210,17 +211,20 @@ impl Progress {
             .rposition(|step| self.done.contains(&step.id));
 
         let mut states = Vec::with_capacity(lesson.steps.len());
-        let mut found_current = false;
+        let mut current: Option<&Step> = None;
         for (index, step) in lesson.steps.iter().enumerate() {
-            let bypassed = step.optional && last_done.is_some_and(|last| index < last);
-            let state = if found_current {
+            let bypassed =
+                step.optional && !step.stays_open && last_done.is_some_and(|last| index < last);
+            let state = if current.is_some_and(|current| !current.stays_open) {
                 StepState::Todo
             } else if self.done.contains(&step.id) {
                 StepState::Done
             } else if bypassed || self.skipped.contains(&step.id) {
                 StepState::Skipped
+            } else if current.is_some() {
+                StepState::Todo
             } else {
-                found_current = true;
+                current = Some(step);
                 StepState::Current
             };
             states.push((step, state));

@@ -164,14 +164,21 @@ impl Lab {
     /// `$ ` marks a command for a shell on the client instance, and `> ` marks an answer to a
     /// program that's running there. If `terminal` can't take the line, for example because it's
     /// running an HSM tool, the line goes to another terminal. For a command, a new terminal is
-    /// opened if necessary. A line without a prefix always goes to `terminal`.
+    /// opened if necessary. `>> ` marks a line for an HSM tool in another terminal. A line without
+    /// a prefix always goes to `terminal`.
     ///
-    /// Returns `None` if the line is an answer and no program is waiting for one.
+    /// Returns `None` if the line is for a program that isn't running.
     pub fn route_line<'a>(
         &mut self,
         terminal: TerminalId,
         line: &'a str,
     ) -> Option<(TerminalId, &'a str)> {
+        if let Some(rest) = line.strip_prefix(">> ") {
+            let others = self
+                .terminals()
+                .filter(|&id| id != terminal && self.runs_tool(id));
+            return Some((others.last()?, rest));
+        }
         let (is_answer, rest) = match line.split_at_checked(2) {
             Some(("$ ", rest)) => (false, rest),
             Some(("> ", rest)) => (true, rest),
@@ -181,10 +188,9 @@ impl Lab {
             let Some(session) = self.session(*id).filter(|session| session.is_connected()) else {
                 return false;
             };
-            let runs_tool = !session.logins(self.world()).is_empty();
             let is_idle = session.is_at_shell() && session.input_kind() == Some(InputKind::Command);
             // A command needs an idle shell, and an answer needs a running program.
-            !runs_tool && is_idle != is_answer
+            !self.runs_tool(*id) && is_idle != is_answer
         };
 
         // Try `terminal` first and then the others from newest to oldest, because an answer is
@@ -199,6 +205,21 @@ impl Lab {
             None if is_answer => None,
             None => Some((self.open_shell(), rest)),
         }
+    }
+
+    fn runs_tool(&self, terminal: TerminalId) -> bool {
+        self.session(terminal)
+            .is_some_and(|session| !session.logins(self.world()).is_empty())
+    }
+
+    /// Returns `true` if the current step starts with a shell command, but an HSM tool occupies the
+    /// only terminal.
+    pub fn needs_second_terminal(&self) -> bool {
+        let first_line = self.current_step().and_then(|step| step.solution.first());
+        first_line.is_some_and(|line| line.starts_with("$ "))
+            && self.terminals().count() == 1
+            && self.runs_tool(FIRST_TERMINAL)
+            && self.situation(FIRST_TERMINAL).is_none()
     }
 
     /// Closes `terminal`, unless it's the first terminal. Shorthand for [`Input::CloseTerminal`].

@@ -10,7 +10,11 @@ mod secrets;
 mod variables;
 
 use self::variables::VARIABLES;
-pub use self::{entry::Entry, secrets::Secret, variables::Variable};
+pub use self::{
+    entry::{Entry, Terminal},
+    secrets::Secret,
+    variables::Variable,
+};
 use crate::{
     course::{Document, Inline, Lesson, Step},
     host::Flavour,

@@ -34,7 +34,7 @@ impl Secret {
     /// Returns the sentence that explains the placeholder, with code in backticks.
     pub fn instruction(&self) -> String {
         format!(
-            "`{}` stands for {}. Don't type the angle brackets.",
+            "`{}` stands for {}. Don't type the angle brackets or add quotation marks.",
             self.placeholder, self.description
         )
     }

@@ -1,7 +1,7 @@
 //! Headings and other lesson text that the web app and the `hsm-dojo` command share.
 
 use crate::{
-    course::{Inline, Step, StepState},
+    course::{Block, Document, Inline, Step, StepState},
     lab::Lab,
 };
 
@@ -27,6 +27,9 @@ pub const RECAP_HEADING: &str = "What you learned";
 
 /// The heading for the takeaways from the learner's mistakes in a completed lesson.
 pub const MISTAKES_HEADING: &str = "Takeaways from your mistakes";
+
+/// Introduces an optional step that's still open in a completed lesson.
+pub const OPTIONAL_STEP_REMAINS: &str = "An optional step remains.";
 
 /// Formats the current step's position, such as `Step 2 of 6`. Returns `None` if no steps remain.
 pub fn step_position(lab: &Lab) -> Option<String> {
@@ -55,11 +58,19 @@ pub fn last_completed_step(lab: &Lab) -> Option<&Step> {
     let early = lab.steps_completed_early();
     lab.steps()
         .into_iter()
-        .take_while(|(_, state)| *state != StepState::Current)
         .filter(|(_, state)| *state == StepState::Done)
         .map(|(step, _)| step)
-        .filter(|step| early.iter().all(|other| other.id != step.id))
-        .last()
+        .rfind(|step| early.iter().all(|other| other.id != step.id))
+}
+
+/// Splits a step's instructions before the first command, which is where a warning belongs. If
+/// there's no command, the split comes after the first paragraph.
+pub fn split_at_command(Document(mut lead): Document) -> (Document, Document) {
+    let command = lead
+        .iter()
+        .position(|block| matches!(block, Block::Code(_)));
+    let rest = lead.split_off(command.unwrap_or(lead.len().min(1)));
+    (Document(lead), Document(rest))
 }
 
 /// Converts a sentence to plain text, dropping its formatting.

@@ -41,8 +41,8 @@ pub use hsm_card::{HsmCard, HsmIcon, HsmStatus, Login, UserLine};
 pub use keys::{KeyRow, keys};
 pub use lesson::{
     COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING,
-    MISTAKES_HEADING, RECAP_HEADING, SITUATION_HEADING, completion_heading, last_completed_step,
-    plain_sentence, step_position,
+    MISTAKES_HEADING, OPTIONAL_STEP_REMAINS, RECAP_HEADING, SITUATION_HEADING, completion_heading,
+    last_completed_step, plain_sentence, split_at_command, step_position,
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};

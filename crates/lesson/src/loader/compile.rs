@@ -350,6 +350,7 @@ impl Source<'_> {
             explanation: optional_document(raw.explanation.as_ref(), "steps.explanation"),
             expected_output: self.optional_text(raw.expect.as_ref(), "steps.expect"),
             on_failure: optional_document(raw.on_failure.as_ref(), "steps.on_failure"),
+            stays_open: raw.optional && raw.stays_open,
             lab_only: raw.lab_only,
             asides: raw
                 .asides

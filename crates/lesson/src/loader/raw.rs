@@ -250,6 +250,9 @@ pub(super) struct RawStep {
     /// Lets the learner skip the step.
     #[serde(default)]
     pub optional: bool,
+    /// Keeps offering an optional step after the learner completes a later one.
+    #[serde(default)]
+    pub stays_open: bool,
     /// A warning that explains why the step can't be undone on a real cluster.
     pub irreversible: Option<Spanned<String>>,
     /// The instructions, in Markdown.

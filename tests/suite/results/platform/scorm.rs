@@ -59,7 +59,7 @@ fn each_edition_uses_its_own_data_model() {
             .ends_with("cmi.score.raw=80 cmi.score.scaled=0.80")
     );
 
-    done.play(&["^prove"]);
+    done.play(&["^start", "^as-admin"]);
     assert!(
         reported_elements(Edition::Scorm2004, &done, "").contains("cmi.location=end "),
         "no step is left"
