@@ -142,6 +142,7 @@ fn lesson_completes_without_its_optional_steps() {
     let steps = lesson.steps.iter().filter(|step| !step.optional);
     let lines: String = steps
         .flat_map(|step| step.solution.iter())
+        .filter(|line| !line.starts_with(">> "))
         .map(|line| format!("{line}\n"))
         .collect();
 

@@ -35,7 +35,7 @@ pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> V
     if session.is_at_shell() && has_placeholder(line) {
         mistakes.push(ToolEvent::PlaceholderTyped);
     }
-    if is_at_tool && (SHELL_COMMANDS.contains(first) || is_path(first)) {
+    if is_at_tool && (SHELL_COMMANDS.contains(first) || is_path(first) || first.ends_with(".exe")) {
         mistakes.push(ToolEvent::ShellCommandTyped);
     }
     if words.len() == 1 && looks_like_password(first, world) {
