@@ -653,3 +653,21 @@ fn the_line_editor_ignores_a_null_byte() {
     wait_for(&mut terminal, "logout\r\n");
     terminal.expect_exit(3);
 }
+
+#[test]
+fn greeting_appears_only_on_a_terminal_with_no_arguments() {
+    let opening = |args| wait_for(&mut PtyTerminal::new(executable(), args), INSTANCE_PROMPT);
+    let greeting = opening(&[]);
+    for text in ["simulator", "--lesson activate-linux", ":help"] {
+        assert!(greeting.contains(text), "{greeting}");
+    }
+    assert!(!opening(&["--seed", "1"]).contains("hsm-dojo"));
+    assert_eq!(run(NativeEnv::new().dojo(&[]), "pwd\n").stderr, "");
+}
+
+#[test]
+fn connect_option_starts_a_lesson_at_its_second_step() {
+    let mut terminal = PtyTerminal::new(executable(), &["--lesson", "users", "--connect"]);
+    let opening = wait_for(&mut terminal, INSTANCE_PROMPT);
+    assert!(opening.contains("Step 2 of"), "{opening}");
+}

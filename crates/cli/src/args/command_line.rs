@@ -134,6 +134,12 @@ pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Fail
     let lesson = parse_value(&matches, "lesson", lookup::lesson)?;
     let drill = parse_value(&matches, "drill", lookup::level)?;
     let world_options = parse_world_options(&matches, WorldOptions::default())?;
+    let connect = is_set(&matches, "connect");
+    if connect && lesson.is_none() && drill.is_none() {
+        return Err(Failure::Usage(
+            "--connect works only with --lesson or --drill.".to_owned(),
+        ));
+    }
     let list = is_set(&matches, "list");
     let json = is_set(&matches, "json");
 
@@ -152,6 +158,8 @@ pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Fail
             let options = ShellOptions {
                 lesson,
                 drill,
+                connect,
+                has_arguments: args.len() > 1,
                 world_options,
             };
             check_shell_options(&options, json)?;
@@ -317,6 +325,7 @@ fn check_shell_options(options: &ShellOptions, json: bool) -> Result<(), Failure
         lesson,
         drill,
         world_options,
+        ..
     } = options;
     let has_lesson = lesson.is_some() || drill.is_some();
 

@@ -200,7 +200,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 26] = [
+pub(crate) const FLAGS: [Flag; 27] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -215,6 +215,12 @@ pub(crate) const FLAGS: [Flag; 26] = [
         "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage, or \
          quorum. You get a different drill each time. To repeat a specific drill, pass its level \
          and number to --lesson, as in --lesson drill-medium-4711",
+    ),
+    flag(
+        "connect",
+        Value::None,
+        TOP_LEVEL,
+        "Start a new lesson or drill already connected to the client instance",
     ),
     flag(
         "preset",
@@ -434,6 +440,9 @@ pub(crate) struct ShellOptions {
     /// The difficulty or topic of the drill to start (`--drill`). The seed determines which drill
     /// is chosen.
     pub drill: Option<Level>,
+    /// Whether a new lesson or drill starts on the client instance (`--connect`).
+    pub connect: bool,
+    pub has_arguments: bool,
     pub world_options: WorldOptions,
 }
 

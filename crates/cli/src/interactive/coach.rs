@@ -271,7 +271,7 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
         lines.extend(prose::wrap(&offer, "", width));
     }
     if let Some(next) = &lesson.next {
-        lines.push(format!("Next lesson: hsm-dojo --lesson {next}"));
+        lines.push(format!("Next lesson: hsm-dojo --lesson {next} --connect"));
         lines.push("To leave this lesson first, press Ctrl-D until hsm-dojo exits.".to_owned());
     }
     lines

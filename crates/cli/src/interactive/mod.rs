@@ -13,6 +13,7 @@ pub(crate) mod config_file;
 pub(crate) mod configure;
 pub(crate) mod daemon;
 pub(crate) mod file_editor;
+mod greeting;
 pub(crate) mod local_file;
 pub(crate) mod shell;
 pub(crate) mod tool;

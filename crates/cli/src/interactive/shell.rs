@@ -19,7 +19,7 @@ use dojo_lab::{
 };
 use dojo_store::{FileLock, State, StateError, StateFile};
 
-use super::{audit_view, coach, coach::Coach, file_editor};
+use super::{audit_view, coach, coach::Coach, file_editor, greeting};
 use crate::{
     args::{environment, options::ShellOptions},
     commands::fault,
@@ -83,6 +83,8 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
     let ShellOptions {
         mut lesson,
         drill,
+        connect,
+        has_arguments,
         world_options,
     } = options;
     let settings = if lesson.is_some() || drill.is_some() {
@@ -90,6 +92,9 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
     } else {
         Settings::new(world_options, None)?
     };
+    if !has_arguments {
+        greeting::print(settings.state.is_some());
+    }
     if let Some(level) = drill {
         let id = DrillId::random(level, settings.seed_or_random());
         lesson = Some(lookup::lesson(&id.to_string())?);
@@ -115,7 +120,13 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
         }
         // Lessons and unsaved sandboxes get a lab that's private to this process. A sandbox with a
         // state file saves only its world, which other processes can share.
-        None if lesson.is_some() || file.is_none() => new_lab(&settings, lesson)?,
+        None if lesson.is_some() || file.is_none() => {
+            let mut lab = new_lab(&settings, lesson)?;
+            if connect {
+                lab.apply(lab.world().clock, FIRST_TERMINAL, Input::Connect);
+            }
+            lab
+        }
         _ => {
             drop(lock);
             return run_in_shared_world(settings);

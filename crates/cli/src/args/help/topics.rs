@@ -12,7 +12,7 @@ use crate::{
 /// The ways to run `hsm-dojo` without a subcommand.
 pub(super) const SHELL_SYNOPSES: [&str; 4] = [
     "hsm-dojo [--preset PRESET] [--state FILE] [OPTIONS]",
-    "hsm-dojo --lesson ID [--state FILE]",
+    "hsm-dojo --lesson ID [--connect] [--state FILE]",
     "hsm-dojo --drill[=LEVEL] [--state FILE]",
     "hsm-dojo --list [--json]",
 ];
