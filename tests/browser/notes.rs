@@ -47,3 +47,15 @@ fn ending_demonstration_keeps_other_notices() {
     notes.remove(|kind| matches!(kind, NoteKind::Demonstrating(_)));
     assert_eq!(kinds(&notes), [notice("This is typed for you: by hand")]);
 }
+
+#[wasm_bindgen_test]
+fn clock_notices_replace_each_other() {
+    let mut notes = Notes::default();
+    for text in ["Skipped ahead 9 seconds", "other", "Skipped ahead 1 second"] {
+        notes.notify(text);
+    }
+    assert_eq!(
+        kinds(&notes),
+        [notice("other"), notice("Skipped ahead 1 second")]
+    );
+}

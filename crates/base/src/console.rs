@@ -13,6 +13,9 @@ use crate::{
 #[doc(hidden)]
 pub use crate::deprecated::console::*;
 
+/// How a notice about skipped time starts. A front end only needs to show the latest one.
+pub const TIME_SKIPPED: &str = "Skipped ahead";
+
 /// An instruction for the front end. Effects must be carried out in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {

@@ -219,7 +219,7 @@ messages! {
     /// (`docs/reference/cmu.md` §9.1).
     HELP_HELP = "Lists all commands or syntax for specific command.";
     /// The description of `info` in CMU's help (`docs/reference/cmu.md` §9.1).
-    HELP_INFO = "Shows address, state and login of one server.";
+    HELP_INFO = "Shows a server's IP address, state, and login status.";
     /// The description of `server` in CMU's help (`docs/reference/cmu.md` §9.1).
     HELP_SERVER = "Enters server mode, in which commands reach that server alone.";
     /// The description of `exit` in CMU's help (`docs/reference/cmu.md` §9.1).

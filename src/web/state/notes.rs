@@ -1,5 +1,7 @@
 //! Notices, warnings, and coach notes, which are shown separately from the terminal's output.
 
+use dojo_base::console::TIME_SKIPPED;
+
 use crate::course::Document;
 
 /// The limit on visible notes. At the limit, adding a note removes the oldest transient one.
@@ -45,6 +47,10 @@ impl NoteKind {
     const fn is_persistent(&self) -> bool {
         matches!(self, Self::Warning(_) | Self::OtherTab)
     }
+
+    fn is_about_time(&self) -> bool {
+        matches!(self, Self::Notice(text) if text.starts_with(TIME_SKIPPED))
+    }
 }
 
 /// The notes that are currently on screen.
@@ -60,10 +66,10 @@ impl Notes {
         &self.list
     }
 
-    /// Appends a note, removing any identical one. If the list is full, this also removes the
-    /// oldest transient note.
+    /// Appends a note, removing any that it repeats or supersedes. If the list is full, this also
+    /// removes the oldest transient note.
     pub fn add(&mut self, kind: NoteKind) {
-        self.remove(|other| *other == kind);
+        self.remove(|other| *other == kind || (other.is_about_time() && kind.is_about_time()));
         if self.list.len() >= NOTES_MAX
             && let Some(oldest) = self.list.iter().position(|note| !note.kind.is_persistent())
         {

@@ -310,7 +310,7 @@ fn polling_loop_sees_the_hsm_become_active_after_an_interrupted_watch() {
     assert!(printed.starts_with("CREATE_IN_PROGRESS\n"), "{printed}");
     assert!(printed.lines().count() <= 3, "{printed}");
     let notice = shell.0.notices.last().unwrap();
-    assert!(notice.contains("advanced the lab's clock"), "{notice}");
+    assert!(notice.contains("Skipped ahead"), "{notice}");
 }
 
 #[test]

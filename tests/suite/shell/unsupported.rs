@@ -53,8 +53,9 @@ fn message_explains_why_a_command_is_unavailable() {
         (
             "scp x y",
             "HSM Dojo doesn't simulate the scp command. Nothing was run. \
-             Available commands: ., :, [, alias, ",
+             Run help to list the available commands.",
         ),
+        ("help", "You can run: ., :, [, alias, "),
     ] {
         let mut terminal = Terminal::sandbox(Preset::Activation);
         terminal.play(&[line]);
@@ -106,4 +107,24 @@ fn commands_are_recognized_only_on_their_own_operating_system() {
         bash("certutil -decode a"),
         "-bash: certutil: command not found\n"
     );
+}
+
+#[test]
+fn notices_fit_on_two_lines() {
+    // An 80-column terminal has 70 columns left after the `hsm-dojo: ` prefix.
+    const TWO_LINES: usize = 140;
+    for line in [
+        "bc",
+        "shred a",
+        "aws s3 ls",
+        "aws ec2 run-instances",
+        "aws kms list-grants",
+        "aws configure sso",
+        "openssl s_server",
+    ] {
+        let mut terminal = Terminal::sandbox(Preset::EmptyAccount);
+        terminal.play(&[line]);
+        let notice = terminal.notices.concat();
+        assert!((1..=TWO_LINES).contains(&notice.len()), "{line}: {notice}");
+    }
 }

@@ -217,8 +217,7 @@ fn parse_command(mut words: Vec<String>, version: Version) -> Result<Command, Fa
         return Err(Failure::choice("operation", &name, &valid));
     }
     Err(Failure::NotSimulated(format!(
-        "aws {service} {name}. It supports {}",
-        names.join(", ")
+        "aws {service} {name}. For the supported operations, see aws {service} help"
     )))
 }
 

@@ -1,6 +1,6 @@
 //! Sends a command's requests to the simulated service and notifies the learner of side effects.
 
-use dojo_base::{SIMULATOR, clock::LabTime, event::ToolEvent, replay};
+use dojo_base::{SIMULATOR, clock::LabTime, console::TIME_SKIPPED, event::ToolEvent, replay};
 use serde_json::Value;
 
 use super::{
@@ -153,8 +153,7 @@ impl Client {
             let seconds = (context.clock.micros() - before.clock.micros()).div_ceil(1_000_000);
             let unit = if seconds == 1 { "second" } else { "seconds" };
             console.notice(format!(
-                "An operation was still in progress, so {SIMULATOR} advanced the lab's clock by \
-                 {seconds} {unit} before responding."
+                "{TIME_SKIPPED} {seconds} {unit} to shorten your wait for AWS."
             ));
         }
 

@@ -357,15 +357,17 @@ impl ProgramContext<'_> {
         // A name with spaces describes an option or feature, so other commands wouldn't help.
         let notice = if name.contains(' ') {
             format!("{SIMULATOR} doesn't simulate {name}. Nothing was run.")
-        } else {
+        } else if name.eq_ignore_ascii_case("help") {
             let available = installed::available_names(self.world.extension(), self.flavour())
                 .into_iter()
                 .filter(|name| !self.is_on_other_machine(name))
                 .collect::<Vec<_>>()
                 .join(", ");
+            format!("{SIMULATOR} doesn't simulate the help command. You can run: {available}.")
+        } else {
             format!(
-                "{SIMULATOR} doesn't simulate the {name} command. Nothing was run. Available \
-                 commands: {available}. You can also run a program by entering its path."
+                "{SIMULATOR} doesn't simulate the {name} command. Nothing was run. Run help to \
+                 list the available commands."
             )
         };
         self.console.not_simulated(notice);
