@@ -146,16 +146,16 @@ fn zone_frame(zone: &Zone, is_detailed: bool, pulses: &Pulses) -> Html {
 }
 
 fn other_clusters(diagram: &Diagram) -> Html {
-    let clusters: Vec<_> = diagram
-        .other_clusters
-        .iter()
-        .map(|(id, state)| format!("{id} ({state})"))
-        .collect();
+    let clusters = diagram.other_clusters.iter().map(|(id, state)| {
+        html! {
+            <li class="cluster-frame">
+                <strong>{ safe_text(id) }</strong>{ " " }{ state.to_string() }
+            </li>
+        }
+    });
     html! {
-        if !clusters.is_empty() {
-            <p class="other-clusters">
-                { safe_text(&format!("Other clusters: {}", clusters.join(", "))) }
-            </p>
+        if !diagram.other_clusters.is_empty() {
+            <ul class="other-clusters" role="list" aria-label="Other clusters">{ for clusters }</ul>
         }
     }
 }

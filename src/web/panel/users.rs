@@ -1,15 +1,11 @@
 //! The Users tab. In a cluster with several HSMs, it highlights users that differ between them.
 
-use dojo_cluster::{
-    cloudhsm_cli::{self, role_name},
-    hsm::UserType,
-    hsm_text::user_type_name,
-};
+use dojo_cluster::hsm::UserType;
 use yew::prelude::*;
 
 use super::controls::{row_count, search_field, search_text};
 use crate::{
-    view::{self, UserCell, UserRow},
+    view::{self, RoleNames, UserCell, UserRow},
     web::{
         elements::{group, table, text_element, text_node, toggle},
         state::LabHandle,
@@ -45,7 +41,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
         || nodes
             .iter()
             .any(|node| node.hsm().users().len() > SEARCH_THRESHOLD);
-    let show_roles = view::installed_tools(lab.world()).contains(&cloudhsm_cli::PROGRAM);
+    let names = RoleNames::of(lab.world());
 
     let mut children = Vec::new();
     if is_searchable {
@@ -58,12 +54,12 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
             </EmptyState>
         }),
         [_] => {
-            let table = single_hsm_table(visible, show_roles);
+            let table = single_hsm_table(visible, names);
             children.push(group("div", "hsm", vec![table]));
         }
         _ => {
             let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
-            children.extend(comparison(handle, visible, &addresses, show_roles));
+            children.extend(comparison(handle, visible, &addresses, names));
         }
     }
     if is_searchable {
@@ -82,7 +78,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     children
 }
 
-fn single_hsm_table(users: &[UserRow], show_roles: bool) -> Html {
+fn single_hsm_table(users: &[UserRow], names: RoleNames) -> Html {
     let rows = users.iter().map(|user| {
         let Some(cell) = user.cells.iter().flatten().next() else {
             return Vec::new();
@@ -91,19 +87,22 @@ fn single_hsm_table(users: &[UserRow], show_roles: bool) -> Html {
         name.extend(badges(cell));
         vec![
             text_element("td", "", &cell.id.to_string()),
-            type_cell(user, show_roles),
+            type_cell(user, names),
             group("td", "user-name", name),
             text_element("td", "user-failures", &failed_logins(cell)),
         ]
     });
-    table(&["ID", "Type", "Name", "Failed logins"], rows.collect())
+    table(
+        &["ID", names.heading(), "Name", "Failed logins"],
+        rows.collect(),
+    )
 }
 
 fn comparison(
     handle: &LabHandle,
     users: &[UserRow],
     addresses: &[&str],
-    show_roles: bool,
+    names: RoleNames,
 ) -> [Html; 2] {
     let row_per_hsm = handle.settings().is("table", "hsms");
     let is_dense = addresses.len() > DENSE_THRESHOLD;
@@ -115,7 +114,7 @@ fn comparison(
             role="region"
             aria-label="Users on each HSM"
         >
-            { comparison_table(users, addresses, row_per_hsm, show_roles) }
+            { comparison_table(users, addresses, row_per_hsm, names) }
         </div>
     };
 
@@ -135,7 +134,7 @@ fn comparison_table(
     users: &[UserRow],
     addresses: &[&str],
     row_per_hsm: bool,
-    show_roles: bool,
+    names: RoleNames,
 ) -> Html {
     let total_rows = users.len() + 1;
     let total_columns = addresses.len() + LEADING_COLUMNS;
@@ -151,8 +150,8 @@ fn comparison_table(
         for x in 0..width {
             let (row, column) = if row_per_hsm { (x, y) } else { (y, x) };
             cells.push(match row {
-                0 => header_cell(column, addresses),
-                _ => user_cell(&users[row - 1], column, addresses, show_roles),
+                0 => header_cell(column, addresses, names),
+                _ => user_cell(&users[row - 1], column, addresses, names),
             });
         }
         rows.push(group("tr", "", cells));
@@ -162,10 +161,10 @@ fn comparison_table(
     group("table", "", vec![group("thead", "", rows), body])
 }
 
-fn header_cell(column: usize, addresses: &[&str]) -> Html {
+fn header_cell(column: usize, addresses: &[&str], names: RoleNames) -> Html {
     match column {
         0 => text_element("th", "", "Name"),
-        1 => text_element("th", "", "Type"),
+        1 => text_element("th", "", names.heading()),
         _ => {
             let address = addresses[column - LEADING_COLUMNS];
             group("th", "address", vec![text_element("span", "", address)])
@@ -173,13 +172,13 @@ fn header_cell(column: usize, addresses: &[&str]) -> Html {
     }
 }
 
-fn user_cell(user: &UserRow, column: usize, addresses: &[&str], show_roles: bool) -> Html {
+fn user_cell(user: &UserRow, column: usize, addresses: &[&str], names: RoleNames) -> Html {
     match column {
         0 => {
             let differences = text_element("span", "mismatch-note", &user.differences(addresses));
             group("th", "user-name", vec![text_node(user.name), differences])
         }
-        1 => type_cell(user, show_roles),
+        1 => type_cell(user, names),
         _ => hsm_cell(user, &user.cells[column - LEADING_COLUMNS]),
     }
 }
@@ -225,20 +224,14 @@ fn failed_logins(cell: &UserCell) -> String {
     format!("{} of {}", cell.failures, cell.lockout_threshold)
 }
 
-/// Returns the CloudHSM CLI role for a user type, shortening `internal(APPLIANCE_USER)` to
-/// `internal`.
-fn short_role(user_type: UserType) -> &'static str {
-    role_name(user_type).split('(').next().unwrap_or_default()
-}
-
-/// Renders a user's type, with the equivalent CloudHSM CLI role next to it if `show_roles` is set.
-fn type_cell(user: &UserRow, show_roles: bool) -> Html {
-    let mut children = vec![text_node(&user.types(user_type_name))];
-    if show_roles {
+/// Renders a user's type, with the equivalent CloudHSM CLI role next to it if both tools exist.
+fn type_cell(user: &UserRow, names: RoleNames) -> Html {
+    let mut children = vec![text_node(&user.types(|user_type| names.name(user_type)))];
+    if names == RoleNames::Both {
         children.push(text_element(
             "span",
             "cell-caption",
-            &user.types(short_role),
+            &user.types(|user_type| RoleNames::Cli.name(user_type)),
         ));
     }
 

@@ -112,3 +112,14 @@ fn drills_hide_the_inside_of_the_cluster_until_they_are_solved() {
         assert!(!terminal.lab.conceals("picture"), "{id}");
     }
 }
+
+#[test]
+fn diagram_names_roles_as_the_lessons_tool_does() {
+    for (id, label) in [
+        ("activate-linux", "admin PRECO"),
+        ("activate-cloudhsm-cli-linux", "admin (unactivated-admin)"),
+    ] {
+        let diagram = hsm_dojo::view::diagram(&Terminal::lesson(id).lab);
+        assert_eq!(diagram.hsms().next().unwrap().users[0].text, label);
+    }
+}

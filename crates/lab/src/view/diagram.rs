@@ -134,7 +134,8 @@ pub fn diagram(lab: &Lab) -> Diagram {
         diagram.link = Link::Connected;
     }
 
-    if lab.start().preset.needs_setup() {
+    // With several clusters, it wouldn't be clear which one the milestones describe.
+    if lab.start().preset.needs_setup() && diagram.other_clusters.is_empty() {
         diagram.milestones = milestones(world, record, is_created);
     }
     diagram

@@ -3,11 +3,11 @@
 use dojo_cluster::{
     cloud::Node,
     hsm::{Client, Hsm, User, UserType},
-    hsm_text::user_type_name,
     service::{HsmPhase, PendingHsm},
 };
 
 use super::{
+    RoleNames,
     hsm::{important_users, is_highlighted, is_logged_in, login_origins, quorum_status},
     pulse,
 };
@@ -178,7 +178,11 @@ fn user_line(lab: &Lab, hsm: &Hsm, user: &User) -> UserLine {
     } else {
         (Login::LoggedOut, String::new())
     };
-    let user_type = user_type_name(user.user_type());
+    let user_type = match RoleNames::of(lab.world()) {
+        // Without parentheses, "admin admin" would look like a typo.
+        RoleNames::Cli => format!("({})", RoleNames::Cli.name(user.user_type())),
+        names => names.name(user.user_type()).to_owned(),
+    };
     UserLine {
         text: format!("{} {user_type}{suffix}", user.name()),
         state,

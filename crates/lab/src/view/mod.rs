@@ -22,6 +22,7 @@ mod keys;
 mod lesson;
 mod listing;
 mod pulse;
+mod roles;
 mod scenario;
 mod screen;
 mod settings;
@@ -46,6 +47,7 @@ pub use lesson::{
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};
+pub use roles::RoleNames;
 pub use scenario::{Credentials, credentials, purpose};
 pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen, ScreenPosition};
 pub use settings::{SETTINGS, Setting, SettingGroup, Settings, WIDTHS, percentage};

@@ -44,7 +44,7 @@ pub struct UserRow<'a> {
 impl UserRow<'_> {
     /// Lists the user's distinct types, such as `CO`, or `PRECO, CO` partway through activation.
     /// `type_name` supplies the name for each type, since CMU and CloudHSM CLI use different names.
-    pub fn types(&self, type_name: fn(UserType) -> &'static str) -> String {
+    pub fn types(&self, type_name: impl Fn(UserType) -> &'static str) -> String {
         let mut names = Vec::new();
         for cell in self.cells.iter().flatten() {
             let name = type_name(cell.user_type);
