@@ -178,7 +178,14 @@ async fn sample_progress_record_loads_without_loss() {
     assert!(progress.lesson("drill-7").done.contains("start-cmu"));
 
     let page = TestPage::open("#/lesson/users").await;
-    page.click("Connect to the client instance").await;
+    page.submit("pwd").await;
+    assert!(
+        storage::read_progress()
+            .0
+            .lesson("users")
+            .done
+            .contains("connect")
+    );
     let updated: serde_json::Value =
         serde_json::from_str(&read_record(storage::PROGRESS_KEY).unwrap()).unwrap();
     let original: serde_json::Value = serde_json::from_str(sample).unwrap();

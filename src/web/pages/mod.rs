@@ -6,6 +6,7 @@
 //! only through [`deferred`](super::deferred), because a direct call would pull their pages into
 //! the first download.
 
+mod auto_connect;
 mod course;
 mod course_runbook;
 mod drills;

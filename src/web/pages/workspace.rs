@@ -6,6 +6,7 @@ use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use super::{
+    auto_connect::use_auto_connect,
     panes::{Pane, pane_buttons, use_selected_pane},
     shortcuts::use_shortcuts,
     splitters::{Side, splitter},
@@ -67,6 +68,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     );
     use_certificates(&handle, &props.certificates);
     use_in_lesson(&handle, props.in_lesson.clone());
+    use_auto_connect(&handle);
     use_wake_timer(&handle);
     use_demonstration(&handle);
 

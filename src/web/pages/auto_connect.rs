@@ -1,0 +1,52 @@
+//! Skips a lesson's connection step for a learner who has already done it in the same course.
+
+use yew::prelude::*;
+
+use crate::{
+    course::{Course, CourseLesson},
+    lab::Input,
+    web::{
+        addresses::LabAddress,
+        state::{Action, LabHandle},
+        storage,
+    },
+};
+
+const CONNECT_STEP: &str = "connect";
+
+const NOTICE: &str = "You're connected to the client instance, as you were earlier in this course. \
+    To connect by hand, choose \"Undo.\"";
+
+/// Connects when the lab opens. This is an ordinary input, so it's recorded and can be undone.
+#[hook]
+pub(super) fn use_auto_connect(handle: &LabHandle) {
+    let handle = handle.clone();
+    use_effect_with((), move |()| {
+        if is_new_practice(&handle) && has_connected_earlier(handle.address()) {
+            handle.input(Input::Connect);
+            handle.dispatch(Action::Notify(NOTICE));
+        }
+    });
+}
+
+fn is_new_practice(handle: &LabHandle) -> bool {
+    !handle.model().lab().is_exam() && !storage::has_saved_state(handle.address())
+}
+
+/// Checks the course's earlier lessons for the same operating system.
+fn has_connected_earlier(address: LabAddress) -> bool {
+    let LabAddress::Lesson { exercise, .. } = address else {
+        return false;
+    };
+    let Some(course) = Course::of(exercise.entry) else {
+        return false;
+    };
+    let (progress, _) = storage::read_progress();
+    course
+        .lessons()
+        .into_iter()
+        .flat_map(CourseLesson::versions)
+        .filter(|entry| entry.host == exercise.entry.host)
+        .take_while(|entry| entry.id != exercise.entry.id)
+        .any(|entry| progress.lesson(entry.id).done.contains(CONNECT_STEP))
+}
