@@ -587,13 +587,13 @@ async fn completion_is_announced_once_and_shown_above_terminal() {
     ];
     page.submit_all(&lines).await;
     assert!(
-        announcement().starts_with("Lesson complete. Step 8 of 8: "),
+        announcement().starts_with("Lesson complete. Step 7 of 8: "),
         "{}",
         announcement()
     );
     assert!(
         page.text(".step-banner")
-            .starts_with("Lesson complete. Step 8 of 8"),
+            .starts_with("Lesson complete. Step 7 of 8"),
         "{}",
         page.text(".step-banner")
     );
@@ -653,12 +653,17 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
     ])
     .await;
     assert_eq!(page.step_state("repair"), "current");
+    assert!(page.text(".current-step pre").contains("co12345"));
+    assert!(
+        page.find(".current-step .code-block").is_none(),
+        "the handoff sheet isn't a command"
+    );
 
     for tab in ["Users", "Audit log", "Diagram"] {
         page.click(tab).await;
         assert!(
             page.text("[role=tabpanel]:not([hidden])")
-                .contains("so that you can work it out"),
+                .contains("would give away the answer"),
             "{tab}"
         );
     }

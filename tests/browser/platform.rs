@@ -154,6 +154,7 @@ async fn failing_score_and_review_mode_explain_how_to_retry() {
             "listUsers",
         ])
         .await;
+    launch.page.click("Skip").await;
     launch.page.click("Show me").await;
     wait_until("the failed status", || {
         launch.value("cmi.core.lesson_status") == "failed"

@@ -73,7 +73,7 @@ async fn waiting_setting_skips_delays() {
 async fn terminal_text_size_increases_up_to_limit() {
     let page = TestPage::fresh("#/sandbox").await;
     let enlarge_button = || {
-        page.get("[aria-label^='A+']")
+        page.get(".terminal-tools .menu-items button")
             .dyn_into::<HtmlElement>()
             .unwrap()
     };

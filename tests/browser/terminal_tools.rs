@@ -117,7 +117,7 @@ async fn search_applies_only_to_visible_terminal() {
     page.click("Search").await;
     page.click_labeled("Open another terminal").await;
     assert!(page.find("[aria-label='Search for']").is_none());
-    page.click_element("[aria-label='Terminal 2'] .terminal-tools button:nth-of-type(3)")
+    page.click_element("[aria-label='Terminal 2'] .terminal-tools > button")
         .await;
     assert_eq!(focused_id(), "terminal-2-find");
 }

@@ -167,18 +167,14 @@ fn step_titles(page: &Page) -> Vec<String> {
 
 /// Asserts that each step after the first was announced once, when it became current.
 ///
-/// The last step is optional, so its announcement also says that the lesson is complete.
+/// The learner quits during the optional password test, which completes the lesson.
 fn assert_progress(announcements: &[Announcement], titles: &[String]) {
     let total = titles.len();
     let mut expected = Vec::new();
-    for (number, title) in (1..).zip(titles).skip(1) {
-        let prefix = if number == total {
-            "Lesson complete. "
-        } else {
-            ""
-        };
-        expected.push(format!("{prefix}Step {number} of {total}: {title}"));
+    for (number, title) in (1..).zip(titles).take(total - 1).skip(1) {
+        expected.push(format!("Step {number} of {total}: {title}"));
     }
+    expected.push(format!("Lesson complete. {}", expected.last().unwrap()));
     expected.push("No steps remaining.".to_owned());
     assert_eq!(
         announced_in(announcements, PROGRESS_REGION),

@@ -70,6 +70,7 @@ fn user_list_fits_next_to_every_panel_tab() {
         page.click("One row per HSM");
     }
 
+    page.click("More");
     for view in ["Projector view", "Cluster panel", "Sidebar"] {
         page.click(view);
         await_no_overflow(&page, view);
@@ -130,11 +131,17 @@ fn projector_view_keeps_step_and_prompt_visible() {
         return text.top > lesson.top && text.top < lesson.bottom
             && lesson.bottom <= log.top && input.bottom <= log.bottom;
     })()";
-    for tab in ["Audit log", "Files", "Commands", "Users"] {
+    for (tab, size) in [
+        ("Audit log", "Larger text"),
+        ("Files", "Larger text"),
+        ("Commands", "Larger text"),
+        ("Users", "Smaller text"),
+    ] {
         page.click(tab);
+        page.click("More");
         page.click("Projector view");
         page.wait_until_js(tab, are_visible);
-        page.click("A+ Larger text");
+        page.click(size);
         page.wait_until_js("the layout to fit larger text", are_visible);
         page.click("Projector view");
     }
@@ -200,8 +207,10 @@ fn hint_button_and_new_hint_are_in_view_on_a_long_step() {
             )({element})"
         )
     };
-    page.wait_until_js("the Hint button", &is_in_view("page.button('Hint')"));
-    page.click("Hint");
+    let shortcut = "document.querySelector('.hint-shortcut')";
+    page.await_text("More below");
+    page.wait_until_js("the Hint shortcut", &is_in_view(shortcut));
+    page.with_element(shortcut, async |element| element.click().await);
     page.wait_until_js(
         "the hint",
         &is_in_view("document.querySelector('#hints li')"),
@@ -328,13 +337,14 @@ fn lesson_commands_and_user_list_fit_common_screens() {
 fn projector_view_shows_key_content_above_large_terminal() {
     let page = Page::open(LINUX.route);
     page.resize(1280, 720);
+    page.click("More");
     page.click("Projector view");
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance_prompt);
     for (line, prompt) in LINUX.activation_lines() {
         page.run(&line, prompt);
     }
-    await_above_large_terminal(&page, ".lesson-summary h2");
+    await_above_large_terminal(&page, ".already-complete");
     await_above_large_terminal(&page, ".cluster-state");
 
     page.goto("#/lesson/audit-log");

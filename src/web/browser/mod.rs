@@ -11,6 +11,7 @@ mod files;
 mod network;
 mod offsets;
 mod promise;
+mod scroll_watcher;
 mod window;
 mod worker;
 
@@ -30,6 +31,7 @@ pub use files::{
 pub use network::fetch_text;
 pub use offsets::{byte_offset, utf16_range};
 pub use promise::{await_callback, when_settled};
+pub(crate) use scroll_watcher::ScrollWatcher;
 pub use window::{
     WIDE_MIN_WIDTH, base_url, fit_above_keyboard, hash, is_wide, micros, navigate, query_parameter,
     reload, replace, restart_at_home, scroll_to_top, seed, when_idle, width,

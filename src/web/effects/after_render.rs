@@ -6,7 +6,13 @@
 use gloo::timers::callback::Timeout;
 use yew::{AppHandle, Renderer, platform::spawn_local, prelude::*};
 
-use crate::web::browser;
+use crate::{
+    lab::TerminalId,
+    web::{
+        browser,
+        state::{Action, LabHandle},
+    },
+};
 
 /// Runs `callback` once all pending state changes have been rendered.
 pub fn after_render(callback: impl FnOnce() + 'static) {
@@ -89,5 +95,20 @@ pub fn then_reveal(onclick: Callback<MouseEvent>, selector: &'static str) -> Cal
     Callback::from(move |event| {
         onclick.emit(event);
         after_render(move || browser::reveal(selector));
+    })
+}
+
+/// Returns a click handler that dispatches `action` for `terminal` and focuses the visible
+/// terminal. Focus has to move because the action might remove the clicked button.
+pub(crate) fn act_and_focus(
+    handle: &LabHandle,
+    terminal: TerminalId,
+    action: Action,
+) -> Callback<MouseEvent> {
+    let handle = handle.for_terminal(terminal);
+    Callback::from(move |_| {
+        handle.dispatch(action.clone());
+        let handle = handle.clone();
+        after_render(move || browser::focus_terminal(handle.model().active_terminal()));
     })
 }

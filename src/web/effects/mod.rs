@@ -11,6 +11,7 @@ mod jobs;
 mod reveal;
 mod waking;
 
+pub(crate) use after_render::act_and_focus;
 pub use after_render::{
     after_render, focus_after_render, then_focus, then_reveal, use_has_appeared,
 };

@@ -54,6 +54,13 @@ pub fn code_block(handle: &LabHandle, code: &str) -> Html {
     }
 }
 
+/// Renders code with no buttons. Like [`code_block`], it doesn't wrap at an option's hyphens.
+pub(crate) fn plain_code(code: &str) -> Html {
+    html! {
+        <pre class="command"><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
+    }
+}
+
 /// Renders a line of code with preferred wrap points. It wraps between words if possible, otherwise
 /// after a path separator or a comma, and in the middle of a name only as a last resort.
 fn code_line(line: &str) -> Html {

@@ -5,16 +5,17 @@ use yew::prelude::*;
 
 use super::{
     hints::hints,
-    prose::{list_item, prose},
+    prose::{list_item, prose_around},
 };
 use crate::{
     course::Step,
     view,
     web::{
         addresses,
+        effects::act_and_focus,
         elements::text_node,
-        state::LabHandle,
-        ui::{Badge, Callout, Icon, Tone},
+        state::{Action, LabHandle},
+        ui::{Badge, Button, Callout, Icon, Tone},
     },
 };
 
@@ -24,7 +25,8 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
     let Some(step) = handle.model().current_step() else {
         return connect_shortcut;
     };
-    let text = handle.model().lab().step_text(step, handle.terminal_id());
+    let lab = handle.model().lab();
+    let (lead, rest) = view::split_at_command(lab.step_text(step, handle.terminal_id()));
     html! {
         <section class="current-step" aria-labelledby="current-step-title">
             <div class="step-header">
@@ -33,12 +35,34 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
                     <Badge label="Optional" />
                 }
             </div>
-            { step.irreversible.as_deref().map(irreversible_warning) }
-            { prose(handle, &text) }
+            if lab.is_complete() {
+                <p class="already-complete">
+                    { view::completion_heading(lab) }{ ". " }{ view::OPTIONAL_STEP_REMAINS }
+                </p>
+            }
+            { prose_around(handle, &lead, before_command(handle, step), &rest) }
             { how_to_finish(handle, step) }
             { unmet_conditions(handle) }
             { hints(handle, step, connect_shortcut) }
         </section>
+    }
+}
+
+/// Renders what the learner needs to see or do just before the step's first command.
+fn before_command(handle: &LabHandle, step: &Step) -> Html {
+    html! {
+        <>
+            { step.irreversible.as_deref().map(irreversible_warning) }
+            if handle.model().lab().needs_second_terminal() {
+                <p>
+                    <Button
+                        label="Open a second terminal"
+                        icon={Icon::Terminal}
+                        onclick={act_and_focus(handle, handle.terminal_id(), Action::OpenTerminal)}
+                    />
+                </p>
+            }
+        </>
     }
 }
 
@@ -91,7 +115,8 @@ fn irreversible_warning(reason: &str) -> Html {
                 if reason.contains("password") {
                     // Open a new tab so that the learner doesn't leave the terminal.
                     <a href={addresses::WORKSHEET} target="_blank">
-                        { "Password worksheet (opens in a new tab)" }
+                        { "Password worksheet" }
+                        <span class="visually-hidden">{ " (opens in a new tab)" }</span>
                     </a>
                 }
             </p>
@@ -125,14 +150,27 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
 /// Renders a hidden live region so that screen readers announce each new step and the end of the
 /// lesson, no matter which pane is visible.
 pub fn step_status(handle: &LabHandle) -> Html {
-    let last_step = handle.model().lab().steps().pop();
-    let message = match (handle.model().current_step(), last_step) {
-        (Some(step), _) => format!("{}: {}", progress_label(handle), step.title),
-        // A lesson is complete once its required steps are done. If it ends with an optional step,
-        // "Lesson complete." has already been announced.
-        (None, Some((last, _))) if last.optional => "No steps remaining.".to_owned(),
-        (None, Some(_)) => format!("{}.", view::completion_heading(handle.model().lab())),
-        (None, None) => String::new(),
+    html! { <StepStatus handle={handle.clone()} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct StepStatusProps {
+    handle: LabHandle,
+}
+
+#[function_component]
+fn StepStatus(StepStatusProps { handle }: &StepStatusProps) -> Html {
+    let lab = handle.model().lab();
+    // If an optional step outlasts the required ones, "Lesson complete." is announced with it.
+    let has_announced_completion = use_mut_ref(|| false);
+    let message = match lab.current_step() {
+        Some(step) => {
+            has_announced_completion.replace(lab.is_complete());
+            format!("{}: {}", progress_label(handle), step.title)
+        }
+        None if lab.lesson().is_none() => String::new(),
+        None if *has_announced_completion.borrow() => "No steps remaining.".to_owned(),
+        None => format!("{}.", view::completion_heading(lab)),
     };
     html! {
         <p class="visually-hidden" role="status" aria-label="Lesson progress">

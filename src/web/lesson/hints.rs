@@ -84,6 +84,16 @@ fn on_done(handle: &LabHandle) -> Callback<MouseEvent> {
     }
 }
 
+/// Returns the click handler that reveals the next hint, or `None` if there are no more.
+pub(super) fn on_hint(handle: &LabHandle) -> Option<Callback<MouseEvent>> {
+    let model = handle.model();
+    model.hints().peek(&model.applicable_hints())?;
+    Some(then_reveal(
+        handle.on_click(Action::Hint),
+        "#hints > :last-child",
+    ))
+}
+
 /// Renders the button that reveals the next hint, or returns `None` if there are no more.
 fn next_hint_button(handle: &LabHandle, available: &Hints) -> Option<Html> {
     let ladder = handle.model().hints();
@@ -98,7 +108,7 @@ fn next_hint_button(handle: &LabHandle, available: &Hints) -> Option<Html> {
     };
     let label = if revealed == 0 { "Hint" } else { &label };
 
-    let mut onclick = then_reveal(handle.on_click(Action::Hint), "#hints > :last-child");
+    let mut onclick = on_hint(handle)?;
     if revealed_after_click == total {
         // "Show me" takes this button's place after the last hint. Move focus to the list so that
         // the learner doesn't start a demonstration by accident.

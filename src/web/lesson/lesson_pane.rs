@@ -5,7 +5,9 @@ use yew::prelude::*;
 
 use super::{
     current_step::current_step,
-    prose::lesson_prose,
+    hints::on_hint,
+    more_below::MoreBelow,
+    prose::{handoff_sheet, lesson_prose},
     steps::{STEP_LIST_ID, last_step_result, step_list, steps_completed_early},
     summary::lesson_summary,
     undo_controls::undo_controls,
@@ -48,11 +50,14 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     let has_started = has_progress || !lab.tally().has_no_activity();
     let offers_result = has_started && !lab.is_exam() && !lab.is_complete();
     let runbook = runbook_link(handle, lesson).filter(|_| !lab.is_exam() && !lab.is_complete());
+    let has_feedback = !lab
+        .step_feedback(handle.terminal_id(), handle.model().is_check_requested())
+        .is_empty();
 
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
             { header(handle, lesson) }
-            <div class="lesson-body">
+            <div id="lesson-body" class="lesson-body">
                 <span id="lesson-start" />
                 if !lab.is_task() {
                     { overview(handle, lesson) }
@@ -62,8 +67,10 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
                     <span id="current-step" />
                     { last_step_result(handle) }
                     { steps_completed_early(handle) }
-                    { lesson_summary(handle) }
+                    <span id="step-start" />
                     { current_step(handle, connect) }
+                    { lesson_summary(handle) }
+                    <span id="step-end" />
                     <div class="lesson-outline">
                         if lab.is_task() {
                             <div class="visually-hidden">{ step_list(handle) }</div>
@@ -81,6 +88,7 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
                     </div>
                 </div>
             </div>
+            <MoreBelow {has_feedback} on_hint={on_hint(handle)} />
             if !lab.is_exam() {
                 { undo_controls(handle) }
             }
@@ -149,28 +157,21 @@ pub(super) fn runbook_link(handle: &LabHandle, lesson: &Lesson) -> Option<String
 fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
     // A course's page already says who its lessons are for.
     let shows_audience = !lesson.audience.is_empty() && course(handle).is_none();
-    let show_step = |_| {
-        browser::scroll_into_view("current-step");
-        browser::focus("current-step-title");
+    let title = if handoff_sheet(handle).is_some() {
+        "Overview and handoff sheet"
+    } else {
+        "Overview"
     };
     html! {
         <div class="overview-frame">
             <details class="overview" open=true>
-                <summary>{ "Overview" }</summary>
+                <summary>{ title }</summary>
                 { lesson_prose(handle, &lesson.text) }
                 if shows_audience {
                     <p class="help">{ safe_text(&format!("Audience: {}", lesson.audience)) }</p>
                 }
             </details>
-            if handle.model().current_step().is_some() {
-                <Button
-                    label="Go to the step"
-                    icon={Icon::ArrowDown}
-                    class="icon-last"
-                    variant={Variant::Quiet}
-                    onclick={show_step}
-                />
-            }
+            <p class="overview-summary">{ safe_text(&lesson.summary) }</p>
         </div>
     }
 }

@@ -12,6 +12,7 @@ mod current_step;
 mod demonstration;
 mod hints;
 mod lesson_pane;
+mod more_below;
 mod notes;
 mod prose;
 mod sandbox_pane;
@@ -22,6 +23,7 @@ mod summary;
 mod terms;
 mod undo_controls;
 
+pub(super) use code_block::plain_code;
 pub use current_step::{step_banner, step_status};
 pub use demonstration::demonstration_status;
 pub use lesson_pane::lesson_pane;

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::code_block::code_block;
+use super::code_block::{code_block, plain_code};
 use crate::{
     course::{Block, Document, Inline},
     web::{
@@ -25,16 +25,41 @@ pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
 ///
 /// The first mention of each glossary term is marked, once the glossary has loaded.
 pub fn prose(handle: &LabHandle, document: &Document) -> Html {
+    prose_around(handle, document, Html::default(), &Document::default())
+}
+
+/// Like [`prose`], for a document in two parts with `insert` between them.
+pub(super) fn prose_around(
+    handle: &LabHandle,
+    lead: &Document,
+    insert: Html,
+    rest: &Document,
+) -> Html {
     let mut seen = Vec::new();
     let mut sentence = |inlines: &[Inline]| match deferred::learner_pages() {
         Some(pages) => (pages.with_terms)(inlines, &mut seen),
         None => inline_html(inlines),
     };
-    let blocks = document.0.iter().map(|block| match block {
-        Block::Code(code) => code_block(handle, code),
+    let blocks = lead.0.iter().chain(&rest.0).map(|block| match block {
+        Block::Code(code) if handoff_sheet(handle) != Some(block) => code_block(handle, code),
         _ => render_block(block, &mut sentence),
     });
-    group("div", "prose", blocks.collect())
+    let mut blocks: Vec<_> = blocks.collect();
+    blocks.insert(lead.0.len(), insert);
+    group("div", "prose", blocks)
+}
+
+/// Returns a built-in drill's table of users and passwords, which doesn't belong in the terminal.
+pub(super) fn handoff_sheet(handle: &LabHandle) -> Option<&Block> {
+    let lab = handle.model().lab();
+    let drill = lab
+        .lesson()
+        .filter(|lesson| lab.custom_lesson().is_none() && lesson.id.starts_with("drill"))?;
+    drill
+        .text
+        .0
+        .iter()
+        .find(|block| matches!(block, Block::Code(_)))
 }
 
 /// Renders a block outside a lab, with no glossary terms or buttons.
@@ -63,7 +88,7 @@ fn render_block(block: &Block, sentence: &mut dyn FnMut(&[Inline]) -> Html) -> H
             // A wide table scrolls, so keyboard users need to be able to focus it.
             html! { <div class="prose-table" tabindex="0">{ table }</div> }
         }
-        Block::Code(code) => text_element("pre", "command", code),
+        Block::Code(code) => plain_code(code),
     }
 }
 

@@ -42,8 +42,18 @@ pub fn last_step_result(handle: &LabHandle) -> Html {
         .filter(|step| step.explanation.is_some() || !lab.is_complete());
     html! {
         if let Some(step) = step {
-            <Callout tone={Tone::Success} class="step-result" title={done_title(step)}>
-                { explanation(handle, step) }
+            <Callout tone={Tone::Success} class="step-result">
+                if let Some(explanation) = explanation(handle, step) {
+                    <details open=true>
+                        <summary>
+                            { text_element("span", "callout-title", &done_title(step)) }
+                            <span class="explain">{ " Explain" }</span>
+                        </summary>
+                        { explanation }
+                    </details>
+                } else {
+                    { text_element("p", "callout-title", &done_title(step)) }
+                }
             </Callout>
         }
     }

@@ -40,6 +40,7 @@ pub fn lesson_summary(handle: &LabHandle) -> Html {
                         <p>{ "Choose \"Submit\" to see your result." }</p>
                     } else {
                         { description_list(&summary.stats) }
+                        { next_lesson(lesson) }
                         { recap(view::FINDINGS_HEADING, &lesson.findings) }
                         { recap(view::RECAP_HEADING, &lesson.recap) }
                         { mistakes(&summary) }
@@ -84,6 +85,17 @@ fn mistakes(summary: &Summary) -> Html {
     }
 }
 
+fn next_lesson(lesson: &Lesson) -> Option<Html> {
+    let next = Exercise::find(lesson.next.as_deref()?)?;
+    Some(html! {
+        <Button
+            label={format!("Next: {}", next.title())}
+            variant={Variant::Primary}
+            href={addresses::lesson_hash(&next.id())}
+        />
+    })
+}
+
 fn next_actions(handle: &LabHandle, lesson: &Lesson) -> Html {
     let id = handle.address().id().unwrap_or_default();
     let on_retry = then_focus(handle.on_click_input(Input::Reset), STEP_FOCUS_TARGETS);
@@ -91,20 +103,15 @@ fn next_actions(handle: &LabHandle, lesson: &Lesson) -> Html {
     html! {
         <div class="next-actions">
             <h3>{ "What's next" }</h3>
-            if let Some(next) = lesson.next.as_deref().and_then(Exercise::find) {
-                <Button
-                    label={format!("Next: {}", next.title())}
-                    variant={Variant::Primary}
-                    href={addresses::lesson_hash(&next.id())}
-                />
-            }
             if let Some(href) = runbook_link(handle, lesson) {
                 <Button label="Get the runbook" {href} />
             }
             <p class="row">
                 <Button label="Save result" {variant} href={addresses::result_hash(&id)} />
                 <Button label="Try again" {variant} onclick={on_retry} />
-                <Button label="Password worksheet" {variant} href={addresses::WORKSHEET} />
+                if lesson.chosen_credentials.is_some() {
+                    <Button label="Password worksheet" {variant} href={addresses::WORKSHEET} />
+                }
                 <Button label="All lessons" {variant} href={addresses::HOME} />
             </p>
         </div>

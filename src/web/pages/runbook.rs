@@ -13,7 +13,7 @@ use crate::{
             button, group, link_button, marked_up, page, page_header, primary_button, text_element,
             text_node,
         },
-        lesson::{block_html, list_item},
+        lesson::{block_html, list_item, plain_code},
         ui::{Callout, Tone, Variant},
     },
 };
@@ -97,9 +97,7 @@ fn step_section(step: &RunbookStep, heading: &'static str, flavour: Flavour) -> 
         .iter()
         .map(|secret| instruction(&secret.instruction()));
     let entries = step.entries.iter().flat_map(|entry| {
-        let code = entry
-            .code(flavour)
-            .map(|code| text_element("pre", "command", &code));
+        let code = entry.code(flavour).map(|code| plain_code(&code));
         [entry.instruction().as_deref().map(instruction), code]
     });
 

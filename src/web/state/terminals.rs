@@ -3,7 +3,7 @@
 use super::{Model, Terminal, snapshots::Screens};
 use crate::{
     host::MachineId,
-    lab::{FIRST_TERMINAL, PromptKind, TerminalId},
+    lab::{FIRST_TERMINAL, Input, PromptKind, TerminalId},
     view::Screen,
 };
 
@@ -72,6 +72,9 @@ impl Model {
         self.lab_mut().close_shell(id);
         self.sync_terminals(self.screens());
         self.change_count += 1;
+        // Ending the terminal's HSM sessions can complete a step, so check the goals again.
+        let no_wait = Input::WaitUntil(self.lab.world().clock);
+        self.apply(self.last_input_micros, self.active_terminal, no_wait);
     }
 
     /// Starts inserting `lines` in a terminal's input field. At a password prompt, this shows a

@@ -8,11 +8,10 @@ use crate::{
     lab::{FIRST_TERMINAL, TerminalId},
     view::Settings,
     web::{
-        browser,
-        effects::after_render,
+        effects::act_and_focus,
         elements::{group, keyed, quiet_button, toggle},
         state::{Action, LabHandle},
-        ui::{Button, Icon, Variant},
+        ui::{Button, Icon, Menu, Variant},
     },
 };
 
@@ -50,12 +49,7 @@ pub fn toolbar(
         let handle = handle.clone();
         Callback::from(move |_| plain_text::open(&handle, None))
     };
-    let tools = vec![
-        text_size_button(handle, "Smaller text", "A−", -1),
-        text_size_button(handle, "Larger text", "A+", 1),
-        quiet_button("Search", None, on_search.reform(|_| ())),
-        quiet_button("Plain text", None, on_plain_text),
-    ];
+    let [sidebar, cluster, projector] = view_toggles(handle, previous_view);
 
     html! {
         <div class="terminal-toolbar">
@@ -63,10 +57,17 @@ pub fn toolbar(
                 { for switcher }
             </div>
             <div class="terminal-views" role="group" aria-label="View">
-                { for view_toggles(handle, previous_view) }
+                { sidebar }
+                { cluster }
             </div>
             <div class="terminal-tools" role="group" aria-label="Terminal tools">
-                { for tools }
+                { quiet_button("Search", None, on_search.reform(|_| ())) }
+                <Menu label="More">
+                    { text_size_button(handle, "Larger text", 1) }
+                    { text_size_button(handle, "Smaller text", -1) }
+                    { quiet_button("Plain text", None, on_plain_text) }
+                    <div class="terminal-views">{ projector }</div>
+                </Menu>
             </div>
         </div>
     }
@@ -97,17 +98,6 @@ fn terminal_tab(handle: &LabHandle, terminal: TerminalId) -> Html {
         &terminal.to_string(),
         group("span", "terminal-tab", buttons),
     )
-}
-
-/// Returns a click handler that dispatches `action` for `terminal` and focuses the visible
-/// terminal. Focus has to move because the action might remove the clicked button.
-fn act_and_focus(handle: &LabHandle, terminal: TerminalId, action: Action) -> Callback<MouseEvent> {
-    let handle = handle.for_terminal(terminal);
-    Callback::from(move |_| {
-        handle.dispatch(action.clone());
-        let handle = handle.clone();
-        after_render(move || browser::focus_terminal(handle.model().active_terminal()));
-    })
 }
 
 /// Renders the buttons that toggle the lesson pane, the cluster panel, and projector view.
@@ -168,12 +158,7 @@ const fn view_with_panes(lesson: bool, cluster: bool) -> &'static str {
 }
 
 /// Renders a button that makes every terminal's text larger (`step` is 1) or smaller (-1).
-fn text_size_button(
-    handle: &LabHandle,
-    label: &'static str,
-    icon: &'static str,
-    step: isize,
-) -> Html {
+fn text_size_button(handle: &LabHandle, label: &'static str, step: isize) -> Html {
     let next_size = next_text_size(handle.settings(), step);
     let handle = handle.clone();
     let onclick = Callback::from(move |_| {
@@ -182,18 +167,7 @@ fn text_size_button(
         }
     });
 
-    // Start the accessible name with the visible text so that voice control can find the button.
-    html! {
-        <Button
-            label={icon}
-            class="text-size"
-            name={format!("{icon} {label}")}
-            title={label}
-            variant={Variant::Quiet}
-            disabled={next_size.is_none()}
-            {onclick}
-        />
-    }
+    html! { <Button {label} variant={Variant::Quiet} disabled={next_size.is_none()} {onclick} /> }
 }
 
 /// Returns the text size `step` positions away from the current one in [`TEXT_SIZES`], or `None` if

@@ -10,7 +10,7 @@ pub const SITUATION_HEADING: &str = "Where things stand";
 
 /// The message shown in place of a view that would give away the current step's answer.
 pub const CONCEALED_MESSAGE: &str =
-    "This information is hidden for now so that you can work it out yourself.";
+    "This would give away the answer. It'll appear once you've worked it out.";
 
 /// The heading for the unmet parts of a step's goal.
 pub const MISSING_HEADING: &str = "This step isn't done yet:";
