@@ -47,6 +47,7 @@ mod page_audits;
 mod quorum;
 mod reloads;
 mod review;
+mod steps_in_view;
 
 /// Tests that need the release build.
 mod shipped {

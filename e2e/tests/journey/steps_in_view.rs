@@ -1,0 +1,167 @@
+//! Tests that each step opens with its heading and first command in view.
+
+use hsm_dojo::course;
+use thirtyfour::Key;
+
+use crate::{
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD},
+    page::Page,
+};
+
+const LAPTOP: (u32, u32) = (1366, 768);
+const TABLET: (u32, u32) = (768, 1024);
+const PHONE: (u32, u32) = (360, 740);
+
+/// Lists the parts of the current step whose first line is clipped or covered, once the page has
+/// been painted. It doesn't scroll.
+const HIDDEN_PARTS: &str = "(async () => {
+    for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+    return ['h2', '.irreversible .callout-title', '.code-block .segment'].filter(part => {
+        const element = document.querySelector('.current-step ' + part);
+        if (!element) return part === 'h2';
+        const { left, top, height } = element.getBoundingClientRect();
+        return ![top + 2, top + Math.min(height, 18) - 2]
+            .every(y => element.contains(document.elementFromPoint(left + 2, y)));
+    });
+})()";
+
+fn open_without_delays((width, height): (u32, u32)) -> Page {
+    let page = Page::open("#/");
+    page.resize(width, height);
+    page.put_record(
+        "hsm-dojo.1.settings",
+        r#"{"format":1,"chosen":[["waiting","none"]]}"#,
+    );
+    page.reload();
+    page
+}
+
+/// Plays the selected lessons with **Show me**, checking each step as it opens.
+fn assert_steps_in_view(size: (u32, u32), is_selected: impl Fn(&str) -> bool) {
+    let mut failures = Vec::new();
+    for lesson in course::lessons()
+        .iter()
+        .filter(|lesson| is_selected(&lesson.id))
+    {
+        let page = open_without_delays(size);
+        page.goto(&format!("#/lesson/{}", lesson.id));
+        for step in &lesson.steps {
+            let name = format!("{}/{}", lesson.id, step.id);
+            page.wait_until(&name, || {
+                page.current_steps() == [&*step.id] && page.has_button("Show me")
+            });
+            let mut hidden: Vec<String> = page.eval(HIDDEN_PARTS);
+            if size == PHONE {
+                for pane in ["Lesson", "Terminal"] {
+                    page.click(pane);
+                    hidden.extend(page.eval::<Vec<String>>(HIDDEN_PARTS));
+                }
+            }
+            failures.extend(hidden.iter().map(|part| format!("{name}: {part}")));
+            page.click("Show me");
+        }
+        page.await_all_steps_done();
+        page.assert_no_errors();
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+fn is_activation(id: &str) -> bool {
+    id.starts_with("activate-")
+}
+
+#[test]
+fn activation_steps_are_in_view_on_a_laptop() {
+    assert_steps_in_view(LAPTOP, is_activation);
+}
+
+#[test]
+fn activation_steps_are_in_view_on_a_tablet() {
+    assert_steps_in_view(TABLET, is_activation);
+}
+
+#[test]
+fn activation_steps_are_in_view_on_a_phone() {
+    assert_steps_in_view(PHONE, is_activation);
+}
+
+#[test]
+#[ignore = "slow, so it runs in `make test-long`"]
+fn other_lessons_steps_are_in_view_on_a_laptop() {
+    assert_steps_in_view(LAPTOP, |id| !is_activation(id));
+}
+
+/// Types the first `count` of the reference's lines.
+fn activate(count: usize) -> Page {
+    let page = open_without_delays(LAPTOP);
+    page.goto(LINUX.route);
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance_prompt);
+    for (line, prompt) in LINUX.activation_lines().into_iter().take(count) {
+        page.run(&line, prompt);
+    }
+    page
+}
+
+#[test]
+fn completed_lesson_shows_its_optional_step_and_that_there_is_more() {
+    let page = activate(7);
+    page.await_text("Lesson complete. An optional step remains.");
+    assert_eq!(page.eval::<Vec<String>>(HIDDEN_PARTS), [""; 0]);
+
+    page.await_text("More below");
+    page.click("All steps");
+    page.wait_until("the bar to disappear", || {
+        !page.text().contains("More below")
+    });
+}
+
+#[test]
+fn closing_the_second_terminal_counts_as_leaving_cmu() {
+    let page = activate(6);
+    page.click("Open a second terminal");
+    page.wait_until("the new terminal", || {
+        page.focused_name().as_deref() == Some("Terminal 2 input")
+    });
+    page.submit_at_focus(LINUX.cmu_command);
+    page.wait_until_js(
+        "CMU",
+        &format!("page.prompt('Terminal 2') === '{CMU_PROMPT}'"),
+    );
+    page.submit_at_focus(&format!("loginHSM CO admin {PASSWORD}"));
+    page.await_text("Done: Test your new password");
+
+    page.click("Client instance");
+    page.run("quit", LINUX.instance_prompt);
+    page.await_text("CMU is still logged in");
+    page.click("Close terminal 2");
+    page.await_all_steps_done();
+}
+
+#[test]
+fn later_lessons_in_the_same_course_start_connected() {
+    let page = activate(1);
+    page.goto("#/lesson/users");
+    page.await_prompt(LINUX.instance_prompt);
+    page.click("Undo");
+    page.await_prompt(LINUX.laptop_prompt);
+    page.reload();
+    page.await_prompt(LINUX.laptop_prompt);
+
+    page.goto("#/lesson/key-quorum");
+    page.await_text("Work with keys");
+    page.run("pwd", LINUX.laptop_prompt);
+}
+
+#[test]
+fn toolbar_menu_works_by_keyboard() {
+    let page = activate(0);
+    assert!(!page.has_button("Larger text"));
+    page.tab_to("More");
+    page.press(Key::Enter);
+    page.await_button("Larger text");
+    page.press(Key::Tab);
+    page.press(Key::Escape);
+    page.wait_until("the menu to close", || !page.has_button("Larger text"));
+    assert_eq!(page.focused_name().as_deref(), Some("More"));
+}
