@@ -50,6 +50,12 @@ pub enum ReviewCheck {
     KeyAvailability,
     /// Backups are kept long enough to recover from a mistake.
     BackupRetention,
+    /// No two admins have the same password.
+    DistinctPasswords,
+    /// Managing users takes more than one admin's approval.
+    AdminQuorum,
+    /// The HSMs accept only clients that have a trusted certificate.
+    MutualTls,
 }
 
 /// The result of a [`ReviewCheck`]. The variants are ordered from most to least urgent.
@@ -77,6 +83,6 @@ pub enum ReviewStatus {
     Warning,
     /// The check found nothing wrong.
     Passed,
-    /// There's nothing to check, for example because the cluster has no keys.
+    /// There's nothing to check, or the simulator never saw the data that the check needs.
     NotApplicable,
 }

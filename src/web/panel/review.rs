@@ -79,6 +79,7 @@ fn report(review: &Review) -> Html {
                 <h3>{ review.headline() }</h3>
                 { totals(review) }
             </div>
+            { review.subject().map(|subject| text_element("p", "help", subject)) }
             if !is_clean {
                 { list("ul", "findings", "Problems", problems) }
             }

@@ -39,13 +39,17 @@ fn run_fix(terminal: &mut Terminal, check: ReviewCheck) {
 }
 
 #[test]
-fn well_built_cluster_passes_every_check_that_applies() {
+fn well_built_cluster_is_warned_only_about_optional_protections() {
     let terminal = build(&ClusterPlan::SAFE.commands());
     let review = Review::of(terminal.lab.world());
     assert_eq!(
         review.headline(),
-        "Your cluster passes the review",
+        "Your cluster passes the review, with warnings",
         "{review:#?}"
+    );
+    assert_eq!(
+        checks_with(&terminal, ReviewStatus::Warning),
+        ["admin-quorum", "mutual-tls"]
     );
     assert_eq!(
         checks_with(&terminal, ReviewStatus::NotApplicable),
@@ -446,4 +450,154 @@ fn trust_chain_grows_one_link_at_a_time() {
     let [ca, ..] = view::trust_chain(dangerous.lab.world());
     assert_eq!(ca.state, LinkState::AtRisk);
     assert_eq!(ca.status, "`customerCA.crt` expires in 30 days.");
+}
+
+#[test]
+fn hsm_in_any_public_subnet_must_be_fixed() {
+    for zone in ["us-west-2a", "us-west-2b"] {
+        let mut terminal = Terminal::sandbox(Preset::EmptyAccount);
+        terminal.play(&[
+            "vpc=$(aws ec2 describe-subnets --output text --query 'Subnets[0].VpcId')",
+            "second=$(aws ec2 create-subnet --vpc-id $vpc --cidr-block 10.0.9.0/24 \
+             --availability-zone us-west-2b --output text --query Subnet.SubnetId)",
+            "aws ec2 modify-subnet-attribute --subnet-id $second --map-public-ip-on-launch",
+            "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode NON_FIPS \
+             --subnet-ids subnet-0e358c43 $second > cluster; sleep 300",
+            &format!(
+                "aws cloudhsmv2 create-hsm --cluster-id {{cluster}} --availability-zone {zone} >a"
+            ),
+        ]);
+        assert_eq!(
+            finding(&terminal, ReviewCheck::PrivateSubnets).title,
+            "An HSM is in a public subnet",
+            "{zone}"
+        );
+        let review = Review::of(terminal.lab.world());
+        assert!(review.subject().unwrap().ends_with("NON_FIPS mode)"));
+    }
+}
+
+#[test]
+fn every_certificate_in_the_chain_and_its_key_are_checked() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    terminal.play(&[
+        "new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'",
+        "$new -days 3652 -subj /CN=Issuing -keyout a.key -out a.crt; rm a.key",
+        "$new -days 30 -subj /CN=Root -keyout b.key -out b.crt; cat a.crt b.crt > chain.crt",
+    ]);
+    let mut world = terminal.lab.world().clone();
+    let chain = world
+        .instance
+        .read_file("/home/ec2-user/chain.crt")
+        .unwrap();
+    world.cluster.trust(str::from_utf8(chain).unwrap());
+
+    let lifetime = review::run(ReviewCheck::CaLifetime, &world);
+    assert_eq!(
+        lifetime.title,
+        "The CA certificate for Root expires in 30 days"
+    );
+    assert_eq!(lifetime.status, ReviewStatus::MustFix);
+    assert!(lifetime.fix.contains("Non-extractable keys can't move"));
+    assert!(
+        review::run(ReviewCheck::CaKey, &world)
+            .risk
+            .contains("b.key")
+    );
+}
+
+#[test]
+fn real_files_are_judged_by_the_real_clock_and_are_not_searched() {
+    const YEAR_SECONDS: u64 = 365 * 86_400;
+    let mut world = build(&ClusterPlan::SAFE.commands()).lab.world().clone();
+    world.real_time = Some(world.clock.unix_micros() / 1_000_000 + 10 * YEAR_SECONDS);
+    for (check, expected) in [
+        (ReviewCheck::CaLifetime, ReviewStatus::MustFix),
+        (ReviewCheck::CertificateLifetime, ReviewStatus::MustFix),
+        (ReviewCheck::CaKey, ReviewStatus::NotApplicable),
+    ] {
+        assert_eq!(review::run(check, &world).status, expected, "{check}");
+    }
+}
+
+#[test]
+fn check_is_skipped_after_a_change_that_it_could_not_see() {
+    for (line, check) in [
+        (
+            "aws ec2 modify-subnet-attribute --subnet-id subnet-49a1bc00 --map-public-ip-on-launch",
+            ReviewCheck::PrivateSubnets,
+        ),
+        ("aws ec2 create-route", ReviewCheck::PrivateSubnets),
+        (
+            "aws ec2 authorize-security-group-ingress --group-id {group} --ip-permissions \
+             'IpProtocol=tcp,FromPort=2223,ToPort=2225,Ipv6Ranges=[{CidrIpv6=::/0}]'",
+            ReviewCheck::SecurityGroups,
+        ),
+        (
+            "echo broken | sudo tee /opt/cloudhsm/etc/cloudhsm-cli.cfg",
+            ReviewCheck::KeyAvailability,
+        ),
+    ] {
+        let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+        terminal.play(&["aws ec2 describe-route-tables"]);
+        assert_eq!(status(&terminal, check), ReviewStatus::Passed, "{line}");
+        terminal.play(&[line]);
+        assert_eq!(
+            status(&terminal, check),
+            ReviewStatus::NotApplicable,
+            "{line}"
+        );
+    }
+}
+
+#[test]
+fn key_availability_check_must_be_on_for_applications_too() {
+    let mut terminal = Terminal::before("connect-an-application", "generate");
+    terminal.play(&["sudo /opt/cloudhsm/bin/configure-pkcs11 --disable-key-availability-check"]);
+    let finding = finding(&terminal, ReviewCheck::KeyAvailability);
+    assert_eq!(finding.status, ReviewStatus::MustFix);
+    assert!(finding.fix.contains("configure-pkcs11"));
+}
+
+#[test]
+fn admins_who_share_a_password_get_a_warning() {
+    for (user, expected) in [
+        ("CO deputy co12345", ReviewStatus::Warning),
+        ("CO deputy Own-Passw0rd", ReviewStatus::Passed),
+        ("CU deputy co12345", ReviewStatus::NotApplicable),
+    ] {
+        let mut terminal = Terminal::cmu(Preset::Single);
+        terminal.play(&["^as-admin", &format!("createUser {user}"), "y"]);
+        assert_eq!(
+            status(&terminal, ReviewCheck::DistinctPasswords),
+            expected,
+            "{user}"
+        );
+    }
+}
+
+#[test]
+fn admin_quorum_warning_ends_when_approvals_are_required() {
+    let mut terminal = Terminal::before("quorum-first-time", "set-m");
+    assert_eq!(
+        status(&terminal, ReviewCheck::AdminQuorum),
+        ReviewStatus::Warning
+    );
+    terminal.play_solution("set-m");
+    assert_eq!(
+        status(&terminal, ReviewCheck::AdminQuorum),
+        ReviewStatus::Passed
+    );
+}
+
+#[test]
+fn mutual_tls_is_skipped_where_it_is_not_supported() {
+    for (terminal, reason) in [
+        (Terminal::sandbox(Preset::Single), "hsm1.medium"),
+        (Terminal::lesson("repair-key-store"), "key store"),
+    ] {
+        let finding = finding(&terminal, ReviewCheck::MutualTls);
+        assert_eq!(finding.status, ReviewStatus::NotApplicable);
+        assert!(finding.title.contains(reason), "{finding:?}");
+    }
 }

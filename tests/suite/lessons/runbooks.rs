@@ -4,7 +4,7 @@ use hsm_dojo::{
     course::{self, Course, Lesson},
     host::Flavour,
     lab::{Effect, FIRST_TERMINAL, Input, TerminalId},
-    review::Review,
+    review::{Review, ReviewCheck},
     runbook::{self, Entry, Runbook, Variable},
 };
 
@@ -191,13 +191,14 @@ fn following_a_runbook_prints_the_expected_output_and_completes_its_lesson() {
 }
 
 #[test]
-fn course_runbook_takes_an_empty_account_to_a_clean_review() {
+fn course_runbook_takes_an_empty_account_to_a_passing_review() {
     // The first lesson starts on the local computer, with an empty account.
     let terminal = Reader::follow(&course_runbook(), Terminal::lesson("plan-cluster"));
 
     let review = Review::of(terminal.lab.world());
     for (check, finding) in &review.findings {
-        assert!(!finding.is_problem(), "{check}: {finding:?}");
+        let is_optional = matches!(check, ReviewCheck::AdminQuorum | ReviewCheck::MutualTls);
+        assert_eq!(finding.is_problem(), is_optional, "{check}: {finding:?}");
     }
     assert_eq!(terminal.cluster_state(), "ACTIVE");
     assert_eq!(terminal.lab.world().cluster.nodes().len(), 2);

@@ -20,7 +20,8 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let text = run_dojo(&native, &["review", "state.json"]);
     assert_status(&text, 1);
     for expected in [
-        "Your cluster is ACTIVE, but it isn't ready for production (8 to fix, 3 passed).\n",
+        "but it isn't ready for production (8 to fix, 2 warnings,\n3 passed).\n",
+        "(hsm2m.medium, FIPS mode)\n",
         "Must fix  An HSM is in a public subnet\n          Risk: `public-a`",
         "Fix (requires a new cluster): You can't change a cluster's subnets.",
         "            aws ec2 revoke-security-group-ingress --group-id sg-",
@@ -36,12 +37,12 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let json = run_dojo(&native, &["review", "state.json", "--json"]);
     assert_status(&json, 1);
     let rows = parse_json_lines(&json.stdout);
-    assert_eq!(rows.len(), 14);
+    assert_eq!(rows.len(), 17);
     assert_eq!(rows[0]["check"], "private-subnets");
     assert_eq!(rows[0]["status"], "must-fix");
     assert_eq!(rows[0]["needs_new_cluster"], true);
-    assert_eq!(rows[13]["status"], "not-applicable");
-    assert!(rows[13]["fix"].is_null());
+    assert_eq!(rows[16]["status"], "not-applicable");
+    assert!(rows[16]["fix"].is_null());
 
     assert_status(
         &run_dojo(&native, &["check", "state.json", "production-ready"]),
@@ -66,4 +67,105 @@ fn shell_shows_the_review_unless_it_would_give_away_an_answer() {
     let review = |args: &[&str]| run(native.dojo(args), ":review\n").stderr;
     assert!(review(&["--preset", "single"]).contains("Only one admin can log in"));
     assert!(review(&["--lesson", "repair-closed-port"]).contains("isn't available"));
+}
+
+#[test]
+fn commands_can_be_told_which_cluster_to_use() {
+    let native = NativeEnv::new();
+    let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
+        --subnet-ids subnet-fd54af9b > a; sleep 300
+        id=$(jq -r .Cluster.ClusterId a)
+        aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a > a\n";
+    run(
+        native.dojo(&["--preset", "active-cluster", "--state", "world"]),
+        create,
+    );
+    let clusters = native.world().cluster;
+    let (new, active) = (clusters.id(), clusters.all().nth(1).unwrap().id());
+
+    for (id, status) in [(active, 0), (new, 1), ("cluster-aaaaaaaaaaa", 2), ("", 2)] {
+        assert_status(
+            &run_dojo(
+                &native,
+                &["check", "world", "--cluster-id", id, "state ACTIVE"],
+            ),
+            status,
+        );
+    }
+    for command in ["review", "users", "fault"] {
+        let default = run_dojo(&native, &[command, "world"]);
+        let chosen = run_dojo(&native, &[command, "world", "--cluster-id", active]);
+        assert!(default.stderr.contains(new), "{}", default.stderr);
+        assert_ne!(default.stdout, chosen.stdout, "{command}");
+    }
+    assert_status(
+        &run_dojo(
+            &native,
+            &["audit", "world", "--cluster-id", active, "10.0.1.10"],
+        ),
+        0,
+    );
+
+    run_dojo(
+        &native,
+        &[
+            "fault",
+            "world",
+            "--cluster-id",
+            active,
+            "10.0.1.10",
+            "unreachable",
+        ],
+    );
+    let after = native.world().cluster;
+    assert!(
+        !after
+            .with_hsm_at("10.0.1.10")
+            .unwrap()
+            .is_reachable("10.0.1.10")
+    );
+    assert_eq!(after.id(), new);
+}
+
+#[test]
+fn certificate_that_has_expired_in_real_life_must_be_fixed() {
+    // This preset's clock is in 2023, so the certificate lasts until 2026.
+    let native = NativeEnv::new();
+    let create = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=Ours -days 1000 \
+        -keyout ca.key -out ca.crt\n";
+    run(
+        native.dojo(&["--preset", "single", "--state", "world"]),
+        create,
+    );
+    native.write_file(
+        "ca.crt",
+        native
+            .world()
+            .instance
+            .read_file("/home/ec2-user/ca.crt")
+            .unwrap(),
+    );
+    run_dojo(
+        &native,
+        &[
+            "init",
+            "state.json",
+            "--preset",
+            "single",
+            "--trust-anchor",
+            "ca.crt",
+        ],
+    );
+
+    let expected = "Must fix  The CA certificate has expired";
+    assert!(
+        run_dojo(&native, &["review", "state.json"])
+            .stdout
+            .contains(expected)
+    );
+    assert!(
+        run(native.dojo(&["--state", "state.json"]), ":review\n")
+            .stderr
+            .contains(expected)
+    );
 }

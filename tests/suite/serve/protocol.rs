@@ -6,6 +6,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 
+use hsm_dojo::review::{self, ReviewCheck, ReviewStatus};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
@@ -182,5 +183,17 @@ fn startup_errors_name_the_cause() {
         let result = native.bash(&format!("hsm-dojo serve {arguments}"));
         assert_eq!(result.status, Some(status), "{arguments}");
         assert!(result.stderr.contains(expected), "{}", result.stderr);
+    }
+}
+
+#[test]
+fn review_does_not_pass_a_network_that_it_never_saw() {
+    let (native, server) = serve("empty-account", &["--any-subnet"]);
+    let subnets = ["subnet-00000001", "subnet-00000002"];
+    let cluster = json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets });
+    call(&server.url, "CreateCluster", &cluster);
+    for check in [ReviewCheck::PrivateSubnets, ReviewCheck::SecurityGroups] {
+        let finding = review::run(check, &native.world());
+        assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
     }
 }

@@ -1,7 +1,10 @@
 //! Tests CloudHSM CLI's mutual TLS commands: registering trust anchors and enforcing client
 //! certificates (`docs/reference/cloudhsm-cli-keys.md` §4.14, 6, 7.1 and 8).
 
-use hsm_dojo::host::Preset;
+use hsm_dojo::{
+    host::Preset,
+    review::{self, ReviewCheck, ReviewStatus},
+};
 
 use crate::support::{
     aws_shell::Shell,
@@ -107,7 +110,10 @@ fn enforcement_requires_a_trusted_certificate_and_its_key() {
             .unwrap()
             .contains("An Admin must be logged in to set policy on an HSM")
     );
+    let reviewed = |shell: &Shell| review::run(ReviewCheck::MutualTls, shell.0.lab.world()).status;
+    assert_eq!(reviewed(&shell), ReviewStatus::Warning);
     shell.run_in_second_terminal(&[&enforce_as("admin:co12345")]);
+    assert_eq!(reviewed(&shell), ReviewStatus::Passed);
     assert_eq!(
         shell.error("user list"),
         "HSM is disconnected",

@@ -217,6 +217,7 @@ fn parse_subcommand(
         world_options,
         operands,
         json: is_set(matches, "json"),
+        cluster_id: init.cluster_id.clone(),
         csv: is_set(matches, "csv"),
         aws: is_set(matches, "aws"),
         init,

@@ -190,6 +190,14 @@ const ALL_EXCEPT_TOOLS: Scope = Scope::Only(&[
 ]);
 const INIT: Scope = Scope::Only(&[Some(Subcommand::Init)]);
 const SERVE: Scope = Scope::Only(&[Some(Subcommand::Serve)]);
+const CLUSTER_COMMANDS: Scope = Scope::Only(&[
+    Some(Subcommand::Audit),
+    Some(Subcommand::Check),
+    Some(Subcommand::Fault),
+    Some(Subcommand::Init),
+    Some(Subcommand::Review),
+    Some(Subcommand::Users),
+]);
 const JSON_COMMANDS: Scope = Scope::Only(&[
     None,
     Some(Subcommand::Audit),
@@ -301,8 +309,9 @@ pub(crate) const FLAGS: [Flag; 27] = [
     flag(
         "cluster-id",
         Value::Text("ID"),
-        INIT,
-        "Specify the new cluster's ID",
+        CLUSTER_COMMANDS,
+        "With 'init', set the new cluster's ID. With 'audit', 'check', 'fault', 'review', or \
+         'users', use this cluster instead of the most recently active one",
     ),
     flag(
         "aws",
@@ -405,6 +414,7 @@ pub(crate) struct CommandArgs {
     pub operands: Vec<OsString>,
     pub json: bool,
     pub csv: bool,
+    pub cluster_id: Option<String>,
     /// Whether `install` also creates a link named `aws`.
     pub aws: bool,
     pub init: InitOptions,

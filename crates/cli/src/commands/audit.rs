@@ -47,7 +47,7 @@ struct Record {
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
     let target = Target::new(Subcommand::Audit, command_args)?;
-    let world = target.world()?;
+    let world = target.world_with_cluster()?;
     let rows = select_rows(&world, target.address()?)?;
 
     let output = if json {

@@ -137,7 +137,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         return Err(Subcommand::Check.usage_error("missing a condition to check"));
     }
 
-    let world = target.world()?;
+    let world = target.world_with_cluster()?;
     screen::print_notice(&describe_unsupported(&world.unsupported));
 
     let mut report = String::new();
@@ -165,7 +165,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 
 /// Lists the recorded calls to features that aren't simulated. Returns an empty string if there
 /// were none.
-fn describe_unsupported(calls: &UnsupportedCalls) -> String {
+pub(super) fn describe_unsupported(calls: &UnsupportedCalls) -> String {
     let mut text = match calls.total() {
         0 => return String::new(),
         1 => "1 call wasn't simulated, so the real tools may produce a different result:\n"

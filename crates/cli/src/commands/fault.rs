@@ -50,11 +50,12 @@ pub(crate) const CHANGES: &[(&str, &str)] = &[
 /// no arguments, it lists the HSMs.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
+    let cluster_id = command_args.cluster_id.clone();
     let target = Target::new(Subcommand::Fault, command_args)?;
     // Join and re-split the arguments, since the user may have quoted a change as one argument.
     let line = target.operands.join(" ");
     let input = parse(&line.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
-    let world = target.world()?;
+    let world = target.world_with_cluster()?;
 
     match input {
         Some(_) if json => {
@@ -62,7 +63,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
                 .usage_error("--json applies only when listing HSMs, not when changing one"));
         }
         Some(input) => {
-            let message = apply_and_save(target.settings, input)?;
+            let message = apply_and_save(target.settings, cluster_id.as_deref(), input)?;
             screen::print_notice(&format!("{message}."));
         }
         None if json => Screen::new().print(&list_json(&world))?,
@@ -72,11 +73,21 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 }
 
 /// Applies a change to the world in the state file and returns the confirmation message.
-fn apply_and_save(settings: Settings, input: Input) -> Result<String, Failure> {
+fn apply_and_save(
+    settings: Settings,
+    cluster_id: Option<&str>,
+    input: Input,
+) -> Result<String, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     handle.update(&mut lab, |lab| {
         let mut world = lab.world().clone();
+        let current = world.cluster.id().to_owned();
+        if let Some(id) = cluster_id {
+            lookup::select_cluster(&mut world, id)?;
+        }
         let message = apply(&mut world, input)?;
+        // The option applies only to this command.
+        world.cluster.select_id(&current);
         lab.set_world(world);
         Ok(message)
     })

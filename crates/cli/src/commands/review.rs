@@ -4,10 +4,14 @@ use dojo_base::{saved, text::escape_control};
 use dojo_lab::review::{Finding, Review, ReviewCheck, ReviewStatus, status_label};
 use serde::Serialize;
 
+use super::check::describe_unsupported;
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
-    terminal::{prose, screen::Screen},
+    terminal::{
+        prose,
+        screen::{Screen, print_notice},
+    },
     world::target::Target,
 };
 
@@ -38,7 +42,9 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     if let Some(extra) = target.operands.first() {
         return Err(Subcommand::Review.usage_error(&format!("unexpected argument {extra:?}")));
     }
-    let review = Review::of(&target.world()?);
+    let world = target.world_with_cluster()?;
+    print_notice(&describe_unsupported(&world.unsupported));
+    let review = Review::of(&world);
     target.ensure_intact()?;
 
     let mut screen = Screen::new();
@@ -69,6 +75,11 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
     let totals: Vec<_> = review.totals().into_iter().map(|(_, text)| text).collect();
     let headline = format!("{} ({}).", review.headline(), totals.join(", "));
     let mut lines = prose::wrap(&headline, "", width);
+    lines.extend(
+        review
+            .subject()
+            .map(|subject| escape_control(subject).into_owned()),
+    );
     lines.push(String::new());
 
     let indent = " ".repeat(STATUS_WIDTH);

@@ -91,7 +91,7 @@ impl<'a> Row<'a> {
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
     let target = Target::new(Subcommand::Users, command_args)?;
-    let world = target.world()?;
+    let world = target.world_with_cluster()?;
     let hsm = target
         .address()?
         .map(|address| lookup::hsm_index(&world, address))

@@ -278,9 +278,11 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
 }
 
 /// Formats the production readiness review, or explains why it isn't available.
-pub(crate) fn review(lab: &Lab, width: usize) -> Vec<String> {
+pub(crate) fn review(lab: &Lab, real_time: Option<u64>, width: usize) -> Vec<String> {
     if lab.offers_review() {
-        commands::review::text_lines(&Review::of(lab.world()), width)
+        let mut world = lab.world().clone();
+        world.real_time = real_time;
+        commands::review::text_lines(&Review::of(&world), width)
     } else {
         vec!["The readiness review isn't available in this exercise.".to_owned()]
     }

@@ -462,7 +462,10 @@ impl<'a> Shell<'a> {
                 self.apply(Input::Check)?;
                 Ok(self.print_and_resume(coach::missing(&self.lab(), self.terminal, width, true)))
             }
-            ":review" => Ok(self.print_and_resume(coach::review(&self.lab(), width))),
+            ":review" => {
+                let real_time = matches!(self.storage, Storage::World(_)).then(unix_now);
+                Ok(self.print_and_resume(coach::review(&self.lab(), real_time, width)))
+            }
             ":sheet" => Ok(self.print_and_resume(coach::sheet(&self.lab(), self.terminal, width))),
             ":hint" => {
                 let lines = self.coach.hint(&self.lab.borrow(), self.terminal, width);

@@ -1,6 +1,7 @@
 //! Looks up presets, lessons, operating systems, and HSMs by the names that users type. Each error
 //! lists the valid values.
 
+use dojo_cluster::cloud::{Cluster, ClusterState};
 use dojo_cluster::kmu::Wording;
 use dojo_lab::{
     course,
@@ -111,4 +112,31 @@ pub(crate) fn suggestion(typo: &str, valid: &[&str]) -> String {
         .max_by(|(a, _), (b, _)| a.total_cmp(b))
         .map(|(_, value)| format!(" Did you mean {value}?"))
         .unwrap_or_default()
+}
+
+/// Returns the IDs of the clusters that haven't been deleted.
+pub(crate) fn cluster_ids(world: &World) -> Vec<&str> {
+    world
+        .cluster
+        .all()
+        .filter(|cluster| cluster.state() != ClusterState::Deleted)
+        .map(Cluster::id)
+        .collect()
+}
+
+/// Makes `id` the current cluster, or fails with the IDs that exist.
+pub(crate) fn select_cluster(world: &mut World, id: &str) -> Result<(), Failure> {
+    let ids = cluster_ids(world);
+    if !ids.contains(&id) {
+        let known = if ids.is_empty() {
+            "none".to_owned()
+        } else {
+            ids.join(", ")
+        };
+        return Err(Failure::Usage(format!(
+            "--cluster-id: there's no cluster with the ID {id:?}. Clusters: {known}."
+        )));
+    }
+    world.cluster.select_id(id);
+    Ok(())
 }

@@ -1,12 +1,13 @@
 //! Read-only access to the state file that a subcommand such as `audit` or `check` inspects.
 
 use dojo_lab::host::{Flavour, World};
-use dojo_store::{StateError, StateFile};
+use dojo_store::{State, StateError, StateFile};
 
-use super::{client_directory::ClientDirectory, settings::Settings};
+use super::{client_directory::ClientDirectory, lab_clock::unix_now, lookup, settings::Settings};
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
+    terminal::screen,
 };
 
 /// The state file that a subcommand inspects, along with the subcommand's remaining arguments.
@@ -14,6 +15,7 @@ use crate::{
 pub(crate) struct Target {
     command: Subcommand,
     file: StateFile,
+    cluster_id: Option<String>,
     pub settings: Settings,
     /// The positional arguments, not including the state file.
     pub operands: Vec<String>,
@@ -26,6 +28,7 @@ impl Target {
         let CommandArgs {
             mut world_options,
             operands,
+            cluster_id,
             ..
         } = command_args;
         let mut operands = operands.into_iter();
@@ -50,6 +53,7 @@ impl Target {
             file,
             settings,
             operands,
+            cluster_id,
         })
     }
 
@@ -70,6 +74,28 @@ impl Target {
         Ok(self.file.ensure_intact()?)
     }
 
+    /// Like [`Target::world`], with the cluster from `--cluster-id` selected. If there's a choice of
+    /// clusters, this names the selected one on standard error.
+    pub fn world_with_cluster(&self) -> Result<World, Failure> {
+        let mut world = self.world()?;
+        if let Some(id) = &self.cluster_id {
+            lookup::select_cluster(&mut world, id)?;
+        }
+        let count = lookup::cluster_ids(&world).len();
+        if count > 1 {
+            let advice = if self.cluster_id.is_none() {
+                " To choose another, add --cluster-id."
+            } else {
+                ""
+            };
+            screen::print_notice(&format!(
+                "Using {}, one of {count} clusters.{advice}",
+                world.cluster.id()
+            ));
+        }
+        Ok(world)
+    }
+
     /// Reads the world. If nothing is saved yet and `--preset` or `--seed` was specified, returns a
     /// new world without saving it.
     ///
@@ -84,6 +110,8 @@ impl Target {
         self.settings.check(&self.file, &state)?;
 
         let mut world = state.world().clone();
+        // A shared environment can use the user's real files, but a lesson can't.
+        world.real_time = matches!(state, State::World(_)).then(unix_now);
         if let Some(directory) = ClientDirectory::find(self.file.path(), Some(&state), None) {
             if directory.is_linked_from(self.file.path(), Some(&state)) {
                 directory.import(&mut world);

@@ -341,6 +341,11 @@ pub(super) fn derived_id(kind: &str, owner: &str, salt: &Salt) -> String {
 }
 
 impl ClusterRecord {
+    /// Returns `FIPS` or `NON_FIPS`.
+    pub fn mode(&self) -> &str {
+        &self.mode
+    }
+
     /// Returns `true` if the cluster was created from a backup.
     pub const fn is_restored(&self) -> bool {
         self.source_backup.is_some()

@@ -83,6 +83,20 @@ pub fn ca_certificate(world: &World) -> Option<CertificateInfo> {
         .map(|(_, certificate)| certificate)
 }
 
+/// Returns every certificate in the same file as [`ca_certificate`], such as an intermediate CA and
+/// its root. An entry is `None` if that certificate can't be read.
+pub(crate) fn ca_chain(world: &World) -> Vec<Option<CertificateInfo>> {
+    let path = ca_certificate(world).and_then(|certificate| certificate.path);
+    let text = match &path {
+        Some(path) => String::from_utf8_lossy(world.instance.read_file(path).unwrap_or_default()),
+        None if world.cluster.state().is_claimed() => world.cluster.trust_anchor().into(),
+        None => return Vec::new(),
+    };
+    text.match_indices("-----BEGIN CERTIFICATE-----")
+        .map(|(start, _)| CertificateInfo::parse(&first_certificate(&text[start..])?, path.clone()))
+        .collect()
+}
+
 /// Returns the certificate that the learner signed for the cluster. A scenario that starts with an
 /// initialized cluster might not have one.
 pub fn cluster_certificate(world: &World) -> Option<CertificateInfo> {

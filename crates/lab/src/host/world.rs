@@ -40,7 +40,7 @@ pub struct World {
     /// The HSMs' certificates. This field is set only while programs run, and it isn't saved.
     pub certificates: Option<Rc<Certificates>>,
     /// The real Unix time in seconds, from [`Lab::set_real_time`](crate::lab::Lab::set_real_time).
-    /// The lab sets this field only while programs run, and it isn't saved.
+    /// It's set only while programs or the review run with access to real files, and isn't saved.
     pub real_time: Option<u64>,
 }
 

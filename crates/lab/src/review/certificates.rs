@@ -1,5 +1,7 @@
 //! Checks how long the certificates last and where the CA's private key is kept.
 
+use dojo_base::clock::LabTime;
+
 use super::{Finding, list_names};
 use crate::host::{
     MachineId, World,
@@ -15,8 +17,24 @@ const WARNING_DAYS: u64 = 1_825;
 pub(super) fn ca_lifetime(world: &World) -> Finding {
     let fix = "Create the CA certificate again with `-days 3652`, and use the new one to sign the \
         CSR. You can't change it after you initialize the cluster.";
-    match trust::ca_certificate(world) {
-        Some(certificate) => lifetime(world, "CA certificate", &certificate, fix),
+    let mut chain = trust::ca_chain(world);
+    chain.sort_by_key(|certificate| {
+        certificate
+            .as_ref()
+            .map(|certificate| certificate.days_left(now(world)))
+    });
+    let findings = chain.iter().map(|certificate| match certificate {
+        Some(certificate) if chain.len() > 1 => lifetime(
+            world,
+            &format!("CA certificate for {}", certificate.name),
+            certificate,
+            fix,
+        ),
+        Some(certificate) => lifetime(world, "CA certificate", certificate, fix),
+        None => unreadable("CA certificate"),
+    });
+    match findings.min_by_key(|finding| finding.status) {
+        Some(finding) => finding,
         None if world.cluster.state().is_claimed() => unreadable("CA certificate"),
         None => Finding::not_applicable("There's no CA certificate to check"),
     }
@@ -32,6 +50,17 @@ pub(super) fn certificate_lifetime(world: &World) -> Finding {
     }
 }
 
+/// Returns the time to judge certificates by. A user's own certificates may be dated by the real
+/// clock or by the lab's, so this uses whichever is later.
+fn now(world: &World) -> LabTime {
+    match world.real_time {
+        Some(seconds) if world.cluster.custom_trust_anchor().is_some() => {
+            world.clock.max(LabTime::from_unix_seconds(seconds))
+        }
+        _ => world.clock,
+    }
+}
+
 fn unreadable(name: &str) -> Finding {
     Finding::warning(format!("The review couldn't read the {name}"))
         .risk("The certificate might expire soon, and a cluster's certificates can't be renewed.")
@@ -40,8 +69,8 @@ fn unreadable(name: &str) -> Finding {
 
 /// Checks when a certificate expires. `early_fix` applies until the cluster is initialized.
 fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix: &str) -> Finding {
-    let days = certificate.days_left(world.clock);
-    let expiration = certificate.expiration(world.clock);
+    let days = certificate.days_left(now(world));
+    let expiration = certificate.expiration(now(world));
     let title = match &certificate.path {
         Some(path) => format!("The {name} in `{path}` {expiration}"),
         None => format!("The {name} {expiration}"),
@@ -59,7 +88,8 @@ fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix:
     if world.cluster.state().is_claimed() {
         finding.fix_with_new_cluster(
             "Create a new cluster, and use `-days 3652` for both certificates. Restoring a backup \
-             won't help, because a backup contains the same certificates.",
+             won't help, because a backup contains the same certificates. Non-extractable keys \
+             can't move to the new cluster, so keep this one until nothing depends on them.",
         )
     } else {
         finding.fix(early_fix)
@@ -67,6 +97,15 @@ fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix:
 }
 
 pub(super) fn ca_key(world: &World) -> Finding {
+    trust::ca_chain(world)
+        .iter()
+        .flatten()
+        .map(|certificate| key_of(world, certificate))
+        .min_by_key(|finding| finding.status)
+        .unwrap_or_else(|| Finding::not_applicable("There's no CA key to check"))
+}
+
+fn key_of(world: &World, certificate: &CertificateInfo) -> Finding {
     const RISK: &str = "The CA's private key is your proof that you own the cluster, and you \
         can't change it after initialization. Anyone who copies it can issue certificates that \
         your clients trust.";
@@ -78,10 +117,7 @@ pub(super) fn ca_key(world: &World) -> Finding {
          offline and delete it from the instance."
     };
 
-    let Some(certificate) = trust::ca_certificate(world) else {
-        return Finding::not_applicable("There's no CA key to check");
-    };
-    let on_instance = trust::private_keys(world.machine(MachineId::Instance), &certificate);
+    let on_instance = trust::private_keys(world.machine(MachineId::Instance), certificate);
     if !on_instance.unencrypted.is_empty() {
         let files = list_names(&on_instance.unencrypted);
         return Finding::must_fix("Your CA's private key is on the client instance, unencrypted")
@@ -89,7 +125,7 @@ pub(super) fn ca_key(world: &World) -> Finding {
             .fix(fix);
     }
 
-    let on_laptop = trust::private_keys(world.machine(MachineId::Laptop), &certificate);
+    let on_laptop = trust::private_keys(world.machine(MachineId::Laptop), certificate);
     if !on_laptop.unencrypted.is_empty() {
         let files = list_names(&on_laptop.unencrypted);
         return Finding::warning("Your CA's private key is on your local computer, unencrypted")

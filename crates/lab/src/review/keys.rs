@@ -1,13 +1,13 @@
 //! Checks the settings that protect against losing keys.
 
+use dojo_base::saved::{self, Value};
 use dojo_cluster::{
     cloud::{Cluster, group_by_handle},
     service::Account,
 };
-use dojo_lesson::Milestone;
 
 use super::{Finding, list_names, network::live_record};
-use crate::host::{World, account::has_reached};
+use crate::host::{ClientPaths, World};
 
 /// A shorter backup retention period, in days, gets a warning.
 const RETENTION_DAYS_MIN: u16 = 30;
@@ -43,18 +43,61 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
 }
 
 pub(super) fn availability(world: &World) -> Finding {
-    if !has_reached(world, Milestone::ClientInstalled) {
-        return Finding::not_applicable("There are no CloudHSM CLI settings to check yet");
+    let clients = [
+        (
+            "CloudHSM CLI",
+            "configure-cli",
+            world.instance.flavour.cli_config(),
+        ),
+        (
+            "The PKCS #11 library",
+            "configure-pkcs11",
+            dojo_pkcs11::config::PATH,
+        ),
+    ];
+    let mut has_settings = false;
+    let mut unreadable = None;
+    for (client, configure, path) in clients {
+        let Some(file) = world.instance.read_file(path) else {
+            continue;
+        };
+        let config = saved::parse(&String::from_utf8_lossy(file)).unwrap_or_default();
+        let Some(entries) = config["clusters"].as_array() else {
+            unreadable = Some(path);
+            continue;
+        };
+        for entry in entries
+            .iter()
+            .filter(|entry| !is_for_another_cluster(entry, world))
+        {
+            has_settings = true;
+            if entry["cluster"]["options"]["disable_key_availability_check"] == true {
+                return Finding::must_fix("The key availability check is off")
+                    .risk(format!(
+                        "{client} will use a key that exists on only one HSM. If that HSM fails, \
+                         you can lose the key and everything that it encrypted."
+                    ))
+                    .fix(format!(
+                        "Run `{configure} --enable-key-availability-check` as an administrator."
+                    ));
+            }
+        }
     }
-    if has_reached(world, Milestone::AvailabilityChecked) {
-        return Finding::passed("The key availability check is on");
+    match unreadable {
+        Some(path) => Finding::not_applicable(format!("The review couldn't read `{path}`")),
+        None if has_settings => Finding::passed("The key availability check is on"),
+        None => Finding::not_applicable("There are no Client SDK 5 settings for this cluster yet"),
     }
-    Finding::must_fix("The key availability check is off")
-        .risk(
-            "CloudHSM CLI will use a key that exists on only one HSM. If that HSM fails, you can \
-             lose the key and everything that it encrypted.",
-        )
-        .fix("Run `configure-cli --enable-key-availability-check` as an administrator.")
+}
+
+/// Returns `true` if a Client SDK 5 configuration entry lists HSMs, but only other clusters' HSMs.
+fn is_for_another_cluster(entry: &Value, world: &World) -> bool {
+    let servers = entry["cluster"]["servers"].as_array().into_iter().flatten();
+    let clusters: Vec<_> = servers
+        .filter_map(|server| world.cluster.with_hsm_at(server["hostname"].as_str()?))
+        .map(Cluster::id)
+        .collect();
+    !clusters.is_empty() && !clusters.contains(&world.cluster.id())
 }
 
 pub(super) fn backup_retention(account: &Account) -> Finding {

@@ -3,7 +3,9 @@
 //! `docs/reference/best-practices.md` has the source and threshold for each check. The review reads
 //! only the [`World`], so it gives the same answer however the cluster got into its state.
 
+mod blind_spots;
 mod certificates;
+mod hardening;
 mod keys;
 mod network;
 mod users;
@@ -99,6 +101,7 @@ pub struct Review {
     /// Each check with its result, most urgent first.
     pub findings: Vec<(ReviewCheck, Finding)>,
     state: ClusterState,
+    subject: Option<String>,
 }
 
 impl Review {
@@ -112,7 +115,20 @@ impl Review {
         Self {
             findings,
             state: world.cluster.state(),
+            subject: network::live_record(&account(world)).map(|record| {
+                format!(
+                    "{} ({}, {} mode)",
+                    record.cluster.id(),
+                    record.hsm_type,
+                    record.mode()
+                )
+            }),
         }
+    }
+
+    /// Returns the cluster's ID, HSM type, and mode, or `None` if there's no cluster.
+    pub fn subject(&self) -> Option<&str> {
+        self.subject.as_deref()
     }
 
     /// Returns how many checks have `status`.
@@ -171,6 +187,16 @@ pub const fn status_label(status: ReviewStatus) -> &'static str {
 
 /// Runs one check on the current cluster in `world`.
 pub fn run(check: ReviewCheck, world: &World) -> Finding {
+    let finding = examine(check, world);
+    if finding.status == ReviewStatus::Passed
+        && let Some(reason) = blind_spots::find(check, world)
+    {
+        return Finding::not_applicable(reason);
+    }
+    finding
+}
+
+fn examine(check: ReviewCheck, world: &World) -> Finding {
     match check {
         ReviewCheck::Activated => activated(world),
         ReviewCheck::PrivateSubnets => network::private_subnets(&account(world)),
@@ -186,6 +212,9 @@ pub fn run(check: ReviewCheck, world: &World) -> Finding {
         ReviewCheck::KeysInSync => keys::in_sync(&world.cluster),
         ReviewCheck::KeyAvailability => keys::availability(world),
         ReviewCheck::BackupRetention => keys::backup_retention(&account(world)),
+        ReviewCheck::DistinctPasswords => hardening::distinct_passwords(&world.cluster),
+        ReviewCheck::AdminQuorum => hardening::admin_quorum(&world.cluster),
+        ReviewCheck::MutualTls => hardening::mutual_tls(&account(world)),
     }
 }
 

@@ -10,7 +10,7 @@ use dojo_cluster::{
     },
 };
 
-use super::Finding;
+use super::{Finding, list_names};
 
 /// The CIDR block that matches every IPv4 address.
 const ANYWHERE: &str = "0.0.0.0/0";
@@ -51,11 +51,21 @@ pub(super) fn private_subnets(account: &Account) -> Finding {
     let Some(record) = live_record(account) else {
         return Finding::not_applicable("There are no subnets to check yet");
     };
-    let Some(public) = account
+    let has_hsm_in = |zone: &String| {
+        let running = record.cluster.nodes().iter();
+        running
+            .map(|node| &node.availability_zone)
+            .chain(record.pending_hsms.iter().map(|hsm| &hsm.zone))
+            .any(|other| other == zone)
+    };
+    let (occupied, empty): (Vec<_>, Vec<_>) = account
         .network
         .subnets_of(record)
-        .find(|subnet| subnet.is_public())
-    else {
+        .filter(|subnet| subnet.is_public())
+        .partition(|subnet| has_hsm_in(&subnet.zone));
+    let has_hsm = !occupied.is_empty();
+    let affected = if has_hsm { occupied } else { empty };
+    let Some(public) = affected.first() else {
         return Finding::passed("The cluster uses only private subnets");
     };
 
@@ -65,11 +75,7 @@ pub(super) fn private_subnets(account: &Account) -> Finding {
         account.network.name(&public.id).unwrap_or("unnamed"),
         public.id
     );
-    let running = record.cluster.nodes().iter();
-    let has_hsm = running
-        .map(|node| &node.availability_zone)
-        .chain(record.pending_hsms.iter().map(|hsm| &hsm.zone))
-        .any(|zone| *zone == public.zone);
+    let zones = list_names(affected.iter().map(|subnet| &subnet.zone));
     let title = if has_hsm {
         "An HSM is in a public subnet"
     } else {
@@ -88,13 +94,12 @@ pub(super) fn private_subnets(account: &Account) -> Finding {
             .fix_with_new_cluster(replace_subnets(record))
     } else if has_hsm {
         Finding::must_fix(title).risk(risk).fix(format!(
-            "Replace the HSM in {} with one in another of the cluster's Availability Zones.",
-            public.zone
+            "Replace each HSM in {zones} with one in a zone whose subnet is private."
         ))
     } else {
         Finding::warning(title)
             .risk(risk)
-            .fix(format!("Don't create HSMs in {}.", public.zone))
+            .fix(format!("Don't create HSMs in {zones}."))
     }
 }
 

@@ -38,7 +38,7 @@ const KNOWN_PASSWORDS: [&str; 20] = [
 ];
 
 /// Returns the HSMs whose users the review checks, which is none of them before activation.
-fn active_nodes(cluster: &Cluster) -> &[Node] {
+pub(super) fn active_nodes(cluster: &Cluster) -> &[Node] {
     if cluster.state() == ClusterState::Active {
         cluster.nodes()
     } else {

@@ -73,6 +73,11 @@ enum ConnectionState {
 }
 
 impl KeyStore {
+    /// Returns `true` if the key store keeps its keys in the cluster with this ID.
+    pub fn uses_cluster(&self, id: &str) -> bool {
+        self.cluster == id
+    }
+
     /// Returns `true` if `hsm` has the user `kmsuser`, with the password that KMS was given.
     pub fn knows_password(&self, hsm: &Hsm) -> bool {
         hsm.user(UserType::Cu, KMS_USER)

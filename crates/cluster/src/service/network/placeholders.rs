@@ -8,9 +8,23 @@ use std::net::Ipv4Addr;
 use ipnet::Ipv4Net;
 
 use super::{Placement, Subnet, Vpc, region_of};
-use crate::service::{Call, account::derived_id, call::strings};
+use crate::{
+    secret::Salt,
+    service::{Call, account::derived_id, call::strings},
+};
 
 const VPC_CIDR: Ipv4Net = Ipv4Net::new_assert(Ipv4Addr::new(172, 30, 0, 0), 16);
+
+fn placeholder_vpc_id(region: &str, salt: &Salt) -> String {
+    derived_id("vpc", &format!("placeholders in {region}"), salt)
+}
+
+impl Placement {
+    /// Returns `true` for the made-up VPC whose subnets are known only by ID.
+    pub fn is_placeholder(&self, salt: &Salt) -> bool {
+        self.vpc == placeholder_vpc_id(&self.region, salt)
+    }
+}
 
 impl Call<'_> {
     /// Adds or moves placeholders to suit the request. Discard the changes if the request fails.
@@ -25,11 +39,7 @@ impl Call<'_> {
     fn placeholder_vpc(&self) -> Placement {
         Placement {
             region: self.region.to_owned(),
-            vpc: derived_id(
-                "vpc",
-                &format!("placeholders in {}", self.region),
-                self.salt,
-            ),
+            vpc: placeholder_vpc_id(self.region, self.salt),
         }
     }
 

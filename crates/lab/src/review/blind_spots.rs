@@ -1,0 +1,52 @@
+//! Says why a check that found nothing wrong still can't be reported as passed.
+
+use super::{ReviewCheck, account, network::live_record};
+use crate::host::World;
+
+/// Words in the notice for an unsimulated call that could have made a subnet public.
+const ROUTING_CALLS: [&str; 3] = ["route", "internet-gateway", "subnet"];
+
+/// Words in the notice for an unsimulated call that could have opened a port.
+const FIREWALL_CALLS: [&str; 3] = ["--ip-permissions", "security-group", "network-interface"];
+
+/// Returns what `check` couldn't see, as the title for a skipped finding.
+pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
+    let is_guessed = || {
+        live_record(&account(world))
+            .is_some_and(|record| record.placement.is_placeholder(&world.salt))
+    };
+    let is_external =
+        || live_record(&account(world)).is_some_and(|record| record.has_external_client);
+    Some(match check {
+        ReviewCheck::PrivateSubnets if is_guessed() => {
+            "The subnets are known only by ID, so they might be public"
+        }
+        ReviewCheck::TwoZones if is_guessed() => {
+            "The subnets are known only by ID, so their Availability Zones are guesses"
+        }
+        ReviewCheck::PrivateSubnets if missed_change(world, &ROUTING_CALLS) => {
+            "A call that wasn't simulated might have made a subnet public"
+        }
+        ReviewCheck::SecurityGroups if is_guessed() || is_external() => {
+            "The cluster's clients and their security groups are outside the simulator"
+        }
+        ReviewCheck::SecurityGroups if missed_change(world, &FIREWALL_CALLS) => {
+            "A call that wasn't simulated might have changed a security group"
+        }
+        ReviewCheck::CaKey
+            if world.real_time.is_some() && world.cluster.custom_trust_anchor().is_some() =>
+        {
+            "The CA key isn't on the simulated machines, but your real files weren't searched"
+        }
+        _ => return None,
+    })
+}
+
+fn missed_change(world: &World, words: &[&str]) -> bool {
+    let calls = &world.unsupported;
+    calls.unlisted() > 0
+        || calls.listed().iter().any(|call| {
+            !call.summary.contains("describe-")
+                && words.iter().any(|word| call.summary.contains(word))
+        })
+}
