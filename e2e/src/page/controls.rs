@@ -91,8 +91,20 @@ impl Page {
     /// Taps the center of the element that `expression` evaluates to, once nothing covers it.
     #[track_caller]
     pub(super) fn tap_on(&self, expression: &str) {
+        // In WebKit, a tap can miss unless the target has kept its position for a few frames.
+        let steady_spot = format!(
+            "(async () => {{
+                const first = page.spot({expression});
+                for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+                return String(first) === String(page.spot({expression})) ? first : null;
+            }})()"
+        );
+        let spot = match self.browser.kind() {
+            crate::driver::BrowserKind::Webkit => steady_spot,
+            _ => format!("page.spot({expression})"),
+        };
         let (x, y) = self.wait_for(&format!("{expression} to be tappable"), || {
-            self.eval::<Option<(f64, f64)>>(&format!("page.spot({expression})"))
+            self.eval::<Option<(f64, f64)>>(&spot)
         });
 
         let finger = json!({
