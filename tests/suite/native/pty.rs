@@ -526,14 +526,14 @@ fn messages_wrap_between_words_at_the_terminal_width() {
     let in_80_columns = r#"stty columns 80; exec "$0" "$@""#;
     for lesson in ["drill-7", "activate-linux", "automation"] {
         let args = ["--lesson", lesson];
-        let unwrapped = run(native.dojo(&args), ":help\nscp x y\n").stderr;
+        let unwrapped = run(native.dojo(&args), ":help\nsftp x y\n").stderr;
         let mut terminal = PtyTerminal::in_directory(
             Rc::clone(&native),
             "/bin/sh",
             &["-c", in_80_columns, executable(), args[0], args[1]],
         );
         let mut wrapped = wait_for(&mut terminal, "\x1b[?2004h");
-        for line in [":help", "scp x y"] {
+        for line in [":help", "sftp x y"] {
             terminal.session.send_line(line).unwrap();
             wait_for(&mut terminal, DISABLE_BRACKETED_PASTE);
             wrapped += &wait_for(&mut terminal, "\x1b[?2004h");

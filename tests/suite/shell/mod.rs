@@ -15,6 +15,7 @@ mod pipes;
 mod prompt;
 mod random;
 mod real_shell;
+mod scp;
 mod scripting;
 mod ssh;
 mod syntax;

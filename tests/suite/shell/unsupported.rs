@@ -51,8 +51,8 @@ fn message_explains_why_a_command_is_unavailable() {
             "ssh is only available on your local computer, but you're currently on the",
         ),
         (
-            "scp x y",
-            "HSM Dojo doesn't simulate the scp command. Nothing was run. \
+            "sftp x y",
+            "HSM Dojo doesn't simulate the sftp command. Nothing was run. \
              Run help to list the available commands.",
         ),
         ("help", "You can run: ., :, [, alias, "),

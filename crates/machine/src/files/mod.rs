@@ -360,7 +360,7 @@ impl Files {
     }
 
     /// Writes copied `contents` to `path`. `mode` applies only if the file is new.
-    fn write_copy(
+    pub(crate) fn write_copy(
         &mut self,
         path: &Path,
         contents: Contents,

@@ -140,7 +140,7 @@ const LINUX: Names = Names {
         loginctl logname look losetup lsattr lsblk lscpu lsmod lsof lspci mkfifo mkfs mknod \
         modprobe mount mountpoint namei netstat newgrp nice nproc nslookup numfmt passwd patch \
         pathchk perl pgrep pidof ping pinky pkill poweroff pr python python2 python2.7 reboot \
-        rename renice reset route rsync runcon scp screen script sdiff setfacl setsid sftp sha1sum \
+        rename renice reset route rsync runcon screen script sdiff setfacl setsid sftp sha1sum \
         sha224sum sha384sum sha512sum shred shuf shutdown split ss ssh-keygen strace strings stty \
         sum swapoff swapon sync sysctl tar tcpdump time timedatectl tload top traceroute truncate \
         tsort tty umount unexpand unlink useradd userdel usermod users uuidgen vdir visudo vmstat \

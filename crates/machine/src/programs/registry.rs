@@ -100,6 +100,7 @@ registry! {
         "rm" => EachFile<rm::Rm>, linux(&["rm"]);
         "rmdir" => EachFile<rmdir::Rmdir>, linux(&["rmdir"]);
         "rpm" => rpm::Rpm, linux(&["rpm"]);
+        "scp" => ssh::Scp, linux(&["scp"]).on_laptop();
         "sed" => FilterProgram<sed::Sed>, linux(&["sed"]);
         "seq" => seq::Seq, linux(&["seq"]);
         "service" => service::Service, linux(&["service"]);

@@ -5,6 +5,7 @@
 //! (`docs/reference/README.md`, "The learner's own computer").
 
 mod options;
+mod scp;
 
 use dojo_base::{
     console::Prompt,
@@ -14,6 +15,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use self::options::{OptionError, Options, SSH_PORT, UnknownHost};
+pub(crate) use self::scp::Scp;
 use crate::{
     files::{Contents, PathStyle},
     kernel::{
@@ -99,22 +101,17 @@ impl HostKeyAnswer {
     }
 }
 
+/// `Ok` once the user is authenticated. Until then, holds what the program does instead, which is
+/// either to wait at the host key prompt or to exit.
+type Handshake = Result<(), Outcome>;
+
 impl Run for Ssh {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        match event {
-            Event::Started(arguments) => self.start(&arguments, context),
-            Event::Line(line) => self.answer(HostKeyAnswer::parse(&line), context),
-            Event::EndOfInput => {
-                context.print("\n");
-                reject_host_key(context)
-            }
-            Event::Interrupt => Outcome::Exited(INTERRUPTED),
-            Event::Bytes(_)
-            | Event::Time
-            | Event::ChildrenExited(_)
-            | Event::File(_)
-            | Event::Job(_) => Outcome::Running,
+        if let Err(outcome) = self.authenticate(event, context) {
+            return outcome;
         }
+        context.log_in(MachineId::Instance);
+        Outcome::Running
     }
 }
 
@@ -134,7 +131,24 @@ impl Interactive for Ssh {
 }
 
 impl Ssh {
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Outcome {
+    fn authenticate(&mut self, event: Event, context: &mut ProgramContext) -> Handshake {
+        match event {
+            Event::Started(arguments) => self.start(&arguments, context),
+            Event::Line(line) => self.answer(HostKeyAnswer::parse(&line), context),
+            Event::EndOfInput => {
+                context.print("\n");
+                reject_host_key(context)
+            }
+            Event::Interrupt => Err(Outcome::Exited(INTERRUPTED)),
+            Event::Bytes(_)
+            | Event::Time
+            | Event::ChildrenExited(_)
+            | Event::File(_)
+            | Event::Job(_) => Err(Outcome::Running),
+        }
+    }
+
+    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Handshake {
         let options = match Options::parse(arguments) {
             Ok(options) => options,
             Err(OptionError::Usage) => {
@@ -142,7 +156,9 @@ impl Ssh {
                 return fail(context, "usage");
             }
             Err(OptionError::Unsupported(option)) => {
-                return Outcome::Exited(context.report_unsupported(&format!("ssh {option}")));
+                return Err(Outcome::Exited(
+                    context.report_unsupported(&format!("ssh {option}")),
+                ));
             }
         };
         if let Some(key) = options.key
@@ -158,7 +174,9 @@ impl Ssh {
             return report_unreachable(host, port, context);
         }
         if options.has_command {
-            return Outcome::Exited(context.report_unsupported("ssh with a remote command"));
+            return Err(Outcome::Exited(
+                context.report_unsupported("ssh with a remote command"),
+            ));
         }
 
         self.unprotected_key = options
@@ -171,7 +189,7 @@ impl Ssh {
         self.check_host_key(&options, context)
     }
 
-    fn check_host_key(&self, options: &Options, context: &mut ProgramContext) -> Outcome {
+    fn check_host_key(&self, options: &Options, context: &mut ProgramContext) -> Handshake {
         let host = options.host;
         let laptop = context.machine();
         let known_hosts = PathStyle::Linux.path(KNOWN_HOSTS);
@@ -197,10 +215,10 @@ impl Ssh {
             "ED25519 key fingerprint is {HOST_KEY_FINGERPRINT}."
         ));
         context.print_error_line("This key is not known by any other names");
-        Outcome::Running
+        Err(Outcome::Running)
     }
 
-    fn answer(&mut self, answer: HostKeyAnswer, context: &mut ProgramContext) -> Outcome {
+    fn answer(&mut self, answer: HostKeyAnswer, context: &mut ProgramContext) -> Handshake {
         context.console.report(ToolEvent::PromptAnswered {
             prompt: InputKind::HostKey,
             answer: answer.name(),
@@ -210,12 +228,12 @@ impl Ssh {
             HostKeyAnswer::No => reject_host_key(context),
             HostKeyAnswer::Invalid => {
                 self.asked_again = true;
-                Outcome::Running
+                Err(Outcome::Running)
             }
         }
     }
 
-    fn accept_host_key(&self, context: &mut ProgramContext) -> Outcome {
+    fn accept_host_key(&self, context: &mut ProgramContext) -> Handshake {
         if !self.is_quiet {
             context.print_error_line(&format!(
                 "Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."
@@ -232,11 +250,10 @@ impl Ssh {
         self.connect(context)
     }
 
-    /// Logs in to the instance, or reports why authentication failed.
-    fn connect(&self, context: &mut ProgramContext) -> Outcome {
+    /// Reports why authentication failed, if it did.
+    fn connect(&self, context: &mut ProgramContext) -> Handshake {
         if self.is_authorized {
-            context.log_in(MachineId::Instance);
-            return Outcome::Running;
+            return Ok(());
         }
 
         if let Some((key, mode)) = &self.unprotected_key {
@@ -280,12 +297,12 @@ fn has_valid_credentials(options: &Options, context: &ProgramContext) -> bool {
         && offered_key == expected_key
 }
 
-fn reject_host_key(context: &mut ProgramContext) -> Outcome {
+fn reject_host_key(context: &mut ProgramContext) -> Handshake {
     context.print_error_line("Host key verification failed.");
     fail(context, "host-key")
 }
 
-fn report_unreachable(host: &str, port: u16, context: &mut ProgramContext) -> Outcome {
+fn report_unreachable(host: &str, port: u16, context: &mut ProgramContext) -> Handshake {
     if host.parse::<std::net::Ipv4Addr>().is_ok() {
         context.print_error_line(&format!(
             "ssh: connect to host {host} port {port}: Connection timed out"
@@ -300,9 +317,9 @@ fn report_unreachable(host: &str, port: u16, context: &mut ProgramContext) -> Ou
 }
 
 /// Reports the failed connection as an event that lessons can match, and exits.
-fn fail(context: &mut ProgramContext, reason: &'static str) -> Outcome {
+fn fail(context: &mut ProgramContext, reason: &'static str) -> Handshake {
     context
         .console
         .report(ToolEvent::rejected("ssh", "ssh", reason));
-    Outcome::Exited(EXIT_ERROR)
+    Err(Outcome::Exited(EXIT_ERROR))
 }
