@@ -4,6 +4,8 @@
 //! Simulated logins appear in the audit log like any other login, so that the log stays consistent
 //! with the HSM's state. Lesson setup isn't logged.
 
+use std::rc::Rc;
+
 use dojo_base::clock::LabTime;
 
 use super::{
@@ -33,6 +35,13 @@ impl Hsm {
             )),
         }
         true
+    }
+
+    /// Removes the crypto users, keys, and sessions. The admins and settings stay.
+    pub(crate) fn clear_contents(&mut self) {
+        Rc::make_mut(&mut self.users).retain(|user| user.user_type() != UserType::Cu);
+        self.keys = Default::default();
+        self.sessions.clear();
     }
 
     /// Deletes a user without any authorization checks. Returns `false` if there's no such user.

@@ -1,0 +1,119 @@
+//! Tries a new client against a copy of a cluster, to find out what an outage would do.
+
+use dojo_base::{
+    bytes::Bytes,
+    clock::LabTime,
+    console::Console,
+    crypto::keys::{Algorithm, KeyMaterial},
+};
+
+use super::{
+    ClientError, ClientOptions, ClusterClient, ConnectError, Connections, Login, Network,
+    SecondFactors, Server,
+};
+use crate::{
+    cloud::{Cluster, Fault},
+    hsm::{Class, Client, Flag, Key, Source, UserType},
+    secret::{Salt, Secret},
+};
+
+/// The name of the throwaway user and key.
+const NAME: &str = "probe";
+
+/// The settings of a Client SDK 5 client to test.
+#[derive(Clone, Debug)]
+pub struct Probe {
+    /// The HSMs in the client's configuration file.
+    pub servers: Vec<Server>,
+    /// The contents of the client's CA certificate file.
+    pub trust_anchor: Vec<u8>,
+    /// The mutual TLS trust anchors that issued the client's certificate, in PEM format.
+    pub issuers: Vec<String>,
+    /// The safety checks that the client turns off.
+    pub options: ClientOptions,
+}
+
+/// The first thing that a [`Probe`] couldn't do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProbeError {
+    /// The client couldn't connect.
+    Connect(ConnectError),
+    /// The client couldn't log in as a crypto user.
+    LogIn,
+    /// The client couldn't create or use a token key.
+    UseKey(ClientError),
+}
+
+impl Probe {
+    /// Connects, logs in, and uses a key while the HSMs at the IP addresses in `offline` are down.
+    /// HSMs that are already unreachable stay that way. `cluster` isn't changed.
+    ///
+    /// # Errors
+    /// Returns the error that a newly started client would get.
+    pub fn run(
+        &self,
+        cluster: &Cluster,
+        offline: &[&str],
+        mut clock: LabTime,
+    ) -> Result<(), ProbeError> {
+        let password = Secret::new(&Salt::from_seed(0), NAME);
+        let mut copy = cluster.clone();
+        for node in cluster.nodes() {
+            let address = node.eni_ip.as_str();
+            copy.set_fault(address, Fault::Healthy);
+            if offline.contains(&address) || !node.faults().is_reachable() {
+                copy.set_fault(address, Fault::Unreachable);
+            }
+        }
+        for hsm in copy.hsms_mut() {
+            // The probe has to work on a full HSM, and take no longer there than on an empty one.
+            hsm.clear_contents();
+            hsm.set_user_password(UserType::Cu, NAME, password.clone());
+        }
+
+        let mut client = ClusterClient {
+            connections: &mut Connections::new(self.servers.clone()),
+            network: Network {
+                cluster: &mut copy.into(),
+                clock: &mut clock,
+                client: Client::ELSEWHERE,
+            },
+            options: self.options,
+            program: NAME,
+            single_command: false,
+            console: &mut Console::default(),
+        };
+        let login = Login {
+            user_type: UserType::Cu,
+            name: NAME,
+            password: &password,
+            factors: &SecondFactors::new(),
+        };
+        client
+            .connect(&self.trust_anchor, &self.issuers)
+            .map_err(ProbeError::Connect)?;
+        client
+            .log_in(&login, &mut 0)
+            .map_err(|_| ProbeError::LogIn)?;
+        use_new_key(&mut client).map_err(ProbeError::UseKey)
+    }
+}
+
+fn use_new_key(client: &mut ClusterClient) -> Result<(), ClientError> {
+    let material = KeyMaterial {
+        algorithm: Algorithm::Aes,
+        secret: Bytes(vec![0; 32]),
+        public: Bytes::default(),
+        public_value: Bytes::default(),
+        exponent: Bytes::default(),
+        check_value: Bytes::default(),
+    };
+    let mut key = Key::new(Class::Secret, material, NAME);
+    key.flags.set(Flag::Encrypt, true);
+
+    client.check_new_key(true)?;
+    for key in client.store(vec![key], Source::Generated)? {
+        client.use_key(&key, Flag::Encrypt, 0)?;
+    }
+    Ok(())
+}
