@@ -1,5 +1,6 @@
 //! Compiles the built-in lessons, so that the web app needs neither a TOML nor a Markdown parser to
-//! run them. The output is a catalog in Rust source form and one JSON file per lesson.
+//! run them. The output is a catalog in Rust source form and one JSON file per lesson. The runbooks
+//! become one more JSON file.
 //!
 //! Most builds embed the JSON files. The release build of the web app (`--cfg in_parts`) fetches
 //! all but the default lesson on demand, so for that build this script also copies the files to
@@ -148,6 +149,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
 
+    compile_runbooks(&sources, &out_dir)?;
+
     if is_split {
         // `OUT_DIR` has the form `<profile>/build/<package>/out`.
         let profile_dir = out_dir
@@ -176,6 +179,39 @@ fn load_lesson(id: &str) -> Result<Lesson, Box<dyn Error>> {
         .map(|version| version.lesson)
         .find(|lesson| lesson.id == id);
     Ok(lesson.ok_or_else(|| format!("{file}: id: no version of this lesson has the ID {id}"))?)
+}
+
+/// Merges the runbook files among `sources` into one JSON document, and lists the runbooks' names.
+fn compile_runbooks(sources: &[PathBuf], out_dir: &Path) -> Result<(), Box<dyn Error>> {
+    let mut library = toml::Table::new();
+    let mut steps = toml::Table::new();
+    for file in sources
+        .iter()
+        .filter(|file| file.starts_with("static/runbooks"))
+    {
+        let mut table: toml::Table = fs::read_to_string(file)?
+            .parse()
+            .map_err(|error| format!("{}: {error}", file.display()))?;
+        if let Some(toml::Value::Table(own_steps)) = table.remove("steps") {
+            for (id, step) in own_steps {
+                if steps.insert(id.clone(), step).is_some() {
+                    return Err(
+                        format!("{}: another file has a step named {id}", file.display()).into(),
+                    );
+                }
+            }
+        }
+        library.extend(table);
+    }
+    library.insert("steps".to_owned(), steps.into());
+
+    let runbooks = library.get("runbooks").and_then(toml::Value::as_table);
+    let names: Vec<_> = runbooks.ok_or("there are no runbooks")?.keys().collect();
+    fs::write(out_dir.join("runbook_names.rs"), format!("&{names:?}\n"))?;
+    Ok(fs::write(
+        out_dir.join("runbooks.json"),
+        serde_json::to_string(&library)?,
+    )?)
 }
 
 /// Formats a lesson's catalog entry as a Rust expression.

@@ -27,6 +27,7 @@ const SOURCES: &[&str] = &[
     "static/lesson-template-cloudhsm-cli.toml",
     "static/lesson-template.toml",
     "static/lesson.schema.json",
+    "static/runbooks",
 ];
 
 /// The start of an inline test module. Clippy's `items_after_test_module` lint ensures that nothing

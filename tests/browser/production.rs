@@ -4,8 +4,8 @@ use hsm_dojo::web::browser;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
-    CMU, TestPage, assert_contains, download, keydown_event, wait_for_lab, wait_for_render,
-    wait_for_text,
+    CMU, TestPage, assert_contains, download, fail_writes_if, focused_id, keydown_event, set_field,
+    wait_for_lab, wait_for_render, wait_for_text,
 };
 
 #[wasm_bindgen_test]
@@ -108,9 +108,54 @@ async fn course_and_its_lessons_link_to_the_course_runbook() {
     wait_for_text(&page, "Runbook: Build a production cluster").await;
     let markdown = download(&page, "Download Markdown").await;
     for text in [page.text("main"), markdown] {
-        assert_contains(&text, "Verify an HSM's identity");
-        assert_contains(&text, "create-hsm --cluster-id \"$CLUSTER_ID\"");
+        assert_contains(&text, "Verify the HSM's identity");
+        assert_contains(&text, "--availability-zone \"$ZONE_3\"");
     }
+}
+
+#[wasm_bindgen_test]
+async fn runbook_keeps_values_and_check_marks_until_it_is_cleared() {
+    let page = TestPage::fresh("#/runbook/tear-down").await;
+    set_field(&page, "[name=CLUSTER_ID]", "<b>it's $(id)");
+    page.click_element("#runbook-connect [type=checkbox]").await;
+    let page = page.reload().await;
+
+    let assignment = r"CLUSTER_ID='<b>it'\''s $(id)'";
+    assert_contains(&page.text("#runbook-check-target pre"), assignment);
+    assert!(page.find("#runbook-connect :checked").is_some());
+    assert!(page.find("#runbook-check-target :checked").is_none());
+    let markdown = download(&page, "Download Markdown").await;
+    assert_contains(&markdown, assignment);
+    assert_eq!(markdown.matches("- [x]").count(), 1);
+
+    page.click("Clear runbook").await;
+    page.click_element("dialog[open] .primary").await;
+    let page = page.reload().await;
+    assert!(page.find("main :checked").is_none());
+    assert!(!page.text("main").contains("$(id)"));
+}
+
+#[wasm_bindgen_test]
+async fn runbook_reports_an_unsafe_value_and_a_failed_save() {
+    let page = TestPage::fresh("#/runbook/activate-windows").await;
+    let full = fail_writes_if("true");
+    set_field(&page, "[name=CLIENT_IP]", "10.0.0.1 & calc");
+    wait_for_text(&page, "Use only letters").await;
+    assert!(!page.text("#runbook-connect pre").contains("calc"));
+    assert_contains(&page.text("main"), "aren't being saved");
+
+    drop(full);
+    set_field(&page, "[name=CLIENT_IP]", "10.0.0.1");
+    wait_for_text(&page, "set \"CLIENT_IP=10.0.0.1\"").await;
+    assert!(page.find("main [role=alert]").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn runbook_contents_move_the_focus_without_leaving_the_page() {
+    let page = TestPage::fresh("#/runbook/activate-linux").await;
+    page.click("6. Change the password").await;
+    assert_eq!(focused_id(), "runbook-change-password");
+    assert_eq!(browser::hash(), "#/runbook/activate-linux");
 }
 
 #[wasm_bindgen_test]

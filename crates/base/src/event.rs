@@ -108,6 +108,8 @@ pub enum ToolEvent {
     TokenGone,
     /// A check in the production readiness review has just found something that must be fixed.
     ReviewFinding { check: String },
+    /// A check in the production readiness review has just started to give a warning.
+    ReviewWarning { check: String },
     /// A tool listed keys. For CMU, `verbose` is `true` if the list included each key's hash.
     KeysListed {
         program: &'static str,

@@ -122,6 +122,7 @@ pub static EVENTS: &[EventKind] = &[
     event("tokens-listed", &["program", "address"]),
     event("token-gone", &[]),
     event("review-finding", &["check"]),
+    event("review-warning", &["check"]),
     change("user-created", &["user-type", "user", "placeholder"]),
     change("user-deleted", &["user-type", "user"]),
     change("user-restored", &["user"]),

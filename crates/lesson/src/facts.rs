@@ -359,6 +359,12 @@ pub static FACTS: &[FactKind] = &[
             fields.one_of("is")?,
         ))
     }),
+    kind("newest", &["is"], |fields| {
+        Ok(Fact::MilestoneOf(
+            ClusterOrigin::Newest,
+            fields.one_of("is")?,
+        ))
+    }),
     kind("restored", &["is"], |fields| {
         Ok(Fact::MilestoneOf(
             ClusterOrigin::Restored,

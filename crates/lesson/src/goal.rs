@@ -59,7 +59,7 @@ impl Goal {
                 goals.iter().any(Self::uses_review)
             }
             Self::Fact(fact) => matches!(fact, Fact::ProductionReady | Fact::Review { .. }),
-            Self::Event(pattern) => pattern.name == "review-finding",
+            Self::Event(pattern) => pattern.name.starts_with("review-"),
             Self::WithMessage(goal, _) => goal.uses_review(),
         }
     }
@@ -72,24 +72,24 @@ impl Goal {
         self.evaluate(scene, happened, &mut 0)
     }
 
-    /// Evaluates the goal and advances `index` past its event patterns. This never short-circuits,
-    /// because skipping a pattern would shift the indexes of later ones.
+    /// Evaluates the goal and advances `index` past its event patterns. Once the result is
+    /// known, the remaining subgoals are only counted, because some facts are slow to check.
     fn evaluate(
         &self,
         scene: &dyn FactSource,
         happened: &dyn Fn(usize) -> bool,
         index: &mut usize,
     ) -> bool {
-        let mut count_met = |goals: &[Goal]| {
-            goals
-                .iter()
-                .filter(|goal| goal.evaluate(scene, happened, index))
-                .count()
+        let mut any_is = |wanted: bool, goals: &[Goal]| {
+            let mut goals = goals.iter();
+            let found = goals.any(|goal| goal.evaluate(scene, happened, index) == wanted);
+            *index += goals.flat_map(Self::event_patterns).count();
+            found
         };
         match self {
-            Self::AllOf(goals) => count_met(goals) == goals.len(),
-            Self::AnyOf(goals) => count_met(goals) > 0,
-            Self::NoneOf(goals) => count_met(goals) == 0,
+            Self::AllOf(goals) => !any_is(false, goals),
+            Self::AnyOf(goals) => any_is(true, goals),
+            Self::NoneOf(goals) => !any_is(true, goals),
             Self::Fact(fact) => scene.is_true(fact),
             Self::Event(_) => {
                 let current = *index;

@@ -56,8 +56,8 @@ pub struct Lesson {
     /// Whether the learner is offered the production readiness review.
     #[serde(rename = "review", default, skip_serializing_if = "std::ops::Not::not")]
     pub offers_review: bool,
-    /// What someone needs before they follow the lesson's steps on a real cluster. The lesson has a
-    /// runbook only if this list isn't empty.
+    /// What someone needs before they follow the lesson's steps on a real cluster. HSM Dojo
+    /// doesn't display it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub prerequisites: Vec<Vec<Inline>>,
     /// The ID of the lesson to suggest next.
@@ -179,6 +179,9 @@ pub struct Step {
     /// Whether an optional step remains current after the learner completes a later one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub stays_open: bool,
+    /// The lesson revision that added the step. A lab that was started earlier skips it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<u32>,
     /// A warning that explains why the step can't be undone on a real cluster, if that's the case.
     pub irreversible: Option<String>,
     /// The step's main instructions, which are always shown.
@@ -186,13 +189,13 @@ pub struct Step {
     /// What the step's output means. It's shown after the step is completed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Document>,
-    /// Text that the solution prints, which the runbook tells its reader to look for.
+    /// Text that the solution prints. HSM Dojo doesn't display it.
     #[serde(rename = "expect", default, skip_serializing_if = "Option::is_none")]
     pub expected_output: Option<String>,
-    /// What the runbook tells its reader to do if the step fails.
+    /// What to do if the step fails on a real cluster. HSM Dojo doesn't display it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_failure: Option<Document>,
-    /// Whether the step makes sense only in the lab, so that a runbook leaves it out.
+    /// Whether the step makes sense only in the lab. This has no effect.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lab_only: bool,
     /// Extra instructions that appear only in certain states, in display order.
@@ -259,6 +262,9 @@ pub struct Note {
     pub dead_end: bool,
     /// Whether this note explains a root cause and therefore suppresses other notes about mistakes.
     pub overrides: bool,
+    /// The lesson revision that added the note. A lab that was started earlier never shows it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<u32>,
 }
 
 /// Lessons are compared by ID, because comparing their contents would be slow.
@@ -294,7 +300,8 @@ impl Lesson {
         self.steps.iter().find(|step| step.id == id)
     }
 
-    /// Returns `true` if the lesson has the details that a runbook needs.
+    /// Returns `true` if the lesson lists prerequisites for a real cluster.
+    #[doc(hidden)]
     pub fn has_runbook(&self) -> bool {
         !self.prerequisites.is_empty()
     }
@@ -315,14 +322,14 @@ impl Lesson {
     }
 
     /// Returns the review checks that a step or coach note watches through the `review-finding`
-    /// event.
+    /// and `review-warning` events.
     pub fn watched_checks(&self) -> BTreeSet<ReviewCheck> {
         let step_goals = self.steps.iter().map(|step| &step.goal);
         let note_goals = self.coach.iter().map(|note| &note.when);
         step_goals
             .chain(note_goals)
             .flat_map(Goal::event_patterns)
-            .filter(|pattern| pattern.name == "review-finding")
+            .filter(|pattern| pattern.name.starts_with("review-"))
             .flat_map(|pattern| {
                 let is_match = |check: &&ReviewCheck| {
                     let mut fields = pattern.fields.iter();

@@ -56,6 +56,8 @@ pub enum ReviewCheck {
     AdminQuorum,
     /// The HSMs accept only clients that have a trusted certificate.
     MutualTls,
+    /// A newly started client can use a key while any one HSM or Availability Zone is down.
+    SurvivesFailure,
 }
 
 /// The result of a [`ReviewCheck`]. The variants are ordered from most to least urgent.

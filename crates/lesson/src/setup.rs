@@ -78,6 +78,22 @@ pub enum Milestone {
     Pkcs11Configured,
     /// The PKCS #11 library's key availability check is on.
     Pkcs11AvailabilityChecked,
+    /// The cluster is in FIPS mode.
+    Fips,
+    /// The cluster has private subnets in at least three Availability Zones.
+    ThreeSubnets,
+    /// Each of the cluster's subnets has an `ACTIVE` HSM.
+    EveryZone,
+    /// CloudHSM CLI is configured with the trust anchor and all of the cluster's HSMs.
+    AllConfigured,
+    /// The local computer has the trust anchor and an encrypted copy of the CA key.
+    CaCopied,
+    /// The lab's Region has a backup of a cluster other than the original one.
+    TestBackup,
+    /// The lab's Region has several backups of clusters other than the original one.
+    SeveralTestBackups,
+    /// The home directory on the local computer has `customerCA.key` and `customerCA.crt`.
+    CaCopyInPlace,
 }
 
 impl Milestone {
@@ -142,6 +158,24 @@ impl Milestone {
             Self::BackupReady => "Your AWS account doesn't have a `READY` backup.",
             Self::BackupKept => "Your newest backup isn't set to never expire.",
             Self::BackupCopied => "You haven't copied a backup to another Region.",
+            Self::Fips => "The cluster isn't in FIPS mode.",
+            Self::ThreeSubnets => {
+                "The cluster doesn't have private subnets in three Availability Zones."
+            }
+            Self::EveryZone => {
+                "One of the cluster's Availability Zones doesn't have an `ACTIVE` HSM."
+            }
+            Self::AllConfigured => "CloudHSM CLI isn't configured with every HSM's IP address.",
+            Self::CaCopied => {
+                "Your local computer doesn't have both `customerCA.key` and `customerCA.crt`."
+            }
+            Self::TestBackup => "Your AWS account doesn't have a backup of a test cluster.",
+            Self::SeveralTestBackups => {
+                "Your AWS account has at most one backup of a test cluster."
+            }
+            Self::CaCopyInPlace => {
+                "The CA files aren't in your home directory on your local computer."
+            }
             Self::Pkcs11Installed => "You need both the `cloudhsm-pkcs11` and `opensc` packages.",
             Self::Pkcs11Configured => {
                 "The PKCS #11 library isn't configured to connect to the cluster."
@@ -153,7 +187,7 @@ impl Milestone {
     }
 }
 
-/// Tells a cluster apart from a copy of it when the account has both.
+/// Identifies one cluster when the account has several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, EnumString)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
@@ -162,6 +196,8 @@ pub enum ClusterOrigin {
     Original,
     /// The oldest cluster that was created from a backup.
     Restored,
+    /// The cluster that was created most recently.
+    Newest,
 }
 
 /// A part of cluster setup that the simulator does for the learner.
@@ -214,6 +250,12 @@ pub enum Stage {
     /// Installs the PKCS #11 library and `pkcs11-tool` on Amazon Linux 2023, and configures the
     /// library with the first HSM's IP address.
     Pkcs11,
+    /// Creates a cluster in three Availability Zones.
+    ThreeZoneCluster,
+    /// Adds an HSM to an active cluster, in its third Availability Zone.
+    ThirdHsm,
+    /// Configures the tools with every HSM's IP address.
+    AllConfigured,
 }
 
 /// A problem with the issuing certificate on the client instance. A correct copy is always

@@ -20,6 +20,8 @@ mod keys {
     mod openssl;
 }
 mod lessons {
+    #[cfg(target_os = "linux")]
+    mod runbooks;
     mod schema;
 }
 mod native {

@@ -55,9 +55,33 @@ pub fn code_block(handle: &LabHandle, code: &str) -> Html {
 }
 
 /// Renders code with no buttons. Like [`code_block`], it doesn't wrap at an option's hyphens.
-pub(crate) fn plain_code(code: &str) -> Html {
+pub(super) fn plain_code(code: &str) -> Html {
     html! {
         <pre class="command"><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
+    }
+}
+
+/// Properties for [`CopyableCode`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct CopyableCodeProps {
+    pub code: AttrValue,
+}
+
+/// A code block with a **Copy** button, for a page that has no terminal.
+#[function_component]
+pub(crate) fn CopyableCode(CopyableCodeProps { code }: &CopyableCodeProps) -> Html {
+    let is_blocked = use_state_eq(|| false);
+    let set_blocked = is_blocked.setter();
+    html! {
+        <div class="code-block">
+            <pre><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
+            <div class="row no-print">
+                if *is_blocked {
+                    <span class="code-note" role="alert">{ CLIPBOARD_BLOCKED }</span>
+                }
+                <CopyButton text={code} on_blocked={move |()| set_blocked.set(true)} />
+            </div>
+        </div>
     }
 }
 

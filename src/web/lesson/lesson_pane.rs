@@ -14,6 +14,7 @@ use super::{
 };
 use crate::{
     course::{Course, Lesson, SHELL_BASICS, StepState},
+    runbook::Runbook,
     view,
     web::{
         addresses::{self, LabAddress},
@@ -144,7 +145,7 @@ fn course(handle: &LabHandle) -> Option<&'static Course> {
 /// Returns the URL of the lesson's own runbook, or else of a course runbook that includes it.
 pub(super) fn runbook_link(handle: &LabHandle, lesson: &Lesson) -> Option<String> {
     let course = course(handle)?;
-    if lesson.has_runbook() {
+    if Runbook::exists(&lesson.id) {
         return Some(addresses::runbook_hash(&lesson.id));
     }
     let is_included = course

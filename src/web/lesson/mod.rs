@@ -23,12 +23,12 @@ mod summary;
 mod terms;
 mod undo_controls;
 
-pub(super) use code_block::plain_code;
+pub(super) use code_block::CopyableCode;
 pub use current_step::{step_banner, step_status};
 pub use demonstration::demonstration_status;
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
-pub(super) use prose::{block_html, list_item, paragraph, prose};
+pub(super) use prose::{list_item, paragraph, prose};
 pub use sandbox_pane::sandbox_pane;
 pub(super) use sandbox_pane::{scenario, tools};
 pub(super) use scenarios::system_picker;

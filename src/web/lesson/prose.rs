@@ -62,11 +62,6 @@ pub(super) fn handoff_sheet(handle: &LabHandle) -> Option<&Block> {
         .find(|block| matches!(block, Block::Code(_)))
 }
 
-/// Renders a block outside a lab, with no glossary terms or buttons.
-pub fn block_html(block: &Block) -> Html {
-    render_block(block, &mut inline_html)
-}
-
 /// Renders a block, using `sentence` for the text of each paragraph, list item, and table cell.
 fn render_block(block: &Block, sentence: &mut dyn FnMut(&[Inline]) -> Html) -> Html {
     let mut each = |tag, sentences: &[Vec<Inline>]| -> Vec<Html> {

@@ -129,8 +129,7 @@ impl Loader {
 pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     let exercise = match route {
         Route::Lab(LabAddress::Lesson { exercise, .. })
-        | Route::Result(LabAddress::Lesson { exercise, .. })
-        | Route::Runbook(exercise) => Some(*exercise),
+        | Route::Result(LabAddress::Lesson { exercise, .. }) => Some(*exercise),
         _ => None,
     };
     let loader = use_mut_ref(Loader::default);

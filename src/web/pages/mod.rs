@@ -8,7 +8,6 @@
 
 mod auto_connect;
 mod course;
-mod course_runbook;
 mod drills;
 mod exam;
 mod exam_banner;
@@ -56,16 +55,15 @@ pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
         Route::Glossary => glossary::glossary(),
         // A runbook has every answer, so it's off limits during an exam on the same lesson.
         Route::Runbook(exercise) => LabAddress::lesson(&exercise.id())
-            .map(|address| page_with_lesson(address, lesson, |lesson| runbook::runbook(&lesson)))
+            .map(|address| exam::redirect_during_exam(address, runbook::runbook(&exercise.id())))
             .unwrap_or_default(),
         Route::CourseRunbook(course) => course
             .runbook_lessons()
             .iter()
             .filter_map(|entry| LabAddress::lesson(entry.id))
-            .fold(
-                html! { <course_runbook::CourseRunbook course={*course} /> },
-                |page, address| exam::redirect_during_exam(address, page),
-            ),
+            .fold(runbook::runbook(course.id), |page, address| {
+                exam::redirect_during_exam(address, page)
+            }),
         Route::Result(address) => page_with_lesson(*address, lesson, |lesson| {
             html! { <result::ResultPage key={&*lesson.id} lesson={Rc::clone(&lesson)} /> }
         }),

@@ -148,6 +148,10 @@ fn statistics(attempt: &AttemptEntry) -> Html {
         ("Hints", practice_count(claim.hints)),
         ("Undos", practice_count(claim.undone)),
         ("Mistakes", claim.mistake_count().to_string()),
+        (
+            "Readiness review",
+            claim.review_summary().unwrap_or_default(),
+        ),
         ("Failed \"I'm done\" checks", failed_checks),
         ("Used \"Show me\" on", escape(&claim.shown.join("; "))),
     ])

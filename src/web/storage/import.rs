@@ -18,8 +18,8 @@ use super::{
     is_stored,
     keys::{
         ATTEMPT_PREFIX, CHUNK_PREFIX, CUSTOM_LESSON_PREFIX, DRAFT_PREFIX, EXAM_PREFIX, LAB_PREFIX,
-        LEARNER_KEY, OUTPUT_PREFIX, PLATFORM_PREFIX, PROGRESS_KEY, SCREENS_PREFIX, is_app_key,
-        is_chunk_key, lab_key, lab_name, screens_key, undo_key,
+        LEARNER_KEY, OUTPUT_PREFIX, PLATFORM_PREFIX, PROGRESS_KEY, RUNBOOK_PREFIX, SCREENS_PREFIX,
+        is_app_key, is_chunk_key, lab_key, lab_name, screens_key, undo_key,
     },
     lab_record::{LabRecords, replace_lab},
     progress::{add_progress, parse_progress},
@@ -331,7 +331,7 @@ fn restore_record(
         if is_recovery_key(key) {
             return back_up(text, RecoveryReason::Replaced);
         }
-        if key.starts_with(DRAFT_PREFIX) {
+        if key.starts_with(DRAFT_PREFIX) || key.starts_with(RUNBOOK_PREFIX) {
             back_up(&existing, RecoveryReason::Replaced)?;
         }
     }

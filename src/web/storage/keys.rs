@@ -17,6 +17,7 @@
 //! | `own.<id>` | A task or custom lesson (also saved in its lab) | `CustomLesson` |
 //! | `draft.<name>.text` | A task draft | `Draft` in `authoring/task.rs` |
 //! | `draft.<name>.start` | The draft's starting point | A lab with its screens |
+//! | `runbook.<id>` | A runbook's values and check marks | `RunbookRecord` in `runbook.rs` |
 //! | `platform.<name>` | Data for a learning platform | `Record` in `platform/record.rs` |
 //! | `learner` | The platform's learner | A digest |
 //! | `name` | The name on the learner's last result | A string |
@@ -65,6 +66,8 @@ pub const ATTEMPT_PREFIX: &str = "hsm-dojo.1.attempt.";
 pub const EXAM_PREFIX: &str = "hsm-dojo.1.exam.";
 
 pub const CUSTOM_LESSON_PREFIX: &str = "hsm-dojo.1.own.";
+
+pub const RUNBOOK_PREFIX: &str = "hsm-dojo.1.runbook.";
 
 pub const DRAFT_PREFIX: &str = "hsm-dojo.1.draft.";
 

@@ -33,6 +33,7 @@ mod learner_name;
 mod open_lab;
 mod progress;
 mod recovery;
+mod runbook;
 mod saver;
 mod saving;
 mod screens;
@@ -59,6 +60,7 @@ pub(super) use open_lab::has_saved_state;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
 pub use progress::{AttemptSummary, LessonRecord, SavedProgress, read_progress, save_progress};
 pub use recovery::{RecoveryCopy, RecoveryReason};
+pub(crate) use runbook::RunbookRecord;
 pub use saving::{
     current_lab, prepare_for_import, save_now, saving, set_save_observer, use_unload_confirmation,
 };

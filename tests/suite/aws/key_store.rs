@@ -187,7 +187,7 @@ fn key_store_cannot_move_to_an_unrelated_cluster() {
          --cidr 10.0.0.0/16",
     );
     shell.ok("sudo cp ca.crt /opt/cloudhsm/etc/customerCA.crt; \
-        sudo /opt/cloudhsm/bin/configure-cli --cluster-id $new");
+        sudo /opt/cloudhsm/bin/configure-cli --cluster-id $new --region us-west-2");
     shell.ok("/opt/cloudhsm/bin/cloudhsm-cli cluster activate --password Kiyomizu7");
     assert_rejected(&mut shell, &update, "CloudHsmClusterNotRelatedException");
 }

@@ -211,6 +211,8 @@ fn init_imports_subnets_and_names_what_is_wrong_with_them() {
         output,
         "10.0.0.0/14\nsubnet-00000002\teuw1-az2\nvpc-0000000a\n"
     );
+    let review = native.bash("hsm-dojo review world --json").stdout;
+    assert!(review.contains("route tables weren't imported"), "{review}");
 }
 
 #[test]

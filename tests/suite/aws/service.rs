@@ -218,7 +218,7 @@ fn backup_can_be_managed_and_restores_users_to_a_new_cluster() {
         "aws ec2 authorize-security-group-ingress --group-id {group} --protocol tcp \
          --port 2223-2225 --cidr 10.0.0.0/16",
     );
-    shell.ok("sudo /opt/cloudhsm/bin/configure-cli --cluster-id $new");
+    shell.ok("sudo /opt/cloudhsm/bin/configure-cli --cluster-id $new --region us-west-2");
     let first_role = "/opt/cloudhsm/bin/cloudhsm-cli user list | jq -r '.data.users[0].role'";
     assert_eq!(shell.ok(first_role), "admin\n");
 }

@@ -5,6 +5,7 @@ mod diagram;
 mod hsm_sharing;
 mod inputs;
 mod random_input;
+mod resilience;
 mod review;
 mod save_and_load;
 mod undo;

@@ -82,7 +82,7 @@ fn dangerous_cluster_gets_every_relevant_finding() {
         .collect();
     assert_eq!(
         permanent,
-        ["private-subnets", "ca-lifetime", "certificate-lifetime"]
+        ["ca-lifetime", "certificate-lifetime", "survives-failure"]
     );
     for (check, finding) in findings.iter().filter(|(_, finding)| finding.is_problem()) {
         assert!(!finding.risk.is_empty(), "{check}");
@@ -372,6 +372,21 @@ fn key_that_is_missing_from_an_hsm_is_a_warning() {
     let finding = review::run(ReviewCheck::KeysInSync, &world);
     assert_eq!(finding.status, ReviewStatus::Warning);
     assert!(finding.risk.ends_with("This affects `webhook`."));
+}
+
+#[test]
+fn key_that_is_shared_on_only_one_hsm_is_a_warning() {
+    let mut world = Terminal::sandbox(Preset::Keys).lab.world().clone();
+    world.cluster.update_hsm("10.0.2.10", |hsm| {
+        let mut key = hsm.keys()[0].clone();
+        std::rc::Rc::make_mut(&mut key)
+            .shared_with
+            .push("carol".into());
+        hsm.remove_keys(|other| other.handle == key.handle);
+        hsm.put_key(&key);
+    });
+    let finding = review::run(ReviewCheck::KeysInSync, &world);
+    assert_eq!(finding.title, "Some keys differ between HSMs");
 }
 
 #[test]

@@ -136,3 +136,23 @@ fn earlier_results_never_fail_verification() {
         }
     }
 }
+
+#[test]
+fn aws_cli_confirms_a_cmu_activation() {
+    let describe = "aws cloudhsmv2 describe-clusters --region us-west-2 --output text \
+        --query Clusters[].State";
+    for id in ["activate-linux", "activate-windows"] {
+        let mut terminal = Terminal::before(id, "prove");
+        terminal.play(&["quit"]);
+        terminal.save_and_reload();
+        terminal.play(&[describe]);
+        let mut lines = terminal.screen.lines().filter(|line| !line.is_empty());
+        let output = lines.nth_back(1);
+        assert_eq!(output, Some("ACTIVE"), "{id}: {}", terminal.screen);
+        terminal.play(&["^start", "^as-admin"]);
+        assert!(
+            terminal.completed_steps().contains(&"prove".to_owned()),
+            "{id}"
+        );
+    }
+}

@@ -19,7 +19,9 @@ const PROBES: [&str; 7] = [
     "aws ec2 describe-instances --query 'length(Reservations[].Instances[].SecurityGroups[])'",
     "aws cloudhsmv2 describe-backups --region us-east-1 --query 'length(Backups)'",
     "ls /opt/cloudhsm/bin /opt/cloudhsm/etc",
-    "/opt/cloudhsm/bin/cloudhsm-cli user list | grep -E 'username|role|coverage'",
+    // Only the restore drill has the test user, which its introduction explains.
+    "/opt/cloudhsm/bin/cloudhsm-cli user list | \
+     jq '.data.users[] | select(.username != \"restore_test\")'",
     "ls customerCA.*t customerCA.key",
 ];
 
@@ -112,7 +114,7 @@ fn staged_backups_are_ready_and_were_taken_at_different_times() {
 
     let command = format!("{describe} Backups[].[CreateTimestamp] | sort -u | wc -l");
     let times = output(&mut terminal, &command);
-    assert!(times.contains("\n2\n"), "{times}");
+    assert!(times.contains("\n3\n"), "{times}");
 }
 
 #[test]

@@ -20,6 +20,7 @@ mod lockout;
 mod many_errors;
 mod playing;
 mod presentation;
+mod production_course;
 mod random_input;
 mod runbooks;
 mod show_me;

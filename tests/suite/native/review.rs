@@ -20,10 +20,10 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let text = run_dojo(&native, &["review", "state.json"]);
     assert_status(&text, 1);
     for expected in [
-        "but it isn't ready for production (8 to fix, 2 warnings,\n3 passed).\n",
+        "but it isn't ready for production (8 to fix, 3 warnings,\n3 passed).\n",
         "(hsm2m.medium, FIPS mode)\n",
         "Must fix  An HSM is in a public subnet\n          Risk: `public-a`",
-        "Fix (requires a new cluster): You can't change a cluster's subnets.",
+        "Fix (requires a new cluster): Create a new cluster",
         "            aws ec2 revoke-security-group-ingress --group-id sg-",
         "Passed    Backups are kept for 90 days\n",
     ] {
@@ -37,10 +37,11 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let json = run_dojo(&native, &["review", "state.json", "--json"]);
     assert_status(&json, 1);
     let rows = parse_json_lines(&json.stdout);
-    assert_eq!(rows.len(), 17);
+    assert_eq!(rows.len(), 18);
     assert_eq!(rows[0]["check"], "private-subnets");
     assert_eq!(rows[0]["status"], "must-fix");
-    assert_eq!(rows[0]["needs_new_cluster"], true);
+    assert_eq!(rows[0]["needs_new_cluster"], false);
+    assert_eq!(rows[3]["needs_new_cluster"], true);
     assert_eq!(rows[16]["status"], "not-applicable");
     assert!(rows[16]["fix"].is_null());
 

@@ -187,14 +187,21 @@ impl Shell {
         shell
     }
 
-    /// Completes the lesson `the-whole-road`, which leaves an active cluster with two HSMs.
+    /// Follows the lesson `the-whole-road` without its third zone, which leaves an active cluster
+    /// with two HSMs, as in the reference.
     pub fn active() -> Self {
         let mut terminal = Terminal::lesson("the-whole-road");
         // The AWS CLI omits a timestamp's fractional seconds when they're zero. Offset the clock so
         // that timestamps have a fraction, as real ones do.
         terminal.play(&["sleep 0.069"]);
         for step in terminal.lab.lesson().unwrap().steps.clone() {
-            terminal.attempt(&step.solution);
+            for line in step
+                .solution
+                .iter()
+                .take_while(|line| !line.ends_with("us-west-2c"))
+            {
+                terminal.play(&[line.replace(" subnet-6f950334", "")]);
+            }
         }
 
         let mut shell = Self(terminal);

@@ -15,7 +15,7 @@ pub struct ClusterPlan {
 
 impl ClusterPlan {
     pub const SAFE: Self = Self {
-        subnets: "subnet-fd54af9b subnet-49a1bc00",
+        subnets: "subnet-fd54af9b subnet-49a1bc00 subnet-6f950334",
         days: "-days 3652",
         access: "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d \
             --groups sg-1a7d3e58 $GROUP",
@@ -25,7 +25,9 @@ impl ClusterPlan {
             "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Own-Passw0rd /opt/cloudhsm/bin/cloudhsm-cli \
              user create --username deputy --role admin --password Other-Passw0rd",
             "aws cloudhsmv2 create-hsm --cluster-id $ID --availability-zone us-west-2b",
+            "aws cloudhsmv2 create-hsm --cluster-id $ID --availability-zone us-west-2c",
             "sleep 900",
+            "sudo /opt/cloudhsm/bin/configure-cli --cluster-id $ID --region us-west-2",
         ],
     };
 

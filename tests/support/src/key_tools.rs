@@ -232,7 +232,9 @@ impl Shell {
         );
 
         for id in [&original, &clone] {
-            self.ok(&format!("{CONFIGURE} add-cluster --cluster-id {id}"));
+            self.ok(&format!(
+                "{CONFIGURE} add-cluster --cluster-id {id} --region us-west-2"
+            ));
         }
         [original, clone]
     }

@@ -29,6 +29,7 @@ pub mod openssl;
 mod paths;
 pub mod pty;
 pub mod record;
+pub mod runbook;
 pub mod samples;
 pub mod server;
 pub mod solution;

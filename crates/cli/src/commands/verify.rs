@@ -125,6 +125,9 @@ fn report_lines(report: &CheckedResult, grade: Option<&Grade>) -> Vec<String> {
             attempt.claim.status(),
             attempt.claim.stats()
         ));
+        if let Some(summary) = attempt.claim.review_summary() {
+            lines.push(format!("    readiness review: {summary}"));
+        }
     }
     lines.extend(grade.into_iter().flat_map(grade_lines));
     lines

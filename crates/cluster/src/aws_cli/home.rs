@@ -41,6 +41,11 @@ pub struct Home {
 }
 
 impl Home {
+    /// Returns the Region that a command with no `--region` or `--profile` option uses.
+    pub fn default_region(&self) -> Option<String> {
+        self.region(&self.profile(None))
+    }
+
     /// Returns the profile to use: the `--profile` option, then `AWS_PROFILE`, then `default`.
     pub(super) fn profile(&self, option: Option<&str>) -> String {
         // Outside a lab's shell, ignore `AWS_PROFILE` unless the lab has that profile. CI

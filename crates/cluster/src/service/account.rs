@@ -185,6 +185,11 @@ pub struct Backup {
 }
 
 impl Backup {
+    /// Returns the ID of the cluster that was backed up.
+    pub fn cluster_id(&self) -> &str {
+        self.cluster.id()
+    }
+
     /// Returns `true` if the backup is complete and isn't pending deletion.
     pub const fn is_ready(&self) -> bool {
         self.due.is_none() && self.deletion_time.is_none()

@@ -228,6 +228,7 @@ impl Draft {
             on_failure: None,
             stays_open: false,
             lab_only: false,
+            since: None,
             asides: Vec::new(),
             hidden_views: HIDEABLE[HIDDEN_BY_DEFAULT..]
                 .iter()

@@ -64,12 +64,15 @@ impl Guide {
         let at_host_key_prompt = scene
             .session
             .is_some_and(|session| session.input_kind() == Some(InputKind::HostKey));
-        if !at_host_key_prompt
-            && self
-                .lines
-                .get(self.position)
-                .is_some_and(|line| line == "yes")
-        {
+        let is_scripted = self
+            .lines
+            .get(self.position)
+            .is_some_and(|line| line == "yes");
+        if at_host_key_prompt && !is_scripted {
+            // The Connect button doesn't save the host key, so a later `scp` still asks about it.
+            return Some("yes".to_owned());
+        }
+        if !at_host_key_prompt && is_scripted {
             self.position += 1;
         }
 

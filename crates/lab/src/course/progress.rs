@@ -42,6 +42,12 @@ pub struct Progress {
     /// input. Only the checks that the lesson's coach notes watch are tracked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     failing_checks: Option<BTreeSet<ReviewCheck>>,
+    /// Like `failing_checks`, for the checks that were giving a warning.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    warning_checks: Option<BTreeSet<ReviewCheck>>,
+    /// The highest `since` value in the lesson when the lab was started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    revision: Option<u32>,
 }
 
 /// How a step appears in the lesson's list of steps.
@@ -98,6 +104,21 @@ impl Progress {
         let mut progress = Self::default();
         progress.mark_audit_read(scene);
         progress
+    }
+
+    /// Records which revision of `lesson` the lab starts with.
+    pub(crate) fn at_revision_of(mut self, lesson: &Lesson) -> Self {
+        let steps = lesson.steps.iter().filter_map(|step| step.since);
+        self.revision = steps
+            .chain(lesson.coach.iter().filter_map(|note| note.since))
+            .max();
+        self
+    }
+
+    /// Returns `true` if the lab was started before the revision `since`. Its scenario may lack
+    /// what a newer step needs, and work that was complete has to stay complete.
+    pub(crate) fn predates(&self, since: Option<u32>) -> bool {
+        self.revision < since
     }
 
     /// Returns a sentence for each unmet part of the current step's goal.
@@ -160,7 +181,7 @@ impl Progress {
             .collect();
         let triggered = lesson.coach.iter().filter(|note| {
             let indexes = self.new_matches(&note.when, &events, scene);
-            note.when.is_met(scene, &|index| indexes.contains(&index))
+            !self.predates(note.since) && note.when.is_met(scene, &|index| indexes.contains(&index))
         });
         let notes = without_overridden(triggered.collect());
 
@@ -219,7 +240,7 @@ impl Progress {
                 StepState::Todo
             } else if self.done.contains(&step.id) {
                 StepState::Done
-            } else if bypassed || self.skipped.contains(&step.id) {
+            } else if bypassed || self.predates(step.since) || self.skipped.contains(&step.id) {
                 StepState::Skipped
             } else if current.is_some() {
                 StepState::Todo
@@ -265,7 +286,7 @@ impl Progress {
         lesson
             .steps
             .iter()
-            .all(|step| step.optional || self.done.contains(&step.id))
+            .all(|step| step.optional || self.predates(step.since) || self.done.contains(&step.id))
     }
 
     /// Returns the indexes of the event patterns in `goal` that match any of `events`. A pattern
@@ -315,28 +336,37 @@ impl Progress {
         completed
     }
 
-    /// Returns an event for each watched review check that has started to fail since the previous
-    /// call. Problems that the lesson starts with aren't reported.
+    /// Returns an event for each watched review check that has started to fail or warn since the
+    /// previous call. Problems that the lesson starts with aren't reported.
     fn new_findings(&mut self, lesson: &Lesson, scene: &Scene) -> Vec<MatchableEvent> {
         let watched = lesson.watched_checks();
         if watched.is_empty() {
             return Vec::new();
         }
-        let failing: BTreeSet<_> = watched
+        let statuses: Vec<_> = watched
             .into_iter()
-            .filter(|&check| {
-                registry::review_status(check, scene.world) == Some(ReviewStatus::MustFix)
-            })
+            .map(|check| (check, registry::review_status(check, scene.world)))
             .collect();
-        let Some(before) = self.failing_checks.replace(failing.clone()) else {
-            return Vec::new();
+        let changed_to = |wanted, tracked: &mut Option<BTreeSet<ReviewCheck>>| -> Vec<String> {
+            let now: BTreeSet<_> = statuses
+                .iter()
+                .filter(|(_, status)| *status == Some(wanted))
+                .map(|(check, _)| *check)
+                .collect();
+            match tracked.replace(now.clone()) {
+                Some(before) => now.difference(&before).map(ToString::to_string).collect(),
+                None => Vec::new(),
+            }
         };
-        failing
-            .difference(&before)
-            .map(|check| {
-                let check = check.to_string();
-                MatchableEvent::from(&ToolEvent::ReviewFinding { check })
-            })
+        let failures = changed_to(ReviewStatus::MustFix, &mut self.failing_checks)
+            .into_iter()
+            .map(|check| ToolEvent::ReviewFinding { check });
+        let warnings = changed_to(ReviewStatus::Warning, &mut self.warning_checks)
+            .into_iter()
+            .map(|check| ToolEvent::ReviewWarning { check });
+        failures
+            .chain(warnings)
+            .map(|event| MatchableEvent::from(&event))
             .collect()
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use dojo_lesson::{ReviewCheck, ReviewStatus};
 use serde::{Deserialize, Serialize};
 
 /// The running totals for one attempt at a lesson.
@@ -29,6 +30,8 @@ pub enum Counter<'a> {
     ShowMeLines(&'a str),
     /// How many times a coach note was triggered. Holds the note's ID.
     Note(&'a str),
+    /// A flag that's nonzero if a review check had this status when the lesson was completed.
+    Review(ReviewCheck, ReviewStatus),
     /// A flag that's nonzero once the lesson is complete. After that, none of the totals change.
     Completed,
 }
@@ -45,6 +48,7 @@ impl Counter<'_> {
             Self::CustomPassphrases => "own-passphrases".to_owned(),
             Self::ShowMeLines(step) => "shown ".to_owned() + step,
             Self::Note(note) => "note ".to_owned() + note,
+            Self::Review(check, status) => format!("review {check} {status}"),
             Self::Completed => "closed".to_owned(),
         }
     }

@@ -4,12 +4,15 @@ use dojo_base::{
     console::{Console, Effect, PromptKind},
     event::{Rejection, ToolEvent},
 };
+use dojo_lesson::ReviewCheck;
+use strum::VariantArray;
 
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, staging, state::State};
 use crate::course::{
     self, Counter, Document, Fact, Guide, Hints, Inline, InputSource, Lesson, Note, Observation,
     Progress, Quantifier, Scene, Situation, Step, StepState, Tally,
 };
+use crate::host::registry;
 
 impl Lab {
     /// Returns the current lesson, or `None` in the sandbox.
@@ -219,9 +222,11 @@ impl Lab {
     /// still can. This depends only on the current state, not on earlier events.
     pub(super) fn dead_end(&self, id: TerminalId) -> Option<&Note> {
         let scene = self.state.scene(id);
+        let progress = self.progress()?;
         self.lesson()?
             .coach
             .iter()
+            .filter(|note| !progress.predates(note.since))
             .find(|note| note.dead_end && note.when.is_met(&scene, &|_| true))
     }
 
@@ -324,7 +329,8 @@ impl Lab {
                     console.emit(Effect::Coach(note));
                 }
             }
-            if self.is_complete() {
+            if self.is_complete() && self.tally.get(Counter::Completed) == 0 {
+                self.record_review();
                 self.count(Counter::Completed, 1);
             }
         }
@@ -332,6 +338,22 @@ impl Lab {
         let mut effects = console.into_effects();
         effects.extend(self.waiting_effect(id));
         effects
+    }
+
+    /// Adds each check's status to the tally, if the lesson requires a passing review.
+    fn record_review(&mut self) {
+        let is_required = self.lesson().is_some_and(|lesson| {
+            let mut facts = lesson.steps.iter().flat_map(|step| step.goal.facts());
+            facts.any(|fact| matches!(fact, Fact::ProductionReady))
+        });
+        if !is_required {
+            return;
+        }
+        for &check in ReviewCheck::VARIANTS {
+            if let Some(status) = registry::review_status(check, self.world()) {
+                self.count(Counter::Review(check, status), 1);
+            }
+        }
     }
 
     /// Copies the console's "not simulated" notices into the world's log of unsupported calls.

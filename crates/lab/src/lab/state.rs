@@ -108,7 +108,7 @@ impl Start {
             world: &world,
             session: Some(&session),
         };
-        let progress = self.lesson.is_some().then(|| Progress::start(&scene));
+        let progress = lesson.map(|lesson| Progress::start(&scene).at_revision_of(lesson));
         let sessions = BTreeMap::from([(FIRST_TERMINAL, session)]);
         State {
             sessions,

@@ -185,9 +185,13 @@ impl Lab {
             _ => return Some((terminal, line)),
         };
         let accepts_line = |id: &TerminalId| {
-            let Some(session) = self.session(*id).filter(|session| session.is_connected()) else {
+            let Some(session) = self.session(*id) else {
                 return false;
             };
+            // On the local computer, only OpenSSL takes scripted answers.
+            if !session.is_connected() && session.program() != "openssl" {
+                return false;
+            }
             let is_idle = session.is_at_shell() && session.input_kind() == Some(InputKind::Command);
             // A command needs an idle shell, and an answer needs a running program.
             !self.runs_tool(*id) && is_idle != is_answer

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use strum::VariantArray;
 
 use crate::{
-    course::{Counter, Lesson, Step},
+    course::{Counter, Lesson, Step, Tally},
     lab::{GoalResult, Outcome},
+    review::{ReviewCheck, ReviewStatus, check_label},
     view,
 };
 
@@ -47,6 +49,10 @@ pub struct Claim {
     /// has more than one. Results from the first release don't have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<GoalResult>,
+    /// The status of each readiness review check at completion, by check ID. Only an exercise that
+    /// requires a passing review has them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub review: BTreeMap<String, ReviewStatus>,
 }
 
 /// The IDs of the steps and coach notes in a [`Claim`]. Unlike titles and takeaways, they stay the
@@ -142,7 +148,39 @@ impl Claim {
                 mistakes: mistake_ids,
             }),
             goals,
+            review: recorded_review(tally),
         }
+    }
+
+    /// Summarizes the readiness review, as in `15 passed, 2 skipped, 1 warning (Mutual TLS)`.
+    pub fn review_summary(&self) -> Option<String> {
+        let totals: Vec<_> = [
+            ReviewStatus::Passed,
+            ReviewStatus::NotApplicable,
+            ReviewStatus::Warning,
+            ReviewStatus::MustFix,
+        ]
+        .into_iter()
+        .filter_map(|wanted| {
+            let labels: Vec<_> = self
+                .review
+                .iter()
+                .filter(|(_, status)| **status == wanted)
+                .map(|(id, _)| id.parse().map_or("Unknown check", check_label))
+                .collect();
+            let count = labels.len();
+            let labels = labels.join(", ");
+            (count > 0).then(|| match wanted {
+                ReviewStatus::Passed => format!("{count} passed"),
+                ReviewStatus::NotApplicable => format!("{count} skipped"),
+                ReviewStatus::Warning => {
+                    format!("{} ({labels})", view::pluralize(count, "warning"))
+                }
+                ReviewStatus::MustFix => format!("{count} to fix ({labels})"),
+            })
+        })
+        .collect();
+        (!totals.is_empty()).then(|| totals.join(", "))
     }
 
     /// Describes the first difference between this claim and `replayed`, or returns `None` if they
@@ -175,6 +213,9 @@ impl Claim {
             ("mistakes", json!(self.mistake_count())),
         ];
         fields.extend(self.ids.as_ref().map(|ids| ("ids", json!(ids))));
+        if !self.review.is_empty() {
+            fields.push(("review", json!(self.review)));
+        }
         if !self.goals.is_empty() {
             let goals = self
                 .goals
@@ -246,4 +287,16 @@ impl Claim {
         };
         format!("{}, {counts}{undone}", view::format_duration(self.seconds))
     }
+}
+
+fn recorded_review(tally: &Tally) -> BTreeMap<String, ReviewStatus> {
+    let mut statuses = BTreeMap::new();
+    for &check in ReviewCheck::VARIANTS {
+        for &status in ReviewStatus::VARIANTS {
+            if tally.get(Counter::Review(check, status)) > 0 {
+                statuses.insert(check.to_string(), status);
+            }
+        }
+    }
+    statuses
 }

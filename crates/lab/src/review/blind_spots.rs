@@ -1,6 +1,6 @@
 //! Says why a check that found nothing wrong still can't be reported as passed.
 
-use super::{ReviewCheck, account, network::live_record};
+use super::{ReviewCheck, account, network::live_record, resilience};
 use crate::host::World;
 
 /// Words in the notice for an unsimulated call that could have made a subnet public.
@@ -21,8 +21,12 @@ pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
         ReviewCheck::PrivateSubnets if is_guessed() => {
             "The subnets are known only by ID, so they might be public"
         }
-        ReviewCheck::TwoZones if is_guessed() => {
+        ReviewCheck::TwoZones | ReviewCheck::SurvivesFailure if is_guessed() => {
             "The subnets are known only by ID, so their Availability Zones are guesses"
+        }
+        ReviewCheck::SurvivesFailure => resilience::assumption(world)?,
+        ReviewCheck::PrivateSubnets if has_imported_subnet(world) => {
+            "No subnet assigns public IP addresses, but their route tables weren't imported"
         }
         ReviewCheck::PrivateSubnets if missed_change(world, &ROUTING_CALLS) => {
             "A call that wasn't simulated might have made a subnet public"
@@ -39,6 +43,16 @@ pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
             "The CA key isn't on the simulated machines, but your real files weren't searched"
         }
         _ => return None,
+    })
+}
+
+fn has_imported_subnet(world: &World) -> bool {
+    let account = account(world);
+    live_record(&account).is_some_and(|record| {
+        account
+            .network
+            .subnets_of(record)
+            .any(|subnet| subnet.is_imported)
     })
 }
 

@@ -82,7 +82,7 @@ fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix:
     };
 
     let finding = finding.risk(
-        "A cluster keeps its certificates for life. AWS CloudHSM has no way to renew them, and any \
+        "A cluster keeps its certificates for life. No AWS CloudHSM operation renews them, and any \
          software that checks expiration dates will stop trusting the cluster.",
     );
     if world.cluster.state().is_claimed() {

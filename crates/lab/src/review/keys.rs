@@ -1,13 +1,15 @@
 //! Checks the settings that protect against losing keys.
 
-use dojo_base::saved::{self, Value};
+use std::rc::Rc;
+
 use dojo_cluster::{
     cloud::{Cluster, group_by_handle},
+    hsm::Key,
     service::Account,
 };
 
-use super::{Finding, list_names, network::live_record};
-use crate::host::{ClientPaths, World};
+use super::{Finding, clients::Clients, list_names, network::live_record};
+use crate::host::World;
 
 /// A shorter backup retention period, in days, gets a warning.
 const RETENTION_DAYS_MIN: u16 = 30;
@@ -22,13 +24,14 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
         .iter()
         .flat_map(|node| node.hsm().keys())
         .filter(|key| key.is_token());
-    let labels: Vec<_> = group_by_handle(token_keys)
-        .into_iter()
+    let keys = group_by_handle(token_keys);
+    let labels: Vec<_> = keys
+        .iter()
         .filter(|copies| copies.len() < nodes.len())
         .filter_map(|copies| Some(copies.first()?.label.as_str()))
         .collect();
     if labels.is_empty() {
-        return Finding::passed("Every HSM has the same keys");
+        return attributes_in_sync(&keys);
     }
     Finding::warning("Some keys aren't on every HSM")
         .risk(format!(
@@ -42,62 +45,58 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
         )
 }
 
+/// Compares the copies of each key.
+fn attributes_in_sync(keys: &[Vec<&Rc<Key>>]) -> Finding {
+    let is_same = |a: &Key, b: &Key| {
+        a.label == b.label
+            && a.id == b.id
+            && a.flags == b.flags
+            && a.shared_with.len() == b.shared_with.len()
+            && a.shared_with.iter().all(|user| b.is_shared_with(user))
+    };
+    let labels: Vec<_> = keys
+        .iter()
+        .filter_map(|copies| copies.split_first())
+        .filter(|(first, others)| !others.iter().all(|other| is_same(first, other)))
+        .map(|(first, _)| &first.label)
+        .collect();
+    if labels.is_empty() {
+        return Finding::passed("Every HSM has the same keys");
+    }
+    Finding::warning("Some keys differ between HSMs")
+        .risk(format!(
+            "If a key's attributes or users differ, an operation can succeed on one HSM and fail on \
+             another. This affects {}.",
+            list_names(labels)
+        ))
+        .fix("Repeat the last change to each key while every HSM is reachable.")
+}
+
 pub(super) fn availability(world: &World) -> Finding {
-    let clients = [
-        (
-            "CloudHSM CLI",
-            "configure-cli",
-            world.instance.flavour.cli_config(),
-        ),
-        (
-            "The PKCS #11 library",
-            "configure-pkcs11",
-            dojo_pkcs11::config::PATH,
-        ),
-    ];
-    let mut has_settings = false;
-    let mut unreadable = None;
-    for (client, configure, path) in clients {
-        let Some(file) = world.instance.read_file(path) else {
-            continue;
-        };
-        let config = saved::parse(&String::from_utf8_lossy(file)).unwrap_or_default();
-        let Some(entries) = config["clusters"].as_array() else {
-            unreadable = Some(path);
-            continue;
-        };
-        for entry in entries
-            .iter()
-            .filter(|entry| !is_for_another_cluster(entry, world))
-        {
-            has_settings = true;
-            if entry["cluster"]["options"]["disable_key_availability_check"] == true {
-                return Finding::must_fix("The key availability check is off")
-                    .risk(format!(
-                        "{client} will use a key that exists on only one HSM. If that HSM fails, \
-                         you can lose the key and everything that it encrypted."
-                    ))
-                    .fix(format!(
-                        "Run `{configure} --enable-key-availability-check` as an administrator."
-                    ));
-            }
-        }
+    let Clients {
+        settings,
+        unreadable,
+    } = Clients::of(world);
+    if let Some(client) = settings
+        .iter()
+        .find(|client| client.skips_availability_check)
+    {
+        return Finding::must_fix("The key availability check is off")
+            .risk(format!(
+                "Without it, {} will use a key that exists on only one HSM. If that HSM fails, you \
+                 can lose the key and everything that it encrypted.",
+                client.name
+            ))
+            .fix(format!(
+                "Run `{} --enable-key-availability-check` as an administrator.",
+                client.configure
+            ));
     }
     match unreadable {
         Some(path) => Finding::not_applicable(format!("The review couldn't read `{path}`")),
-        None if has_settings => Finding::passed("The key availability check is on"),
+        None if !settings.is_empty() => Finding::passed("The key availability check is on"),
         None => Finding::not_applicable("There are no Client SDK 5 settings for this cluster yet"),
     }
-}
-
-/// Returns `true` if a Client SDK 5 configuration entry lists HSMs, but only other clusters' HSMs.
-fn is_for_another_cluster(entry: &Value, world: &World) -> bool {
-    let servers = entry["cluster"]["servers"].as_array().into_iter().flatten();
-    let clusters: Vec<_> = servers
-        .filter_map(|server| world.cluster.with_hsm_at(server["hostname"].as_str()?))
-        .map(Cluster::id)
-        .collect();
-    !clusters.is_empty() && !clusters.contains(&world.cluster.id())
 }
 
 pub(super) fn backup_retention(account: &Account) -> Finding {

@@ -5,9 +5,11 @@
 
 mod blind_spots;
 mod certificates;
+mod clients;
 mod hardening;
 mod keys;
 mod network;
+mod resilience;
 mod users;
 
 use std::borrow::Cow;
@@ -102,6 +104,8 @@ pub struct Review {
     pub findings: Vec<(ReviewCheck, Finding)>,
     state: ClusterState,
     subject: Option<String>,
+    /// Whether a check was skipped because the simulator never saw its data.
+    has_blind_spot: bool,
 }
 
 impl Review {
@@ -112,8 +116,13 @@ impl Review {
             .map(|&check| (check, run(check, world)))
             .collect();
         findings.sort_by_key(|(_, finding)| finding.status);
+        let has_blind_spot = findings.iter().any(|(check, finding)| {
+            finding.status == ReviewStatus::NotApplicable
+                && examine(*check, world).status == ReviewStatus::Passed
+        });
         Self {
             findings,
+            has_blind_spot,
             state: world.cluster.state(),
             subject: network::live_record(&account(world)).map(|record| {
                 format!(
@@ -150,6 +159,8 @@ impl Review {
             "Your cluster is ACTIVE, but it isn't ready for production"
         } else if !self.is_ready() {
             "You don't have a cluster that's ready for production yet"
+        } else if self.has_blind_spot {
+            "The review found nothing that you must fix, but it couldn't check everything"
         } else if self.count(ReviewStatus::Warning) > 0 {
             "Your cluster passes the review, with warnings"
         } else {
@@ -185,6 +196,30 @@ pub const fn status_label(status: ReviewStatus) -> &'static str {
     }
 }
 
+/// Returns a check's name for a list that doesn't include the finding.
+pub const fn check_label(check: ReviewCheck) -> &'static str {
+    match check {
+        ReviewCheck::Activated => "Activation",
+        ReviewCheck::PrivateSubnets => "Private subnets",
+        ReviewCheck::TwoZones => "Availability Zones",
+        ReviewCheck::SecurityGroups => "Security groups",
+        ReviewCheck::CaLifetime => "CA certificate lifetime",
+        ReviewCheck::CertificateLifetime => "Cluster certificate lifetime",
+        ReviewCheck::CaKey => "CA key storage",
+        ReviewCheck::Passwords => "Passwords",
+        ReviewCheck::SecondAdmin => "Second admin",
+        ReviewCheck::Approvers => "Quorum approvers",
+        ReviewCheck::UsersInSync => "User synchronization",
+        ReviewCheck::KeysInSync => "Key synchronization",
+        ReviewCheck::KeyAvailability => "Key availability check",
+        ReviewCheck::BackupRetention => "Backup retention",
+        ReviewCheck::DistinctPasswords => "Separate admin passwords",
+        ReviewCheck::AdminQuorum => "Admin quorum",
+        ReviewCheck::MutualTls => "Mutual TLS",
+        ReviewCheck::SurvivesFailure => "Surviving a failure",
+    }
+}
+
 /// Runs one check on the current cluster in `world`.
 pub fn run(check: ReviewCheck, world: &World) -> Finding {
     let finding = examine(check, world);
@@ -214,6 +249,7 @@ fn examine(check: ReviewCheck, world: &World) -> Finding {
         ReviewCheck::BackupRetention => keys::backup_retention(&account(world)),
         ReviewCheck::DistinctPasswords => hardening::distinct_passwords(&world.cluster),
         ReviewCheck::AdminQuorum => hardening::admin_quorum(&world.cluster),
+        ReviewCheck::SurvivesFailure => resilience::survives_failure(world),
         ReviewCheck::MutualTls => hardening::mutual_tls(&account(world)),
     }
 }

@@ -38,12 +38,12 @@ pub(super) fn region_option(record: &ClusterRecord) -> String {
 
 fn replace_subnets(record: &ClusterRecord) -> &'static str {
     if record.cluster.state() == ClusterState::Active {
-        "You can't change a cluster's subnets. Create a new cluster with private subnets in at \
-         least two Availability Zones. To keep your users and keys, create it from a backup of \
+        "You can't change a cluster's subnets. Create a new cluster with private subnets in \
+         three Availability Zones. To keep your users and keys, create it from a backup of \
          this one."
     } else {
         "You can't change a cluster's subnets. Delete this cluster now, and create one with \
-         private subnets in at least two Availability Zones."
+         private subnets in three Availability Zones."
     }
 }
 
@@ -70,8 +70,9 @@ pub(super) fn private_subnets(account: &Account) -> Finding {
     };
 
     let risk = format!(
-        "`{}` ({}) has a route to the internet. HSMs don't need one, and a private subnet still \
-         protects them if someone changes a security group by mistake.",
+        "`{}` ({}) assigns public IP addresses, so it probably has a route to the internet. HSMs \
+         don't need one, and a private subnet still protects them if someone changes a security \
+         group by mistake.",
         account.network.name(&public.id).unwrap_or("unnamed"),
         public.id
     );
@@ -89,9 +90,12 @@ pub(super) fn private_subnets(account: &Account) -> Finding {
         .count()
         < 2
     {
-        Finding::must_fix(title)
-            .risk(risk)
-            .fix_with_new_cluster(replace_subnets(record))
+        Finding::must_fix(title).risk(risk).fix(format!(
+            "On AWS, make the subnet private by removing its route to the internet gateway and \
+                 turning off `MapPublicIpOnLaunch`. If other resources need it to stay public, as \
+                 with this lab's `public-a`, you have to move the cluster. {}",
+            replace_subnets(record)
+        ))
     } else if has_hsm {
         Finding::must_fix(title).risk(risk).fix(format!(
             "Replace each HSM in {zones} with one in a zone whose subnet is private."
@@ -144,22 +148,35 @@ pub(super) fn two_zones(account: &Account) -> Finding {
         1 => "The cluster has only one HSM",
         _ => "All of the HSMs are in one Availability Zone",
     };
-    let finding = Finding::must_fix(title)
+    let mut finding = Finding::must_fix(title)
         .risk(RISK)
         .fix("Run HSMs in at least two Availability Zones. A new HSM counts once it's `ACTIVE`.");
-    match account
+    finding.command = create_hsm_command(account, record);
+    finding
+}
+
+/// Returns the command that adds an HSM to the cluster's least-used private subnet, unless every
+/// HSM would then be in the same one.
+pub(super) fn create_hsm_command(account: &Account, record: &ClusterRecord) -> Option<String> {
+    let nodes = record.cluster.nodes();
+    let count_in = |zone: &str| {
+        nodes
+            .iter()
+            .filter(|node| node.availability_zone == zone)
+            .count()
+    };
+    let subnet = account
         .network
         .subnets_of(record)
-        .find(|subnet| !subnet.is_public() && !zones.contains(&*subnet.zone))
-    {
-        Some(subnet) => finding.command(format!(
-            "aws cloudhsmv2 create-hsm --cluster-id {} --availability-zone {}{}",
-            record.cluster.id(),
-            subnet.zone,
-            region_option(record)
-        )),
-        None => finding,
-    }
+        .filter(|subnet| !subnet.is_public())
+        .min_by_key(|subnet| count_in(&subnet.zone))
+        .filter(|subnet| nodes.is_empty() || count_in(&subnet.zone) < nodes.len())?;
+    Some(format!(
+        "aws cloudhsmv2 create-hsm --cluster-id {} --availability-zone {}{}",
+        record.cluster.id(),
+        subnet.zone,
+        region_option(record)
+    ))
 }
 
 pub(super) fn security_groups(account: &Account) -> Finding {

@@ -1,32 +1,42 @@
 //! Formats a runbook as a Markdown file.
 
-use super::{NOTICE, Runbook, RunbookStep, SIGN_OFF};
-use crate::{
-    course::{Block, Inline},
-    host::Flavour,
-};
+use super::{NOTICE, Runbook, RunbookStep, SIGN_OFF, Values};
+use crate::host::Flavour;
 
 const BLANK_LINE: &str = "______________________________";
 
 impl Runbook {
     /// Returns the runbook as Markdown, with task list items for the sign-off boxes.
     pub fn to_markdown(&self) -> String {
+        self.to_markdown_with(&Values::new(), &|_| false)
+    }
+
+    /// Like [`Runbook::to_markdown`], with the reader's values and check marks. `is_checked`
+    /// receives a step's ID or a prerequisite's text.
+    pub fn to_markdown_with(&self, values: &Values, is_checked: &dyn Fn(&str) -> bool) -> String {
+        let checkbox = |key: &str| if is_checked(key) { "- [x]" } else { "- [ ]" };
         let prerequisites = self
             .prerequisites
             .iter()
-            .map(|item| format!("- [ ] {}", sentence(item)));
-        let mut blocks = vec![
-            format!("# Runbook: {}", self.title),
-            format!("> {NOTICE}"),
+            .map(|item| format!("{} {item}", checkbox(item)));
+        let mut blocks = vec![format!("# Runbook: {}", self.title), format!("> {NOTICE}")];
+        blocks.extend(
+            self.warning
+                .iter()
+                .map(|warning| format!("> **Warning:** {warning}")),
+        );
+        blocks.extend([
             "## Before you start".to_owned(),
+            self.conventions(),
             lines(prerequisites),
-        ];
+        ]);
         for part in &self.parts {
             blocks.extend(part.title.iter().map(|title| format!("## {title}")));
             let level = if part.title.is_some() { "###" } else { "##" };
             for step in &part.steps {
                 blocks.push(format!("{level} {}. {}", step.number, step.title));
-                blocks.extend(step_blocks(step, self.flavour));
+                blocks.extend(step_blocks(step, values, self.flavour));
+                blocks.push(format!("{} Done", checkbox(&step.id)));
             }
         }
         blocks.push("## Sign-off".to_owned());
@@ -37,67 +47,32 @@ impl Runbook {
     }
 }
 
-fn step_blocks(step: &RunbookStep, flavour: Flavour) -> Vec<String> {
+fn step_blocks(step: &RunbookStep, values: &Values, flavour: Flavour) -> Vec<String> {
     let mut blocks = Vec::new();
-    if let Some(reason) = &step.irreversible {
+    if let Some(reason) = step.caution() {
         blocks.push(format!("> **You can't undo this step.** {reason}"));
     }
+    blocks.extend(step.text.clone());
     blocks.extend(step.secrets.iter().map(|secret| secret.instruction()));
     for entry in &step.entries {
         blocks.extend(entry.instruction());
-        blocks.extend(entry.code(flavour).as_deref().map(code));
+        blocks.extend(entry.code_with(values, flavour).as_deref().map(code));
     }
-    if let Some(expected) = &step.expected {
-        blocks.push(format!("**Look for:** `{expected}`"));
-    }
-    if let Some(document) = &step.on_failure {
-        let mut advice: Vec<_> = document.0.iter().map(block).collect();
-        match (document.0.first(), advice.first_mut()) {
-            (Some(Block::Paragraph(_)), Some(first)) => first.insert_str(0, "**If it fails:** "),
-            _ => advice.insert(0, "**If it fails:**".to_owned()),
-        }
-        blocks.extend(advice);
-    }
-    blocks.push("- [ ] Done".to_owned());
+    blocks.extend(
+        step.pass_condition()
+            .map(|text| format!("**Passes if:** {text}")),
+    );
+    blocks.extend(
+        step.on_failure
+            .iter()
+            .map(|text| format!("**If it fails:** {text}")),
+    );
+    blocks.extend(
+        step.guide
+            .iter()
+            .map(|url| format!("[AWS documentation]({url})")),
+    );
     blocks
-}
-
-fn block(block: &Block) -> String {
-    match block {
-        Block::Paragraph(inlines) => sentence(inlines),
-        Block::List(items) => lines(items.iter().map(|item| format!("- {}", sentence(item)))),
-        Block::NumberedList { start, items } => lines(
-            (*start..)
-                .zip(items)
-                .map(|(number, item)| format!("{number}. {}", sentence(item))),
-        ),
-        Block::Table { header, rows } => {
-            let divider = "| --- ".repeat(header.len()) + "|";
-            let body = rows.iter().map(|row| table_row(row));
-            lines([table_row(header), divider].into_iter().chain(body))
-        }
-        Block::Code(text) => code(text),
-    }
-}
-
-fn table_row(cells: &[Vec<Inline>]) -> String {
-    let cells: Vec<_> = cells
-        .iter()
-        .map(|cell| sentence(cell).replace('|', "\\|"))
-        .collect();
-    format!("| {} |", cells.join(" | "))
-}
-
-fn sentence(inlines: &[Inline]) -> String {
-    inlines
-        .iter()
-        .map(|inline| match inline {
-            Inline::Text(text) => text.clone(),
-            Inline::Code(text) => format!("`{text}`"),
-            Inline::Strong(text) => format!("**{text}**"),
-            Inline::Emphasis(text) => format!("*{text}*"),
-        })
-        .collect()
 }
 
 fn code(text: &str) -> String {

@@ -1,50 +1,56 @@
-//! Turns lessons into a runbook that learners can follow on a real cluster.
+//! Procedures that people can follow on a real cluster.
 //!
-//! The commands come from each step's solution, so the lesson's tests cover them too. A runbook is
-//! built without a lab, so it can't contain anything that a learner typed.
+//! The steps are in `static/runbooks/`. They're separate from the lessons because a reader has no
+//! simulator to judge their work, so each check has to print its own verdict. A runbook is built
+//! without a lab, so it can't contain anything that a learner typed.
 
-mod course;
 mod entry;
+mod library;
 mod markdown;
 mod secrets;
 mod variables;
 
-use self::variables::VARIABLES;
 pub use self::{
     entry::{Entry, Terminal},
     secrets::Secret,
-    variables::Variable,
+    variables::{Values, Variable},
 };
 use crate::{
-    course::{Document, Inline, Lesson, Step},
+    course::{Course, Exercise, Lesson},
     host::Flavour,
 };
 
 /// The warning at the top of every runbook.
-pub const NOTICE: &str = "HSM Dojo generated this runbook from a simulation and isn't affiliated \
-    with AWS or any other vendor. Compare it with the current AWS CloudHSM User Guide before you use \
-    it. Never write a password on this runbook.";
+pub const NOTICE: &str = "This runbook was tested against a simulator, and HSM Dojo isn't \
+    affiliated with AWS or any other vendor. Compare it with the current AWS CloudHSM User Guide \
+    before you use it. Never write a password on this runbook.";
 
 /// The labels of the lines to fill in at the end of a runbook.
 pub const SIGN_OFF: [&str; 4] = ["Cluster ID", "Performed by", "Witnessed by", "Date"];
 
+const NAMES: &[&str] = include!(concat!(env!("OUT_DIR"), "/runbook_names.rs"));
+
 /// A procedure with no simulator-specific values in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Runbook {
+    /// The ID of the lesson or course that teaches the procedure.
+    pub id: String,
     /// The procedure's name.
     pub title: String,
-    /// What the reader needs before starting, one sentence each.
-    pub prerequisites: Vec<Vec<Inline>>,
-    /// The steps, in one part per lesson.
+    /// When not to use the procedure. Like all text in a runbook, it marks code with backticks.
+    pub warning: Option<String>,
+    /// What the reader needs before starting.
+    pub prerequisites: Vec<String>,
+    /// The steps, grouped by stage.
     pub parts: Vec<RunbookPart>,
     /// The operating system, which determines how variables are written.
     pub flavour: Flavour,
 }
 
-/// The steps that come from one lesson.
+/// One stage of a procedure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunbookPart {
-    /// The lesson's title, or `None` if this is the runbook's only part.
+    /// The stage's title, or `None` if this is the runbook's only part.
     pub title: Option<String>,
     /// The steps, in order.
     pub steps: Vec<RunbookStep>,
@@ -53,35 +59,73 @@ pub struct RunbookPart {
 /// One step in a [`Runbook`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunbookStep {
+    /// A stable identifier, which saved check marks refer to.
+    pub id: String,
     /// The step's position in the whole runbook, starting at 1.
     pub number: usize,
     /// What the step does.
     pub title: String,
+    /// What to know or do before typing anything.
+    pub text: Option<String>,
     /// Why the step can't be undone, if it can't.
     pub irreversible: Option<String>,
+    /// The numbers of the earlier steps that confirm this step's target and its safeguards.
+    pub requires: Vec<usize>,
     /// The passwords and passphrases that the reader enters in this step.
     pub secrets: Vec<&'static Secret>,
-    /// What to type, in order.
+    /// What to type, in order. A manual step has nothing.
     pub entries: Vec<Entry>,
-    /// Text that appears in the output if the step succeeds. Its spacing may differ.
+    /// Text that appears in the output only if the step succeeds. Its spacing may differ.
     pub expected: Option<String>,
+    /// What the expected text proves.
+    pub meaning: Option<String>,
     /// What to do if the step fails.
-    pub on_failure: Option<Document>,
+    pub on_failure: Option<String>,
+    /// The URL of the related page in the AWS CloudHSM User Guide.
+    pub guide: Option<String>,
+}
+
+/// Returns the part of an ID that a runbook's Linux and Windows versions share.
+fn name(id: &str) -> &str {
+    id.trim_end_matches("-linux").trim_end_matches("-windows")
 }
 
 impl Runbook {
-    /// Builds the runbook for `lesson`, or returns `None` if the lesson doesn't have one.
+    /// Returns `true` if the built-in lesson or course `id` has a runbook of its own. Unlike
+    /// [`Runbook::find`], this doesn't need the runbooks' text.
+    pub fn exists(id: &str) -> bool {
+        NAMES.contains(&name(id))
+    }
+
+    /// Returns the runbook for the built-in lesson or course `id`, if it has one.
+    pub fn find(id: &str) -> Option<Self> {
+        let title = match Exercise::find(id) {
+            Some(exercise) => exercise.title().into_owned(),
+            None => Course::find(id)?.title.to_owned(),
+        };
+        let flavour = if id.ends_with("-windows") {
+            Flavour::Windows
+        } else {
+            Flavour::Linux
+        };
+        library::assemble(id, title, flavour)
+    }
+
+    /// Returns the runbook for `lesson`, if it has one.
     pub fn of(lesson: &Lesson) -> Option<Self> {
-        if !lesson.has_runbook() {
-            return None;
-        }
-        let flavour = Flavour::find(&lesson.host)?;
-        let steps = StepWriter::new(flavour).convert(&lesson.steps);
-        Some(Self {
-            title: lesson.title.clone(),
-            prerequisites: lesson.prerequisites.clone(),
-            parts: vec![RunbookPart { title: None, steps }],
-            flavour,
+        Self::find(&lesson.id)
+    }
+
+    /// Returns the runbook for `course`, which has no steps if the course doesn't have one.
+    #[doc(hidden)]
+    pub fn of_course(course: &Course, _lessons: &[Lesson]) -> Self {
+        Self::find(course.id).unwrap_or_else(|| Self {
+            id: course.id.to_owned(),
+            title: course.title.to_owned(),
+            warning: None,
+            prerequisites: Vec::new(),
+            parts: Vec::new(),
+            flavour: Flavour::Linux,
         })
     }
 
@@ -89,48 +133,55 @@ impl Runbook {
     pub fn steps(&self) -> impl Iterator<Item = &RunbookStep> {
         self.parts.iter().flat_map(|part| &part.steps)
     }
-}
 
-/// Converts lesson steps in order, so that it can number them and introduce each variable once.
-struct StepWriter {
-    flavour: Flavour,
-    count: usize,
-    unset_variables: Vec<&'static Variable>,
-}
-
-impl StepWriter {
-    fn new(flavour: Flavour) -> Self {
-        Self {
-            flavour,
-            count: 0,
-            unset_variables: VARIABLES.iter().collect(),
+    /// Returns the values that the reader fills in, in order of first use.
+    pub fn variables(&self) -> Vec<&'static Variable> {
+        let mut all = Vec::new();
+        for entry in self.steps().flat_map(|step| &step.entries) {
+            if let Entry::Variables(variables) = entry {
+                for variable in variables {
+                    if !all.contains(variable) {
+                        all.push(*variable);
+                    }
+                }
+            }
         }
+        all
     }
 
-    /// Converts `steps`, leaving out the ones that make sense only in the lab.
-    fn convert<'a>(&mut self, steps: impl IntoIterator<Item = &'a Step>) -> Vec<RunbookStep> {
-        steps
-            .into_iter()
-            .filter(|step| !step.lab_only)
-            .map(|step| self.convert_step(step))
-            .collect()
+    /// Says which shell to use and how to read the checks.
+    pub fn conventions(&self) -> String {
+        let shell = match self.flavour {
+            Flavour::Linux => "Run the commands in Bash.",
+            Flavour::Windows => {
+                "Run the commands in Command Prompt, not PowerShell. On the client instance, open \
+                 it with Run as administrator."
+            }
+        };
+        format!(
+            "{shell} If you open a new shell, set your values again. Stop at any error, and \
+             whenever a check doesn't print its expected text."
+        )
+    }
+}
+
+impl RunbookStep {
+    /// Returns why the step can't be undone, and which steps must have succeeded first.
+    pub fn caution(&self) -> Option<String> {
+        let reason = self.irreversible.as_ref()?;
+        let numbers: Vec<_> = self.requires.iter().map(usize::to_string).collect();
+        let steps = match &numbers[..] {
+            [] => return Some(reason.clone()),
+            [only] => format!("step {only}"),
+            [first, last] => format!("steps {first} and {last}"),
+            [others @ .., last] => format!("steps {}, and {last}", others.join(", ")),
+        };
+        Some(format!("{reason} Continue only if {steps} succeeded."))
     }
 
-    fn convert_step(&mut self, step: &Step) -> RunbookStep {
-        let lines: Vec<_> = step
-            .solution
-            .iter()
-            .map(|line| secrets::hide(line))
-            .collect();
-        self.count += 1;
-        RunbookStep {
-            number: self.count,
-            title: step.title.clone(),
-            irreversible: step.irreversible.clone(),
-            secrets: secrets::used_in(&lines),
-            entries: entry::from_lines(&lines, self.flavour, &mut self.unset_variables),
-            expected: step.expected_output.clone(),
-            on_failure: step.on_failure.clone(),
-        }
+    /// Returns what the reader must see for the step to pass, and what that proves.
+    pub fn pass_condition(&self) -> Option<String> {
+        let (expected, meaning) = self.expected.as_ref().zip(self.meaning.as_ref())?;
+        Some(format!("The output shows `{expected}`. {meaning}"))
     }
 }

@@ -54,7 +54,7 @@ pub static GLOSSARY: &[Term] = &[
         "Availability Zone",
         &["Availability Zone"],
         "One or more data centers in an AWS Region, with their own power and networking. With HSMs \
-         in two zones, your cluster keeps working if one zone fails.",
+         in three zones, your cluster keeps working if one zone fails.",
     ),
     term(
         "Backup",

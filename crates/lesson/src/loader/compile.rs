@@ -352,6 +352,7 @@ impl Source<'_> {
             on_failure: optional_document(raw.on_failure.as_ref(), "steps.on_failure"),
             stays_open: raw.optional && raw.stays_open,
             lab_only: raw.lab_only,
+            since: raw.since,
             asides: raw
                 .asides
                 .iter()
@@ -457,6 +458,7 @@ impl Source<'_> {
             takeaway: self.optional_text(raw.teaches.as_ref(), "coach.teaches"),
             dead_end: raw.dead_end,
             overrides: raw.overrides,
+            since: raw.since,
         }
     }
 }

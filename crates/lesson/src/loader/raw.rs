@@ -253,17 +253,19 @@ pub(super) struct RawStep {
     /// Keeps offering an optional step after the learner completes a later one.
     #[serde(default)]
     pub stays_open: bool,
+    /// The revision of a built-in lesson that added the step. Labs started earlier skip it.
+    pub since: Option<u32>,
     /// A warning that explains why the step can't be undone on a real cluster.
     pub irreversible: Option<Spanned<String>>,
     /// The instructions, in Markdown.
     pub text: Spanned<String>,
     /// What the step's output means, in Markdown. Shown after the step is completed.
     pub explanation: Option<Spanned<String>>,
-    /// Text that the solution prints, which the runbook tells its reader to look for.
+    /// Text that the solution prints. HSM Dojo doesn't display it.
     pub expect: Option<Spanned<String>>,
-    /// What the runbook tells its reader to do if the step fails, in Markdown.
+    /// What to do if the step fails on a real cluster, in Markdown. HSM Dojo doesn't display it.
     pub on_failure: Option<Spanned<String>>,
-    /// Leaves the step out of the runbook, because it makes sense only in the lab.
+    /// Marks a step that makes sense only in the lab. This has no effect.
     #[serde(default)]
     pub lab_only: bool,
     /// Extra instructions that appear only while a condition is true.
@@ -352,6 +354,8 @@ pub(super) struct RawNote {
     /// Suppresses other notes about mistakes, because this note explains the root cause.
     #[serde(default)]
     pub overrides: bool,
+    /// The revision of a built-in lesson that added the note. Labs started earlier don't show it.
+    pub since: Option<u32>,
     /// Facts that the note assumes. The tests check that these facts are true after `example`.
     pub states: Option<Spanned<RawGoal>>,
     /// Test input, entered from the start of the lesson. The note must appear after the last line

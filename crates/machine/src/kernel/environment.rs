@@ -13,11 +13,14 @@ pub(crate) const UNSET: &str = "\0";
 /// The variables that real Bash adds to a program's environment, but the simulator doesn't.
 const OMITTED: [&str; 2] = ["_", "SHLVL"];
 
+/// Set by the learner's own login profile, so other users don't have it, even under `sudo`.
+pub(crate) const REGION_VARIABLE: &str = "AWS_DEFAULT_REGION";
+
 type DefaultValue = fn(&ProgramContext) -> String;
 
 /// The default environment variables on Linux (`docs/reference/host.md` §2).
 const LINUX_DEFAULTS: [(&str, DefaultValue); 9] = [
-    ("AWS_DEFAULT_REGION", |_| "us-west-2".to_owned()),
+    (REGION_VARIABLE, |_| "us-west-2".to_owned()),
     ("HOME", |context| {
         let home = context.machine().home_of(&context.user);
         context.files().style().display(&home)
@@ -101,8 +104,10 @@ impl ProgramContext<'_> {
         }
         match self.flavour() {
             Flavour::Linux => LINUX_DEFAULTS
+                .into_iter()
+                .filter(|(name, _)| *name != REGION_VARIABLE || self.user == self.machine().user)
                 .map(|(name, value)| (name, value(self)))
-                .into(),
+                .collect(),
             Flavour::Windows => self.windows_variables().into(),
         }
     }

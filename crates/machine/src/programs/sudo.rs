@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{
         context::{ProgramContext, Variables},
+        environment::REGION_VARIABLE,
         launch,
         run::SimpleProgram,
     },
@@ -60,6 +61,9 @@ impl SimpleProgram for Sudo {
 
         // The command gets a fresh environment unless `-E` is set.
         if options.has('E') {
+            if let Some(region) = context.variable(REGION_VARIABLE) {
+                context.variables.insert(REGION_VARIABLE.to_owned(), region);
+            }
             variables = std::mem::take(&mut context.variables)
                 .into_iter()
                 .chain(variables)

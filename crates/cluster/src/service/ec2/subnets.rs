@@ -89,6 +89,7 @@ pub fn create(call: &mut Call) -> ApiResult {
         cidr,
         assigns_public_addresses: false,
         is_default: false,
+        is_imported: false,
     };
     call.account.network.tags.insert(subnet.id.clone(), tags);
     let description = describe_subnet(call, &subnet);

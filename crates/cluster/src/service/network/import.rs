@@ -115,6 +115,7 @@ impl ListedSubnet {
             cidr: cidr.trunc(),
             assigns_public_addresses: self.map_public_ip_on_launch,
             is_default: self.default_for_az,
+            is_imported: true,
         };
 
         let mut siblings = network.subnets_in_vpc(&self.vpc_id);

@@ -103,6 +103,7 @@ impl Call<'_> {
             cidr,
             assigns_public_addresses: false,
             is_default: false,
+            is_imported: false,
         });
         Some(())
     }

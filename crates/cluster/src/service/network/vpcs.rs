@@ -77,6 +77,9 @@ pub struct Subnet {
     pub assigns_public_addresses: bool,
     /// EC2's `DefaultForAz` attribute, which only an imported subnet can have.
     pub is_default: bool,
+    /// Whether the subnet describes one in a real account, whose route table is unknown.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_imported: bool,
 }
 
 impl Subnet {
@@ -251,6 +254,7 @@ impl Network {
                 cidr: Ipv4Net::new_assert(Ipv4Addr::new(10, 0, standard.third_octet, 0), 24),
                 assigns_public_addresses: standard.name.starts_with("public"),
                 is_default: false,
+                is_imported: false,
             });
         }
     }

@@ -5,6 +5,7 @@ use dojo_cluster::{hsm::AuditEvent, hsm_text::user_type_name};
 use dojo_lesson::{EventPattern, Stream};
 
 use super::Scene;
+use crate::course::expand_placeholders;
 
 /// A tool event or audit log event, reduced to the name and string fields that an [`EventPattern`]
 /// can test.
@@ -51,9 +52,14 @@ impl MatchableEvent {
     /// Returns `true` if this event matches `pattern`'s stream, name, and all of its fields.
     pub fn matches(&self, pattern: &EventPattern, scene: &Scene) -> bool {
         let has_field = |(field, expected): &(String, String)| {
-            self.fields.iter().any(|(name, actual)| {
-                name == field && field_matches(field, actual, scene.resolve_username(expected))
-            })
+            let expected = if expected.contains("{restored address}") {
+                expand_placeholders(expected, scene)
+            } else {
+                scene.resolve_username(expected).into()
+            };
+            self.fields
+                .iter()
+                .any(|(name, actual)| name == field && field_matches(field, actual, &expected))
         };
         pattern.stream == self.stream
             && pattern.name == self.name

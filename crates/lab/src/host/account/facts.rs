@@ -4,13 +4,18 @@ use dojo_base::saved;
 use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
+    cloudhsm_cli::configured_hosts,
     hsm::first_certificate,
-    service::{Account, ClusterRecord, HsmPhase, KeyStore, identity::Identity, network::REGION},
+    service::{
+        Account, ClusterRecord, HsmPhase, KeyStore,
+        identity::Identity,
+        network::{REGION, Subnet},
+    },
 };
 use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
 
-use crate::host::{ClientPaths, World, client::install::PKCS11_LIBRARY};
+use crate::host::{ClientPaths, MachineId, World, client::install::PKCS11_LIBRARY};
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
 /// again, such as when the learner deletes a file.
@@ -45,6 +50,14 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
             .nodes()
             .windows(2)
             .any(|pair| pair[0].availability_zone != pair[1].availability_zone),
+        Milestone::Fips => record.is_some_and(|record| record.mode() == "FIPS"),
+        Milestone::ThreeSubnets => subnets(world).filter(|subnet| !subnet.is_public()).count() >= 3,
+        Milestone::EveryZone => has_hsm_in_every_zone(world),
+        Milestone::AllConfigured => world.is_cli_configured() && lists_every_hsm(world),
+        Milestone::CaCopied => is_ca_copied(world),
+        Milestone::TestBackup => world.test_backups().next().is_some(),
+        Milestone::SeveralTestBackups => world.test_backups().count() > 1,
+        Milestone::CaCopyInPlace => is_ca_copy_in_place(world),
         Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.csr)),
         Milestone::RequestInPlace => identity
             .zip(cluster_file("ClusterCsr.csr"))
@@ -113,6 +126,59 @@ pub fn is_signed(world: &World) -> bool {
         .cluster_record()
         .and_then(ClusterRecord::identity)
         .is_some_and(|identity| home_files(world).any(|file| certifies_hsm_key(file, identity)))
+}
+
+fn subnets(world: &World) -> impl Iterator<Item = &Subnet> {
+    world
+        .account()
+        .zip(world.cluster_record())
+        .into_iter()
+        .flat_map(|(account, record)| account.network.subnets_of(record))
+}
+
+fn has_hsm_in_every_zone(world: &World) -> bool {
+    let cluster = &world.cluster;
+    let has_hsm = |subnet: &Subnet| {
+        cluster
+            .nodes()
+            .iter()
+            .any(|node| node.availability_zone == subnet.zone)
+    };
+    !cluster.nodes().is_empty() && subnets(world).all(has_hsm)
+}
+
+fn is_ca_copy_in_place(world: &World) -> bool {
+    let laptop = world.machine(MachineId::Laptop);
+    ["customerCA.key", "customerCA.crt"]
+        .iter()
+        .all(|name| laptop.files.find(&laptop.home.join(name), "root").is_ok())
+}
+
+fn lists_every_hsm(world: &World) -> bool {
+    let file = world
+        .instance
+        .read_file(world.instance.flavour.cli_config());
+    let hosts = configured_hosts(&String::from_utf8_lossy(file.unwrap_or_default()));
+    world
+        .cluster
+        .nodes()
+        .iter()
+        .all(|node| hosts.contains(&node.eni_ip))
+}
+
+/// An encrypted key can't be identified, so the copy is compared with the original if that exists.
+fn is_ca_copied(world: &World) -> bool {
+    let original = home_file(world, "customerCA.key").map(|file| file.contents.bytes());
+    let is_key = |bytes: &[u8]| match original {
+        Some(original) => bytes == original && contains_bytes(bytes, b"PRIVATE KEY"),
+        None => contains_bytes(bytes, b"ENCRYPTED PRIVATE KEY"),
+    };
+    let anchor = first_certificate(world.cluster.trust_anchor());
+    let is_anchor = |bytes: &[u8]| first_certificate(&String::from_utf8_lossy(bytes)) == anchor;
+
+    let files = &world.machine(MachineId::Laptop).files;
+    !files.paths_with_contents(is_key).is_empty()
+        && !files.paths_with_contents(is_anchor).is_empty()
 }
 
 /// Returns `true` unless the Client SDK 5 configuration file at `path` disables the key availability

@@ -41,12 +41,15 @@ pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
 /// Returns a copy of `world` in which the cluster with the given `origin` is the current cluster,
 /// or `None` if the account has no such cluster.
 pub(crate) fn with_cluster(world: &World, origin: ClusterOrigin) -> Option<World> {
-    let record = world
-        .account()?
-        .clusters
-        .iter()
-        .filter(|record| record.is_restored() == (origin == ClusterOrigin::Restored))
-        .min_by_key(|record| record.cluster.state() == ClusterState::DeleteInProgress)?;
+    let clusters = &world.account()?.clusters;
+    let record = if origin == ClusterOrigin::Newest {
+        clusters.last()?
+    } else {
+        clusters
+            .iter()
+            .filter(|record| record.is_restored() == (origin == ClusterOrigin::Restored))
+            .min_by_key(|record| record.cluster.state() == ClusterState::DeleteInProgress)?
+    };
     let mut world = world.clone();
     world.cluster.select_id(record.cluster.id());
     Some(world)
@@ -94,6 +97,21 @@ impl World {
     fn ready_backups(&self) -> impl DoubleEndedIterator<Item = &Backup> {
         self.backups()
             .filter(|backup| backup.region == REGION && backup.is_ready())
+    }
+
+    /// Iterates over the undeleted backups in the lab's Region that aren't the original cluster's,
+    /// newest first.
+    fn test_backups(&self) -> impl Iterator<Item = &Backup> {
+        let mut records = self
+            .account()
+            .into_iter()
+            .flat_map(|account| &account.clusters);
+        let original = records.find(|record| !record.is_restored());
+        self.backups().rev().filter(move |backup| {
+            backup.region == REGION
+                && backup.deletion_time.is_none()
+                && original.is_some_and(|record| record.cluster.id() != backup.cluster_id())
+        })
     }
 
     fn newest_key_store(&self) -> Option<&KeyStore> {

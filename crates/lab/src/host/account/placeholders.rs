@@ -12,6 +12,7 @@ use crate::host::{World, keys};
 /// - `store`: the ID of the newest custom key store
 /// - `address`: the IP address of the first HSM
 /// - `backup`: the ID of the newest backup that's ready
+/// - `test-backup`: the ID of the newest backup that isn't the original cluster's
 /// - `spare:CONDITIONS`: the check value of an unwanted duplicate key
 ///
 /// If the resource doesn't exist yet, the value is a generic label such as `<cluster ID>`.
@@ -29,6 +30,10 @@ pub(crate) fn placeholder_value(world: &World, name: &str) -> Option<String> {
         "store" => world
             .newest_key_store()
             .map_or("<key store ID>", |store| &store.id),
+        "test-backup" => world
+            .test_backups()
+            .next()
+            .map_or("<backup ID>", |backup| &backup.id),
         "backup" => world
             .ready_backups()
             .next_back()

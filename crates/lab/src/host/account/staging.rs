@@ -18,12 +18,10 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
 
     let id = world.cluster.id().to_owned();
     match stage {
-        Stage::Cluster => {
-            let subnets = [SUBNETS[0].id, SUBNETS[1].id];
-            let request =
-                json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets });
-            call(world, Service::CloudHsm, "CreateCluster", &request)
-        }
+        Stage::Cluster => create_cluster(world, 2),
+        Stage::ThreeZoneCluster => create_cluster(world, 3),
+        Stage::ThirdHsm => create_hsm(world, ZONES[2]),
+        Stage::AllConfigured => configure_client(world, world.cluster.nodes().len()),
         Stage::Hsm => create_hsm(world, ZONES[0]),
         Stage::FailedHsm => {
             create_hsm(world, ZONES[0])?;
@@ -71,7 +69,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             let path = world.instance.flavour.customer_ca();
             write_file(world, path, identity::pem("customer"))
         }
-        Stage::Configured => configure_client(world),
+        Stage::Configured => configure_client(world, 1),
         Stage::Ports => {
             let group = &world.cluster_record()?.security_group;
             let request = json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group] });
@@ -101,7 +99,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::OneHsm => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
             delete_hsm(world, &address)?;
-            configure_client(world)
+            configure_client(world, 1)
         }
         Stage::KeyStore => create_key_store(world),
         Stage::KeyStoreConnected => {
@@ -117,6 +115,12 @@ fn cluster_record_mut(world: &mut World) -> Option<&mut ClusterRecord> {
     world.cluster.account_mut()?.selected_record_mut()
 }
 
+fn create_cluster(world: &mut World, zones: usize) -> Option<()> {
+    let subnets: Vec<_> = SUBNETS[..zones].iter().map(|subnet| subnet.id).collect();
+    let request = json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets });
+    call(world, Service::CloudHsm, "CreateCluster", &request)
+}
+
 fn create_hsm(world: &mut World, zone: &str) -> Option<()> {
     let request = json!({ "ClusterId": world.cluster.id(), "AvailabilityZone": zone });
     call(world, Service::CloudHsm, "CreateHsm", &request)
@@ -127,10 +131,11 @@ fn delete_hsm(world: &mut World, address: &str) -> Option<()> {
     call(world, Service::CloudHsm, "DeleteHsm", &request)
 }
 
-/// Rewrites the CMU and CloudHSM CLI configuration files to list only the cluster's first HSM.
-fn configure_client(world: &mut World) -> Option<()> {
-    let address = &world.cluster.nodes().first()?.eni_ip;
-    for (path, text) in world.instance.configurations_for(&[address]) {
+/// Rewrites the CMU and CloudHSM CLI configuration files to list the cluster's first `count` HSMs.
+fn configure_client(world: &mut World, count: usize) -> Option<()> {
+    let nodes = world.cluster.nodes().get(..count)?;
+    let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
+    for (path, text) in world.instance.configurations_for(&addresses) {
         write_file(world, path, &text)?;
     }
     Some(())

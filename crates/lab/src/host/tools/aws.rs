@@ -153,8 +153,18 @@ fn read_aws_file(name: &str, context: &ProgramContext) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// Collects the AWS CLI's settings from `~/.aws` and the environment.
+/// Like [`read_settings`], but under `sudo`, the Region defaults to the instance's own, which the
+/// real AWS CLI gets from the instance metadata.
 fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
+    let mut home = read_settings(context, caller_variables);
+    if context.user != context.machine().user && home.default_region().is_none() {
+        home.variables.push(("region", REGION.to_owned()));
+    }
+    home
+}
+
+/// Collects the AWS CLI's settings from `~/.aws` and the environment.
+fn read_settings(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
     // A standalone `aws` uses only the calling script's variables. The emulated machine sets
     // `AWS_DEFAULT_REGION`, which would otherwise override the Region in the script's profiles.
     let value = |variable: &str| {
@@ -184,6 +194,11 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
         has_role: has_role(context),
         in_lab_shell: !context.is_standalone(),
     }
+}
+
+/// Returns the Region from the environment or the user's profile in an emulated shell.
+pub(super) fn configured_region(context: &ProgramContext) -> Option<String> {
+    read_settings(context, &[]).default_region()
 }
 
 /// Saves the files that `aws configure` changed. The credentials file is written only in an

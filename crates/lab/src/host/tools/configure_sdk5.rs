@@ -14,11 +14,14 @@ use dojo_cluster::{
     },
     inferred,
     inferred::fill,
-    service::{HsmPhase, network::REGION},
+    service::{Account, HsmPhase, network::REGION},
 };
 use dojo_machine::{Flavour, ProgramContext};
 
-use super::{aws::has_role, lab_world_mut};
+use super::{
+    aws::{configured_region, has_role},
+    lab_world_mut,
+};
 use crate::host::ClientPaths;
 
 /// A part of Client SDK 5 that has its own configuration file and configure tool.
@@ -101,6 +104,10 @@ pub(super) const REMOVE_CLUSTER: CommandSpec = CommandSpec {
 /// The error for using `--cluster-id` without AWS credentials. The tool needs credentials to look
 /// up the cluster's IP addresses (`docs/reference/cloudhsm-cli.md` §2.3).
 const NO_CREDENTIALS: &str = "No credentials in the property bag";
+
+/// Where the tool looks for a cluster if nothing names a Region
+/// (`docs/reference/cloudhsm-cli-keys.md` §8.1).
+const FALLBACK_REGION: &str = "us-east-1";
 
 impl Component {
     /// Runs the component's configure tool and returns its exit status.
@@ -194,6 +201,13 @@ impl Component {
             return Err(2);
         }
 
+        // A standalone tool can't see the caller's profiles, so it assumes that they're right.
+        let region = match matches.get("region") {
+            Some(region) => Some(region.to_owned()),
+            None if context.is_standalone() => None,
+            None => Some(configured_region(context).unwrap_or_else(|| FALLBACK_REGION.to_owned())),
+        };
+
         let world = lab_world_mut(context.world);
         world.settle();
         world.cluster.select_id(id);
@@ -204,17 +218,15 @@ impl Component {
             .map(|node| node.eni_ip.clone())
             .collect();
 
-        let Some(account) = world.account() else {
-            return match unknown_cluster_notice(id, &world.cluster) {
-                None => Ok(addresses),
-                Some(notice) => {
-                    Err(self.reject_unsupported(notice + " Nothing was changed.", context))
-                }
-            };
-        };
+        if world.account().is_none()
+            && let Some(notice) = unknown_cluster_notice(id, &world.cluster)
+        {
+            return Err(self.reject_unsupported(notice + " Nothing was changed.", context));
+        }
+        let record = world.account().and_then(Account::selected_record);
 
         // An HSM in an uninitialized cluster isn't in `nodes()` yet, but it already has an IP address.
-        if let Some(record) = account.selected_record() {
+        if let Some(record) = record {
             let unclaimed = record
                 .pending_hsms
                 .iter()
@@ -222,18 +234,20 @@ impl Component {
             addresses.extend(unclaimed.map(|slot| slot.address.clone()));
         }
 
-        // Without `--region`, the tool uses its own instance's Region.
-        let cluster_exists = account.selected_record().is_some_and(|record| {
-            let region = record.placement.region.as_str();
-            let own_region = if record.has_external_client {
-                region
-            } else {
-                REGION
-            };
-            record.cluster.id() == id && matches.get("region").unwrap_or(own_region) == region
-        });
-        if !cluster_exists || addresses.is_empty() {
+        let actual = record
+            .map_or(REGION, |record| &record.placement.region)
+            .to_owned();
+        let wrong_region = region.filter(|region| *region != actual);
+        let exists = world.cluster.id() == id;
+        if !exists || wrong_region.is_some() || addresses.is_empty() {
             context.print_error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
+            if exists && let Some(region) = wrong_region {
+                context.console.notice(format!(
+                    "{} looked in {region}, but the cluster is in {actual}. Use --region {actual}. \
+                     Under sudo, your own default Region doesn't apply.",
+                    self.table.name
+                ));
+            }
             context.report_rejection(self.table.name, "no-hsm");
             return Err(1);
         }

@@ -1,6 +1,7 @@
 //! `openssl rsa` and `openssl pkey`, which convert a key to another format or extract its public
 //! key.
 
+use dojo_base::event::ToolEvent;
 use dojo_base::{
     bytes::to_hex,
     crypto::{KeyFormat, KeyKind},
@@ -88,6 +89,7 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     call.print_stderr("writing RSA key");
     let pem = is_pem(options.get("outform"));
     if is_public || options.has("pubout") {
+        report_public_key(call, is_public);
         return call.write_key(&preamble, key.bytes, KeyFormat::Public { pem });
     }
 
@@ -132,6 +134,7 @@ pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
         return Ok(());
     }
     if is_public || options.has("pubout") {
+        report_public_key(call, is_public);
         return call.write_key("", key.bytes, KeyFormat::Public { pem });
     }
 
@@ -153,4 +156,14 @@ pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
     };
     call.restrict_to_owner(options.get("out"));
     call.write_key("", key.bytes, form)
+}
+
+/// Reports that a public key was derived from a private key, which proves that the key opens.
+fn report_public_key(call: &mut Call, was_public: bool) {
+    if !was_public {
+        let of = call.name.to_owned();
+        call.context
+            .console
+            .report(ToolEvent::PublicKeyShown { of });
+    }
 }

@@ -1,0 +1,152 @@
+//! Assembles runbooks from the files in `static/runbooks/`, which `build.rs` merges.
+
+use std::{collections::BTreeMap, sync::LazyLock};
+
+use dojo_base::saved;
+use serde::Deserialize;
+
+use super::{Entry, Runbook, RunbookPart, RunbookStep, Terminal, Variable, name, secrets};
+use crate::host::Flavour;
+
+const GUIDE_URL: &str = "https://docs.aws.amazon.com/cloudhsm/latest/userguide";
+
+static LIBRARY: LazyLock<Library> = LazyLock::new(|| {
+    saved::read(include_str!(concat!(env!("OUT_DIR"), "/runbooks.json")))
+        .expect("the built-in runbooks should be valid")
+});
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Library {
+    variables: Vec<Variable>,
+    runbooks: BTreeMap<String, Outline>,
+    steps: BTreeMap<String, StepSource>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Outline {
+    warning: Option<String>,
+    prerequisites: Vec<String>,
+    parts: Vec<PartOutline>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct PartOutline {
+    title: Option<String>,
+    steps: Vec<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct StepSource {
+    title: String,
+    guide: Option<String>,
+    irreversible: Option<String>,
+    #[serde(default)]
+    requires: Vec<String>,
+    text: Option<String>,
+    #[serde(default)]
+    run: Vec<Entry>,
+    run_on_windows: Option<Vec<Entry>>,
+    expect: Option<String>,
+    meaning: Option<String>,
+    on_failure: Option<String>,
+}
+
+/// Returns `None` if there's no such runbook, or if it refers to a step that's missing.
+pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runbook> {
+    let outline = LIBRARY.runbooks.get(name(id))?;
+    let mut writer = StepWriter {
+        flavour,
+        numbers: BTreeMap::new(),
+        terminal: Terminal::First,
+        assigned: Vec::new(),
+    };
+    let mut parts = Vec::new();
+    for part in &outline.parts {
+        parts.push(RunbookPart {
+            title: part.title.clone(),
+            steps: part
+                .steps
+                .iter()
+                .map(|id| writer.step(id))
+                .collect::<Option<_>>()?,
+        });
+    }
+    Some(Runbook {
+        id: id.to_owned(),
+        title,
+        warning: outline.warning.clone(),
+        prerequisites: outline.prerequisites.clone(),
+        parts,
+        flavour,
+    })
+}
+
+/// Numbers steps in order, and sets each variable where a terminal first needs it.
+struct StepWriter {
+    flavour: Flavour,
+    numbers: BTreeMap<&'static str, usize>,
+    terminal: Terminal,
+    assigned: Vec<(Terminal, &'static Variable)>,
+}
+
+impl StepWriter {
+    fn step(&mut self, id: &'static str) -> Option<RunbookStep> {
+        let source = LIBRARY.steps.get(id)?;
+        let run = match (&source.run_on_windows, self.flavour) {
+            (Some(run), Flavour::Windows) => run,
+            _ => &source.run,
+        };
+        let requires = source
+            .requires
+            .iter()
+            .map(|id| self.numbers.get(id.as_str()).copied())
+            .collect::<Option<_>>()?;
+        let number = self.numbers.len() + 1;
+        self.numbers.insert(id, number);
+
+        Some(RunbookStep {
+            id: id.to_owned(),
+            number,
+            title: source.title.clone(),
+            text: source.text.clone(),
+            irreversible: source.irreversible.clone(),
+            requires,
+            secrets: secrets::used_in(run),
+            entries: self.with_variables(run),
+            expected: source.expect.clone(),
+            meaning: source.meaning.clone(),
+            on_failure: source.on_failure.clone(),
+            guide: source
+                .guide
+                .as_ref()
+                .map(|page| format!("{GUIDE_URL}/{page}.html")),
+        })
+    }
+
+    fn with_variables(&mut self, run: &[Entry]) -> Vec<Entry> {
+        let mut entries = Vec::new();
+        for entry in run {
+            if let Entry::Switch(terminal) = entry {
+                self.terminal = *terminal;
+            }
+            let command = entry.command().unwrap_or_default();
+            let unset: Vec<_> = LIBRARY
+                .variables
+                .iter()
+                .filter(|variable| variable.is_in(command))
+                .filter(|&variable| !self.assigned.contains(&(self.terminal, variable)))
+                .collect();
+            if !unset.is_empty() {
+                self.assigned
+                    .extend(unset.iter().map(|&variable| (self.terminal, variable)));
+                entries.push(Entry::Variables(unset));
+            }
+            entries.push(entry.clone());
+        }
+        entries
+    }
+}

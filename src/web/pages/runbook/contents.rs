@@ -1,0 +1,61 @@
+//! A runbook's table of contents, which also shows how far the reader has gotten.
+
+use yew::prelude::*;
+
+use super::{Sheet, step::element_id};
+use crate::{
+    runbook::{RunbookPart, RunbookStep},
+    web::browser,
+};
+
+pub(super) fn render(sheet: &Sheet) -> Html {
+    let runbook = &sheet.runbook;
+    html! {
+        <nav class="runbook-contents no-print" aria-label="Contents">
+            <h2>{ "Contents" }</h2>
+            <p class="help">{ progress(runbook.steps(), sheet) }{ " steps checked" }</p>
+            { for runbook.parts.iter().map(|part| part_list(part, sheet)) }
+        </nav>
+    }
+}
+
+fn progress<'a>(steps: impl Iterator<Item = &'a RunbookStep>, sheet: &Sheet) -> String {
+    let marks: Vec<_> = steps.map(|step| sheet.is_checked(&step.id)).collect();
+    format!(
+        "{} of {}",
+        marks.iter().filter(|mark| **mark).count(),
+        marks.len()
+    )
+}
+
+fn part_list(part: &RunbookPart, sheet: &Sheet) -> Html {
+    let list = html! { <ol>{ for part.steps.iter().map(|step| item(step, sheet)) }</ol> };
+    match &part.title {
+        Some(title) => html! {
+            <details>
+                <summary>{ title }{ " " }<small>{ progress(part.steps.iter(), sheet) }</small></summary>
+                { list }
+            </details>
+        },
+        None => list,
+    }
+}
+
+/// Renders a button instead of a link, because the URL's fragment selects the page.
+fn item(step: &RunbookStep, sheet: &Sheet) -> Html {
+    let id = element_id(step);
+    let onclick = move |_| {
+        browser::focus(&id);
+        browser::scroll_into_view(&id);
+    };
+    html! {
+        <li>
+            <button type="button" {onclick}>
+                { format!("{}. {}", step.number, step.title) }
+                if sheet.is_checked(&step.id) {
+                    <span role="img" aria-label="checked">{ " ✓" }</span>
+                }
+            </button>
+        </li>
+    }
+}

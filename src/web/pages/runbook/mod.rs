@@ -1,0 +1,168 @@
+//! A runbook, which the reader can follow on screen, print, or download as Markdown.
+
+mod contents;
+mod sheet;
+mod step;
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use self::sheet::Sheet;
+use super::not_found;
+use crate::{
+    course::{Course, Exercise},
+    runbook::{Entry, NOTICE, Runbook, SIGN_OFF},
+    web::{
+        addresses, browser,
+        elements::{button, group, link_button, marked_up, page, page_header, primary_button},
+        lesson::CopyableCode,
+        storage::RunbookRecord,
+        ui::{Button, Callout, Dialog, Tone, Variant, open_dialog},
+    },
+};
+
+const LEAD: &str = "Every command in order, with a pass condition for each check. The values that \
+    you fill in and the boxes that you check stay in this browser.";
+
+const CLEAR_DIALOG: &str = "clear-runbook";
+
+/// Renders the runbook for the built-in lesson or course `id`.
+pub fn runbook(id: &str) -> Html {
+    match Runbook::find(id) {
+        Some(runbook) => html! { <RunbookPage key={id} runbook={Rc::new(runbook)} /> },
+        None => not_found(&browser::hash()),
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct RunbookPageProps {
+    runbook: Rc<Runbook>,
+}
+
+#[function_component]
+fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
+    let sheet = Sheet::new(Rc::clone(runbook), use_force_update());
+    let prerequisites = runbook.prerequisites.iter().map(|text| {
+        html! { <li>{ sheet.checkbox(text, marked_up(text)) }</li> }
+    });
+    let sign_off = SIGN_OFF.map(|label| {
+        html! { <div class="handwritten"><span>{ label }</span><span class="rule" /></div> }
+    });
+
+    let body = html! {
+        <div class="runbook-layout">
+            { contents::render(&sheet) }
+            <div class="runbook-body">
+                if RunbookRecord::is_unsaved(&runbook.id) {
+                    <div class="runbook-unsaved no-print" role="alert">
+                        <Callout tone={Tone::Danger} title="Your changes aren't being saved.">
+                            <p>{ "Browser storage is full or blocked. To keep them, choose Download Markdown." }</p>
+                        </Callout>
+                    </div>
+                }
+                <Callout tone={Tone::Info}><p>{ NOTICE }</p></Callout>
+                <section>
+                    <h2>{ "Before you start" }</h2>
+                    <p>{ runbook.conventions() }</p>
+                    <ul class="checklist" role="list">{ for prerequisites }</ul>
+                    { all_values(&sheet) }
+                </section>
+                <>{ for runbook.parts.iter().map(|part| step::part_section(part, &sheet)) }</>
+                <section>
+                    <h2>{ "Sign-off" }</h2>
+                    <div class="sign-off">{ for sign_off }</div>
+                </section>
+                { related_runbooks(&runbook.id) }
+            </div>
+        </div>
+    };
+    let warning = html! {
+        if let Some(warning) = &runbook.warning {
+            <Callout tone={Tone::Warning}><p>{ marked_up(warning) }</p></Callout>
+        }
+    };
+    let header = page_header(&format!("Runbook: {}", runbook.title), LEAD);
+    page(
+        "runbook page-wide",
+        vec![header, warning, actions(&sheet), body, clear_dialog(&sheet)],
+    )
+}
+
+fn actions(sheet: &Sheet) -> Html {
+    let id = &sheet.runbook.id;
+    let practice =
+        Course::find(id).map_or_else(|| addresses::lesson_hash(id), addresses::course_hash);
+    let file_name = format!("runbook-{id}.md");
+    let sheet = sheet.clone();
+    let on_download = Callback::from(move |_| {
+        let markdown = sheet
+            .runbook
+            .to_markdown_with(sheet.values(), &|key| sheet.is_checked(key));
+        browser::download(&file_name, &markdown);
+    });
+    let buttons = vec![
+        primary_button("Print", Callback::from(|_| browser::print())),
+        button("Download Markdown", on_download),
+        button(
+            "Clear runbook",
+            Callback::from(|_| open_dialog(CLEAR_DIALOG)),
+        ),
+        link_button(Variant::Quiet, addresses::WORKSHEET, "Password worksheet"),
+        link_button(Variant::Quiet, &practice, "Practice in the lab"),
+    ];
+    group("p", "row", buttons)
+}
+
+fn clear_dialog(sheet: &Sheet) -> Html {
+    let sheet = sheet.clone();
+    let on_clear = move |_| {
+        sheet.update(|record| *record = RunbookRecord::default());
+        browser::close_dialog(CLEAR_DIALOG);
+    };
+    let actions = html! {
+        <>
+            <Button label="Cancel" onclick={|_| browser::close_dialog(CLEAR_DIALOG)} />
+            <Button label="Clear" variant={Variant::Primary} onclick={on_clear} />
+        </>
+    };
+    html! {
+        <Dialog id={CLEAR_DIALOG} title="Clear this runbook?" {actions}>
+            <p>{ "This removes your values and check marks. To keep a record, download or print the runbook first." }</p>
+        </Dialog>
+    }
+}
+
+/// Renders one block that sets every value that's filled in, for resuming in a new shell.
+fn all_values(sheet: &Sheet) -> Option<Html> {
+    let mut variables = sheet.runbook.variables();
+    variables.retain(|variable| !sheet.value(variable).trim().is_empty());
+    let code = sheet
+        .code(&Entry::Variables(variables))
+        .filter(|code| !code.is_empty())?;
+    Some(html! {
+        <details class="no-print">
+            <summary>{ "Set your values in a new shell" }</summary>
+            <CopyableCode {code} />
+        </details>
+    })
+}
+
+fn related_runbooks(id: &str) -> Option<Html> {
+    let related: &[&str] = match id {
+        "build-a-cluster" => &["back-up-and-restore", "tear-down"],
+        "activate-linux" => &["activate-cloudhsm-cli-linux"],
+        "activate-windows" => &["activate-cloudhsm-cli-windows"],
+        _ => return None,
+    };
+    let links = related.iter().filter_map(|id| {
+        let title = Exercise::find(id)?.title();
+        Some(html! { <li><a href={addresses::runbook_hash(id)}>{ title }</a></li> })
+    });
+    Some(html! {
+        <section class="no-print">
+            <h2>{ "Related runbooks" }</h2>
+            <ul>{ for links }</ul>
+        </section>
+    })
+}

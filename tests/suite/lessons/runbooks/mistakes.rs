@@ -1,0 +1,399 @@
+//! The mistakes that the runbooks' checks exist to catch. Every step that has a pass condition needs
+//! at least one, in each runbook that includes it.
+
+use self::Mistake::{Before, HsmDown, Hurry, Skip, Typo};
+
+#[derive(Clone, Copy, Debug)]
+pub enum Mistake {
+    /// The step is left out.
+    Skip,
+    /// The step is left out, and the reader doesn't wait for anything afterward.
+    Hurry,
+    /// The reader types the second text instead of the first.
+    Typo(&'static str, &'static str),
+    /// Someone enters these lines before the step.
+    Before(&'static str),
+    /// An HSM stops responding before the step.
+    HsmDown,
+}
+
+/// Each entry is `(the check that must fail, the step that goes wrong, what goes wrong)`.
+pub const MISTAKES: &[(&str, &str, Mistake)] = &[
+    (
+        "check-account",
+        "check-account",
+        Typo("ACCOUNT_ID='", "ACCOUNT_ID='9"),
+    ),
+    (
+        "check-quota",
+        "check-quota",
+        Before(
+            "for i in 1 2 3 4; do aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode \
+             FIPS --subnet-ids subnet-fd54af9b > /dev/null; done",
+        ),
+    ),
+    (
+        "check-subnets",
+        "check-subnets",
+        Typo("subnet-fd54af9b", "subnet-0e358c43"),
+    ),
+    (
+        "check-subnets",
+        "check-subnets",
+        Typo("subnet-fd54af9b", "subnet-49a1bc00"),
+    ),
+    (
+        "wait-for-cluster",
+        "wait-for-cluster",
+        Before(
+            "sleep 900; aws cloudhsmv2 delete-cluster --output text --cluster-id $(aws \
+             cloudhsmv2 describe-clusters --output text --query Clusters[0].ClusterId)",
+        ),
+    ),
+    (
+        "check-cluster",
+        "create-cluster",
+        Typo("\"$MODE\"", "NON_FIPS"),
+    ),
+    ("check-cluster", "create-cluster", Typo("\"$SUBNET_3\"", "")),
+    ("wait-for-first-hsm", "create-first-hsm", Skip),
+    (
+        "verify-aws-chain",
+        "verify-aws-chain",
+        Before(
+            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj \
+             /CN=Other -days 3652 -keyout other.key -out hsm.crt",
+        ),
+    ),
+    (
+        "verify-maker-chain",
+        "verify-maker-chain",
+        Typo("mrvl-rsa-LS2-AR-v1", "liquid_security_certificate"),
+    ),
+    (
+        "compare-keys",
+        "compare-keys",
+        Before(
+            "openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj \
+             /CN=Other -keyout other.key -out cluster.csr",
+        ),
+    ),
+    (
+        "compare-keys",
+        "compare-keys",
+        Before(": > hsm.crt; : > cluster.csr"),
+    ),
+    (
+        "check-no-ca",
+        "check-no-ca",
+        Before(
+            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -aes256 -pass \
+             pass:Own-Passphrase -out customerCA.key",
+        ),
+    ),
+    (
+        "check-lifetimes",
+        "create-ca-certificate",
+        Typo("3652", "1800"),
+    ),
+    ("check-lifetimes", "sign-csr", Typo("3652", "30")),
+    (
+        "check-csr",
+        "check-csr",
+        Before(
+            "aws cloudhsmv2 delete-hsm --cluster-id $CLUSTER_ID --hsm-id $(aws cloudhsmv2 \
+             describe-clusters --output text --query Clusters[0].Hsms[0].HsmId); sleep 900; aws \
+             cloudhsmv2 create-hsm --cluster-id $CLUSTER_ID --availability-zone $ZONE_1; sleep \
+             900",
+        ),
+    ),
+    ("wait-for-initialization", "initialize", Skip),
+    ("test-ca-copy", "copy-ca", Typo("{key,crt}", "crt")),
+    (
+        "test-ca-copy",
+        "copy-ca",
+        Before(
+            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -aes256 -pass \
+             pass:Own-Passphrase -out customerCA.key",
+        ),
+    ),
+    (
+        "test-ca-copy",
+        "copy-ca",
+        Before(
+            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj \
+             /CN=Other -days 3652 -keyout customerCA.key -out customerCA.crt",
+        ),
+    ),
+    (
+        "test-ca-copy",
+        "test-ca-copy",
+        Typo("Own-Passphrase", "Own-Passphrose"),
+    ),
+    (
+        "check-ca-key",
+        "check-ca-key",
+        Before(
+            "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10\nopenssl genpkey -algorithm EC \
+             -pkeyopt ec_paramgen_curve:P-256 -aes256 -pass pass:Own-Passphrase -out \
+             customerCA.key",
+        ),
+    ),
+    ("install-cli", "install-cli", Typo("wget ", "echo ")),
+    ("test-network", "attach-group", Skip),
+    ("start-cli", "install-trust-anchor", Skip),
+    ("start-cli", "start-cli", HsmDown),
+    (
+        "check-unactivated",
+        "check-unactivated",
+        Before("cluster activate --password Someone-Else1"),
+    ),
+    ("activate", "activate", Typo("Kiyomizu7", "short")),
+    ("test-admin", "activate", Typo("Kiyomizu7", "Kiyomizu8")),
+    (
+        "test-deputy",
+        "create-deputy",
+        Typo("Second-Passw0rd", "Second-Password"),
+    ),
+    (
+        "test-deputy",
+        "create-deputy",
+        Typo("--role admin", "--role crypto-user"),
+    ),
+    ("start-cmu", "start-cmu", HsmDown),
+    (
+        "check-preco",
+        "check-preco",
+        Before("loginHSM PRECO admin password\nchangePswd PRECO admin Someone-Else1\ny"),
+    ),
+    (
+        "log-in-preco",
+        "log-in-preco",
+        Before(
+            "loginHSM PRECO admin password\nchangePswd PRECO admin \
+             Someone-Else1\ny\nlogoutHSM",
+        ),
+    ),
+    ("check-officer", "change-password", Skip),
+    (
+        "test-officer",
+        "change-password",
+        Typo("Kiyomizu7", "Kiyomizu8"),
+    ),
+    (
+        "test-second-officer",
+        "create-officer",
+        Typo("Second-Passw0rd", "Second-Password"),
+    ),
+    (
+        "wait-for-second-hsm",
+        "create-second-hsm",
+        Typo("\"$ZONE_2\"", "\"$ZONE_1\""),
+    ),
+    ("create-test-key", "create-test-key", HsmDown),
+    ("wait-for-third-hsm", "create-third-hsm", Skip),
+    (
+        "wait-for-third-hsm",
+        "create-third-hsm",
+        Typo("\"$ZONE_3\"", "\"$ZONE_1\""),
+    ),
+    (
+        "check-client",
+        "configure-every-hsm",
+        Typo("--region \"$AWS_REGION\"", " "),
+    ),
+    ("check-client", "configure-for-production", Skip),
+    (
+        "check-availability",
+        "check-availability",
+        Before("sudo /opt/cloudhsm/bin/configure-cli --disable-key-availability-check"),
+    ),
+    ("check-connection", "check-connection", HsmDown),
+    (
+        "check-users",
+        "wait-for-third-hsm",
+        Before(
+            "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Kiyomizu7 /opt/cloudhsm/bin/cloudhsm-cli \
+             user create --username late --role crypto-user --password Late-Passw0rd",
+        ),
+    ),
+    (
+        "check-admins",
+        "check-admins",
+        Before(
+            "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Kiyomizu7 /opt/cloudhsm/bin/cloudhsm-cli \
+             user delete --username deputy --role admin",
+        ),
+    ),
+    (
+        "check-admins",
+        "check-admins",
+        Before(
+            "for i in $(seq 18); do CLOUDHSM_ROLE=admin CLOUDHSM_PIN=deputy:wrong-one \
+             /opt/cloudhsm/bin/cloudhsm-cli user delete --username nobody --role admin; done",
+        ),
+    ),
+    (
+        "sign-with-test-key",
+        "sign-with-test-key",
+        Before(
+            "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=restore_test:Daitokuji2 \
+             /opt/cloudhsm/bin/cloudhsm-cli key delete --filter attr.label=restore-test",
+        ),
+    ),
+    (
+        "sign-with-test-key",
+        "configure-for-test",
+        Typo("--disable-key-availability-check", ""),
+    ),
+    (
+        "check-rules",
+        "check-rules",
+        Before(
+            "aws ec2 authorize-security-group-ingress --group-id $CLUSTER_GROUP --protocol tcp \
+             --port 2223-2225 --output text --cidr 0.0.0.0/0",
+        ),
+    ),
+    (
+        "check-rules",
+        "check-rules",
+        Before(
+            "aws ec2 authorize-security-group-ingress --group-id $CLUSTER_GROUP --protocol tcp \
+             --port 2223-2225 --output text --source-group sg-1a7d3e58",
+        ),
+    ),
+    (
+        "check-installed-certificates",
+        "create-ca-certificate",
+        Typo("3652", "400"),
+    ),
+    (
+        "check-installed-certificates",
+        "sign-csr",
+        Typo("3652", "400"),
+    ),
+    (
+        "check-private-keys",
+        "delete-ca-key",
+        Typo("rm customerCA.key", "sudo mv customerCA.key /root/notes"),
+    ),
+    (
+        "check-private-keys",
+        "check-private-keys",
+        Typo("sudo ", ""),
+    ),
+    (
+        "check-retention",
+        "check-retention",
+        Before(
+            "aws cloudhsmv2 modify-cluster --cluster-id $CLUSTER_ID --backup-retention-policy \
+             Type=DAYS,Value=7 > /dev/null",
+        ),
+    ),
+    (
+        "check-recent-backup",
+        "check-recent-backup",
+        Before("sleep 100000"),
+    ),
+    (
+        "check-recent-backup",
+        "check-recent-backup",
+        Before(
+            "for id in $(aws cloudhsmv2 describe-backups --output text --query \
+             Backups[].BackupId); do aws cloudhsmv2 delete-backup --backup-id $id > /dev/null; \
+             done",
+        ),
+    ),
+    ("wait-for-copy", "copy-backup", Skip),
+    (
+        "wait-for-test-cluster",
+        "create-test-cluster",
+        Typo("--source-backup-id \"$BACKUP_ID\"", ""),
+    ),
+    ("wait-for-test-cluster", "create-test-cluster", Skip),
+    (
+        "wait-for-test-hsm",
+        "create-test-hsm",
+        Typo("$TEST_CLUSTER_ID", "$CLUSTER_ID"),
+    ),
+    (
+        "check-test-client",
+        "configure-for-test",
+        Typo("--region \"$AWS_REGION\"", ""),
+    ),
+    (
+        "check-test-client",
+        "configure-for-test",
+        Before("TEST_CLUSTER_ID=$CLUSTER_ID"),
+    ),
+    (
+        "test-restored-admin",
+        "test-restored-admin",
+        Before(
+            "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Kiyomizu7 /opt/cloudhsm/bin/cloudhsm-cli \
+             user change-password --username admin --role admin --password Older-Passw0rd",
+        ),
+    ),
+    (
+        "check-test-cluster",
+        "check-test-cluster",
+        Before("TEST_CLUSTER_ID=$CLUSTER_ID"),
+    ),
+    ("wait-for-empty-test-cluster", "delete-test-hsm", Skip),
+    ("wait-for-test-deletion", "delete-test-cluster", Skip),
+    (
+        "check-source-backup",
+        "check-source-backup",
+        Before("aws cloudhsmv2 delete-backup --backup-id $BACKUP_ID > /dev/null"),
+    ),
+    (
+        "check-test-backup",
+        "check-test-backup",
+        Typo("TEST_BACKUP_ID=", "TEST_BACKUP_ID=$BACKUP_ID # "),
+    ),
+    ("check-no-test-backups", "delete-test-backup", Skip),
+    (
+        "check-production",
+        "check-production",
+        Before(
+            "aws cloudhsmv2 delete-hsm --cluster-id $CLUSTER_ID --hsm-id $(aws cloudhsmv2 \
+             describe-clusters --output text --query Clusters[0].Hsms[0].HsmId); sleep 900",
+        ),
+    ),
+    (
+        "check-target",
+        "check-target",
+        Typo("HSM_IP='10.0", "HSM_IP='10.9"),
+    ),
+    (
+        "check-key-stores",
+        "check-key-stores",
+        Before(
+            "aws kms create-custom-key-store --custom-key-store-name payments \
+             --cloud-hsm-cluster-id $CLUSTER_ID --key-store-password Kms-Passw0rd \
+             --trust-anchor-certificate file://customerCA.crt",
+        ),
+    ),
+    (
+        "check-newest-backup",
+        "check-newest-backup",
+        Typo(
+            "BACKUP_ID=",
+            "BACKUP_ID=$(aws cloudhsmv2 describe-backups --sort-ascending --output text \
+             --query Backups[0].BackupId) # ",
+        ),
+    ),
+    (
+        "wait-for-empty-cluster",
+        "delete-hsms",
+        Typo("Hsms[]", "Hsms[0]"),
+    ),
+    ("wait-for-final-backup", "delete-hsms", Skip),
+    ("wait-for-final-backup", "wait-for-empty-cluster", Hurry),
+    (
+        "check-final-backup",
+        "protect-backup",
+        Typo("$FINAL_BACKUP_ID", "$BACKUP_ID"),
+    ),
+    ("wait-for-deletion", "delete-cluster", Skip),
+];

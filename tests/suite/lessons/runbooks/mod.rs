@@ -1,0 +1,221 @@
+//! Follows each runbook in the simulated shell, both correctly and with one thing wrong.
+
+mod mistakes;
+mod text;
+
+use hsm_dojo::{
+    cloud::Fault,
+    course,
+    lab::{Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
+    review::{self, Review, ReviewCheck, ReviewStatus},
+    runbook::{self, Runbook, RunbookStep},
+};
+
+use self::mistakes::{MISTAKES, Mistake};
+use crate::support::{
+    Terminal,
+    runbook::{Reader, Terminals},
+};
+
+const BUILD: &str = "build-a-cluster";
+
+#[derive(Clone)]
+struct LabTerminals {
+    lab: Lab,
+    current: TerminalId,
+    second: Option<TerminalId>,
+}
+
+impl Terminals for LabTerminals {
+    fn enter(&mut self, line: &str) -> String {
+        let mut output = String::new();
+        let mut next = Some((self.lab.world().clock, Input::Line(line.to_owned())));
+        while let Some((at, input)) = next.take() {
+            for effect in self.lab.apply(at, self.current, input) {
+                match effect {
+                    Effect::Print(text) => output += &text.plain(),
+                    Effect::Prompt(prompt) => output += &prompt.text,
+                    Effect::NotSimulated(notice) => panic!("{line}: {notice}"),
+                    Effect::WakeAt(at) => next = Some((at, Input::Tick)),
+                    _ => {}
+                }
+            }
+        }
+        output
+    }
+
+    fn switch(&mut self, terminal: runbook::Terminal) {
+        self.current = match terminal {
+            runbook::Terminal::First => FIRST_TERMINAL,
+            _ => *self.second.get_or_insert_with(|| self.lab.open_shell()),
+        };
+    }
+}
+
+fn all_runbooks() -> Vec<Runbook> {
+    let lessons = course::lessons().into_iter().map(|lesson| lesson.id);
+    lessons
+        .chain(course::COURSES.iter().map(|course| course.id.to_owned()))
+        .filter(|id| Runbook::exists(id))
+        .map(|id| Runbook::find(&id).unwrap())
+        .collect()
+}
+
+/// Returns a reader who has the runbook's prerequisites and is on their local computer.
+fn new_reader(runbook: &Runbook) -> Reader<LabTerminals> {
+    let is_build = runbook.id == BUILD;
+    let mut terminal = Terminal::lesson(if is_build {
+        "plan-cluster"
+    } else {
+        &runbook.id
+    });
+    if is_build {
+        terminal.play(&[
+            "^connect",
+            "for zip in roots/*; do unzip $zip; done",
+            "exit",
+        ]);
+    }
+    // A terminal that's opened before connecting stays on the local computer.
+    let second = is_build.then(|| terminal.lab.open_shell());
+    let terminals = LabTerminals {
+        lab: terminal.lab,
+        current: FIRST_TERMINAL,
+        second,
+    };
+    let mut reader = Reader::new(terminals, runbook.flavour);
+    if runbook.id.starts_with("activate") {
+        reader.values.insert("HSM_IP".into(), "10.0.1.12".into());
+    }
+    reader
+}
+
+/// Makes `mistake` in the first of `steps`, and returns the result of the last one.
+fn perform_with(
+    mistake: Mistake,
+    mut reader: Reader<LabTerminals>,
+    steps: &[&RunbookStep],
+) -> Result<String, String> {
+    let mut steps = steps.iter();
+    match mistake {
+        Mistake::Skip | Mistake::Hurry => {
+            // Later steps still need the skipped step's variables.
+            let mut skipped = (*steps.next().unwrap()).clone();
+            skipped
+                .entries
+                .retain(|entry| matches!(entry, runbook::Entry::Variables(_)));
+            _ = reader.perform(&skipped);
+            if matches!(mistake, Mistake::Hurry) {
+                reader.polls = 1;
+            }
+        }
+        Mistake::Typo(from, to) => reader.typo = Some((from, to)),
+        Mistake::Before(lines) => _ = reader.type_lines(lines),
+        Mistake::HsmDown => {
+            let lab = &mut reader.terminals.lab;
+            let cluster = lab.world().cluster.all().next().unwrap();
+            let address = cluster.nodes().last().unwrap().eni_ip.clone();
+            let input = Input::Fault {
+                address,
+                change: NodeChange::Faults(vec![Fault::Unreachable]),
+            };
+            lab.apply(lab.world().clock, FIRST_TERMINAL, input);
+        }
+    }
+    let mut result = Ok(String::new());
+    for step in steps {
+        result = reader.perform(step);
+        reader.typo = None;
+    }
+    result
+}
+
+/// Checks that every step passes, and that each step with a pass condition fails after each of its
+/// mistakes. Returns the lab at the end.
+fn follow(runbook: &Runbook) -> Lab {
+    let steps: Vec<_> = runbook.steps().collect();
+    let mut reader = new_reader(runbook);
+    let mut snapshots = Vec::new();
+    let mut problems = Vec::new();
+    for (index, step) in steps.iter().enumerate() {
+        let name = format!("{}/{}", runbook.id, step.id);
+        snapshots.push(reader.clone());
+        let output = reader
+            .perform(step)
+            .unwrap_or_else(|output| panic!("{name}: {output}"));
+        assert!(!output.contains("error occurred"), "{name}: {output}");
+        if step.expected.is_none() {
+            continue;
+        }
+
+        let mut cases: Vec<_> = MISTAKES
+            .iter()
+            .filter(|(check, ..)| *check == step.id)
+            .filter_map(|(_, at, mistake)| {
+                Some((steps.iter().position(|step| step.id == *at)?, *mistake))
+            })
+            .collect();
+        assert!(!cases.is_empty(), "{name} needs an entry in mistakes.rs");
+        let mut commands = step
+            .entries
+            .iter()
+            .filter_map(|entry| entry.code(runbook.flavour));
+        if commands.any(|command| command.contains("aws ")) {
+            // A check must not pass just because AWS didn't answer.
+            cases.push((index, Mistake::Typo("aws ", "false ")));
+        }
+        for (start, mistake) in cases {
+            if let Ok(output) =
+                perform_with(mistake, snapshots[start].clone(), &steps[start..=index])
+            {
+                problems.push(format!("{name} passed after {mistake:?}: {output}"));
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    reader.terminals.lab
+}
+
+#[test]
+fn build_runbook_ends_with_a_cluster_that_survives_a_failure() {
+    let lab = follow(&Runbook::find(BUILD).unwrap());
+    for (check, finding) in Review::of(lab.world()).findings {
+        let expected = match check {
+            ReviewCheck::AdminQuorum | ReviewCheck::MutualTls => ReviewStatus::Warning,
+            ReviewCheck::Approvers => ReviewStatus::NotApplicable,
+            _ => ReviewStatus::Passed,
+        };
+        assert_eq!(finding.status, expected, "{check}: {finding:?}");
+    }
+}
+
+#[test]
+fn other_runbooks_do_their_jobs() {
+    for runbook in all_runbooks().iter().filter(|runbook| runbook.id != BUILD) {
+        let lab = follow(runbook);
+        let status = |check| review::run(check, lab.world()).status;
+        match runbook.id.as_str() {
+            "tear-down" => assert_eq!(status(ReviewCheck::Activated), ReviewStatus::MustFix),
+            "back-up-and-restore" => {
+                assert_eq!(status(ReviewCheck::SurvivesFailure), ReviewStatus::Passed);
+                assert!(lab.progress().unwrap().done().contains("use-key"));
+            }
+            id => {
+                assert!(lab.is_complete(), "{id}");
+                assert_eq!(status(ReviewCheck::DistinctPasswords), ReviewStatus::Passed);
+            }
+        }
+    }
+}
+
+#[test]
+fn every_mistake_applies_to_a_runbook() {
+    let runbooks = all_runbooks();
+    for (check, at, _) in MISTAKES {
+        let applies = |runbook: &Runbook| {
+            let mut steps = runbook.steps().skip_while(|step| step.id != *at);
+            steps.any(|step| step.id == *check && step.expected.is_some())
+        };
+        assert!(runbooks.iter().any(applies), "{check} after {at}");
+    }
+}

@@ -1,0 +1,133 @@
+//! Tests what the runbooks say, and how they quote a reader's values.
+
+use std::collections::BTreeSet;
+
+use hsm_dojo::{
+    host::Flavour,
+    runbook::{Runbook, Values},
+};
+
+use super::{BUILD, all_runbooks, new_reader};
+
+#[test]
+fn only_the_documented_procedures_have_runbooks() {
+    assert_eq!(all_runbooks().len(), 7);
+    for id in ["users", "work-with-keys", "activate", "tear-down-windows"] {
+        assert_eq!(Runbook::find(id), None, "{id}");
+    }
+}
+
+#[test]
+fn checks_state_their_conditions_and_destructive_steps_follow_their_safeguards() {
+    let destructive =
+        regex_lite::Regex::new(r"(?m)^rm |delete-|initialize-cluster|cluster activate|changePswd")
+            .unwrap();
+    let verification = regex_lite::Regex::new("^(Check|Confirm|Prove|Test|Verify|Wait)").unwrap();
+    for runbook in all_runbooks() {
+        let mut ids = BTreeSet::new();
+        for step in runbook.steps() {
+            let id = &step.id;
+            assert!(ids.insert(id), "{id} appears twice");
+            let code: Vec<_> = step
+                .entries
+                .iter()
+                .filter_map(|entry| entry.code(runbook.flavour))
+                .collect();
+            let code = code.join("\n");
+            if code.is_empty() {
+                assert!(step.text.is_some(), "{id}");
+                continue;
+            }
+            assert!(step.on_failure.is_some(), "{id}");
+            assert!(
+                code.matches("PASS").count() <= 1,
+                "one verdict could hide another in {id}"
+            );
+            if verification.is_match(&step.title)
+                || code.contains("PASS")
+                || step.expected.is_some()
+            {
+                assert!(step.pass_condition().is_some(), "{id}");
+            }
+            if destructive.is_match(&code) {
+                assert!(
+                    step.irreversible.is_some() && step.requires.len() >= 2,
+                    "{id}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn runbooks_contain_no_passwords_or_made_up_ids() {
+    let made_up = regex_lite::Regex::new(
+        r"Kiyomizu|Ginkakuji|Nanzenji|Daitokuji|us-west-2|10\.0\.\d|cloudhsm-client\.pem|server1|(cluster|hsm|sg|subnet|backup|i)-\w*\d",
+    )
+    .unwrap();
+    for runbook in all_runbooks() {
+        let markdown = runbook.to_markdown();
+        assert_eq!(made_up.find(&markdown), None, "{}", runbook.id);
+        for variable in runbook.variables() {
+            assert!(!variable.name.contains("PASS") && !variable.name.contains("PIN"));
+        }
+    }
+}
+
+#[test]
+fn markdown_has_the_warnings_values_and_check_marks() {
+    let runbook = Runbook::find("activate-linux").unwrap();
+    let values = Values::from([("CLIENT_IP".into(), "192.0.2.7".into())]);
+    let markdown = runbook.to_markdown_with(&values, &|key| key == "connect");
+    for expected in [
+        "# Runbook: Activate a cluster from Linux\n",
+        "> **Warning:** New AWS clusters need CloudHSM CLI",
+        "SSH_KEY_FILE=\"<path to the instance's private key>\"\nCLIENT_IP='192.0.2.7'\n",
+        "- [x] Done\n\n## 2. Start CMU",
+        "## 6. Change the password\n\n> **You can't undo this step.** No one can",
+        "Continue only if steps 3 and 4 succeeded.",
+        "```\nchangePswd PRECO admin <AdminPassword>\n```",
+        "**Passes if:** The output shows `1 CO admin`.",
+        "(https://docs.aws.amazon.com/cloudhsm/latest/userguide/cloudhsm_mgmt_util.html)",
+        "- Witnessed by: ___",
+    ] {
+        assert!(markdown.contains(expected), "{expected} in {markdown}");
+    }
+    assert_eq!(
+        markdown.matches("- [ ] Done").count(),
+        runbook.steps().count() - 1
+    );
+    let windows = Runbook::find("activate-cloudhsm-cli-windows").unwrap();
+    assert!(
+        windows
+            .to_markdown()
+            .contains("Command Prompt, not PowerShell")
+    );
+}
+
+#[test]
+fn values_stay_text() {
+    let runbook = Runbook::find(BUILD).unwrap();
+    let variable = runbook.variables()[0];
+    let mut reader = new_reader(&runbook);
+    for value in [
+        "it's",
+        "$(id) `id` !! *",
+        "a\"; id; \"",
+        "'; id; '",
+        "back\\",
+        "```",
+        "é ~/x",
+    ] {
+        reader.type_lines(&variable.assign(value, Flavour::Linux).unwrap());
+        let output = reader.type_lines("printf '%s\\n' \"$SSH_KEY_FILE\"");
+        assert_eq!(output.lines().next(), Some(value));
+        assert!(variable.assign(value, Flavour::Windows).is_err(), "{value}");
+    }
+    for value in ["a\nid", "a\tb", "a\u{202e}b", &"x".repeat(501)] {
+        assert!(variable.assign(value, Flavour::Linux).is_err(), "{value}");
+    }
+    for value in ["a&calc", "%PATH%", "a|b", "a>b"] {
+        assert!(variable.assign(value, Flavour::Windows).is_err(), "{value}");
+    }
+}

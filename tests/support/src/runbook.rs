@@ -1,0 +1,156 @@
+//! Follows a runbook as its reader would, in either the simulated shell or a real one.
+
+use hsm_dojo::{
+    host::Flavour,
+    runbook::{Entry, RunbookStep, Terminal, Values},
+};
+
+/// What the reader enters for each password placeholder. Lessons that start with an active cluster
+/// already have the admin's and the test user's passwords.
+const PASSWORDS: [(&str, &str); 4] = [
+    ("<AdminPassword>", "Kiyomizu7"),
+    ("<SecondAdminPassword>", "Second-Passw0rd"),
+    ("<TestUserPassword>", "Daitokuji2"),
+    ("<CaPassphrase>", "Own-Passphrase"),
+];
+
+/// The terminals that a [`Reader`] types in.
+pub trait Terminals {
+    /// Enters a line and returns the output and the next prompt, without the line's echo.
+    fn enter(&mut self, line: &str) -> String;
+
+    fn switch(&mut self, terminal: Terminal);
+}
+
+#[derive(Clone)]
+pub struct Reader<T> {
+    pub terminals: T,
+    pub values: Values,
+    /// How many times to run a command that the runbook says to repeat.
+    pub polls: usize,
+    /// Text to replace in everything that the reader types, and its replacement.
+    pub typo: Option<(&'static str, &'static str)>,
+    flavour: Flavour,
+}
+
+impl<T: Terminals> Reader<T> {
+    pub fn new(terminals: T, flavour: Flavour) -> Self {
+        let client = match flavour {
+            Flavour::Linux => "10.0.0.10",
+            Flavour::Windows => "10.0.0.11",
+        };
+        let values = [
+            ("SSH_KEY_FILE", "~/cloudhsm-client.pem"),
+            ("CLIENT_IP", client),
+            ("AWS_REGION", "us-west-2"),
+            ("OTHER_REGION", "us-east-2"),
+            ("MODE", "FIPS"),
+            ("INSTANCE_ID", "i-0c5d9e2a7b1f4836d"),
+            ("HSM_COUNT", "3"),
+            ("AWS_ROOT_FILE", "AWS_CloudHSM_Root-G1.crt"),
+            ("MAKER_ROOT_FILE", "mrvl-rsa-LS2-AR-v1.crt"),
+            ("CA_SUBJECT", "/O=O'Brien & Sons/CN=$HSM CA"),
+            ("CA_DIRECTORY", "offline CA"),
+        ];
+        Self {
+            terminals,
+            values: values
+                .map(|(name, value)| (name.into(), value.into()))
+                .into(),
+            polls: 8,
+            typo: None,
+            flavour,
+        }
+    }
+
+    /// Performs a step, and returns its output as `Ok` only if that has the expected text.
+    pub fn perform(&mut self, step: &RunbookStep) -> Result<String, String> {
+        let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let expected = step.expected.as_deref().unwrap_or_default();
+        let passes = |output: &str| words(output).contains(expected);
+
+        let mut output = String::new();
+        for entry in &step.entries {
+            let repeats = if matches!(entry, Entry::Poll(_)) {
+                self.polls
+            } else {
+                1
+            };
+            for _ in 0..repeats {
+                output += &self.follow(entry);
+                if passes(&output) {
+                    break;
+                }
+            }
+        }
+        if passes(&output) {
+            Ok(output)
+        } else {
+            Err(output)
+        }
+    }
+
+    fn follow(&mut self, entry: &Entry) -> String {
+        match entry {
+            Entry::Switch(terminal) => self.terminals.switch(*terminal),
+            Entry::Answers(answers) => return self.type_lines(&answers.join("\n")),
+            Entry::Variables(variables) => {
+                for variable in variables {
+                    self.look_up(&variable.name);
+                }
+            }
+            Entry::Command(_) | Entry::Poll(_) => {}
+        }
+        self.type_lines(
+            &entry
+                .code_with(&self.values, self.flavour)
+                .unwrap_or_default(),
+        )
+    }
+
+    pub fn type_lines(&mut self, text: &str) -> String {
+        let mut text = text.to_owned();
+        for (from, to) in PASSWORDS.into_iter().chain(self.typo) {
+            text = text.replace(from, to);
+        }
+        text.lines()
+            .map(|line| self.terminals.enter(line))
+            .collect()
+    }
+
+    /// Asks AWS for a value that the reader would copy from an earlier step's output.
+    fn look_up(&mut self, name: &str) {
+        const CLUSTERS: &str = "cloudhsmv2 describe-clusters";
+        if self.values.contains_key(name) {
+            return;
+        }
+        // Use the zones in the opposite order from the lessons.
+        let subnet = |number: &str, field: &str| {
+            let query = format!("Subnets[?!MapPublicIpOnLaunch] | [-{number}].{field}");
+            ("ec2 describe-subnets", query)
+        };
+        let (command, query) = match name.rsplit_once('_').unwrap() {
+            ("SUBNET", number) => subnet(number, "SubnetId"),
+            ("ZONE", number) => subnet(number, "AvailabilityZone"),
+            ("ACCOUNT", "ID") => ("sts get-caller-identity", "Account".into()),
+            ("CLUSTER", "ID") => (CLUSTERS, "Clusters[0].ClusterId".into()),
+            ("CLUSTER", "GROUP") => (CLUSTERS, "Clusters[0].SecurityGroup".into()),
+            ("HSM", "IP") => (CLUSTERS, "Clusters[0].Hsms[0].EniIp".into()),
+            ("TEST_CLUSTER", "ID") => (CLUSTERS, "Clusters[-1].ClusterId".into()),
+            ("TEST_CLUSTER", "GROUP") => (CLUSTERS, "Clusters[-1].SecurityGroup".into()),
+            ("BACKUP", "ID") => (
+                "cloudhsmv2 describe-backups --sort-ascending --filters clusterIds=$CLUSTER_ID",
+                "Backups[-1].BackupId".into(),
+            ),
+            ("FINAL_BACKUP" | "TEST_BACKUP", "ID") => (
+                "cloudhsmv2 describe-backups --sort-ascending",
+                "Backups[-1].BackupId".into(),
+            ),
+            _ => panic!("no value for {name}"),
+        };
+        let line = format!("aws {command} --output text --query '{query}' 2>/dev/null");
+        let output = self.terminals.enter(&line);
+        let value = output.split_whitespace().next().unwrap();
+        self.values.insert(name.into(), value.into());
+    }
+}
