@@ -94,6 +94,12 @@ pub enum Milestone {
     SeveralTestBackups,
     /// The home directory on the local computer has `customerCA.key` and `customerCA.crt`.
     CaCopyInPlace,
+    /// The local computer has an encrypted private key.
+    CaKeyKept,
+    /// The local computer has a certificate in a `.crt` file.
+    CaCertificateCopied,
+    /// One of the original cluster's backups is pending deletion.
+    OriginalBackupDeleted,
 }
 
 impl Milestone {
@@ -173,6 +179,9 @@ impl Milestone {
             Self::SeveralTestBackups => {
                 "Your AWS account has at most one backup of a test cluster."
             }
+            Self::CaCertificateCopied => "Your local computer doesn't have your CA certificate.",
+            Self::CaKeyKept => "Your local computer doesn't have an encrypted copy of your CA key.",
+            Self::OriginalBackupDeleted => "None of the cluster's backups is pending deletion.",
             Self::CaCopyInPlace => {
                 "The CA files aren't in your home directory on your local computer."
             }

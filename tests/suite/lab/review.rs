@@ -616,3 +616,14 @@ fn mutual_tls_is_skipped_where_it_is_not_supported() {
         assert!(finding.title.contains(reason), "{finding:?}");
     }
 }
+
+#[test]
+fn cluster_that_will_reject_operations_does_not_pass_the_failure_test() {
+    let mut world = build(&ClusterPlan::SAFE.commands()).lab.world().clone();
+    let address = world.cluster.nodes()[0].eni_ip.clone();
+    world
+        .cluster
+        .set_fault(&address, Fault::parse("fails 99 user-exists").unwrap());
+    let finding = review::run(ReviewCheck::SurvivesFailure, &world);
+    assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
+}

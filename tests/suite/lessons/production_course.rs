@@ -75,6 +75,11 @@ const VIOLATIONS: [&[(&str, &str, &str)]; 8] = [
             "mv customerCA.key /tmp/old",
             "private key",
         ),
+        (
+            "diff key.pub certificate.pub",
+            "rm *CA.key",
+            "encrypted copy",
+        ),
         ("-pubout > key.pub", "> key.pub", "private key"),
     ],
     &[(

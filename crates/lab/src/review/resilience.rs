@@ -69,7 +69,11 @@ pub(super) fn survives_failure(world: &World) -> Finding {
 pub(super) fn assumption(world: &World) -> Option<&'static str> {
     let clients = Clients::of(world);
     let mut nodes = world.cluster.nodes().iter();
-    if clients.unreadable.is_some() {
+    if nodes.clone().any(|node| node.faults().has_scheduled()) {
+        Some(
+            "There are enough HSMs to survive a failure, but an HSM's scheduled fault wasn't tested",
+        )
+    } else if clients.unreadable.is_some() {
         Some(
             "There are enough HSMs to survive a failure, but a client's configuration is unreadable",
         )

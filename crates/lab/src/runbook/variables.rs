@@ -59,6 +59,7 @@ impl Variable {
                 // Bash expands a tilde only outside of quotes.
                 let (home, rest) = value
                     .strip_prefix("~/")
+                    .or_else(|| value.strip_prefix("$HOME/"))
                     .map_or(("", value), |rest| ("~/", rest));
                 Ok(self.for_bash(&format!("{home}'{}'", rest.replace('\'', r"'\''"))))
             }

@@ -57,6 +57,9 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
         Milestone::CaCopied => is_ca_copied(world),
         Milestone::TestBackup => world.test_backups().next().is_some(),
         Milestone::SeveralTestBackups => world.test_backups().count() > 1,
+        Milestone::CaCertificateCopied => world.laptop.files.has_text(".crt", "CERTIFICATE"),
+        Milestone::CaKeyKept => world.laptop.files.has_text("", "ENCRYPTED"),
+        Milestone::OriginalBackupDeleted => is_original_backup_deleted(world),
         Milestone::CaCopyInPlace => is_ca_copy_in_place(world),
         Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.csr)),
         Milestone::RequestInPlace => identity
@@ -145,6 +148,19 @@ fn has_hsm_in_every_zone(world: &World) -> bool {
             .any(|node| node.availability_zone == subnet.zone)
     };
     !cluster.nodes().is_empty() && subnets(world).all(has_hsm)
+}
+
+fn is_original_backup_deleted(world: &World) -> bool {
+    let original = world
+        .account()
+        .and_then(|account| account.clusters.iter().find(|record| !record.is_restored()));
+    original.is_some_and(|record| {
+        world.backups().any(|backup| {
+            backup.region == REGION
+                && backup.deletion_time.is_some()
+                && backup.cluster_id() == record.cluster.id()
+        })
+    })
 }
 
 fn is_ca_copy_in_place(world: &World) -> bool {
