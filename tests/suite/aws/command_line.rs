@@ -287,12 +287,12 @@ fn values_can_come_from_files_and_json_input() {
 }
 
 #[test]
-fn profile_must_be_configured_before_use() {
+fn profiles_can_be_configured_but_never_store_keys() {
     let native = NativeEnv::installed("--preset empty-account");
     let identity = "hsm-dojo aws --state w.json sts get-caller-identity --query Account \
         --output text --profile";
     let run = native.bash(&format!("{identity} nope"));
-    assert_eq!(run.status, Some(255));
+    assert_eq!(run.status, Some(0));
     assert!(
         run.stderr
             .contains("configure set region us-west-2 --profile nope"),
@@ -592,4 +592,24 @@ fn aws_link_is_installed_on_request_and_never_saves_secrets() {
         native.bash_ok("bin/aws sts get-caller-identity --query Account"),
         "111122223333\n"
     );
+}
+
+#[test]
+fn old_file_timestamp_finishes_pending_work_but_keeps_backups() {
+    let native = NativeEnv::new();
+    let output = native.bash_ok(
+        r#"export HSM_DOJO_STATE=w.json
+        unset HSM_DOJO_SEED
+        hsm-dojo init w.json --preset active-cluster
+        api() { hsm-dojo aws cloudhsmv2 "$@" --output text; }
+        id=$(api describe-clusters --query 'Clusters[0].ClusterId')
+        api create-hsm --cluster-id "$id" --availability-zone us-west-2a > /dev/null
+        api describe-backups --query 'length(Backups)'
+        touch -t 198001010000 w.json
+        api describe-backups --query 'length(Backups)'
+        api describe-clusters --query 'Clusters[0].Hsms[-1].State'"#,
+    );
+    let lines: Vec<_> = output.lines().collect();
+    assert_ne!(lines[0], "0");
+    assert_eq!(lines, [lines[0], lines[0], "ACTIVE"]);
 }

@@ -71,24 +71,6 @@ fn aws_profile_applies_only_if_the_state_file_has_that_profile() {
 }
 
 #[test]
-fn unknown_profile_is_recorded_as_an_unsupported_call() {
-    for (strict, status) in [(0, 255), (1, 69)] {
-        let native = NativeEnv::installed("--preset active-cluster");
-        let run = native.bash(&format!(
-            "HSM_DOJO_STRICT={strict} {AWS} {COUNT} --profile prod"
-        ));
-        assert_eq!(run.status, Some(status), "{}", run.stderr);
-        let checked = native.bash("hsm-dojo check w.json all-simulated");
-        assert_eq!(checked.status, Some(1));
-        assert!(
-            checked.stderr.contains("profiles on this computer."),
-            "{}",
-            checked.stderr
-        );
-    }
-}
-
-#[test]
 fn empty_profile_is_ignored_but_empty_region_is_an_error() {
     let native = with_profiles();
     assert_counts(
@@ -107,4 +89,31 @@ fn empty_profile_is_ignored_but_empty_region_is_an_error() {
         "{}",
         run.stderr
     );
+}
+
+#[test]
+fn unknown_profile_is_accepted_without_reading_the_users_files() {
+    let native = NativeEnv::installed("--preset active-cluster");
+    native.bash_ok("printf '[profile prod]\\nregion = eu-west-1\\n' > config");
+    for (option, region, count) in [
+        ("", "us-west-2", "1\n"),
+        ("--region us-east-1", "us-east-1", "0\n"),
+    ] {
+        let run = native.bash(&format!(
+            "HSM_DOJO_STRICT=1 AWS_CONFIG_FILE=config {AWS} {COUNT} --profile prod {option}"
+        ));
+        assert_eq!(
+            (run.status, &*run.stdout),
+            (Some(0), count),
+            "{}",
+            run.stderr
+        );
+        assert_eq!(
+            run.stderr
+                .matches(&format!("Using the Region {region}"))
+                .count(),
+            1
+        );
+    }
+    native.bash_ok("hsm-dojo check w.json all-simulated");
 }

@@ -4,6 +4,7 @@
 //! lock is never held while the process waits for input.
 
 use dojo_cluster::hsm::Client;
+use dojo_cluster::service::Account;
 use dojo_lab::{
     host::{Flavour, Preset},
     lab::{FIRST_TERMINAL, Lab, Start},
@@ -192,13 +193,13 @@ impl WorldHandle {
 
         // A script may sleep between commands to wait for a pending AWS operation. Advance the
         // simulated clock by the real time since the last save so that the operation can finish.
+        // Stop there, because a file from an archive can have a timestamp that's decades old.
         if is_first_update
             && !self.has_fixed_clock()
-            && world
-                .account()
-                .is_some_and(|account| account.next_change().is_some())
+            && let Some(due) = world.account().and_then(Account::last_due_time)
         {
-            world.clock = world.clock.plus_micros(micros_since_change(file.path()));
+            let now = world.clock.plus_micros(micros_since_change(file.path()));
+            world.clock = due.clamp(world.clock, now);
             world.settle();
         }
 

@@ -223,7 +223,7 @@ fn run_operation(
     context: &mut Context,
 ) -> Result<Exit, Stop> {
     let query = line.global("query").map(Query::new).transpose()?;
-    check_profile(profile, context)?;
+    check_profile(profile, line, context)?;
 
     let home = &*context.home;
     let format_name = line
@@ -301,21 +301,27 @@ fn run_operation(
     })
 }
 
-fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
+fn check_profile(profile: &str, line: &CommandLine, context: &mut Context) -> Result<(), Failure> {
     if context.home.has_profile(profile) {
         return Ok(());
     }
-    if !context.home.in_lab_shell {
-        // The profile may exist on the user's real computer, so explain why it isn't found here.
-        context.console.not_simulated(format!(
-            "{SIMULATOR} doesn't read the AWS CLI profiles on this computer. To create this \
-             profile in the state file, run: hsm-dojo aws configure set region {REGION} --profile \
-             {profile}"
-        ));
+    if context.home.in_lab_shell {
+        return Err(Failure::other(format!(
+            "The config profile ({profile}) could not be found"
+        )));
     }
-    Err(Failure::other(format!(
-        "The config profile ({profile}) could not be found"
-    )))
+
+    // The profile may exist on the user's real computer, in files that also hold credentials.
+    let region = line
+        .global("region")
+        .or(context.home.variable("region"))
+        .unwrap_or(REGION);
+    context.console.notice_once(format!(
+        "Using the Region {region} for the profile {profile}, because {SIMULATOR} doesn't read the \
+         AWS CLI profiles on this computer. To set the profile's Region, run: hsm-dojo aws \
+         configure set region {region} --profile {profile}"
+    ));
+    Ok(())
 }
 
 impl From<Failure> for Stop {
