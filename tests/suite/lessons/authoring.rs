@@ -477,3 +477,24 @@ fn windows_line_endings_give_the_same_lesson() {
     };
     assert_eq!(id(&TEMPLATE.replace('\n', "\r\n")), id(TEMPLATE));
 }
+
+#[test]
+fn renaming_a_step_does_not_change_the_tests() {
+    let situation = r#"
+[[situations]]
+id = "signed-off"
+steps = ["users"]
+when = { not = { fact = "logged-in-as", name = "admin", type = "CO" } }
+text = "Use the password that you chose."
+way = ["loginHSM CO admin <YourPassword>"]
+example = ["^before users", "changePswd CO admin Own-Passw0rd", "y", "logoutHSM"]
+"#;
+    for id in ["users", "change-password"] {
+        let text = (TEMPLATE.to_owned() + situation)
+            .replace("\"users\"", &format!("\"{id}\""))
+            .replace("^before users", &format!("^before {id}"));
+        let loaded = authoring::load("x", &text).unwrap();
+        let failures = LessonTests::new(&loaded, None, None).run_all().failures;
+        assert!(failures.is_empty(), "{id}: {failures:?}");
+    }
+}

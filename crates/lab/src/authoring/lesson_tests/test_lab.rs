@@ -338,12 +338,13 @@ impl TestLab {
         }
         self.check_claims(claims, &situation.id, &name)?;
 
-        // Situations in the `change-password` step assume that the learner typed the placeholder's
-        // angle brackets as part of the password, so the recovery has to type them too.
-        let kept_brackets = self
-            .lab
-            .current_step()
-            .is_some_and(|step| step.id == "change-password");
+        // If the example put the placeholder's angle brackets in a password, the recovery has to
+        // type them too.
+        let nodes = self.lab.world().cluster.nodes();
+        let kept_brackets = nodes
+            .iter()
+            .flat_map(|node| node.hsm().users())
+            .any(|user| user.has_placeholder_password());
         let password = if kept_brackets {
             format!("<{}>", script::LEARNER_PASSWORD)
         } else {
