@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use crate::{
-    ClusterOrigin, CmuMode, Comparison, KeyPurpose, Milestone, Place, PromptName, Resource,
-    ReviewCheck, ReviewStatus, UserKind,
+    AwsFact, BackupState, ClusterOrigin, CmuMode, Comparison, Count, KeyPurpose, Milestone, Place,
+    PromptName, Resource, ReviewCheck, ReviewStatus, Traffic, UserKind,
     events::{suggestion, unknown_field},
     parse_value,
 };
@@ -300,6 +300,19 @@ pub enum Fact {
         /// The `(key label, username)` pairs that the learner may add.
         allowed: Vec<(String, String)>,
     },
+    /// Wherever a key from a task's starting state still exists, it has the given attributes. Only
+    /// tasks use this fact.
+    KeyUnchanged {
+        /// The key to look for.
+        key: Resource,
+        /// The attributes, in the same syntax as in [`Fact::KeyWith`].
+        attributes: String,
+    },
+    /// A fact about the cluster with this ID, whichever cluster the learner used last. If that cluster
+    /// has no HSMs left, it's about the current one. Only tasks use this fact.
+    InCluster(String, Box<Fact>),
+    /// A condition on the AWS account.
+    Aws(AwsFact),
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.
@@ -564,6 +577,53 @@ pub static FACTS: &[FactKind] = &[
             file: fields.text("file")?,
         })
     }),
+    kind("hsms", &["count", "zone"], |fields| {
+        Ok(Fact::Aws(AwsFact::Hsms {
+            cluster: None,
+            zone: fields.optional("zone"),
+            count: fields.count("count")?,
+        }))
+    }),
+    kind("zones", &["count"], |fields| {
+        Ok(Fact::Aws(AwsFact::Zones(fields.count("count")?)))
+    }),
+    kind("clusters", &["count"], |fields| {
+        Ok(Fact::Aws(AwsFact::Clusters(fields.count("count")?)))
+    }),
+    kind("cluster-deleted", &["id"], |fields| {
+        Ok(Fact::Aws(AwsFact::ClusterDeleted(fields.optional("id"))))
+    }),
+    kind("ingress", &["source", "ports", "group"], |fields| {
+        Ok(Fact::Aws(AwsFact::Ingress(fields.traffic()?)))
+    }),
+    kind("no-ingress", &["source", "ports", "group"], |fields| {
+        Ok(Fact::Aws(AwsFact::NoIngress(fields.traffic()?)))
+    }),
+    kind("group-attached", &["group"], |fields| {
+        Ok(Fact::Aws(AwsFact::GroupAttached(fields.optional("group"))))
+    }),
+    kind("retention", &["days"], |fields| {
+        Ok(Fact::Aws(AwsFact::Retention {
+            cluster: None,
+            days: fields.count("days")?,
+        }))
+    }),
+    kind("backups", &["count", "state", "region", "id"], |fields| {
+        Ok(Fact::Aws(AwsFact::Backups {
+            id: fields.optional("id"),
+            region: fields.optional("region"),
+            state: fields
+                .optional_one_of("state")?
+                .unwrap_or(BackupState::Ready),
+            count: fields.count("count")?,
+        }))
+    }),
+    kind("key-store", &["name", "state"], |fields| {
+        Ok(Fact::Aws(AwsFact::KeyStore {
+            name: fields.text("name")?,
+            state: fields.optional_one_of("state")?,
+        }))
+    }),
 ];
 
 impl Fact {
@@ -669,6 +729,27 @@ impl Fields<'_> {
 
     fn one_of<T: FromStr + VariantNames>(&self, key: &str) -> Result<T, String> {
         parse_value(key, &self.text(key)?)
+    }
+
+    fn optional_one_of<T: FromStr + VariantNames>(&self, key: &str) -> Result<Option<T>, String> {
+        self.optional(key)
+            .map(|text| parse_value(key, &text))
+            .transpose()
+    }
+
+    fn count(&self, key: &str) -> Result<Count, String> {
+        self.text(key)?
+            .parse()
+            .map_err(|reason| format!("{key}: {reason}"))
+    }
+
+    fn traffic(&self) -> Result<Traffic, String> {
+        let ports = self.optional("ports");
+        Traffic::parse(
+            self.optional("group"),
+            &self.text("source")?,
+            ports.as_deref().unwrap_or("2223-2225"),
+        )
     }
 
     fn least(&self) -> Result<u32, String> {

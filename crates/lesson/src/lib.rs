@@ -10,6 +10,7 @@
 //! lessons are compiled to JSON at build time, so the web app doesn't need either parser to run
 //! them.
 
+mod aws_facts;
 #[doc(hidden)]
 mod deprecated;
 mod document;
@@ -24,6 +25,7 @@ mod setup;
 mod spelling;
 mod values;
 
+pub use aws_facts::{AwsFact, BackupState, Count, KeyStoreState, Traffic};
 pub use document::{Block, Document, Inline};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
 pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};

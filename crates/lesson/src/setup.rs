@@ -98,7 +98,7 @@ pub enum Milestone {
     CaKeyKept,
     /// The local computer has a certificate in a `.crt` file.
     CaCertificateCopied,
-    /// One of the original cluster's backups is pending deletion.
+    /// One of the original cluster's backups has been deleted.
     OriginalBackupDeleted,
 }
 
@@ -181,7 +181,7 @@ impl Milestone {
             }
             Self::CaCertificateCopied => "Your local computer doesn't have your CA certificate.",
             Self::CaKeyKept => "Your local computer doesn't have an encrypted copy of your CA key.",
-            Self::OriginalBackupDeleted => "None of the cluster's backups is pending deletion.",
+            Self::OriginalBackupDeleted => "None of the cluster's backups has been deleted.",
             Self::CaCopyInPlace => {
                 "The CA files aren't in your home directory on your local computer."
             }

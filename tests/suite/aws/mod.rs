@@ -4,6 +4,7 @@ mod certificate_chain;
 mod certificates;
 mod command_line;
 mod completion;
+mod conditions;
 mod constraints;
 mod ec2;
 mod initialize_checks;

@@ -66,8 +66,8 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     (
         "key NAME=VALUE,... [on WHERE]",
         "A key matches every NAME=VALUE pair. NAME is a key attribute (such as 'label'), 'owner', \
-         'shared' (a user the key is shared with), or 'quorum' (the number of approvals needed to \
-         use the key)",
+         'shared' (a user the key is shared with), 'unshared' (one that it isn't), or 'quorum' \
+         (the number of approvals needed to use the key)",
     ),
     (
         "m-value SERVICE is NUMBER [on WHERE]",
@@ -86,6 +86,48 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     (
         "production-ready",
         "The 'review' command finds nothing that must be fixed",
+    ),
+    (
+        "hsms COUNT [zone ZONE]",
+        "The cluster has COUNT active HSMs. Write 3 for exactly three, or 3+ for at least three",
+    ),
+    (
+        "zones COUNT",
+        "The cluster has active HSMs in COUNT Availability Zones",
+    ),
+    (
+        "clusters COUNT",
+        "The account has COUNT clusters that aren't deleted or being deleted",
+    ),
+    (
+        "cluster-deleted [ID]",
+        "The cluster with this ID, or any cluster, is deleted or being deleted",
+    ),
+    (
+        "ingress SOURCE [ports PORTS] [group ID]",
+        "Rules for exactly this CIDR block or security group open all of the TCP ports. The \
+         defaults are 2223-2225 and the cluster's group",
+    ),
+    (
+        "no-ingress SOURCE [ports PORTS] [group ID]",
+        "No rule opens any of the ports to SOURCE or to a CIDR block that contains it",
+    ),
+    (
+        "group-attached [ID]",
+        "The client instance is in this security group, or in the cluster's",
+    ),
+    (
+        "retention COUNT",
+        "The cluster keeps its backups for COUNT days",
+    ),
+    (
+        "backups COUNT [state STATE] [region REGION] [id ID]",
+        "The account has COUNT matching backups. STATE can be 'ready' (the default), 'protected' \
+         (never expires), 'unprotected', or 'deleted'",
+    ),
+    (
+        "key-store NAME [state STATE]",
+        "An AWS KMS custom key store exists. STATE can be 'connected' or 'disconnected'",
     ),
     ("healthy", "No HSM has a fault"),
     (
@@ -235,7 +277,9 @@ impl Condition {
         for (field, value) in &mut fields {
             match (field.as_str(), value.as_str()) {
                 ("with", text) => key_conditions = parse_key_conditions(text, words)?,
-                ("name" | "names", names) => check_user_names(names, words, form)?,
+                ("name" | "names", names) if kind.name != "key-store" => {
+                    check_user_names(names, words, form)?;
+                }
                 ("type", user_type) if !USER_TYPES.contains(&user_type) => {
                     return Err(lookup::unknown_message("type", user_type, &USER_TYPES));
                 }

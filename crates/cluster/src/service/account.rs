@@ -185,6 +185,21 @@ pub struct Backup {
 }
 
 impl Backup {
+    /// Returns the ID of the backup in another Region that this one was copied from.
+    pub fn source_id(&self) -> Option<&str> {
+        self.copied.as_ref().map(|(_, _, id)| id.as_str())
+    }
+
+    /// Returns the backup's tags as `(key, value)` pairs.
+    pub fn tags(&self) -> &[(String, String)] {
+        &self.tags
+    }
+
+    /// Returns the resource policy that shares the backup with other accounts.
+    pub fn policy(&self) -> Option<&str> {
+        self.policy.as_deref()
+    }
+
     /// Returns the ID of the cluster that was backed up.
     pub fn cluster_id(&self) -> &str {
         self.cluster.id()
@@ -257,6 +272,28 @@ impl Account {
             .filter(|group| self.instance_groups.contains(&group.id))
             .flat_map(|group| &group.rules)
             .any(|rule| rule.allows(SSH_PORT, address, &[]) || rule.allows(RDP_PORT, address, &[]))
+    }
+
+    /// Iterates over the clusters that aren't being deleted, oldest first.
+    pub fn live_records(&self) -> impl Iterator<Item = &ClusterRecord> {
+        self.clusters
+            .iter()
+            .filter(|record| record.cluster.state() != ClusterState::DeleteInProgress)
+    }
+
+    /// Returns the cluster with this ID, unless it's being deleted.
+    pub fn live_record(&self, id: &str) -> Option<&ClusterRecord> {
+        self.live_records().find(|record| record.cluster.id() == id)
+    }
+
+    /// Iterates over the IDs of deleted clusters that are still listed or have backups, with repeats.
+    pub fn deleted_cluster_ids(&self) -> impl Iterator<Item = &str> {
+        self.clusters
+            .iter()
+            .chain(&self.deleted_clusters)
+            .map(|record| record.cluster.id())
+            .chain(self.backups.iter().map(Backup::cluster_id))
+            .filter(|id| self.live_record(id).is_none())
     }
 
     /// Returns `true` if `address` belongs to any HSM, even an HSM that's still being created.
@@ -346,6 +383,29 @@ pub(super) fn derived_id(kind: &str, owner: &str, salt: &Salt) -> String {
 }
 
 impl ClusterRecord {
+    /// Returns the ID of the backup that the cluster was restored from.
+    pub fn source_backup(&self) -> Option<&str> {
+        self.source_backup.as_deref()
+    }
+
+    /// Returns the cluster's tags as `(key, value)` pairs.
+    pub fn tags(&self) -> &[(String, String)] {
+        &self.tags
+    }
+
+    /// Returns the ID and Availability Zone of each HSM that the API reports as `ACTIVE`.
+    pub fn active_hsms(&self) -> impl Iterator<Item = (&str, &str)> {
+        let uninitialized = self
+            .pending_hsms
+            .iter()
+            .filter(|hsm| hsm.phase == HsmPhase::Uninitialized);
+        self.cluster
+            .nodes()
+            .iter()
+            .map(|node| (node.hsm().id(), node.availability_zone.as_str()))
+            .chain(uninitialized.map(|hsm| (hsm.id.as_str(), hsm.zone.as_str())))
+    }
+
     /// Returns `FIPS` or `NON_FIPS`.
     pub fn mode(&self) -> &str {
         &self.mode

@@ -50,6 +50,22 @@ pub(crate) fn has_key_everywhere(world: &World, resource: &Resource, conditions:
         .is_some_and(|cluster| !cluster.nodes().is_empty() && hsms(cluster).all(has_key))
 }
 
+/// Iterates over the HSMs that have the key `resource`, along with each one's copy.
+pub(crate) fn key_copies<'a>(
+    world: &'a World,
+    resource: &Resource,
+) -> impl Iterator<Item = (&'a Hsm, &'a Key)> {
+    cluster_of(world, resource)
+        .into_iter()
+        .flat_map(hsms)
+        .filter_map(|hsm| Some((hsm, find_key(hsm, resource)?)))
+}
+
+/// Returns `true` if every remaining copy of the key `resource` meets `conditions`.
+pub(crate) fn is_key_unchanged(world: &World, resource: &Resource, conditions: &str) -> bool {
+    key_copies(world, resource).all(|(hsm, key)| keys::meets_conditions(hsm, key, conditions))
+}
+
 /// Returns each key in the current cluster with each user that it's shared with, once per HSM.
 pub(crate) fn shares(world: &World) -> impl Iterator<Item = (&Key, &str)> {
     hsms(&world.cluster)

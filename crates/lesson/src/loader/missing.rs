@@ -4,8 +4,8 @@
 //! its condition, so it's accurate whenever the condition isn't met.
 
 use crate::{
-    CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName, Quantifier,
-    Stream,
+    AwsFact, CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName,
+    Quantifier, Stream,
 };
 
 /// Returns the Markdown message for an unmet goal, or `None` if the author has to write one.
@@ -217,7 +217,10 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::PublicKeyOf { label, file } => {
             format!("`{file}` doesn't contain the public key for `{label}`.")
         }
+        Fact::Aws(fact) => aws_fact_is_false(fact),
         Fact::FaultPlanned { .. }
+        | Fact::KeyUnchanged { .. }
+        | Fact::InCluster(..)
         | Fact::Review { .. }
         | Fact::ServerNumber { .. }
         | Fact::CanRestoreUser
@@ -268,6 +271,52 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
             )
         }
     })
+}
+
+fn aws_fact_is_false(fact: &AwsFact) -> String {
+    let within = |place: &Option<String>| {
+        place
+            .as_ref()
+            .map_or(String::new(), |place| format!(" in `{place}`"))
+    };
+    match fact {
+        AwsFact::Hsms { zone, count, .. } => {
+            format!("The number of active HSMs{} must be {count}.", within(zone))
+        }
+        AwsFact::Zones(count) => {
+            format!("The number of Availability Zones with an active HSM must be {count}.")
+        }
+        AwsFact::HsmExists(id) => format!("The HSM `{id}` isn't active."),
+        AwsFact::Clusters(count) => format!("The number of clusters must be {count}."),
+        AwsFact::Restored(_) => "No restored cluster has an active HSM.".to_owned(),
+        AwsFact::ClusterDeleted(_) => "You haven't deleted the cluster yet.".to_owned(),
+        AwsFact::Ingress(traffic) => format!(
+            "The security group doesn't open the required ports to `{}`.",
+            traffic.source
+        ),
+        AwsFact::NoIngress(traffic) => format!(
+            "The security group still allows traffic from `{}`.",
+            traffic.source
+        ),
+        AwsFact::GroupAttached(_) => {
+            "The client instance isn't in the required security group.".to_owned()
+        }
+        AwsFact::Retention { days, .. } => format!("Backups must be kept for {days} days."),
+        AwsFact::Backups {
+            region,
+            state,
+            count,
+            ..
+        } => format!(
+            "The number of {state} backups{} must be {count}.",
+            within(region)
+        ),
+        AwsFact::KeyStore { name, state: None } => format!("There's no key store named `{name}`."),
+        AwsFact::KeyStore {
+            name,
+            state: Some(state),
+        } => format!("The key store `{name}` isn't {state}."),
+    }
 }
 
 /// Returns the message for a fact that should be false but isn't.

@@ -45,6 +45,11 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("check", "The ID of a check in the readiness review."),
     ("class", "The key class: `secret`, `public`, or `private`."),
     ("command", "The name of the command that failed."),
+    ("count", "A number such as `3`, or a minimum such as `3+`."),
+    (
+        "days",
+        "A number of days such as `90`, or a minimum such as `90+`.",
+    ),
     ("failed", "Whether the exit status was nonzero."),
     (
         "file",
@@ -54,7 +59,14 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "for",
         "What the key is registered for: `quorum` or `login` (two-factor authentication).",
     ),
-    ("id", "The ID of the user who was copied to another HSM."),
+    (
+        "group",
+        "A security group ID. The default is the cluster's group.",
+    ),
+    (
+        "id",
+        "The ID of the cluster or backup, or of the user who was copied to another HSM.",
+    ),
     (
         "in",
         "For the `servers-agree` fact, what to compare: `users`, `ids`, or `passwords`. For the \
@@ -120,6 +132,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "placeholder",
         "Whether the password was enclosed in angle brackets.",
     ),
+    ("ports", "A TCP port or range. The default is `2223-2225`."),
     (
         "program",
         "The name of the program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or \
@@ -133,6 +146,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "reason",
         "Why the command failed, such as `login-failure` or `not-logged-in`.",
     ),
+    ("region", "An AWS Region, such as `us-east-1`."),
     (
         "response",
         "The response code in the audit log record. A value of 0 means success.",
@@ -148,6 +162,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "The quorum service: 3 for user management or 4 for quorum settings.",
     ),
     ("single", "Whether CloudHSM CLI ran in single command mode."),
+    ("source", "A CIDR block or a security group ID."),
+    ("state", "The state of the backup or key store."),
     ("status", "The program's exit status."),
     (
         "type",
@@ -173,6 +189,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "The text that the file must contain. For the `key` fact, the attributes that the key must \
          have, such as `label=x sign=true`.",
     ),
+    ("zone", "An Availability Zone, such as `us-west-2a`."),
 ];
 
 /// Generates the JSON Schema for lesson files. It uses draft 7, which TOML editors support.

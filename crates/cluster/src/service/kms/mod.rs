@@ -73,6 +73,16 @@ enum ConnectionState {
 }
 
 impl KeyStore {
+    /// Returns the name that the user gave the key store.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns `true` if both key stores use the same cluster and have the same KMS keys.
+    pub fn has_same_contents(&self, other: &Self) -> bool {
+        self.cluster == other.cluster && self.keys() == other.keys()
+    }
+
     /// Returns `true` if the key store keeps its keys in the cluster with this ID.
     pub fn uses_cluster(&self, id: &str) -> bool {
         self.cluster == id

@@ -4,6 +4,7 @@
 //! [`MatchableEvent`] checks event patterns against something that just happened. The `all`, `any`,
 //! and `not` logic that combines them is in [`dojo_lesson::Goal`].
 
+mod aws;
 mod event;
 
 use std::rc::Rc;
@@ -115,6 +116,14 @@ impl dojo_lesson::FactSource for Scene<'_> {
             }),
             Fact::KeyWith { attributes, on } => {
                 self.check_hsms(on, &|hsm| keys::has_key(hsm, attributes))
+            }
+            Fact::InCluster(id, fact) => fact.is_true(&Scene {
+                world: &world.focused_on(id),
+                session: self.session,
+            }),
+            Fact::Aws(fact) => aws::is_true(fact, &world.effective_account()),
+            Fact::KeyUnchanged { key, attributes } => {
+                resources::is_key_unchanged(world, key, attributes)
             }
             Fact::StillExists(resource) => resources::exists(world, resource),
             Fact::OriginalKeyWith { key, attributes } => {

@@ -6,6 +6,8 @@ mod facts;
 mod placeholders;
 mod staging;
 
+use std::borrow::Cow;
+
 use dojo_base::clock::Era;
 use dojo_cluster::{
     cloud::{Cluster, ClusterState},
@@ -73,6 +75,36 @@ impl World {
         let mut account = Account::with_cluster(cluster, &self.instance.address, &self.salt);
         account.has_role = self.cluster.has_role();
         account
+    }
+
+    /// Returns the account as an `aws` command would find it now.
+    pub(crate) fn effective_account(&self) -> Cow<'_, Account> {
+        let mut account = self
+            .account()
+            .map_or_else(|| Cow::Owned(self.implied_account()), Cow::Borrowed);
+        // Unlike clusters and HSMs, backups otherwise become ready only when a request arrives.
+        if account
+            .backups
+            .iter()
+            .any(|backup| backup.due.is_some_and(|due| due <= self.clock))
+        {
+            account.to_mut().settle(self.clock, &self.salt);
+        }
+        account
+    }
+
+    /// Returns the world with `id` as its current cluster, as long as that cluster has HSMs.
+    pub(crate) fn focused_on(&self, id: &str) -> Cow<'_, Self> {
+        let mut world = Cow::Borrowed(self);
+        if self.cluster.id() != id
+            && self
+                .cluster
+                .all()
+                .any(|cluster| cluster.id() == id && !cluster.nodes().is_empty())
+        {
+            world.to_mut().cluster.select_id(id);
+        }
+        world
     }
 
     /// Puts the cluster in an AWS account, unless it already has one.

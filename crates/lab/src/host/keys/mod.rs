@@ -13,7 +13,7 @@ use dojo_cluster::{
 
 pub(super) use self::presets::finish_preset;
 pub use self::staging::sample_material;
-use self::syntax::split_conditions;
+pub(crate) use self::syntax::split_conditions;
 pub(crate) use self::{
     presets::upgrade_to_2026, staging::from_description, syntax::format_condition,
 };
@@ -21,8 +21,8 @@ pub(crate) use self::{
 /// Returns `true` if `hsm` has a key that meets all `conditions`, a space- or comma-separated list.
 ///
 /// Each condition has the form `NAME=VALUE`. The name is a CloudHSM CLI attribute, `owner`,
-/// `shared` (a user that the key is shared with), or `quorum` (the approvals needed to use the
-/// key). `count=2` requires at least two matching keys. A value can be in double quotes.
+/// `shared` (a user that the key is shared with), `unshared`, or `quorum` (the approvals needed to
+/// use the key). `count=2` requires at least two matching keys. A value can be in double quotes.
 pub fn has_key(hsm: &Hsm, conditions: &str) -> bool {
     has_key_with(hsm, &split_conditions(conditions))
 }
@@ -53,7 +53,7 @@ pub(crate) fn has_private_key_for(hsm: &Hsm, label: &str, pem_file: &[u8]) -> bo
 }
 
 /// Returns the keys that meet all of the conditions. No key matches if a condition is invalid.
-fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[impl AsRef<str>]) -> Vec<&'h Key> {
+pub(crate) fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[impl AsRef<str>]) -> Vec<&'h Key> {
     let Ok(predicates) = parse_conditions(conditions, hsm.policy().hsm_type) else {
         return Vec::new();
     };
@@ -112,6 +112,7 @@ fn parse_condition(condition: &str, hsm_type: HsmType) -> Result<KeyPredicate<'_
     Ok(match condition.split_once('=').unwrap_or_default() {
         ("owner", name) => Box::new(move |key| key.is_owned_by(name)),
         ("shared", name) => Box::new(move |key| key.is_shared_with(name)),
+        ("unshared", name) => Box::new(move |key| !key.is_shared_with(name)),
         // `count` doesn't filter keys. `has_key_with` enforces it as a minimum number of matches.
         ("count", count) if count.parse::<usize>().is_ok() => Box::new(|_| true),
         ("quorum", value) => Box::new(move |key| value.parse() == Ok(key.quorum.usage)),

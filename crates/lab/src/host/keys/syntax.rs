@@ -16,7 +16,7 @@ pub(crate) fn format_condition(name: &str, value: &str) -> String {
 }
 
 /// Splits a list into `NAME=VALUE` conditions, and removes the quotes around values.
-pub(super) fn split_conditions(list: &str) -> Vec<String> {
+pub(crate) fn split_conditions(list: &str) -> Vec<String> {
     let mut conditions = Vec::new();
     let mut remaining = Some(list);
     while let Some(text) = remaining {
