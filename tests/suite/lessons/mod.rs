@@ -26,6 +26,7 @@ mod runbooks;
 mod show_me;
 mod staging;
 mod tally;
+mod task_capture;
 mod task_identity;
 mod tasks;
 mod texts;

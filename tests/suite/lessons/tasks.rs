@@ -83,7 +83,9 @@ fn criteria_are_suggested_from_a_solved_copy() {
             "No HSM has a user named `intern`.",
             "Don't add any users.",
             "Don't change any passwords, other than for `bob`.",
-            "Don't delete any of the original users, keys, or clusters, other than `user intern`."
+            "Don't delete any of the original users, keys, or clusters, other than `user intern`.",
+            "Don't lock out any admins.",
+            "Keep all of the original HSMs."
         ]
     );
     assert_eq!(
@@ -178,6 +180,8 @@ fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
         result: learner.result("Bob"),
         verdict: Verdict::Verified(unmet),
         deleted: Vec::new(),
+        side_effects: Vec::new(),
+        grade_override: None,
     }]);
     assert_eq!(class.mistakes[0].text.matches("Goal not met").count(), 1);
 
@@ -462,8 +466,25 @@ fn invalid_draft_is_rejected_with_a_reason() {
 
 #[test]
 fn every_kind_of_criterion_can_be_built_described_and_saved() {
+    let mut instructor = Terminal::sandbox(Preset::Keys);
+    instructor.play(&[
+        "export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up AWS_REGION=us-west-2",
+        &format!(
+            "aws cloudhsmv2 create-hsm --cluster-id {} --availability-zone us-west-2a",
+            instructor.cluster().id()
+        ),
+    ]);
+    let start = instructor.lab;
+    let account = start.world().account().unwrap();
+    let record = &account.clusters[0];
     let sample_value = |(label, choices): &(&str, &[&'static str])| match *label {
-        "Number" | "Value" => "2",
+        "Number" | "Value" | "Number, such as 3 or 3+" | "Ports, such as 2223-2225" => "2",
+        "Admins" => "admin",
+        "Cluster ID" => record.cluster.id(),
+        "HSM ID" | "HSM IDs" => record.cluster.nodes()[0].hsm().id(),
+        "Security group ID" | "Source, such as 0.0.0.0/0" => &record.security_group,
+        "Backup ID" => &account.backups[0].id,
+        label if label.starts_with("Changes") => "sign on card-data",
         "Label" => "card-data",
         label if label.starts_with("Exceptions") => "user bob",
         label if label.starts_with("Shares") => "a,b with bob, c with carol",
@@ -471,7 +492,6 @@ fn every_kind_of_criterion_can_be_built_described_and_saved() {
         _ => choices.first().copied().unwrap_or("bob"),
     };
 
-    let start = Terminal::sandbox(Preset::Keys).lab;
     for kind in CRITERION_KINDS {
         let values: Vec<_> = kind.fields.iter().map(sample_value).collect();
         let criterion = TaskCriterion::new(kind.id, &values);

@@ -11,6 +11,8 @@ fn checked(file: &str, result: ResultFile) -> CheckedResult {
         verdict: verdict(&result.write()),
         result,
         deleted: Vec::new(),
+        side_effects: Vec::new(),
+        grade_override: None,
     }
 }
 

@@ -5,14 +5,14 @@ use std::num::NonZeroU32;
 use dojo_base::text::escape_control;
 use dojo_cluster::hsm::is_valid_user_name;
 use dojo_lesson::{
-    Comparison, KeyPurpose,
+    BackupState, Comparison, KeyPurpose, KeyStoreState,
     Quantifier::{Everywhere, Somewhere},
     UserKind, parse_value,
 };
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use super::originals;
+use super::{aws_goals, originals, safeguards};
 use crate::{
     course::{Fact, Goal, Quantifier, Scene},
     host::{World, keys},
@@ -47,6 +47,14 @@ pub struct CriterionKind {
 type BuildGoal = fn(&[String], &World) -> Result<Goal, String>;
 
 const USER_FIELD: Field = ("User", &[]);
+const CLUSTER_FIELD: Field = ("Cluster ID", &[]);
+const COUNT_FIELD: Field = ("Number, such as 3 or 3+", &[]);
+const GROUP_FIELD: Field = ("Security group ID", &[]);
+const RULE_FIELDS: &[Field] = &[
+    GROUP_FIELD,
+    ("Ports, such as 2223-2225", &[]),
+    ("Source, such as 0.0.0.0/0", &[]),
+];
 const USER_TYPES: [&str; 4] = ["CU", "CO", "PCO", "PRECO"];
 
 const fn kind(
@@ -335,6 +343,172 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         |values, start| originals::nothing_deleted(start, &values[0]),
     ),
     kind(
+        "original-key-unshared",
+        "On every HSM, the original `{0}` key isn't shared with `{1}`.",
+        &[("Label", &[]), USER_FIELD],
+        |values, start| {
+            let unshared = format!("unshared={}", username(&values[1])?);
+            originals::same_key_with(start, &values[0], &unshared)
+        },
+    ),
+    kind(
+        "no-key-changes",
+        "Don't change or unshare any of the original keys.",
+        &[],
+        |_, start| safeguards::no_key_changes(start, ""),
+    ),
+    kind(
+        "no-other-key-changes",
+        "Don't change or unshare any of the original keys, other than `{0}`.",
+        &[(
+            "Changes to allow, such as sign on my-key, shared=bob on my-key",
+            &[],
+        )],
+        |values, start| safeguards::no_key_changes(start, &values[0]),
+    ),
+    kind(
+        "no-lockouts",
+        "Don't lock out any admins.",
+        &[],
+        |_, start| safeguards::no_lockouts(start, ""),
+    ),
+    kind(
+        "no-other-lockouts",
+        "Don't lock out any admins other than `{0}`.",
+        &[("Admins", &[])],
+        |values, start| safeguards::no_lockouts(start, &values[0]),
+    ),
+    kind(
+        "hsms-kept",
+        "Keep all of the original HSMs.",
+        &[],
+        |_, start| safeguards::hsms_kept(start, ""),
+    ),
+    kind(
+        "other-hsms-kept",
+        "Keep all of the original HSMs, other than `{0}`.",
+        &[("HSM IDs", &[])],
+        |values, start| safeguards::hsms_kept(start, &values[0]),
+    ),
+    kind(
+        "hsms",
+        "The number of active HSMs in the cluster is {0}.",
+        &[COUNT_FIELD],
+        aws_goals::hsms,
+    ),
+    kind(
+        "zones",
+        "The number of Availability Zones with an active HSM is {0}.",
+        &[COUNT_FIELD],
+        aws_goals::zones,
+    ),
+    kind(
+        "hsms-in-zone",
+        "In `{0}`, the number of active HSMs in `{1}` is {2}.",
+        &[CLUSTER_FIELD, ("Availability Zone", &[]), COUNT_FIELD],
+        aws_goals::hsms_in_zone,
+    ),
+    kind(
+        "hsm-deleted",
+        "The HSM `{0}` is deleted.",
+        &[("HSM ID", &[])],
+        aws_goals::hsm_deleted,
+    ),
+    kind(
+        "hsm-replaced",
+        "The HSM `{0}` is replaced by another in the same Availability Zone.",
+        &[("HSM ID", &[])],
+        aws_goals::hsm_replaced,
+    ),
+    kind(
+        "clusters",
+        "The number of clusters in the account is {0}.",
+        &[COUNT_FIELD],
+        aws_goals::clusters,
+    ),
+    kind(
+        "restored",
+        "A cluster that was restored from a backup has an active HSM.",
+        &[],
+        aws_goals::restored,
+    ),
+    kind(
+        "restored-from",
+        "A cluster that was restored from `{0}` has an active HSM.",
+        &[("Backup ID", &[])],
+        aws_goals::restored,
+    ),
+    kind(
+        "cluster-deleted",
+        "The cluster `{0}` is deleted.",
+        &[CLUSTER_FIELD],
+        aws_goals::cluster_deleted,
+    ),
+    kind(
+        "ingress",
+        "The security group `{0}` opens TCP `{1}` to `{2}`.",
+        RULE_FIELDS,
+        aws_goals::ingress,
+    ),
+    kind(
+        "no-ingress",
+        "The security group `{0}` doesn't open TCP `{1}` to `{2}`.",
+        RULE_FIELDS,
+        aws_goals::no_ingress,
+    ),
+    kind(
+        "group-attached",
+        "The client instance is in the security group `{0}`.",
+        &[GROUP_FIELD],
+        aws_goals::group_attached,
+    ),
+    kind(
+        "group-detached",
+        "The client instance isn't in the security group `{0}`.",
+        &[GROUP_FIELD],
+        aws_goals::group_detached,
+    ),
+    kind(
+        "retention",
+        "The cluster `{0}` keeps its backups for {1} days.",
+        &[CLUSTER_FIELD, COUNT_FIELD],
+        aws_goals::retention,
+    ),
+    kind(
+        "backup",
+        "The backup `{0}` is {1}.",
+        &[("Backup ID", &[]), ("State", BackupState::VARIANTS)],
+        aws_goals::backup,
+    ),
+    kind(
+        "backup-copied",
+        "The backup `{0}` has a ready copy in `{1}`.",
+        &[("Backup ID", &[]), ("Region", &[])],
+        aws_goals::backup_copied,
+    ),
+    kind(
+        "backups",
+        "The number of {0} backups in `{1}` is {2}.",
+        &[
+            ("State", BackupState::VARIANTS),
+            ("Region", &[]),
+            COUNT_FIELD,
+        ],
+        aws_goals::backups,
+    ),
+    kind(
+        "key-store",
+        "The key store `{0}` exists and is {1}.",
+        &[("Name", &[]), ("State", KeyStoreState::VARIANTS)],
+        aws_goals::key_store,
+    ),
+    kind(
+        "no-key-store",
+        "There's no key store named `{0}`.",
+        &[("Name", &[])],
+        aws_goals::no_key_store,
+    ),
+    kind(
         "file",
         "The file `{0}` exists in the home directory on the client instance.",
         &[("File", &[])],
@@ -475,7 +649,7 @@ impl TaskCriterion {
                 return Err(format!("the \"{label}\" field is empty"));
             }
         }
-        (kind.goal)(&self.values, start)
+        (kind.goal)(&self.values, start).map(|goal| originals::in_same_cluster(start, goal))
     }
 
     /// Returns `true` if the condition is valid and is met in `world`, for a task whose starting

@@ -9,16 +9,18 @@
 //!
 //! A [`Handout`] packages either kind as a file or link for learners.
 
+mod aws_goals;
 mod changes;
 mod criteria;
 mod handout;
+mod key_settings;
 mod lesson_file;
 mod lesson_tests;
 mod originals;
 mod plain_text;
+mod safeguards;
 pub mod script;
 mod suggest;
-mod suggest_keys;
 mod task;
 mod validate;
 
@@ -29,7 +31,8 @@ pub use lesson_file::{
     CLI_TEMPLATE, CheckedFile, LessonFile, SCHEMA, TEMPLATE, check, load, load_all,
 };
 pub use lesson_tests::{LessonTests, RunJob, TestFailure};
-pub use suggest::{new_passwords, suggest_criteria};
+pub(crate) use safeguards::side_effects;
+pub use suggest::{new_passwords, suggest_criteria, ungraded_changes};
 pub use task::{Draft, HIDEABLE};
 
 #[doc(hidden)]

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_cluster::hsm::is_valid_user_name;
+use dojo_cluster::hsm::{Hsm, Key, is_valid_user_name};
 use dojo_lesson::{Comparison, Resource, ResourceKind};
 
 use crate::{
@@ -21,6 +21,36 @@ pub(super) fn same_user(start: &World, name: &str) -> Goal {
     };
     let originals = resources::list(start).into_iter().filter(is_match);
     Goal::AllOf(originals.map(still_exists).collect())
+}
+
+/// Ties a goal to the cluster that the task starts with, so that using a second cluster neither
+/// meets the goal nor hides a broken safeguard.
+pub(super) fn in_same_cluster(start: &World, goal: Goal) -> Goal {
+    let each = |goals: Vec<Goal>| {
+        goals
+            .into_iter()
+            .map(|goal| in_same_cluster(start, goal))
+            .collect()
+    };
+    match goal {
+        _ if start.cluster.nodes().is_empty() => goal,
+        Goal::AllOf(goals) => Goal::AllOf(each(goals)),
+        Goal::AnyOf(goals) => Goal::AnyOf(each(goals)),
+        Goal::NoneOf(goals) => Goal::NoneOf(each(goals)),
+        // A resource names its own cluster, and passing the review can take a new one.
+        Goal::Fact(
+            Fact::StillExists(_)
+            | Fact::OriginalKeyWith { .. }
+            | Fact::KeyUnchanged { .. }
+            | Fact::ProductionReady,
+        )
+        | Goal::Event(_)
+        | Goal::WithMessage(..) => goal,
+        Goal::Fact(fact) => Goal::Fact(Fact::InCluster(
+            start.cluster.id().to_owned(),
+            Box::new(fact),
+        )),
+    }
 }
 
 /// Requires every user to be in the starting state or in `allowed`.
@@ -141,14 +171,15 @@ fn original_shares(start: &World) -> BTreeSet<(u32, String)> {
         .collect()
 }
 
-/// Requires one of the original keys labeled `label` to have `attributes` on every HSM.
+/// Requires one of the original keys labeled `label` to have `attributes` on every HSM. A key
+/// reference such as `0x1c` also works.
 ///
 /// # Errors
 /// Returns a message for the instructor if the starting state has no key with that label.
 pub(super) fn same_key_with(start: &World, label: &str, attributes: &str) -> Result<Goal, String> {
     let candidates: Vec<_> = resources::list(start)
         .into_iter()
-        .filter(|resource| has_label(resource, label))
+        .filter(|resource| covers(&format!("key {label}"), resource))
         .map(|key| {
             let attributes = attributes.to_owned();
             Goal::Fact(Fact::OriginalKeyWith { key, attributes })
@@ -199,16 +230,32 @@ pub(super) fn deletions(start: &World, solved: &World) -> Vec<String> {
         // A key's label won't do if it can't be written in the list, or if it would also allow
         // learners to delete another key.
         let name = resource.name();
-        let is_unusable = name.contains([',', '`'])
-            || name.contains(char::is_control)
-            || name.trim() != name
-            || kept.iter().any(|other| covers(&name, other));
+        let is_unusable = !fits_in_list(&name) || kept.iter().any(|other| covers(&name, other));
         exceptions.push(match key_reference(&resource) {
             Some(reference) if is_unusable => reference,
             _ => name,
         });
     }
     exceptions
+}
+
+/// Identifies one of `hsm`'s keys by its label, or by its reference if the label is ambiguous or
+/// can't be written in a list.
+pub(super) fn key_name(hsm: &Hsm, key: &Key) -> String {
+    let label = &key.label;
+    let is_shared = hsm
+        .keys()
+        .iter()
+        .any(|other| other.label == *label && other.handle != key.handle);
+    if label.is_empty() || is_shared || !fits_in_list(label) {
+        format!("{:#x}", key.handle)
+    } else {
+        label.clone()
+    }
+}
+
+fn fits_in_list(name: &str) -> bool {
+    !name.contains([',', '`']) && !name.contains(char::is_control) && name.trim() == name
 }
 
 /// Returns `true` if `exception` names `resource` or the cluster that contains it.
@@ -223,10 +270,6 @@ fn key_reference(resource: &Resource) -> Option<String> {
         ResourceKind::Key { handle, .. } => Some(format!("key {handle:#x}")),
         _ => None,
     }
-}
-
-fn has_label(resource: &Resource, wanted: &str) -> bool {
-    matches!(&resource.kind, ResourceKind::Key { label, .. } if label == wanted)
 }
 
 fn still_exists(resource: Resource) -> Goal {

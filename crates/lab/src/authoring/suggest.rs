@@ -3,69 +3,55 @@
 
 use std::collections::BTreeSet;
 
-use dojo_cluster::{
-    hsm::{Service, User},
-    hsm_text::user_type_name,
-};
+use dojo_cluster::hsm::User;
 
 use super::{
     TaskCriterion,
-    changes::{token_keys, users},
-    originals, suggest_keys,
+    changes::{self, token_keys, users},
+    originals, safeguards,
 };
-use crate::{
-    course::{Fact, Quantifier, Scene},
-    host::World,
-};
-
-/// The most users and keys that a solution can change. This keeps the list of goals readable.
-const MAX_CHANGES: usize = 100;
+use crate::host::World;
 
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
 /// Each one is worth a point, so conditions that would reward the same change twice are left out.
 /// If there are any, safeguards follow: learners must not add other users, change other
-/// passwords, share other keys, or delete anything that the instructor kept.
+/// passwords, change or share other keys, lock out admins, or delete what the instructor kept.
 ///
 /// # Errors
 /// Returns a message for the instructor if too many users and keys changed.
 pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriterion>, String> {
-    let changed_users = users(start).changed_in(&users(solved));
-    let changed_keys = token_keys(start).changed_in(&token_keys(solved));
-    let change_count = changed_users.len() + changed_keys.len();
-    if change_count > MAX_CHANGES {
-        return Err(format!(
-            "Your solution changes {change_count} users and keys, but goals can be captured for \
-             at most {MAX_CHANGES}. Make fewer changes, or add conditions from the list."
-        ));
+    let solved = &*solved.focused_on(start.cluster.id());
+    let changes = changes::list(start, solved)?;
+    // These outcomes can come from several changes together. HSMs that have the same passwords also
+    // have the same users, so only the first of those two applies.
+    let mut outcomes = Vec::new();
+    if !solved.cluster.nodes().is_empty() {
+        outcomes.push(
+            ["passwords", "users"]
+                .map(|what| TaskCriterion::new("agree", &[what]))
+                .into(),
+        );
+        outcomes.extend(
+            ["healthy", "configured", "cli-configured", "certificate"]
+                .map(|kind| vec![TaskCriterion::new(kind, &[])]),
+        );
     }
 
     let mut criteria = Vec::new();
-    let general = [start, solved]
+    for candidates in changes
         .into_iter()
-        .flat_map(|world| candidates(world, &changed_users));
-    for criterion in general.chain(suggest_keys::candidates(start, solved, &changed_keys)) {
-        if !criteria.contains(&criterion)
-            && criterion.is_met(start, solved)
-            && !criterion.is_met(start, start)
-        {
-            criteria.push(criterion);
+        .map(|change| change.goals)
+        .chain(outcomes)
+    {
+        if !candidates.iter().any(|goal| criteria.contains(goal)) {
+            criteria.extend(
+                candidates
+                    .into_iter()
+                    .find(|goal| is_earned(goal, start, solved)),
+            );
         }
     }
-
-    // Creating a user also makes their `unlocked` condition true, but the `user` condition already
-    // covers that case. Keep `unlocked` only for users who were locked out in `start`.
-    criteria.retain(|criterion| {
-        criterion.kind != "unlocked" || is_locked_out(start, &criterion.values[0])
-    });
-
-    // HSMs that have the same passwords also have the same users.
-    if criteria.contains(&TaskCriterion::new("agree", &["passwords"])) {
-        criteria.retain(|criterion| *criterion != TaskCriterion::new("agree", &["users"]));
-    }
-
-    let password_goals = password_goals(start, solved, &criteria);
-    criteria.extend(password_goals);
 
     if !criteria.is_empty() {
         let safeguards = safeguards(start, solved, &criteria);
@@ -74,16 +60,27 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriteri
     Ok(criteria)
 }
 
-/// Returns a goal for each password that the instructor changed, unless the change is already part
-/// of one of `goals`, such as unlocking the user or making their passwords match.
-fn password_goals(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<TaskCriterion> {
-    let original_users = users(start);
-    new_passwords(start, solved)
-        .iter()
-        .filter(|name| !has_goal(name, goals) && !has_several_passwords(original_users.get(name)))
-        .map(|name| TaskCriterion::new("new-password", &[name]))
-        .filter(|criterion| criterion.is_met(start, solved))
+/// Describes each change between `start` and `solved` that none of `criteria` gives a point for.
+pub fn ungraded_changes(start: &World, solved: &World, criteria: &[TaskCriterion]) -> Vec<String> {
+    let solved = &*solved.focused_on(start.cluster.id());
+    let Ok(changes) = changes::list(start, solved) else {
+        return vec!["Changed too many users and keys to list".to_owned()];
+    };
+    let mut seen = BTreeSet::new();
+    changes
+        .into_iter()
+        .filter(|change| {
+            !criteria.iter().any(|criterion| {
+                change.is_checked_by(criterion) && is_earned(criterion, start, solved)
+            })
+        })
+        .map(|change| change.description)
+        .filter(|description| seen.insert(description.clone()))
         .collect()
+}
+
+fn is_earned(criterion: &TaskCriterion, start: &World, solved: &World) -> bool {
+    criterion.is_met(start, solved) && !criterion.is_met(start, start)
 }
 
 fn has_goal(username: &str, goals: &[TaskCriterion]) -> bool {
@@ -93,8 +90,8 @@ fn has_goal(username: &str, goals: &[TaskCriterion]) -> bool {
 }
 
 fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<TaskCriterion> {
-    let original_users = users(start);
-    let (created, existing): (Vec<_>, Vec<_>) = users(solved)
+    let original_users = users(&start.cluster);
+    let (created, existing): (Vec<_>, Vec<_>) = users(&solved.cluster)
         .ids()
         .map(str::to_owned)
         .partition(|name| original_users.get(name).is_empty());
@@ -120,9 +117,27 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
             originals::deletions(start, solved),
         ),
     ];
-    if token_keys(solved).ids().next().is_some() {
+    if token_keys(&solved.cluster).ids().next().is_some() {
         let shares = originals::new_shares(start, solved);
         safeguards.push(("no-new-shares", "no-other-new-shares", shares));
+    }
+    if token_keys(&start.cluster).ids().next().is_some() {
+        safeguards.push((
+            "no-key-changes",
+            "no-other-key-changes",
+            safeguards::key_changes(start, solved),
+        ));
+    }
+    if !safeguards::unlocked_admins(start).is_empty() {
+        safeguards.push((
+            "no-lockouts",
+            "no-other-lockouts",
+            safeguards::lockouts(start, solved),
+        ));
+    }
+    let deleted_hsms = safeguards::deleted_hsms(start, solved);
+    if deleted_hsms.len() < safeguards::hsm_ids(start).len() {
+        safeguards.push(("hsms-kept", "other-hsms-kept", deleted_hsms));
     }
     safeguards
         .into_iter()
@@ -141,7 +156,8 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
 /// Names the users who were created or given a new password between `start` and `solved`.
 /// The passwords themselves aren't captured, because a task often lets learners choose them.
 pub fn new_passwords(start: &World, solved: &World) -> BTreeSet<String> {
-    let (before, after) = (users(start), users(solved));
+    let solved = &*solved.focused_on(start.cluster.id());
+    let (before, after) = (users(&start.cluster), users(&solved.cluster));
     let has_new_password = |user: &&User| {
         let originals = before.get(user.name());
         !originals.iter().any(|old| old.shares_password(user))
@@ -157,53 +173,4 @@ fn has_several_passwords(copies: &[&User]) -> bool {
     copies
         .windows(2)
         .any(|pair| !pair[0].shares_password(pair[1]))
-}
-
-fn is_locked_out(world: &World, name: &str) -> bool {
-    let fact = Fact::LockedOut {
-        name: name.to_owned(),
-        on: Quantifier::Somewhere,
-    };
-    fact.is_true(&Scene {
-        world,
-        session: None,
-    })
-}
-
-/// Lists possible goal conditions about the cluster in `world` and the users in `names`. They
-/// aren't necessarily true, so the caller must filter them.
-fn candidates(world: &World, names: &BTreeSet<&str>) -> Vec<TaskCriterion> {
-    let mut criteria = vec![TaskCriterion::new("state", &[world.cluster.state().word()])];
-
-    let users = users(world);
-    for user in names.iter().flat_map(|name| users.get(name)) {
-        let name = user.name();
-        criteria.push(TaskCriterion::new(
-            "user",
-            &[name, user_type_name(user.user_type())],
-        ));
-        for kind in ["no-user", "unlocked", "locked"] {
-            criteria.push(TaskCriterion::new(kind, &[name]));
-        }
-        for purpose in ["quorum", "login"] {
-            criteria.push(TaskCriterion::new("registered", &[name, purpose]));
-        }
-    }
-
-    for comparison in ["users", "passwords"] {
-        criteria.push(TaskCriterion::new("agree", &[comparison]));
-    }
-    for kind in ["healthy", "configured", "cli-configured", "certificate"] {
-        criteria.push(TaskCriterion::new(kind, &[]));
-    }
-
-    for node in world.cluster.nodes() {
-        let hsm = node.hsm();
-        for service in Service::ALL {
-            let number = service.number().to_string();
-            let minimum = hsm.m_value(service).to_string();
-            criteria.push(TaskCriterion::new("m-value", &[&number, &minimum]));
-        }
-    }
-    criteria
 }

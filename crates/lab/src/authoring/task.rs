@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::{TaskCriterion, plain_text};
 use crate::{
     course::{Block, Document, Goal, Lesson, Step, drill::parse_inline},
+    host::World,
     lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
 };
 
@@ -184,6 +185,21 @@ impl Draft {
             .collect();
         self.criteria
             .retain(|criterion| !replaced.contains(criterion));
+    }
+
+    /// Adds captured conditions. They replace the safeguards of the same kind from an earlier capture
+    /// that `solved` breaks, which would otherwise make the task impossible.
+    pub fn add_captured(&mut self, criteria: Vec<TaskCriterion>, start: &World, solved: &World) {
+        // A safeguard's variant with exceptions has `other-` or `else-` in its ID.
+        let family =
+            |criterion: &TaskCriterion| criterion.kind.replace("other-", "").replace("else-", "");
+        self.criteria.retain(|old| {
+            let is_replaced = criteria
+                .iter()
+                .any(|new| family(new) == family(old) && new.is_met(start, start));
+            !is_replaced || old.is_met(start, solved)
+        });
+        self.add_criteria(criteria);
     }
 
     /// Checks that the goal conditions give learners something to do in the lab `start`.

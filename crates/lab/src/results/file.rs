@@ -162,6 +162,23 @@ impl ResultFile {
         }
     }
 
+    /// Puts `submitted` after any other versions of the same attempt, so that it's the one that
+    /// [`ResultFile::graded_index`] picks.
+    pub fn mark_submitted(&mut self, submitted: DatedAttempt, lesson: &Lesson) {
+        let entry = AttemptEntry::new(submitted, lesson);
+        if let Some(last) = self
+            .attempts
+            .iter()
+            .rposition(|other| other.is_same_attempt(&entry))
+        {
+            let existing = self.attempts.iter().position(|other| *other == entry);
+            self.attempts.insert(last + 1, entry);
+            if let Some(index) = existing {
+                self.attempts.remove(index);
+            }
+        }
+    }
+
     /// Serializes the result as indented JSON with a checksum.
     pub fn write(&self) -> String {
         checksum::with_checksum(saved::to_value(self))
@@ -203,7 +220,7 @@ impl ResultFile {
 
     /// Returns the index of the attempt that's graded, or `None` if there are no attempts.
     ///
-    /// The first exam attempt is graded. If that attempt has several entries, the latest is used.
+    /// The first exam attempt is graded. If that attempt has several entries, the last one is used.
     /// Without an exam, the last complete attempt is graded, or the last attempt if none is
     /// complete.
     pub fn graded_index(&self) -> Option<usize> {

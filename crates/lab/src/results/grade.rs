@@ -4,7 +4,8 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{
-    AttemptEntry, CheckedResult, ClassReport, ExamEnd, Warning, WarningKind, remarks::warnings_in,
+    AttemptEntry, CheckedResult, ClassReport, ExamEnd, GradeOverride, Warning, WarningKind,
+    remarks::warnings_in,
 };
 use crate::lab::GoalResult;
 
@@ -29,6 +30,8 @@ pub struct Grade {
     pub exam_end: Option<ExamEnd>,
     /// The reasons to take a closer look, most serious first.
     pub warnings: Vec<Warning>,
+    /// The instructor's own grade. It doesn't affect the other fields.
+    pub grade_override: Option<GradeOverride>,
 }
 
 /// The overall result of an exercise, ordered from best to worst.
@@ -86,6 +89,14 @@ impl GradeOutcome {
 }
 
 impl Grade {
+    /// Returns the instructor's points if they overrode the grade, and otherwise the computed ones.
+    pub fn final_points(&self) -> Option<usize> {
+        self.grade_override
+            .as_ref()
+            .map(|it| it.points)
+            .or(self.points)
+    }
+
     /// Returns the number of safeguards that were broken in the graded attempt.
     pub fn broken_safeguards(&self) -> usize {
         GoalResult::count_broken(&self.goals)
@@ -157,6 +168,12 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
             )
         }));
     }
+    warnings.extend(
+        checked
+            .side_effects
+            .iter()
+            .map(|message| Warning::new(WarningKind::SideEffect, message)),
+    );
     warnings.extend(extra_time(checked, classmates));
     warnings.extend(compare(checked, classmates, outcome));
     warnings.sort_by_key(|warning| warning.kind);
@@ -170,6 +187,7 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
         seconds: attempt.map(AttemptEntry::elapsed_seconds),
         exam_end: attempt.and_then(|attempt| attempt.exam_end),
         warnings,
+        grade_override: checked.grade_override.clone(),
     }
 }
 

@@ -104,6 +104,16 @@ fn relation_to_exam(attempt: &AttemptEntry, exam: &AttemptEntry) -> Option<(Warn
     } else {
         return None;
     };
+    let (points, graded_points) = (attempt.claim.points(), exam.claim.points());
+    if kind == WarningKind::SecondTab && points > graded_points {
+        return Some((
+            kind,
+            format!(
+                "{text}. It scored {points} and the graded attempt scored {graded_points}, so consider \
+             overriding the grade"
+            ),
+        ));
+    }
     Some((kind, text.to_owned()))
 }
 

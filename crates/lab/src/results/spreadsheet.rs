@@ -34,7 +34,7 @@ const HEADERS: [&str; 23] = [
 
 /// The columns that describe the grade. They follow [`HEADERS`], and they're empty for an attempt
 /// that isn't graded, so that each one can be totaled without filtering.
-const GRADE_HEADERS: [&str; 11] = [
+const GRADE_HEADERS: [&str; 14] = [
     "result",
     "goals_met",
     "goals_total",
@@ -46,10 +46,13 @@ const GRADE_HEADERS: [&str; 11] = [
     "warning_details",
     "safeguards_broken",
     "points",
+    "override_points",
+    "override_reason",
+    "final_points",
 ];
 
 /// The columns of the gradebook, which is meant for people rather than scripts.
-const GRADEBOOK_HEADERS: [&str; 10] = [
+const GRADEBOOK_HEADERS: [&str; 13] = [
     "Learner",
     "Exercise",
     "Result",
@@ -60,6 +63,9 @@ const GRADEBOOK_HEADERS: [&str; 10] = [
     "Seconds",
     "Warnings",
     "File",
+    "Override points",
+    "Override reason",
+    "Final points",
 ];
 
 /// Characters that make a spreadsheet treat a cell as a formula, including their full-width forms.
@@ -99,6 +105,9 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
             number(grade.seconds),
             join(grade.warnings.iter().map(|warning| &*warning.message)),
             checked.file.clone(),
+            number(grade.grade_override.as_ref().map(|it| it.points)),
+            override_reason(grade),
+            number(grade.final_points()),
         ]
     });
     write(&GRADEBOOK_HEADERS, rows)
@@ -193,7 +202,18 @@ fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
         join(grade.warnings.iter().map(|warning| &*warning.message)),
         number(grade.score.map(|_| grade.broken_safeguards())),
         number(grade.points),
+        number(grade.grade_override.as_ref().map(|it| it.points)),
+        override_reason(grade),
+        number(grade.final_points()),
     ]
+}
+
+fn override_reason(grade: &Grade) -> String {
+    grade
+        .grade_override
+        .as_ref()
+        .map(|it| it.reason.clone())
+        .unwrap_or_default()
 }
 
 fn number(value: Option<usize>) -> String {

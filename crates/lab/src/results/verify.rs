@@ -11,6 +11,7 @@ use dojo_cluster::assets::Certificates;
 
 use super::{AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION};
 use crate::{
+    authoring::side_effects,
     course::{Exercise, Lesson},
     lab::{Attempt, Effect, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, Start},
     view,
@@ -149,24 +150,34 @@ pub async fn check(
     runner: &mut impl ReplayRunner,
 ) -> CheckedResult {
     let mut result = parsed.result;
-    let mut deleted = Vec::new();
+    let mut graded_lab = None;
     let verdict = match parsed.first_edit {
         Some(location) => Verdict::Edited(location),
-        None => replay_attempts(&mut result, &mut deleted, lesson, runner).await,
+        None => replay_attempts(&mut result, &mut graded_lab, lesson, runner).await,
     };
+    let is_complete = result
+        .graded()
+        .is_some_and(|attempt| attempt.claim.complete);
+    let deleted = graded_lab
+        .as_ref()
+        .filter(|_| !is_complete)
+        .map(Lab::deleted_resources)
+        .unwrap_or_default();
     CheckedResult {
         file,
         result,
         verdict,
         deleted,
+        side_effects: graded_lab.as_ref().map(side_effects).unwrap_or_default(),
+        grade_override: None,
     }
 }
 
 /// Replays every attempt. If an attempt's claimed outcome is confirmed, it's replaced with the
-/// outcome computed by the replay. `deleted` receives [`CheckedResult::deleted`].
+/// outcome computed by the replay. `graded_lab` receives the graded attempt's final state.
 async fn replay_attempts(
     result: &mut ResultFile,
-    deleted: &mut Vec<String>,
+    graded_lab: &mut Option<Lab>,
     built_in: Option<Rc<Lesson>>,
     runner: &mut impl ReplayRunner,
 ) -> Verdict {
@@ -207,7 +218,9 @@ async fn replay_attempts(
             Ok((lab, claim)) => {
                 if is_graded && !claim.complete {
                     verdict = Verdict::Verified(unmet_goals(&lab, &claim));
-                    *deleted = lab.deleted_resources();
+                }
+                if is_graded {
+                    *graded_lab = Some(lab);
                 }
                 result.attempts[index].claim = claim;
             }

@@ -25,6 +25,8 @@ pub enum WarningKind {
     Deleted,
     /// The learner broke a safeguard, but not by deleting something.
     Safeguard,
+    /// The learner did harm that the task has no safeguard against.
+    SideEffect,
     /// The learner's exam had a longer time limit than most of the class's.
     ExtraTime,
     /// The learner only practiced an exercise that others took as an exam.
@@ -63,6 +65,7 @@ impl WarningKind {
             Self::SameName => "same-name",
             Self::Deleted => "deleted",
             Self::Safeguard => "safeguard",
+            Self::SideEffect => "side-effect",
             Self::ExtraTime => "extra-time",
             Self::NotAnExam => "not-an-exam",
             Self::PracticedBefore => "practiced-before",
@@ -83,6 +86,7 @@ impl WarningKind {
             Self::SameName => "Name used twice",
             Self::Deleted => "Deleted a resource",
             Self::Safeguard => "Broke a safeguard",
+            Self::SideEffect => "Ungraded damage",
             Self::ExtraTime => "Longer time limit",
             Self::NotAnExam => "Not taken as an exam",
             Self::PracticedBefore => "Practiced before the exam",

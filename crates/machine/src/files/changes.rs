@@ -98,6 +98,25 @@ impl Files {
             .collect()
     }
 
+    /// Returns the paths that exist in only one of the file systems, or that differ in their
+    /// contents, owner, or mode.
+    pub fn differences(&self, other: &Self) -> Vec<Path> {
+        let changed = self.entries.iter().filter(|(key, ours)| {
+            other.entries.get(*key).is_none_or(|theirs| {
+                (&ours.contents, &ours.owner, ours.mode)
+                    != (&theirs.contents, &theirs.owner, theirs.mode)
+            })
+        });
+        let added = other
+            .entries
+            .keys()
+            .filter(|key| !self.entries.contains_key(*key));
+        changed
+            .map(|(key, _)| self.with_stored_case(&self.path_from_key(key)))
+            .chain(added.map(|key| other.with_stored_case(&other.path_from_key(key))))
+            .collect()
+    }
+
     /// Removes a file or an empty directory as `user`.
     ///
     /// # Errors

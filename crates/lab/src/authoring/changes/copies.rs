@@ -2,19 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_cluster::hsm::{Hsm, Key, User, UserType};
-
-use crate::host::World;
+use dojo_cluster::{
+    cloud::Cluster,
+    hsm::{Hsm, Key, User, UserType},
+};
 
 /// Every HSM's copy of each user or key, by name or handle.
-pub(super) struct Copies<'a, Id, T> {
+pub struct Copies<'a, Id, T> {
     by_id: BTreeMap<Id, Vec<&'a T>>,
     hsm_count: usize,
 }
 
-/// Returns the users in `world` by name, except for the appliance user.
-pub(super) fn users(world: &World) -> Copies<'_, &str, User> {
-    Copies::new(world, |hsm| {
+/// Returns the users in `cluster` by name, except for the appliance user.
+pub fn users(cluster: &Cluster) -> Copies<'_, &str, User> {
+    Copies::new(cluster, |hsm| {
         hsm.users()
             .iter()
             .filter(|user| user.user_type() != UserType::Au)
@@ -22,9 +23,9 @@ pub(super) fn users(world: &World) -> Copies<'_, &str, User> {
     })
 }
 
-/// Returns the token keys in `world` by handle.
-pub(super) fn token_keys(world: &World) -> Copies<'_, u32, Key> {
-    Copies::new(world, |hsm| {
+/// Returns the token keys in `cluster` by handle.
+pub fn token_keys(cluster: &Cluster) -> Copies<'_, u32, Key> {
+    Copies::new(cluster, |hsm| {
         hsm.keys()
             .iter()
             .filter(|key| key.is_token())
@@ -33,11 +34,11 @@ pub(super) fn token_keys(world: &World) -> Copies<'_, u32, Key> {
 }
 
 impl<'a, Id: Copy + Ord, T: PartialEq> Copies<'a, Id, T> {
-    fn new<Items>(world: &'a World, items: impl Fn(&'a Hsm) -> Items) -> Self
+    fn new<Items>(cluster: &'a Cluster, items: impl Fn(&'a Hsm) -> Items) -> Self
     where
         Items: Iterator<Item = (Id, &'a T)>,
     {
-        let nodes = world.cluster.nodes();
+        let nodes = cluster.nodes();
         let mut by_id: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (id, item) in nodes.iter().flat_map(|node| items(node.hsm())) {
             by_id.entry(id).or_default().push(item);
@@ -49,17 +50,17 @@ impl<'a, Id: Copy + Ord, T: PartialEq> Copies<'a, Id, T> {
     }
 
     /// Returns the copies of `id`. The list is empty if no HSM has it.
-    pub(super) fn get(&self, id: Id) -> &[&'a T] {
+    pub fn get(&self, id: Id) -> &[&'a T] {
         self.by_id.get(&id).map_or(&[], Vec::as_slice)
     }
 
-    pub(super) fn ids(&self) -> impl Iterator<Item = Id> {
+    pub fn ids(&self) -> impl Iterator<Item = Id> {
         self.by_id.keys().copied()
     }
 
     /// Returns the IDs that were created, deleted, changed, or copied to more HSMs in `later`.
     /// Adding an HSM doesn't change anything that was already on every HSM.
-    pub(super) fn changed_in(&self, later: &Self) -> BTreeSet<Id> {
+    pub fn changed_in(&self, later: &Self) -> BTreeSet<Id> {
         self.ids()
             .chain(later.ids())
             .filter(|&id| {
@@ -71,7 +72,7 @@ impl<'a, Id: Copy + Ord, T: PartialEq> Copies<'a, Id, T> {
             .collect()
     }
 
-    fn is_everywhere(&self, id: Id) -> bool {
+    pub fn is_everywhere(&self, id: Id) -> bool {
         self.get(id).len() == self.hsm_count
     }
 }
