@@ -13,6 +13,7 @@ use super::{
     masthead::masthead,
     network,
     pages::{CoursePage, Home, Practice, Workspace, not_found},
+    save_bar::SaveBar,
     settings,
     settings::{SettingsDialog, settings_dialog},
     storage,
@@ -144,6 +145,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
         <div class={classes!("app-shell", in_lab.then_some("lab-open"))}>
             <Button class="skip-link" label="Skip to main content" onclick={skip_to_main} />
             { header }
+            <SaveBar />
             { exam_banners }
             { page }
             { toast }

@@ -249,3 +249,27 @@ async fn answer_key_is_closed_during_an_exam() {
     wait_for_text(&page, "isn't available while you're taking an exam").await;
     assert!(page.find("[aria-label=Answers]").is_none());
 }
+
+#[wasm_bindgen_test]
+async fn submitted_tab_counts_even_if_the_other_could_not_tell_that_it_was_stale() {
+    for lab_is_saved in [true, false] {
+        let older = TestPage::fresh(EXAM).await;
+        older.click("Start exam").await;
+        wait_for_lab(&older).await;
+        older.submit("pwd").await;
+
+        // Two apps in one document share storage, but get no `storage` events from each other.
+        let newer = TestPage::open(EXAM).await;
+        let _full = (!lab_is_saved).then(|| fail_writes_if("key.includes('.lab.')"));
+        newer.click(CONNECT).await;
+        older.submit("ls").await;
+        older.close().await;
+        newer.click("Submit").await;
+        newer.click("Submit exam").await;
+        wait_for_text(&newer, "Exam result").await;
+
+        let (result, _) = download_result(&newer, ID, "Ann").await;
+        assert_eq!(result.attempts.len(), if lab_is_saved { 1 } else { 2 });
+        assert_eq!(result.graded().unwrap().claim.points(), 1);
+    }
+}

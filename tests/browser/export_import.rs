@@ -61,23 +61,29 @@ async fn capture_download(page: &TestPage, button: &str) -> (String, String) {
 
 /// Imports `text` as a file named `chosen.json` and waits for the status message to change.
 async fn import_file(page: &TestPage, text: &str) {
+    let before = status_message(page);
+    choose_file(page, text).await;
+    wait_until("the import's status message", || {
+        if let Some(confirm) = page.button("Import and replace") {
+            confirm.click();
+        }
+        status_message(page) != before
+    })
+    .await;
+    settings::close();
+    wait_for_render().await;
+}
+
+async fn choose_file(page: &TestPage, text: &str) {
     let file = File::new_with_str_sequence(&Array::of1(&text.into()), "chosen.json").unwrap();
     let data = DataTransfer::new().unwrap();
     data.items().add_with_file(&file).unwrap();
     page.click("Settings").await;
     let input: HtmlInputElement = page.get("input[type='file']").unchecked_into();
     input.set_files(data.files().as_ref());
-
-    let before = status_message(page);
     input
         .dispatch_event(&Event::new("change").unwrap())
         .unwrap();
-    wait_until("the import's status message", || {
-        status_message(page) != before
-    })
-    .await;
-    settings::close();
-    wait_for_render().await;
 }
 
 fn status_message(page: &TestPage) -> String {
@@ -315,12 +321,13 @@ async fn import_changes_nothing_if_recovery_copy_does_not_fit() {
     let (_, file) = capture_download(&page, "Export this lab").await;
     page.submit("cd /").await;
     page.close().await;
-    let before = all_records();
+    let before = sorted_records();
 
     for condition in [
         "key.includes('aside')",
         "key.includes('.1.lab.') && !key.includes('aside')",
-        "true",
+        // Everything fails except putting back the history that was just evicted.
+        "!/trail|screen/.test(key)",
     ] {
         let full = fail_writes_if(condition);
         assert_contains(
@@ -328,7 +335,7 @@ async fn import_changes_nothing_if_recovery_copy_does_not_fit() {
             "storage for this site is full",
         );
         drop(full);
-        assert_eq!(all_records(), before);
+        assert_eq!(sorted_records(), before);
     }
 
     settings::import_text(&file).unwrap();
@@ -411,12 +418,11 @@ async fn recovery_copies_can_be_listed_downloaded_and_deleted() {
     let page = TestPage::open(SANDBOX).await;
     page.click("Settings").await;
     let list = page.text("[aria-label='Recovery copies']");
-    assert_contains(
-        &list,
-        "lab.sandbox.activation.linux.1: couldn't be opened, 1 KB",
-    );
+    assert_contains(&list, "couldn't be opened, 1 KB");
 
-    let title = "lab.sandbox.activation.linux.1";
+    let title = format!("Sandbox: {}", hsm_dojo::host::Preset::Activation.title());
+    page.click(&format!("Restore {title}")).await;
+    assert_contains(&page.text(".saving"), "Couldn't restore the copy");
     let (name, text) = capture_download(&page, &format!("Download {title}")).await;
     assert_eq!(name, format!("hsm-dojo.aside.{LAB}.1.json"));
     assert_eq!(text, "unreadable");
@@ -495,7 +501,13 @@ async fn full_import_changes_nothing_if_it_does_not_fit() {
         .map(|(key, text)| (key.as_str(), text.as_str()))
         .collect();
     let file = full_export(&[&records[..], &[("hsm-dojo.1.settings", "theme=dark")]].concat());
-    let before = save_two_labs("pwd").await;
+    // Remove the undo history, which the import would otherwise evict to make room.
+    for (key, _) in save_two_labs("pwd").await {
+        if key.contains(".trail.") {
+            local_storage().remove_item(&key).unwrap();
+        }
+    }
+    let before = sorted_records();
     let used: usize = before.iter().map(|(_, text)| text.len()).sum();
     let (_, lab) = before.iter().find(|(key, _)| key == LAB).unwrap();
     let quota = used + lab.len() * 3 / 2;
@@ -643,4 +655,33 @@ async fn imported_progress_and_settings_apply_immediately() {
     );
     local_storage().clear().unwrap();
     page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn import_asks_before_replacing_newer_work_which_can_be_restored() {
+    let page = TestPage::fresh(SANDBOX).await;
+    page.submit("cd /opt").await;
+    let (_, older) = page
+        .in_settings(capture_download(&page, "Export everything"))
+        .await;
+    page.submit("cd /tmp").await;
+    for (answer, directory) in [("Cancel", "tmp]"), ("Import and replace", "opt]")] {
+        choose_file(&page, &older).await;
+        wait_until("the question", || {
+            page.find("#confirm-import[open]").is_some()
+        })
+        .await;
+        assert_contains(&page.text("#confirm-import"), "Sandbox: ");
+        page.click(answer).await;
+        wait_for_render().await;
+        assert_contains(&page.prompt(), directory);
+    }
+
+    page.click("Settings").await;
+    assert!(
+        page.text("[aria-label='Recovery copies'] p")
+            .starts_with("20")
+    );
+    page.click("Restore").await;
+    wait_until("the newer lab", || page.prompt().contains("tmp]")).await;
 }

@@ -20,6 +20,7 @@ mod exams;
 mod export_import;
 mod faults_tab;
 mod files_tab;
+mod full_storage;
 mod home;
 mod jobs;
 mod keyboard;

@@ -142,7 +142,7 @@ async fn runbook_reports_an_unsafe_value_and_a_failed_save() {
     set_field(&page, "[name=CLIENT_IP]", "10.0.0.1 & calc");
     wait_for_text(&page, "Use only letters").await;
     assert!(!page.text("#runbook-connect pre").contains("calc"));
-    assert_contains(&page.text("main"), "aren't being saved");
+    assert_contains(&page.text(".save-bar"), "Not saving");
 
     drop(full);
     set_field(&page, "[name=CLIENT_IP]", "10.0.0.1");

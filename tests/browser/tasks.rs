@@ -193,3 +193,59 @@ async fn discarding_a_draft_returns_to_the_first_step() {
     wait_for_text(&page, "No starting state yet").await;
     assert_contains(&page.output(), "riddle");
 }
+
+#[wasm_bindgen_test]
+async fn tasks_are_listed_and_a_duplicate_is_edited_separately() {
+    let page = create_task().await;
+    page.submit_all(&["quit", "touch extra"]).await;
+    assert_contains(&page.text(".ungraded"), "/home/ec2-user/extra");
+    page.click("Create link").await;
+    let link = browser::field_value(&page.get("[aria-label=Link]"));
+
+    browser::navigate("#/instructors");
+    wait_for_text(&page, "Tasks you've created").await;
+    page.click("Duplicate").await;
+    page.click(&format!("Edit: {TITLE} (copy)")).await;
+    wait_for_text(&page, "is worth 1 point").await;
+    page.click("2. Instructions").await;
+    fill_field(&page, "Title", "Tuesday").await;
+
+    browser::navigate("#/instructors/new-task");
+    wait_for_text(&page, "Capture starting state").await;
+    browser::navigate("#/instructors");
+    let page = page.reload().await;
+    assert_eq!(page.get(".task-list").children().length(), 2);
+    assert!(page.button("Edit: Tuesday").is_some());
+
+    let clipboard = run_js("return navigator.clipboard", &[]);
+    let _mock = crate::support::Override::new(&clipboard, "writeText", |_| {
+        run_js("return async text => { window.copiedLink = text }", &[])
+    });
+    page.click(&format!("Copy link: {TITLE}")).await;
+    wait_for_text(&page, "Link copied.").await;
+    assert_eq!(run_js("return copiedLink", &[]), link);
+}
+
+#[wasm_bindgen_test]
+async fn drills_do_not_offer_to_insert_their_passwords() {
+    for level in ["easy", "quorum", "coverage"] {
+        let page = TestPage::fresh(&format!("#/lesson/drill-{level}-1")).await;
+        assert!(page.find(".overview pre").is_some(), "{level}");
+        assert!(page.find(".overview .code-block").is_none(), "{level}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn edits_from_two_tabs_are_both_kept() {
+    let first = create_task().await;
+    let second = TestPage::open(&browser::hash()).await;
+    for (page, title) in [(&second, "Tuesday"), (&first, "Friday")] {
+        page.click("2. Instructions").await;
+        fill_field(page, "Title", title).await;
+    }
+    assert_contains(&first.notes(), "also edited in another tab");
+    second.close().await;
+    browser::navigate("#/instructors");
+    wait_for_text(&first, "Tuesday (from another tab)").await;
+    assert!(first.button("Edit: Friday").is_some());
+}

@@ -222,3 +222,58 @@ async fn format_reference_links_to_its_own_sections() {
     );
     assert_eq!(broken_links, "");
 }
+
+#[wasm_bindgen_test]
+async fn override_needs_a_reason_and_is_exported_and_remembered() {
+    let (emile, zoe) = (
+        result_file_for("Émile", &[]).await,
+        result_file_for("Zoe", &[]).await,
+    );
+    let mut page = TestPage::fresh("#/instructors/results").await;
+    page.provide_certificates(certificates()).await;
+    let files = [("z.json", &*zoe), ("e.json", &*emile)];
+    choose_files(&page, &files);
+    wait_for_text(&page, "2 of 2 files verified.").await;
+    assert_eq!(page.text("tbody th"), "Émile");
+
+    page.click("Details").await;
+    wait_for_text(&page, "Override the grade").await;
+    for (points, reason, message) in [
+        ("99", "x", "Enter a whole number"),
+        ("4", " ", "Enter a reason"),
+        ("4", "=Oral exam", "You changed the grade to 4"),
+    ] {
+        fill_field(&page, "Points", points).await;
+        fill_field(&page, "Reason", reason).await;
+        page.click("Apply override").await;
+        wait_for_text(&page, message).await;
+    }
+    run_js("history.back()", &[]);
+    wait_for_text(&page, "Points overridden").await;
+
+    let (key, record) = all_records().remove(0);
+    for points in [3, 4] {
+        crate::support::write_from_other_tab(&key, &record.replace(":4", &format!(":{points}")));
+        wait_until("the other tab's override", || {
+            page.text("tbody .number").starts_with(&points.to_string())
+        })
+        .await;
+    }
+
+    for is_reopened in [false, true] {
+        if is_reopened {
+            choose_files(&page, &files);
+        }
+        wait_for_text(&page, "2 of 2 files verified.").await;
+        for button in ["Export grades", "Export full CSV"] {
+            let csv = download(&page, button).await;
+            assert_eq!(
+                csv.matches(",\"4\",\"'=Oral exam\",\"4\"\r\n").count(),
+                1,
+                "{csv}"
+            );
+        }
+        page.click("Clear all").await;
+        page.click("Clear results").await;
+    }
+}

@@ -88,7 +88,9 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
     page.await_prompt(LINUX.instance_prompt);
     page.leave();
 
-    let records = page.records();
+    let mut records = page.records();
+    // Save dates aren't the learner's work, so the app starts them again if it can't read them.
+    records.remove("hsm-dojo.1.dates");
     assert!(
         records.len() >= 2,
         "progress and the lab should be separate records: {records:?}"

@@ -40,6 +40,7 @@ mod bad_input;
 mod browser_conditions;
 mod certificates;
 mod cloudhsm_cli;
+mod exam_tabs;
 mod keyboard;
 mod keys;
 mod layout;

@@ -150,6 +150,20 @@ impl LabAddress {
         }
     }
 
+    /// Parses a name from [`LabAddress::name`].
+    pub(crate) fn from_name(name: &str) -> Option<Self> {
+        match name.split('.').collect::<Vec<_>>()[..] {
+            ["sandbox", preset, flavour] => Some(Self::Sandbox {
+                preset: Preset::find(preset)?,
+                flavour: Flavour::find(flavour)?,
+            }),
+            [exam, id] => {
+                Some(Self::lesson(id)?.with_exam(Some(exam.strip_prefix("exam-")?.parse().ok()?)))
+            }
+            _ => Self::lesson(name),
+        }
+    }
+
     /// Returns the lab's URL fragment, including the `#`.
     pub fn hash(self) -> String {
         if let Self::Sandbox { preset, flavour } = self {

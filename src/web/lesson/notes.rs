@@ -26,6 +26,9 @@ const OTHER_TAB_WARNING: &str = "This lab was changed in another tab or window. 
     switch to the work from the other tab. Choose \"Keep this version\" to continue here and save \
     the other tab's work as a recovery copy, which you can find in Settings.";
 
+const OTHER_TAB_IN_EXAM: &str = "You continued this exam in another tab, and that's the work that \
+    counts. This tab won't accept commands until you choose \"Load other version.\"";
+
 /// Renders the coach notes, notices, and warnings. `placeholder` is the loading message to show
 /// while the learner's input is waiting for part of the app to download.
 ///
@@ -105,6 +108,8 @@ fn render_note(handle: &LabHandle, note: &Note, waiting: usize) -> Html {
     let onclick = act_and_focus_terminal(handle, Action::Dismiss(note.id));
     let actions = if matches!(note.kind, NoteKind::Demonstrating(_)) {
         button("Stop", handle.on_click(Action::StopDemonstration))
+    } else if note.kind == NoteKind::OtherTab {
+        Html::default()
     } else if waiting > 0 {
         button(&format!("Next tip ({waiting} more)"), onclick)
     } else {
@@ -120,15 +125,21 @@ fn render_note(handle: &LabHandle, note: &Note, waiting: usize) -> Html {
 }
 
 fn other_tab_warning(handle: &LabHandle) -> Vec<Html> {
-    let on_keep = act_and_focus_terminal(handle, Action::TakeOver);
-    let buttons = vec![
-        button("Load other version", Callback::from(|_| browser::reload())),
-        button("Keep this version", on_keep),
-    ];
-    vec![
-        text_element("p", "", OTHER_TAB_WARNING),
-        group("div", "row", buttons),
-    ]
+    let mut buttons = vec![button(
+        "Load other version",
+        Callback::from(|_| browser::reload()),
+    )];
+    // Going back to this tab's version of an exam would be a way to undo commands.
+    let warning = if handle.model().lab().is_exam() {
+        OTHER_TAB_IN_EXAM
+    } else {
+        buttons.push(button(
+            "Keep this version",
+            act_and_focus_terminal(handle, Action::TakeOver),
+        ));
+        OTHER_TAB_WARNING
+    };
+    vec![text_element("p", "", warning), group("div", "row", buttons)]
 }
 
 /// Renders the body of a coach note. `is_dead_end` means that no command can fix the learner's

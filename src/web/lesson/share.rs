@@ -37,9 +37,9 @@ pub struct ShareFormProps {
 
 /// The status message and optional link to show after the instructor clicks a share button.
 #[derive(Clone, Default, PartialEq)]
-struct Outcome {
-    feedback: Option<Feedback>,
-    link: Option<String>,
+pub(crate) struct Outcome {
+    pub feedback: Option<Feedback>,
+    pub link: Option<String>,
 }
 
 impl From<Feedback> for Outcome {
@@ -193,7 +193,7 @@ fn describe_purpose(handout: &Handout) -> String {
     }
 }
 
-fn create_link(handout: &Handout) -> Outcome {
+pub(crate) fn create_link(handout: &Handout) -> Outcome {
     let Some(encoded) = handout.link() else {
         let message =
             "There's too much content to fit in a link. Download the file and share that instead.";

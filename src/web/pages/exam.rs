@@ -236,8 +236,9 @@ fn Countdown(props: &CountdownProps) -> Html {
         move || drop(timer)
     });
 
-    let on_confirm = props.on_end.reform(move |()| ExamSession::end(address));
+    let on_confirm = props.on_end.reform(move |()| ExamSession::submit(address));
 
+    let is_stale = storage::is_stale();
     let warning = low_time_warning(address, *seconds_left);
     let consequence = format!(
         "You still have {}. {}After you submit, you can't change your work.",
@@ -258,14 +259,18 @@ fn Countdown(props: &CountdownProps) -> Html {
                 { view::format_stopwatch(*seconds_left as usize) }{ " left" }
             </span>
             <span role="status">{ warning }</span>
-            <ConfirmButton
-                label="Submit"
-                question="Submit the exam?"
-                {consequence}
-                confirm_label="Submit exam"
-                confirm_variant={Variant::Primary}
-                {on_confirm}
-            />
+            if is_stale {
+                { primary_button("Load latest work", Callback::from(|_| browser::reload())) }
+            } else {
+                <ConfirmButton
+                    label="Submit"
+                    question="Submit the exam?"
+                    {consequence}
+                    confirm_label="Submit exam"
+                    confirm_variant={Variant::Primary}
+                    {on_confirm}
+                />
+            }
         </section>
     }
 }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::{exam::pending_exam, result_details, verdict_badge};
 use crate::{
     course::Lesson,
-    results::{NAME_MAX, ResultFile, VERIFICATION_DISCLAIMER},
+    results::{DatedAttempt, NAME_MAX, ResultFile, VERIFICATION_DISCLAIMER},
     view,
     web::{
         addresses::{self, LabAddress},
@@ -171,7 +171,16 @@ fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
     let address = LabAddress::lesson(&lesson.id);
     let custom_lesson = address.and_then(storage::custom_lesson);
     let (attempts, unreadable_count) = storage::attempts(&lesson.id);
+    let was_submitted = |dated: &&DatedAttempt| {
+        address
+            .and_then(|address| ExamSession::of(address.with_exam(dated.attempt.start.exam)))
+            .is_some_and(|session| session.submitted == Some(dated.attempt.outcome.clock))
+    };
+    let submitted: Vec<_> = attempts.iter().filter(was_submitted).cloned().collect();
     let mut result = ResultFile::new(name, &browser::now(), lesson, custom_lesson, attempts);
+    for attempt in submitted {
+        result.mark_submitted(attempt, lesson);
+    }
     for attempt in &mut result.attempts {
         let exam = address.map(|address| address.with_exam(attempt.start.exam));
         attempt.exam_end = exam.and_then(ExamSession::ending);

@@ -28,16 +28,31 @@ pub fn result_details(result: &ResultFile) -> Html {
         ("HSM Dojo version", escape(&result.version)),
     ]);
 
+    // Mistakes are counted by the coach, and a task has none.
+    let counts_mistakes = result
+        .custom_lesson
+        .as_ref()
+        .is_none_or(|custom| !custom.lesson().coach.is_empty());
     let mut children = Vec::new();
     for (index, attempt) in result.attempts.iter().enumerate().take(MAX_ITEMS) {
         let mark_as_graded = result.graded_index() == Some(index) && result.attempts.len() > 1;
-        children.push(attempt_section(index + 1, attempt, mark_as_graded));
+        children.push(attempt_section(
+            index + 1,
+            attempt,
+            mark_as_graded,
+            counts_mistakes,
+        ));
     }
     children.push(group("div", "file-details", vec![file_details]));
     group("div", "result-details", children)
 }
 
-fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) -> Html {
+fn attempt_section(
+    number: usize,
+    attempt: &AttemptEntry,
+    mark_as_graded: bool,
+    counts_mistakes: bool,
+) -> Html {
     let claim = &attempt.claim;
     let exam_suffix = match attempt.start.exam {
         Some(minutes) => format!(" ({minutes}-minute exam)"),
@@ -61,7 +76,7 @@ fn attempt_section(number: usize, attempt: &AttemptEntry, mark_as_graded: bool) 
         children.push(text_element("p", "", &text));
     }
     children.extend(goal_list(&claim.goals));
-    children.push(statistics(attempt));
+    children.push(statistics(attempt, counts_mistakes));
     if !claim.mistakes.is_empty() {
         let mistakes = claim.mistakes.iter().take(MAX_ITEMS).map(|mistake| {
             let count = view::pluralize(mistake.times, "time");
@@ -116,10 +131,15 @@ fn goal_list(goals: &[GoalResult]) -> Option<Html> {
     (!items.is_empty()).then(|| list("ul", "goal-list", "Goals", items))
 }
 
-fn statistics(attempt: &AttemptEntry) -> Html {
+fn statistics(attempt: &AttemptEntry, counts_mistakes: bool) -> Html {
     let claim = &attempt.claim;
     let failed_checks = if claim.checked_early > 0 {
         claim.checked_early.to_string()
+    } else {
+        String::new()
+    };
+    let mistakes = if counts_mistakes {
+        claim.mistake_count().to_string()
     } else {
         String::new()
     };
@@ -147,7 +167,7 @@ fn statistics(attempt: &AttemptEntry) -> Html {
         ("Commands", claim.commands.to_string()),
         ("Hints", practice_count(claim.hints)),
         ("Undos", practice_count(claim.undone)),
-        ("Mistakes", claim.mistake_count().to_string()),
+        ("Mistakes", mistakes),
         (
             "Readiness review",
             claim.review_summary().unwrap_or_default(),

@@ -89,9 +89,9 @@ fn task_item(task: &Rc<CustomLesson>, set_message: UseStateSetter<Option<Feedbac
         set_message.set(Some(removed.clone()));
     };
     html! {
-        <Card key={task.id()} tag="li" heading="h2" title={title.clone()} {href}>
+        <Card key={task.id()} tag="li" heading="h2" title={title.clone()}>
             <div class="row">
-                <span class="help">{ task.id() }</span>
+                { link_button(Variant::Secondary, &href, "Open") }
                 { link_button(Variant::Quiet, &addresses::result_hash(task.id()), "View result") }
                 <ConfirmButton
                     label="Remove"

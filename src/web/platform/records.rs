@@ -70,14 +70,9 @@ pub fn load(address: LabAddress) -> Option<Record> {
     saved::read(&text).ok()
 }
 
-/// Writes a lesson's progress record to browser storage.
-///
-/// Errors are ignored. This runs after the lab is saved, so the learner has already been warned if
-/// storage is full or blocked.
+/// Writes a lesson's progress record to browser storage, or keeps it in memory if that fails.
 pub fn save(address: LabAddress, record: &Record) {
-    if let Ok(storage) = BrowserStorage::open() {
-        _ = storage.write(&storage_key(address), &saved::write(record));
-    }
+    storage::write_text(&storage_key(address), saved::write(record));
 }
 
 fn storage_key(address: LabAddress) -> String {

@@ -5,8 +5,9 @@
 //! first download. The dialog's contents load later, through [`deferred`](super::deferred).
 
 mod dialog;
+mod importing;
 mod saved_work;
 
 pub(super) use dialog::dialog_contents;
 pub use dialog::{SettingsDialog, close, settings_dialog};
-pub use saved_work::import_text;
+pub use importing::import_text;

@@ -1,18 +1,18 @@
 //! The "Your work" section of the Settings dialog, which handles export, import, and recovery
 //! copies.
 
+use std::cmp::Reverse;
+
 use yew::prelude::*;
 
+use super::importing::{ImportButton, import_contents};
 use crate::web::{
     browser,
     elements::{button, group, list, text_element},
-    state::LabHandle,
+    state::{LabHandle, ScreenHistory},
     storage::{self, BrowserStorage, RecoveryCopy},
-    ui::{Button, Card, ConfirmButton, DropZone, Feedback, Status},
+    ui::{Button, Card, ConfirmButton, Feedback, Status},
 };
-
-/// The size limit for an imported file. It's higher than a browser's local storage quota.
-const MAX_IMPORT_MEGABYTES: u64 = 12;
 
 const STORAGE_HELP: &str = "Your work is saved in this browser and isn't sent anywhere unless you \
     opened HSM Dojo from a learning platform. Browsers can delete a site's saved data. For \
@@ -28,38 +28,15 @@ pub fn saved_work_section(
     in_lab: bool,
     on_import: &Callback<()>,
 ) -> Html {
-    let mut children = vec![
-        text_element("h3", "", "Your work"),
-        text_element("p", "help", STORAGE_HELP),
-        group("div", "row", file_buttons(status, in_lab, on_import)),
-        text_element("p", "help", storage::EXPORT_WARNING),
-        html! { <Status feedback={(**status).clone()} /> },
-    ];
-
-    let copies = BrowserStorage::open()
-        .map(|storage| storage.recovery_copies())
-        .unwrap_or_default();
-    if !copies.is_empty() {
-        let items = copies.iter().map(|copy| recovery_copy_item(copy, status));
-        children.push(text_element("h3", "", "Recovery copies"));
-        children.push(list("ul", "cards", "Recovery copies", items.collect()));
-    }
-    group("section", "settings-group saving", children)
-}
-
-fn file_buttons(
-    status: &UseStateHandle<Option<Feedback>>,
-    in_lab: bool,
-    on_import: &Callback<()>,
-) -> Vec<Html> {
-    let status = status.setter();
-    let on_import = on_import.clone();
-    let on_files = move |files: Vec<web_sys::File>| {
-        if let Some(file) = files.into_iter().next() {
-            import_file(&file.into(), &status, &on_import);
-        }
+    let on_result = {
+        let (status, on_import) = (status.setter(), on_import.clone());
+        Callback::from(move |result: Result<String, String>| {
+            if result.is_ok() {
+                on_import.emit(());
+            }
+            status.set(Some(result.map_or_else(Feedback::error, Feedback::success)));
+        })
     };
-
     let mut buttons = vec![button(
         "Export everything",
         Callback::from(|_| export_everything()),
@@ -67,14 +44,41 @@ fn file_buttons(
     if in_lab {
         buttons.push(button("Export this lab", Callback::from(|_| export_lab())));
     }
-    buttons.push(html! { <DropZone label="Import file" accept=".json" compact=true {on_files} /> });
-    buttons
+    buttons.push(html! { <ImportButton on_result={&on_result} /> });
+
+    let mut children = vec![
+        text_element("h3", "", "Your work"),
+        text_element("p", "help", STORAGE_HELP),
+        group("div", "row", buttons),
+        text_element("p", "help", storage::EXPORT_WARNING),
+        html! { <Status feedback={(**status).clone()} /> },
+    ];
+
+    let mut copies = BrowserStorage::open()
+        .map(|storage| storage.recovery_copies())
+        .unwrap_or_default();
+    copies.sort_by_cached_key(|copy| Reverse(copy.date()));
+    if !copies.is_empty() {
+        let items = copies
+            .iter()
+            .map(|copy| recovery_copy_item(copy, status, &on_result));
+        children.push(text_element("h3", "", "Recovery copies"));
+        children.push(list("ul", "cards", "Recovery copies", items.collect()));
+    }
+    group("section", "settings-group saving", children)
 }
 
-fn recovery_copy_item(copy: &RecoveryCopy, status: &UseStateHandle<Option<Feedback>>) -> Html {
-    let title = copy.title();
+fn recovery_copy_item(
+    copy: &RecoveryCopy,
+    status: &UseStateHandle<Option<Feedback>>,
+    on_result: &Callback<Result<String, String>>,
+) -> Html {
+    let title = copy.subject();
+    let date = copy
+        .date()
+        .map_or("Date unknown".to_owned(), |date| browser::local_time(&date));
     let kilobytes = copy.length.div_ceil(1000);
-    let description = format!("{title}: {}, {kilobytes} KB", copy.reason.description());
+    let description = format!("{date}, {}, {kilobytes} KB", copy.reason.description());
 
     let on_download = {
         let name = copy.key.clone();
@@ -89,19 +93,37 @@ fn recovery_copy_item(copy: &RecoveryCopy, status: &UseStateHandle<Option<Feedba
         let status = status.clone();
         move |()| {
             _ = BrowserStorage::open().and_then(|storage| storage.remove(&name));
+            storage::retry_saving();
             rerender(&status);
         }
     };
+    let on_restore = {
+        let copy = copy.clone();
+        on_result.reform(move |_| {
+            match copy
+                .contents()
+                .and_then(|contents| import_contents(&contents))
+            {
+                Ok(_) => {
+                    Ok("Restored. Anything that it replaced is now a recovery copy.".to_owned())
+                }
+                Err(error) => Err(format!("Couldn't restore the copy: {error}.")),
+            }
+        })
+    };
     html! {
-        <Card key={&*copy.key} tag="li">
-            { text_element("p", "", &description) }
+        <Card key={&*copy.key} tag="li" heading="h4" title={title.clone()}>
+            { text_element("p", "muted", &description) }
             <div class="row">
+                if copy.is_restorable() {
+                    <Button label="Restore" name={format!("Restore {title}")} onclick={on_restore} />
+                }
                 <Button label="Download" name={format!("Download {title}")} onclick={on_download} />
                 <ConfirmButton
                     label="Delete"
                     name={format!("Delete {title}")}
                     question="Permanently delete this recovery copy?"
-                    consequence={description.clone()}
+                    consequence={format!("{title}: {description}")}
                     confirm_label="Delete copy"
                     {on_confirm}
                 />
@@ -130,6 +152,14 @@ fn export_lab() {
 fn export_everything() {
     let open_lab = storage::save_now();
     let mut records = storage::in_memory();
+    let open_address = open_lab.as_ref().map(LabHandle::address);
+    for unsaved in storage::all_unsaved() {
+        if unsaved.address.is_storable() && Some(unsaved.address) != open_address {
+            let screens = storage::serialize_screens(&unsaved.screens, ScreenHistory::default());
+            records.push((storage::lab_key(unsaved.address), unsaved.lab.save()));
+            records.push((storage::screens_key(unsaved.address), screens));
+        }
+    }
     if let Some(handle) = open_lab {
         let address = handle.address();
         records.push((storage::lab_key(address), handle.model().lab().save()));
@@ -141,62 +171,4 @@ fn export_everything() {
 
 fn serialize_screens(handle: &LabHandle) -> String {
     storage::serialize_screens(&handle.model().screens(), handle.model().screen_history())
-}
-
-fn import_file(
-    file: &gloo::file::File,
-    status: &UseStateSetter<Option<Feedback>>,
-    on_import: &Callback<()>,
-) {
-    let status = status.clone();
-    let on_import = on_import.clone();
-    let name = file.name();
-    let report = move |result: Result<String, String>| match result {
-        Ok(message) => {
-            on_import.emit(());
-            status.set(Some(Feedback::success(message)));
-        }
-        Err(error) => status.set(Some(Feedback::error(format!(
-            "Couldn't import {name}: {error}."
-        )))),
-    };
-
-    if file.size() > MAX_IMPORT_MEGABYTES * 1_000_000 {
-        let error = format!("the file is larger than the {MAX_IMPORT_MEGABYTES} MB limit");
-        report(Err(error));
-        return;
-    }
-    browser::read_text(file, move |text| match text {
-        Some(text) => report(import_text(&text)),
-        None => report(Err("your browser couldn't read the file".to_owned())),
-    });
-}
-
-/// Imports the contents of an exported file and returns a status message for the learner.
-///
-/// If the file contains a single lab or a task, this also navigates to it.
-///
-/// # Errors
-///
-/// Fails if the file is invalid or its records can't be stored. No saved work is lost in that case.
-pub fn import_text(text: &str) -> Result<String, String> {
-    let contents = storage::read_file(text)?;
-
-    // Flush the open lab first. Otherwise, a delayed save could overwrite the imported lab, or an
-    // unsaved copy in memory could take precedence over it.
-    storage::prepare_for_import();
-
-    let message = match storage::import(&contents) {
-        Ok(Some(address)) => {
-            browser::navigate(&address.hash());
-            "File imported. If the import replaced one of your labs, you can find the previous \
-             version in Settings, under \"Recovery copies.\""
-        }
-        Ok(None) => {
-            "Import complete. Any labs that were replaced or couldn't be opened are saved as \
-             recovery copies in Settings."
-        }
-        Err(error) => return Err(format!("{}. Nothing was lost", error.advice())),
-    };
-    Ok(message.to_owned())
 }

@@ -230,6 +230,13 @@ impl Model {
     /// queued until the emulated programs they need have loaded.
     fn handle(&mut self, timed: TimedAction) {
         if timed.action.is_learner_action() {
+            let is_stale = self
+                .notes()
+                .iter()
+                .any(|note| note.kind == NoteKind::OtherTab);
+            if is_stale && self.lab.is_exam() {
+                return;
+            }
             self.stop_demonstration();
             self.pending.discard_demonstration();
             // A paused demonstration resumes once the learner submits their password.

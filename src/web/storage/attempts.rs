@@ -10,14 +10,11 @@
 
 use std::rc::Rc;
 
-use super::{
-    BrowserStorage, StorageError, eviction::write_with_eviction, fallback_store,
-    keys::ATTEMPT_PREFIX,
-};
+use super::{StorageError, fallback_store, keys::ATTEMPT_PREFIX};
 use crate::{
     lab::{Attempt, Lab},
     results::{DatedAttempt, VERSION},
-    web::{addresses::LabAddress, browser},
+    web::browser,
 };
 
 /// Returns the stored attempts at a lesson, along with the number that couldn't be read.
@@ -46,11 +43,7 @@ pub fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
 /// # Errors
 ///
 /// Fails if storage is blocked or full, in which case the attempts are kept in memory.
-pub fn save_attempts(
-    address: LabAddress,
-    lab: &Lab,
-    already_saved: &[Rc<Attempt>],
-) -> Result<(), StorageError> {
+pub fn save_attempts(lab: &Lab, already_saved: &[Rc<Attempt>]) -> Result<(), StorageError> {
     for attempt in lab.attempts() {
         let is_saved = already_saved.iter().any(|saved| Rc::ptr_eq(attempt, saved));
         // An exam counts as started once the learner sees it, even if they haven't typed anything.
@@ -68,10 +61,7 @@ pub fn save_attempts(
         });
     }
 
-    let storage = BrowserStorage::open()?;
-    write_with_eviction(&storage, address, &mut || {
-        fallback_store::retry(&storage, ATTEMPT_PREFIX)
-    })
+    fallback_store::retry()
 }
 
 /// Stores an attempt, unless an identical one is already stored.

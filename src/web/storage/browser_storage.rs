@@ -12,7 +12,7 @@ use js_sys::{JsString, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Storage;
 
-use super::{keys::is_app_key, unsaved::drop_unsaved};
+use super::{eviction, keys::is_app_key, unsaved::drop_unsaved};
 use crate::web::browser;
 
 /// Whether [`close`] has disabled storage until the page is reloaded.
@@ -102,12 +102,20 @@ impl BrowserStorage {
             .map_err(StorageError::from_exception)
     }
 
-    /// Stores `text` under `key`, replacing any previous value.
+    /// Stores `text` under `key`, replacing any previous value. If storage is full, this makes room
+    /// by evicting undo history and terminal output.
     ///
     /// # Errors
     ///
     /// Fails if storage is full or blocked, in which case the previous value is kept.
     pub fn write(&self, key: &str, text: &str) -> Result<(), StorageError> {
+        match self.write_if_room(key, text) {
+            Err(StorageError::Full) => eviction::make_room_and_write(self, key, text),
+            result => result,
+        }
+    }
+
+    pub(super) fn write_if_room(&self, key: &str, text: &str) -> Result<(), StorageError> {
         self.storage
             .set_item(key, text)
             .map_err(StorageError::from_exception)
@@ -180,7 +188,7 @@ impl BrowserStorage {
         }
         for (key, text) in snapshot {
             if self.read(key) == Ok(None) {
-                _ = self.write(key, text);
+                _ = self.write_if_room(key, text);
             }
         }
     }

@@ -36,7 +36,7 @@ impl<'a> ChunkStore<'a> {
         }
     }
 
-    fn storage_key(&self, chunk: &ChunkKey) -> String {
+    pub fn storage_key(&self, chunk: &ChunkKey) -> String {
         self.prefix.clone() + chunk.as_str()
     }
 

@@ -1,14 +1,20 @@
-//! Stores the draft of a task while an instructor is creating it in a sandbox.
+//! Stores the tasks that an instructor has created, as drafts that they can edit again.
 //!
 //! The task's starting point has its own record because it's large and rarely changes.
 
+use std::cmp::Reverse;
+
 use dojo_base::saved::Value;
 
-use super::{fallback_store, keys::DRAFT_PREFIX};
+use super::{
+    dates::Dates,
+    fallback_store,
+    keys::{DRAFT_PREFIX, OPEN_DRAFT_KEY},
+};
 use crate::{
     authoring::Draft,
     lab::{Lab, SavedLab},
-    web::addresses::LabAddress,
+    web::{addresses::LabAddress, browser},
 };
 
 /// A task's starting point: the lab state and terminal output that learners begin with.
@@ -20,39 +26,129 @@ pub struct TaskStart {
     pub screens: Value,
 }
 
-fn text_key(address: LabAddress) -> String {
-    format!("{DRAFT_PREFIX}{}.text", address.name())
+/// Identifies one of an instructor's tasks.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct DraftId {
+    /// The sandbox that the task is edited in.
+    pub address: LabAddress,
+    /// When the draft was started, as Unix time in milliseconds. Each sandbox can also have one
+    /// draft without a number.
+    number: Option<u64>,
 }
 
-fn start_key(address: LabAddress) -> String {
-    format!("{DRAFT_PREFIX}{}.start", address.name())
-}
-
-/// Returns a sandbox's task draft and starting point, or `None` if either is missing or unreadable.
-pub fn read_draft(address: LabAddress) -> Option<(Draft, TaskStart)> {
-    let (lab_text, screens): (String, Value) = fallback_store::read(&start_key(address))?;
-    let saved_lab = SavedLab::read(&lab_text).ok()?;
-    if !address.matches_start(saved_lab.start()) {
-        return None;
+impl DraftId {
+    /// Returns the draft that the task editor should open in a sandbox. It may not exist yet.
+    pub fn selected(address: LabAddress) -> Self {
+        Self {
+            address,
+            number: fallback_store::read(OPEN_DRAFT_KEY).flatten(),
+        }
     }
 
-    let lab = saved_lab.open(None);
-    let draft = fallback_store::read(&text_key(address))?;
-    Some((draft, TaskStart { lab, screens }))
+    /// Makes this the draft that the task editor opens.
+    pub fn select(self) {
+        fallback_store::write(OPEN_DRAFT_KEY, &self.number);
+    }
+
+    /// Returns an ID whose number no draft has in any sandbox.
+    pub fn unused(address: LabAddress) -> Self {
+        let next = Self::all()
+            .iter()
+            .filter_map(|id| id.number?.checked_add(1))
+            .max();
+        Self {
+            address,
+            number: next.max(Some(browser::now_millis())),
+        }
+    }
+
+    /// Lists the stored drafts, newest first.
+    pub fn all() -> Vec<Self> {
+        let parse = |key: &String| {
+            let stem = key.strip_prefix(DRAFT_PREFIX)?.strip_suffix(".text")?;
+            let (name, number) = match stem.split_once(".task-") {
+                Some((name, number)) => (name, Some(number.parse().ok()?)),
+                None => (stem, None),
+            };
+            Some(Self {
+                address: LabAddress::from_name(name)?,
+                number,
+            })
+        };
+        let mut ids: Vec<_> = fallback_store::keys(DRAFT_PREFIX)
+            .iter()
+            .filter_map(parse)
+            .collect();
+        ids.sort_by_key(|id| Reverse(id.number));
+        ids
+    }
+
+    pub fn key(self, part: &str) -> String {
+        let name = self.address.name();
+        match self.number {
+            Some(number) => format!("{DRAFT_PREFIX}{name}.task-{number}.{part}"),
+            None => format!("{DRAFT_PREFIX}{name}.{part}"),
+        }
+    }
+
+    pub fn draft(self) -> Option<Draft> {
+        fallback_store::read(&self.key("text"))
+    }
+
+    /// Returns the draft and its starting point, or `None` if either is missing or unreadable.
+    pub fn read(self) -> Option<(Draft, TaskStart)> {
+        let (lab_text, screens): (String, Value) = fallback_store::read(&self.key("start"))?;
+        let saved_lab = SavedLab::read(&lab_text).ok()?;
+        if !self.address.matches_start(saved_lab.start()) {
+            return None;
+        }
+        let lab = saved_lab.open(None);
+        Some((self.draft()?, TaskStart { lab, screens }))
+    }
+
+    pub fn save(self, draft: &Draft) {
+        fallback_store::replace(&self.key("text"), draft);
+        Dates::touch(&self.key("text"));
+    }
+
+    /// Saves a copy of this draft as a new task, with `suffix` added to its title. Returns `None` if the
+    /// draft can't be read.
+    pub fn duplicate(self, suffix: &str) -> Option<()> {
+        let (mut draft, start) = self.read()?;
+        draft.title += suffix;
+        let copy = Self::unused(self.address);
+        copy.save_start(&start);
+        copy.save(&draft);
+        Some(())
+    }
+
+    pub fn save_start(self, TaskStart { lab, screens }: &TaskStart) {
+        fallback_store::replace(&self.key("start"), &(lab.save(), screens.clone()));
+        Dates::touch(&self.key("start"));
+    }
+
+    pub fn remove(self) {
+        fallback_store::remove(&self.key("text"));
+        fallback_store::remove(&self.key("start"));
+    }
 }
 
-/// Saves what the instructor has entered in the task editor.
+/// Returns a sandbox's selected draft and starting point, or `None` if either is unavailable.
+pub fn read_draft(address: LabAddress) -> Option<(Draft, TaskStart)> {
+    DraftId::selected(address).read()
+}
+
+/// Saves the text and goals of a sandbox's selected draft.
 pub fn save_draft(address: LabAddress, draft: &Draft) {
-    fallback_store::replace(&text_key(address), draft);
+    DraftId::selected(address).save(draft);
 }
 
-/// Saves the starting point for a sandbox's task draft.
-pub fn save_task_start(address: LabAddress, TaskStart { lab, screens }: &TaskStart) {
-    fallback_store::replace(&start_key(address), &(lab.save(), screens.clone()));
+/// Saves the starting point of a sandbox's selected draft.
+pub fn save_task_start(address: LabAddress, start: &TaskStart) {
+    DraftId::selected(address).save_start(start);
 }
 
-/// Removes a sandbox's task draft along with its starting point.
+/// Removes a sandbox's selected draft along with its starting point.
 pub fn remove_draft(address: LabAddress) {
-    fallback_store::remove(&text_key(address));
-    fallback_store::remove(&start_key(address));
+    DraftId::selected(address).remove();
 }

@@ -1,8 +1,9 @@
 //! Records when an exam started and whether it has ended.
 
+use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
 
-use super::{fallback_store, keys::EXAM_PREFIX};
+use super::{fallback_store, is_stale, keys::EXAM_PREFIX, save_now};
 use crate::{
     results::ExamEnd,
     web::{addresses::LabAddress, browser},
@@ -19,6 +20,10 @@ pub struct ExamSession {
     /// How the exam ended. The 2026-12-26 release didn't record this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<ExamEnd>,
+    /// The lab's clock when the learner chose **Submit**. It identifies the submitted version of an
+    /// attempt that was continued in two tabs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub submitted: Option<LabTime>,
 }
 
 fn key(address: LabAddress) -> String {
@@ -67,6 +72,7 @@ impl ExamSession {
                 started_at: browser::now_millis(),
                 is_over: false,
                 end: None,
+                submitted: None,
             };
             fallback_store::replace(&key(address), &session);
         }
@@ -97,10 +103,25 @@ impl ExamSession {
     /// Marks the exam as over and records how it ended. Does nothing unless it's in progress or has
     /// just run out of time.
     pub fn end(address: LabAddress) {
+        Self::finish(address, None);
+    }
+
+    /// Ends the exam with the lab that's open in this tab. Does nothing if another tab has a newer
+    /// version, because the learner isn't looking at what would be graded.
+    pub(crate) fn submit(address: LabAddress) {
+        if !is_stale() {
+            let clock = save_now()
+                .and_then(|handle| Some(handle.model().lab().attempts().last()?.outcome.clock));
+            Self::finish(address, clock);
+        }
+    }
+
+    fn finish(address: LabAddress, submitted: Option<LabTime>) {
         if let Some(session) = Self::of(address).filter(|session| !session.is_over) {
             let ended = Self {
                 is_over: true,
                 end: Self::ending_now(address),
+                submitted,
                 ..session
             };
             fallback_store::write(&key(address), &ended);

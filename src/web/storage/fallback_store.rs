@@ -1,5 +1,6 @@
-//! Stores attempts, exams, and tasks, and falls back to memory if the browser won't store them.
-//! This lets a learner take and submit an exam without any browser storage.
+//! Stores everything other than labs and progress, and falls back to memory if the browser won't
+//! store it. This lets a learner take and submit an exam without any browser storage.
+//! [`status`] reports the failure until [`retry`] succeeds.
 
 use std::cell::RefCell;
 
@@ -9,11 +10,20 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use super::{
     BrowserStorage, StorageError,
     format::{FORMAT, check_format},
+    status,
 };
 
 thread_local! {
-    /// The records that couldn't be written to storage, as `(key, value)` pairs.
-    static IN_MEMORY: RefCell<Vec<(String, String)>> = const { RefCell::new(Vec::new()) };
+    static IN_MEMORY: RefCell<Vec<Pending>> = const { RefCell::new(Vec::new()) };
+}
+
+/// A record that hasn't been written to storage yet.
+#[derive(Clone)]
+struct Pending {
+    key: String,
+    text: String,
+    /// Whether storage has an unreadable record under the key, which needs a recovery copy first.
+    needs_copy: bool,
 }
 
 /// The JSON wrapper that adds a format version to a stored value.
@@ -28,8 +38,8 @@ pub fn read_text(key: &str) -> Option<String> {
     let in_memory = IN_MEMORY.with_borrow(|records| {
         records
             .iter()
-            .find(|(record_key, _)| record_key == key)
-            .map(|(_, text)| text.clone())
+            .find(|record| record.key == key)
+            .map(|record| record.text.clone())
     });
     in_memory.or_else(|| BrowserStorage::open().ok()?.read(key).ok()?)
 }
@@ -43,7 +53,7 @@ pub fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
         .map(|record| record.value)
 }
 
-fn serialize<T: Serialize>(value: &T) -> String {
+pub fn serialize<T: Serialize>(value: &T) -> String {
     saved::write(&Record {
         format: FORMAT,
         value,
@@ -57,40 +67,51 @@ pub fn read<T: DeserializeOwned>(key: &str) -> Option<T> {
 
 /// Writes a value to storage, or keeps it in memory if that fails.
 pub fn write<T: Serialize>(key: &str, value: &T) {
-    let text = serialize(value);
-    let result = BrowserStorage::open().and_then(|storage| storage.write(key, &text));
+    write_text(key, serialize(value));
+}
 
-    remove_from_memory(key);
+/// Like [`write()`], for a record that has its own format.
+pub fn write_text(key: &str, text: String) {
+    _ = store(Pending {
+        key: key.to_owned(),
+        text,
+        needs_copy: false,
+    });
+}
+
+fn store(mut record: Pending) -> Result<(), StorageError> {
+    record.needs_copy |= remove_from_memory(&record.key).is_some_and(|older| older.needs_copy);
+    let result = BrowserStorage::open().and_then(|storage| {
+        if record.needs_copy {
+            storage.move_to_recovery(&record.key)?;
+            record.needs_copy = false;
+        }
+        storage.write(&record.key, &record.text)
+    });
     if result.is_err() {
-        IN_MEMORY.with_borrow_mut(|records| records.push((key.to_owned(), text)));
+        IN_MEMORY.with_borrow_mut(|records| records.push(record));
     }
+    status::refresh();
+    result
 }
 
 /// Writes a value like [`write()`], but first moves the existing record to a recovery copy if it's
 /// unreadable. If the move fails, the old record stays and the new value is kept in memory.
 pub fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
-    let is_unreadable = read_text(key).is_some_and(|text| parse::<T>(&text).is_none());
-    if is_unreadable {
-        let moved = BrowserStorage::open().and_then(|storage| storage.move_to_recovery(key));
-        if moved.is_err() {
-            let record = (key.to_owned(), serialize(value));
-            IN_MEMORY.with_borrow_mut(|records| records.insert(0, record));
-            return;
-        }
-    }
-    write(key, value);
+    _ = store(Pending {
+        key: key.to_owned(),
+        text: serialize(value),
+        needs_copy: read_text(key).is_some_and(|text| parse::<T>(&text).is_none()),
+    });
 }
 
-/// Moves the in-memory records whose keys start with `prefix` to storage, stopping at the first
-/// error.
-pub fn retry(storage: &BrowserStorage, prefix: &str) -> Result<(), StorageError> {
-    for (key, text) in in_memory() {
-        if key.starts_with(prefix) {
-            storage.write(&key, &text)?;
-            remove_from_memory(&key);
-        }
+/// Tries to move every in-memory record to storage. Fails if any of them remains.
+pub fn retry() -> Result<(), StorageError> {
+    let mut result = Ok(());
+    for record in IN_MEMORY.with_borrow(Clone::clone) {
+        result = store(record).and(result);
     }
-    Ok(())
+    result
 }
 
 /// Removes a record from both memory and storage, ignoring storage errors.
@@ -99,10 +120,18 @@ pub fn remove(key: &str) {
     if let Ok(storage) = BrowserStorage::open() {
         _ = storage.remove(key);
     }
+    status::refresh();
 }
 
-fn remove_from_memory(key: &str) {
-    IN_MEMORY.with_borrow_mut(|records| records.retain(|(record_key, _)| record_key != key));
+fn remove_from_memory(key: &str) -> Option<Pending> {
+    IN_MEMORY.with_borrow_mut(|records| {
+        let index = records.iter().position(|record| record.key == key)?;
+        Some(records.remove(index))
+    })
+}
+
+pub fn is_all_stored() -> bool {
+    IN_MEMORY.with_borrow(Vec::is_empty)
 }
 
 /// Returns the sorted keys that start with `prefix`, from both memory and storage.
@@ -117,9 +146,14 @@ pub fn keys(prefix: &str) -> Vec<String> {
     keys
 }
 
-/// Returns the attempts, exams, and tasks that the browser couldn't store, as `(key, value)` pairs.
+/// Returns the records that the browser couldn't store, as `(key, value)` pairs.
 pub fn in_memory() -> Vec<(String, String)> {
-    IN_MEMORY.with_borrow(Clone::clone)
+    IN_MEMORY.with_borrow(|records| {
+        records
+            .iter()
+            .map(|record| (record.key.clone(), record.text.clone()))
+            .collect()
+    })
 }
 
 pub fn clear_memory() {

@@ -12,14 +12,16 @@ use super::{
     BrowserStorage, RecoveryReason, StorageError,
     attempts::add_attempt,
     custom_lessons::save_handout,
+    dates::Dates,
     export::records_file,
     fallback_store,
     format::check_format,
     is_stored,
     keys::{
-        ATTEMPT_PREFIX, CHUNK_PREFIX, CUSTOM_LESSON_PREFIX, DRAFT_PREFIX, EXAM_PREFIX, LAB_PREFIX,
-        LEARNER_KEY, OUTPUT_PREFIX, PLATFORM_PREFIX, PROGRESS_KEY, RUNBOOK_PREFIX, SCREENS_PREFIX,
-        is_app_key, is_chunk_key, lab_key, lab_name, screens_key, undo_key,
+        ATTEMPT_PREFIX, CHUNK_PREFIX, CUSTOM_LESSON_PREFIX, DATES_KEY, DRAFT_PREFIX, EXAM_PREFIX,
+        LAB_PREFIX, LEARNER_KEY, OUTPUT_PREFIX, OVERRIDE_PREFIX, PLATFORM_PREFIX, PROGRESS_KEY,
+        RUNBOOK_PREFIX, SCREENS_PREFIX, is_app_key, is_chunk_key, lab_key, lab_name, screens_key,
+        undo_key,
     },
     lab_record::{LabRecords, replace_lab},
     progress::{add_progress, parse_progress},
@@ -262,7 +264,7 @@ fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageErr
 
 /// Parses `text` as a lab, reading its chunks from `records`, and returns the lab's address.
 /// Returns `None` if the lab is unreadable or `key` belongs to a different lab.
-fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
+pub(super) fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
     let name = key.strip_prefix(LAB_PREFIX)?;
     let mut chunks = ChunkReader::new(|chunk| {
         find(records, &format!("{CHUNK_PREFIX}{name}.{}", chunk.as_str())).map(str::to_owned)
@@ -287,7 +289,10 @@ fn restore_record(
 ) -> Result<(), StorageError> {
     // Chunks are restored along with the records that refer to them. Learning platform records
     // aren't imported, because they belong to the learner who exported the file.
-    if is_chunk_key(key) || key == LEARNER_KEY || key.starts_with(PLATFORM_PREFIX) {
+    if is_chunk_key(key)
+        || [LEARNER_KEY, DATES_KEY].contains(&key)
+        || key.starts_with(PLATFORM_PREFIX)
+    {
         return Ok(());
     }
 
@@ -331,7 +336,11 @@ fn restore_record(
         if is_recovery_key(key) {
             return back_up(text, RecoveryReason::Replaced);
         }
-        if key.starts_with(DRAFT_PREFIX) || key.starts_with(RUNBOOK_PREFIX) {
+        if key.starts_with(DRAFT_PREFIX)
+            || key.starts_with(RUNBOOK_PREFIX)
+            || key.starts_with(OVERRIDE_PREFIX)
+        {
+            Dates::touch(key);
             back_up(&existing, RecoveryReason::Replaced)?;
         }
     }

@@ -17,6 +17,10 @@
 //! | `own.<id>` | A task or custom lesson (also saved in its lab) | `CustomLesson` |
 //! | `draft.<name>.text` | A task draft | `Draft` in `authoring/task.rs` |
 //! | `draft.<name>.start` | The draft's starting point | A lab with its screens |
+//! | `draft.<name>.task-<number>.*` | The same, for each additional draft | |
+//! | `open-draft` | The number of the draft that the task editor opens | A number or `null` |
+//! | `override.<digest>` | An instructor's grade for one result | `GradeOverride` |
+//! | `dates` | When records were written | `Dates` in `dates.rs` |
 //! | `runbook.<id>` | A runbook's values and check marks | `RunbookRecord` in `runbook.rs` |
 //! | `platform.<name>` | Data for a learning platform | `Record` in `platform/record.rs` |
 //! | `learner` | The platform's learner | A digest |
@@ -39,6 +43,12 @@ pub const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
 pub const PROGRESS_KEY: &str = "hsm-dojo.1.progress";
 
 pub const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
+
+pub const DATES_KEY: &str = "hsm-dojo.1.dates";
+
+pub const OPEN_DRAFT_KEY: &str = "hsm-dojo.1.open-draft";
+
+pub const OVERRIDE_PREFIX: &str = "hsm-dojo.1.override.";
 
 pub const NAME_KEY: &str = "hsm-dojo.1.name";
 
@@ -92,6 +102,16 @@ pub fn lab_name(key: &str) -> Option<&str> {
     [LAB_PREFIX, SCREENS_PREFIX, UNDO_PREFIX]
         .iter()
         .find_map(|prefix| key.strip_prefix(prefix))
+}
+
+/// Like [`lab_name`], but also accepts the key of one of the lab's chunks.
+pub fn owning_lab(key: &str) -> Option<&str> {
+    lab_name(key).or_else(|| {
+        let rest = key
+            .strip_prefix(CHUNK_PREFIX)
+            .or(key.strip_prefix(OUTPUT_PREFIX))?;
+        rest.rsplit_once('.').map(|(name, _)| name)
+    })
 }
 
 /// Returns `true` if `key` identifies either a lab chunk or a piece of terminal output.

@@ -3,11 +3,11 @@
 use super::{
     BrowserStorage, RecoveryReason, StorageError,
     chunks::{ChunkStore, owned_chunks},
-    eviction::write_with_eviction,
+    dates::Dates,
     export::{lab_file, records_file},
     keys::{
-        CHUNK_PREFIX, LAB_PREFIX, LEARNER_KEY, SCREENS_PREFIX, SETTINGS_KEY, is_chunk_key, lab_key,
-        lab_name, screens_key, undo_key,
+        CHUNK_PREFIX, DATES_KEY, LAB_PREFIX, LEARNER_KEY, SCREENS_PREFIX, SETTINGS_KEY,
+        is_chunk_key, lab_key, lab_name, screens_key, undo_key,
     },
     recovery::is_recovery_key,
     screens::{assemble_screens, serialize_screens},
@@ -29,7 +29,7 @@ pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> 
 ///
 /// # Errors
 ///
-/// Fails if storage is blocked or full, in which case storage is left unchanged.
+/// Fails if storage is blocked or full, in which case the stored lab is left unchanged.
 pub fn save_lab(
     address: LabAddress,
     lab: &Lab,
@@ -38,12 +38,11 @@ pub fn save_lab(
     let storage = BrowserStorage::open()?;
     let chunked = lab.save_chunked(chunk_writer);
     let chunk_store = ChunkStore::for_lab(&storage, &address.name());
-    write_with_eviction(&storage, address, &mut || {
-        chunk_store
-            .write_missing(&chunked.chunks, |key| chunk_writer.text(key))
-            .and_then(|()| storage.write(&lab_key(address), &chunked.head))
-            .inspect_err(|_| chunk_store.remove_new(&chunked.chunks))
-    })?;
+
+    chunk_store
+        .write_missing(&chunked.chunks, |key| chunk_writer.text(key))
+        .and_then(|()| storage.write(&lab_key(address), &chunked.head))
+        .inspect_err(|_| chunk_store.remove_new(&chunked.chunks))?;
     Ok(chunked.head)
 }
 
@@ -91,6 +90,7 @@ pub fn replace_lab(
     }
 
     replace_screens_and_undo(storage, address, records)?;
+    Dates::touch(&key);
     drop_unsaved_lab(address);
     Ok(())
 }
@@ -276,7 +276,7 @@ pub fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
 /// Returns `true` if [`clear_all`] should remove `key`. The learner's ID is kept so that any
 /// records left by a partial failure are still attributed to the previous learner.
 fn is_learner_work(key: &str) -> bool {
-    !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER_KEY].contains(&key)
+    !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER_KEY, DATES_KEY].contains(&key)
 }
 
 /// Removes a lab's stored chunks, except those that `lab` still uses or that are in `undo_chunks`.

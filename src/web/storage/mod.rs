@@ -10,22 +10,25 @@
 //! [`open_lab()`] restores a lab, and [`saving()`] renders a component that saves the lab after
 //! every input. All access to local storage goes through [`BrowserStorage`].
 //!
-//! A save either succeeds completely or leaves storage unchanged, so the last saved lab always
+//! A save either succeeds completely or leaves the stored lab unchanged, so that lab always
 //! opens. `saver.rs` decides when to write, `eviction.rs` frees space when storage is full, and
 //! `recovery.rs` keeps copies of records that can't be read or are about to be replaced. Anything
-//! that the browser won't store stays in memory (`unsaved.rs` and `fallback_store.rs`), and the
-//! browser asks for confirmation before the page closes.
+//! that the browser won't store stays in memory (`unsaved.rs` and `fallback_store.rs`), every page
+//! says so (`status.rs`), and the browser asks for confirmation before the page closes.
 
 mod attempts;
 mod browser_storage;
 mod chunks;
+mod conflicts;
 mod custom_lessons;
+mod dates;
 mod draft;
 mod eviction;
 mod exam_session;
 mod export;
 mod fallback_store;
 mod format;
+mod grade_overrides;
 mod import;
 mod keys;
 mod lab_record;
@@ -33,25 +36,32 @@ mod learner_name;
 mod open_lab;
 mod progress;
 mod recovery;
+mod restore;
 mod runbook;
 mod saver;
 mod saving;
 mod screens;
 mod settings;
+mod status;
 mod undo;
 mod unsaved;
 
 pub use attempts::attempts;
 pub use browser_storage::{BrowserStorage, StorageError, close, erase};
+pub(crate) use conflicts::newer_work;
 pub use custom_lessons::{
     all_custom_lessons, custom_lesson, custom_lesson_address, remove_custom_lesson, save_handout,
     shared_exam_minutes,
 };
+pub(crate) use draft::DraftId;
 pub use draft::{TaskStart, read_draft, remove_draft, save_draft, save_task_start};
 pub use exam_session::ExamSession;
 pub use export::{EXPORT_WARNING, export_everything, lab_file, with_attempts};
 pub use fallback_store::in_memory;
+pub(crate) use fallback_store::write_text;
+pub(crate) use grade_overrides::{grade_override, save_grade_override};
 pub use import::{Contents, import, read_file};
+pub(crate) use keys::OVERRIDE_PREFIX;
 pub use keys::{LEARNER_KEY, PLATFORM_PREFIX, PROGRESS_KEY, lab_key, screens_key, undo_key};
 pub(super) use lab_record::assemble_lab_file;
 pub use lab_record::{clear_all, clear_lab, save_lab};
@@ -64,9 +74,12 @@ pub(crate) use runbook::RunbookRecord;
 pub use saving::{
     current_lab, prepare_for_import, save_now, saving, set_save_observer, use_unload_confirmation,
 };
+pub(crate) use saving::{is_stale, retry_saving};
 pub use screens::{save_screens, serialize_screens};
 pub use settings::{save_settings, settings};
+pub(crate) use status::{SaveProblem, use_save_problem};
 pub use undo::save_undo;
+pub(crate) use unsaved::all_unsaved;
 pub use unsaved::drop_unsaved;
 
 #[doc(hidden)]

@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, StorageError,
-    eviction::write_with_eviction,
     format::{FORMAT, check_format, corrupted_message},
     keys::PROGRESS_KEY,
     recovery::set_aside_unreadable,
@@ -169,15 +168,13 @@ fn try_read_progress() -> Result<SavedProgress, String> {
 ///
 /// Fails if storage is blocked or full, or if the stored record is unreadable and there's no room
 /// for a recovery copy.
-pub fn save_progress(address: LabAddress, lab: &Lab) -> Result<(), StorageError> {
+pub fn save_progress(_address: LabAddress, lab: &Lab) -> Result<(), StorageError> {
     let storage = BrowserStorage::open()?;
     let (mut book, warning) = read_progress();
     if !book.add_lab(lab) {
         return Ok(());
     }
-    write_with_eviction(&storage, address, &mut || {
-        write_progress(&storage, book.clone(), warning.is_some())
-    })
+    write_progress(&storage, book, warning.is_some())
 }
 
 /// Merges imported progress into the stored record.

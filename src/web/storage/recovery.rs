@@ -3,7 +3,7 @@
 //! Labs and saved progress are copied here before they're removed or replaced, unless the learner
 //! erases everything. The copy's key is `hsm-dojo.aside.<key>.<number>`, plus a suffix for the
 //! [`RecoveryReason`]: `.replaced`, `.tabs`, `.failure`, `.platform`, or none if the record was
-//! unreadable. The Settings dialog lists the copies, but the app never overwrites or reopens one.
+//! unreadable. The Settings dialog lists and restores the copies. The app never overwrites one.
 //! If there's no room for a copy, the original stays under its own key and isn't overwritten.
 //!
 //! An unreadable record is copied unchanged. A readable lab is copied with its screens but without
@@ -13,6 +13,7 @@
 use super::{
     BrowserStorage, StorageError,
     chunks::owned_chunks,
+    dates::Dates,
     export::records_file,
     keys::{RECORD_PREFIX, RECOVERY_PREFIX},
 };
@@ -77,6 +78,13 @@ impl RecoveryReason {
 }
 
 impl RecoveryCopy {
+    /// Returns the key of the record that was copied.
+    pub(super) fn original_key(&self) -> &str {
+        let mut key = self.key.strip_prefix(RECOVERY_PREFIX).unwrap_or(&self.key);
+        key = key.strip_suffix(self.reason.suffix()).unwrap_or(key);
+        key.rsplit_once('.').map_or(key, |(original, _)| original)
+    }
+
     /// Returns a display name such as `progress.1`: the copy's key without the standard prefixes.
     pub fn title(&self) -> &str {
         let rest = self.key.strip_prefix(RECOVERY_PREFIX).unwrap_or(&self.key);
@@ -128,6 +136,7 @@ impl BrowserStorage {
             let copy_key = format!("{prefix}{key}.{number}{suffix}");
             if self.read(&copy_key)?.is_none() {
                 self.write(&copy_key, text)?;
+                Dates::touch(&copy_key);
                 return Ok(copy_key);
             }
             number += 1;

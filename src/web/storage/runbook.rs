@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{fallback_store, keys::RUNBOOK_PREFIX};
+use super::{dates::Dates, fallback_store, keys::RUNBOOK_PREFIX};
 use crate::runbook::Values;
 
 /// A reader's place in one runbook.
@@ -25,13 +25,7 @@ impl RunbookRecord {
         let mut record = Self::read(id);
         change(&mut record);
         fallback_store::replace(&key(id), &record);
-    }
-
-    /// Returns `true` if the browser wouldn't store the latest change.
-    pub fn is_unsaved(id: &str) -> bool {
-        fallback_store::in_memory()
-            .iter()
-            .any(|(other, _)| *other == key(id))
+        Dates::touch(&key(id));
     }
 }
 

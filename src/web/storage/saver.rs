@@ -8,7 +8,8 @@
 //! A tab may write a lab's records only if it was the last tab to read or write them. If another
 //! tab has changed them, this tab stops saving and asks the learner which version to keep. The
 //! other version is saved as a recovery copy. If the learner leaves without choosing, this tab's
-//! unsaved work is saved as a recovery copy.
+//! unsaved work is saved as a recovery copy. In an exam there's no choice, and this tab stops
+//! recording its attempt, so it can't change the grade.
 
 use std::rc::Rc;
 
@@ -16,9 +17,14 @@ use super::{
     BrowserStorage, OpenedRecord, RecoveryReason, StorageError,
     attempts::save_attempts,
     browser_storage::request_persistence,
+    dates::Dates,
+    eviction::{history_size, keep_within_budget},
+    fallback_store,
+    keys::lab_key,
     lab_record::{back_up_lab, back_up_stored_lab, remove_unused_chunks, save_lab, stored_head},
     progress::save_progress,
     screens::save_screens,
+    status::SaveProblem,
     undo::{save_undo, stored_undo_chunks},
     unsaved::{UnsavedLab, drop_unsaved_lab, keep_unsaved, unsaved_lab},
 };
@@ -70,6 +76,7 @@ pub struct Saver {
     /// Whether the learner has been warned that saving isn't working.
     has_warned: bool,
     last_write_failed: bool,
+    progress_error: Option<StorageError>,
     is_lab_dirty: bool,
     /// Whether the screens and undo history have changes that haven't been written yet.
     is_history_dirty: bool,
@@ -95,6 +102,7 @@ impl Saver {
             takeover_count: 0,
             has_warned: false,
             last_write_failed: false,
+            progress_error: None,
             is_lab_dirty: needs_save,
             is_history_dirty: needs_save,
             has_unsaved_work: needs_save,
@@ -132,12 +140,8 @@ impl Saver {
         self.is_held_for_import = false;
 
         let conflict = self.check_other_tab();
-        let mut error = self.write_attempts();
-        if self.ownership != TabOwnership::Erased
-            && let Err(progress_error) = save_progress(handle.address(), model.lab())
-        {
-            error = Some(progress_error);
-        }
+        self.write_progress();
+        let error = self.write_attempts().or(self.progress_error);
         if let Some(conflict) = conflict {
             return vec![conflict];
         }
@@ -159,15 +163,42 @@ impl Saver {
             .collect()
     }
 
-    /// Writes the attempts that have changed, even if another tab owns the lab. Returns the error
-    /// if the write fails.
+    /// Returns why the lab or its progress isn't being saved, if it should be.
+    pub fn problem(&self) -> Option<SaveProblem> {
+        match self.ownership {
+            _ if !self.handle.address().is_storable() => None,
+            TabOwnership::OtherTab => Some(SaveProblem::OtherTab),
+            TabOwnership::ReadOnly | TabOwnership::Erased => Some(SaveProblem::Disabled),
+            TabOwnership::ThisTab => (self.last_write_failed || self.progress_error.is_some())
+                .then_some(SaveProblem::Storage),
+        }
+    }
+
+    /// Returns `true` if this tab may record attempts and progress. Outside of an exam, it may even
+    /// if another tab owns the lab.
+    fn may_record(&self) -> bool {
+        match self.ownership {
+            TabOwnership::Erased => false,
+            TabOwnership::OtherTab => self.handle.address().exam().is_none(),
+            TabOwnership::ThisTab | TabOwnership::ReadOnly => true,
+        }
+    }
+
+    fn write_progress(&mut self) {
+        if self.may_record() {
+            self.progress_error =
+                save_progress(self.handle.address(), self.handle.model().lab()).err();
+        }
+    }
+
+    /// Writes the attempts that have changed. Returns the error if the write fails.
     fn write_attempts(&mut self) -> Option<StorageError> {
         let lab = self.handle.model().lab();
-        if self.ownership == TabOwnership::Erased || lab.attempts().is_empty() {
+        if !self.may_record() || lab.attempts().is_empty() {
             return None;
         }
         let already_saved = std::mem::replace(&mut self.saved_attempts, lab.attempts().to_vec());
-        save_attempts(self.handle.address(), lab, &already_saved).err()
+        save_attempts(lab, &already_saved).err()
     }
 
     /// Takes ownership of the lab after making a recovery copy of the other tab's version. Returns
@@ -260,6 +291,12 @@ impl Saver {
     /// Performs the deferred writes and retries saving the lab if an earlier write failed. Returns
     /// an action if there's a conflict or storage error to report.
     pub fn flush(&mut self) -> Option<Action> {
+        if self.may_record() {
+            _ = fallback_store::retry();
+        }
+        if self.progress_error.is_some() {
+            self.write_progress();
+        }
         if !self.is_lab_dirty && !self.is_history_dirty {
             return None;
         }
@@ -274,6 +311,7 @@ impl Saver {
                 message = self.update_ownership(stored.as_deref());
             }
             if message.is_none() {
+                self.write_progress();
                 self.write_attempts();
                 message = self.write_lab();
                 is_current |= !self.is_lab_dirty;
@@ -296,6 +334,7 @@ impl Saver {
         };
         let address = self.handle.address();
         let model = self.handle.model();
+        let size_before = history_size(&storage);
         _ = save_screens(&storage, address, &model.screens(), model.screen_history());
 
         // If the new undo history doesn't fit, keep the chunks that the old history refers to.
@@ -312,6 +351,8 @@ impl Saver {
                 &mut self.chunk_writer,
             );
         }
+        Dates::touch(&lab_key(address));
+        keep_within_budget(&address.name(), size_before);
     }
 
     /// Flushes deferred writes. If another tab owns the lab, saves any unsaved work as a recovery
@@ -324,7 +365,7 @@ impl Saver {
         {
             self.mark_saved();
         }
-        !self.has_unsaved_work
+        !self.has_unsaved_work && self.progress_error.is_none()
     }
 
     fn back_up(&self) -> Result<(), StorageError> {

@@ -15,7 +15,13 @@ use wasm_bindgen::JsCast;
 use web_sys::{Event, EventTarget, StorageEvent};
 use yew::prelude::*;
 
-use super::{OpenedRecord, fallback_store, keys::lab_key, saver::Saver, unsaved::has_unsaved};
+use super::{
+    OpenedRecord, fallback_store,
+    keys::lab_key,
+    saver::Saver,
+    status::{self, SaveProblem},
+    unsaved::has_unsaved,
+};
 use crate::web::{
     browser,
     state::{Action, LabHandle},
@@ -80,6 +86,7 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
                 for action in actions {
                     handle.dispatch(action);
                 }
+                shared.report();
                 shared.schedule_flush();
                 if let Some(observer) = OBSERVER.get() {
                     observer(&handle);
@@ -122,6 +129,22 @@ pub fn save_now() -> Option<LabHandle> {
     current_lab()
 }
 
+/// Tries again to write whatever didn't fit.
+pub(crate) fn retry_saving() {
+    _ = fallback_store::retry();
+    _ = save_now();
+}
+
+/// Checks whether another tab has saved the open lab, and tells the learner if that's news.
+pub(crate) fn is_stale() -> bool {
+    let Some(shared) = CURRENT.with_borrow(Clone::clone) else {
+        return false;
+    };
+    let action = shared.saver.borrow_mut().check_other_tab();
+    shared.dispatch(action);
+    shared.saver.borrow().problem() == Some(SaveProblem::OtherTab)
+}
+
 /// Returns the open lab's handle as of its last change, or `None` if no lab is open.
 pub fn current_lab() -> Option<LabHandle> {
     let shared = CURRENT.with_borrow(Clone::clone)?;
@@ -143,10 +166,7 @@ fn prepare_to_leave() -> bool {
     let is_saved = CURRENT
         .with_borrow(Clone::clone)
         .is_none_or(|shared| shared.saver.borrow_mut().prepare_to_leave());
-    is_saved
-        && !has_unsaved()
-        && fallback_store::in_memory().is_empty()
-        && !browser::has_unsaved_edits()
+    is_saved && !has_unsaved() && fallback_store::retry().is_ok() && !browser::has_unsaved_edits()
 }
 
 impl SharedSaver {
@@ -183,7 +203,13 @@ impl SharedSaver {
         self.dispatch(action);
     }
 
+    fn report(&self) {
+        let problem = self.saver.borrow().problem();
+        status::set_lab_problem(problem);
+    }
+
     fn dispatch(&self, action: Option<Action>) {
+        self.report();
         let handle = self.saver.borrow().handle().clone();
         if let Some(action) = action {
             handle.dispatch(action);
@@ -202,6 +228,9 @@ impl SharedSaver {
                 *current = None;
             }
         });
+        if CURRENT.with_borrow(Option::is_none) {
+            status::set_lab_problem(None);
+        }
     }
 
     /// Registers listeners that save when the page is hidden or closed, and that detect writes from

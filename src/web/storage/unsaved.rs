@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use super::{custom_lessons, fallback_store};
+use super::{custom_lessons, fallback_store, status};
 use crate::{
     lab::{Lab, TerminalId},
     view::Screen,
@@ -28,10 +28,20 @@ thread_local! {
 pub fn keep_unsaved(lab: UnsavedLab) {
     drop_unsaved_lab(lab.address);
     UNSAVED.with_borrow_mut(|labs| labs.push(lab));
+    status::refresh();
 }
 
 pub fn unsaved_lab(address: LabAddress) -> Option<UnsavedLab> {
     UNSAVED.with_borrow(|labs| labs.iter().find(|lab| lab.address == address).cloned())
+}
+
+/// Returns a lab that should be in storage but isn't.
+pub fn first_unsaved() -> Option<LabAddress> {
+    UNSAVED.with_borrow(|labs| {
+        labs.iter()
+            .map(|lab| lab.address)
+            .find(|address| address.is_storable())
+    })
 }
 
 pub fn has_unsaved() -> bool {
@@ -41,6 +51,7 @@ pub fn has_unsaved() -> bool {
 /// Discards the in-memory lab at `address`. Call this once the lab is saved, replaced, or removed.
 pub fn drop_unsaved_lab(address: LabAddress) {
     UNSAVED.with_borrow_mut(|labs| labs.retain(|lab| lab.address != address));
+    status::refresh();
 }
 
 /// Discards all labs and other records that exist only in memory.
@@ -48,6 +59,7 @@ pub fn drop_unsaved() {
     fallback_store::clear_memory();
     custom_lessons::clear_cache();
     UNSAVED.with_borrow_mut(Vec::clear);
+    status::refresh();
 }
 
 /// Returns a copy of every in-memory lab, which [`set_unsaved`] can restore.
@@ -58,4 +70,5 @@ pub fn all_unsaved() -> Vec<UnsavedLab> {
 /// Replaces all of the in-memory labs, to roll back a failed import.
 pub fn set_unsaved(labs: Vec<UnsavedLab>) {
     UNSAVED.set(labs);
+    status::refresh();
 }

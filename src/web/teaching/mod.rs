@@ -15,6 +15,7 @@ mod overview;
 mod reference;
 mod runner;
 mod task_editor;
+mod task_list;
 mod watch;
 
 use std::rc::Rc;
@@ -37,9 +38,10 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
     let (name, query) = path.split_once('?').unwrap_or((path, ""));
     match name {
         "" => html! { <overview::Overview /> },
-        "results" => html! { <class::ClassResults /> },
+        "results" => html! { <class::ClassResults query={query.to_owned()} /> },
         "answers" if !ExamSession::in_progress().is_empty() => answers::closed_during_exam(),
         "answers" => html! { <answers::AnswerKey key={query} drill={query.to_owned()} /> },
+        "new-task" => html! { <task_list::NewTask /> },
         "lesson" => html! { <author::AuthorPage /> },
         "reference" => html! { <reference::Reference section={query.to_owned()} /> },
         unknown => not_found(&page_hash(unknown)),

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::page_hash;
+use super::{page_hash, task_list::TaskList};
 use crate::{
     course::{self, drill},
     web::{
@@ -47,7 +47,7 @@ pub fn Overview() -> Html {
                     "Create a task",
                     "Set up a problem in the terminal, solve it once, and share it as an exercise \
                      or exam that grades itself.",
-                    page_hash("task?preset=three-hsms"),
+                    page_hash("new-task"),
                 ) }
                 { tool_card(
                     "Write a custom lesson",
@@ -68,6 +68,7 @@ pub fn Overview() -> Html {
         vec![
             page_header("Teach with HSM Dojo", LEAD),
             tools,
+            html! { <TaskList /> },
             class_plan(),
         ],
     )

@@ -14,11 +14,13 @@ pub fn read_record(key: &str) -> Option<String> {
     local_storage().get_item(key).unwrap()
 }
 
-/// Returns every key and value in local storage, in the browser's own order.
+/// Returns every key and value in local storage, in the browser's own order. The record of write
+/// dates is left out, because it changes with the clock.
 pub fn all_records() -> Vec<(String, String)> {
     let storage = local_storage();
     (0..storage.length().unwrap())
         .filter_map(|index| storage.key(index).unwrap())
+        .filter(|key| key != "hsm-dojo.1.dates")
         .map(|key| (key.clone(), storage.get_item(&key).unwrap().unwrap()))
         .collect()
 }

@@ -54,13 +54,6 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
         <div class="runbook-layout">
             { contents::render(&sheet) }
             <div class="runbook-body">
-                if RunbookRecord::is_unsaved(&runbook.id) {
-                    <div class="runbook-unsaved no-print" role="alert">
-                        <Callout tone={Tone::Danger} title="Your changes aren't being saved.">
-                            <p>{ "Browser storage is full or blocked. To keep them, choose Download Markdown." }</p>
-                        </Callout>
-                    </div>
-                }
                 <Callout tone={Tone::Info}><p>{ NOTICE }</p></Callout>
                 <section>
                     <h2>{ "Before you start" }</h2>

@@ -5,7 +5,10 @@ use std::rc::Rc;
 use dojo_base::text::escape_control;
 use yew::{platform::spawn_local, prelude::*};
 
-use super::files::{self, Class};
+use super::{
+    files::{self, Class},
+    override_form::OverrideForm,
+};
 use crate::{
     lab::FIRST_TERMINAL,
     results::{self, Grade, ResultFile, TranscriptEntry},
@@ -80,6 +83,11 @@ pub fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
                     { bullet_list(warnings.iter().map(|warning| warning.message.clone())) }
                 </Callout>
             }
+            <OverrideForm
+                {index}
+                total={props.class.total_points(index)}
+                current={props.grade.grade_override.clone()}
+            />
             if checked.verdict.is_invalid() {
                 <p>
                     { "The file's contents can't be trusted, so they aren't shown. Ask the learner \

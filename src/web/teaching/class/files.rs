@@ -3,15 +3,18 @@
 //! The results stay in memory when the instructor goes to another page of the app. They're never
 //! written to storage, so the browser asks for confirmation before it closes the tab.
 
-use std::{cell::RefCell, rc::Rc};
+use std::{cell::RefCell, cmp::Ordering, rc::Rc};
 
 use gloo::events::{EventListener, EventListenerOptions};
+use js_sys::{Array, JsString, Object};
+use wasm_bindgen::JsCast;
+use web_sys::StorageEvent;
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
     course::{Exercise, Lesson},
-    results::{self, CheckedResult, ClassReport, ExerciseSummary, ResultFile},
-    web::{browser, network, teaching::runner::BrowserRunner},
+    results::{self, CheckedResult, ClassReport, ExerciseSummary, GradeOverride, ResultFile},
+    web::{browser, network, storage, teaching::runner::BrowserRunner},
 };
 
 /// The verified results and the grades that were computed from them.
@@ -34,15 +37,43 @@ impl PartialEq for Class {
 }
 
 impl Class {
+    /// Returns what the exercise of the result at `index` is worth. A verified classmate's total is
+    /// preferred, because an unverified file can claim any number.
+    pub fn total_points(&self, index: usize) -> usize {
+        let result = &self.results[index].result;
+        let verified = self
+            .results
+            .iter()
+            .filter(|other| other.is_verified() && other.result.exercise == result.exercise);
+        verified
+            .map(|other| &other.result)
+            .chain([result])
+            .find_map(ResultFile::graded)
+            .map_or(0, |attempt| attempt.claim.score().1)
+    }
+
     fn new(results: Vec<CheckedResult>, errors: Vec<String>, is_sample: bool) -> Self {
+        let mut exercises = ExerciseSummary::all(&results);
+        for exercise in &mut exercises {
+            exercise.grades.sort_by(|a, b| {
+                compare_names(&results[a.index].result.name, &results[b.index].result.name)
+            });
+        }
         Self {
-            exercises: ExerciseSummary::all(&results),
+            exercises,
             skipped: ClassReport::new(&results).skipped,
             results,
             errors,
             is_sample,
         }
     }
+}
+
+/// Compares names in the alphabetical order of the instructor's language.
+fn compare_names(a: &str, b: &str) -> Ordering {
+    JsString::from(a)
+        .locale_compare(b, &Array::new(), &Object::new())
+        .cmp(&0)
 }
 
 /// How many of the files that are being opened have been verified.
@@ -60,6 +91,7 @@ struct Store {
     progress: Progress,
     page: Option<UseForceUpdateHandle>,
     unload_guard: Option<EventListener>,
+    storage_listener: Option<EventListener>,
 }
 
 thread_local! {
@@ -125,6 +157,33 @@ pub fn remove(index: usize) {
     });
 }
 
+/// Sets or removes the instructor's own grade for the result at `index` in [`Class::results`].
+pub fn set_override(index: usize, grade: Option<GradeOverride>) {
+    let class = STORE.with_borrow(|store| Rc::clone(&store.class));
+    let mut results = class.results.clone();
+    if !class.is_sample {
+        storage::save_grade_override(&results[index].result, grade.as_ref());
+    }
+    results[index].grade_override = grade;
+    update(|store| {
+        store.class = Rc::new(Class::new(results, class.errors.clone(), class.is_sample));
+    });
+}
+
+/// Picks up an override that the instructor changed in another tab.
+fn reload_overrides(event: &Event) {
+    let key = event.dyn_ref::<StorageEvent>().and_then(StorageEvent::key);
+    if key.is_some_and(|key| key.starts_with(storage::OVERRIDE_PREFIX)) {
+        update(|store| {
+            let mut results = store.class.results.clone();
+            for checked in &mut results {
+                checked.grade_override = storage::grade_override(&checked.result);
+            }
+            store.class = Rc::new(Class::new(results, store.class.errors.clone(), false));
+        });
+    }
+}
+
 pub fn clear() {
     update(|store| store.class = Rc::default());
 }
@@ -156,7 +215,9 @@ async fn verify(
     let outcome = async {
         let parsed = ResultFile::read(&text?)?;
         let lesson = built_in_lesson(&parsed.result).await?;
-        Ok(results::check(name.clone(), parsed, lesson, runner).await)
+        let mut checked = results::check(name.clone(), parsed, lesson, runner).await;
+        checked.grade_override = storage::grade_override(&checked.result);
+        Ok(checked)
     };
     let outcome = outcome
         .await
@@ -205,8 +266,11 @@ fn update(change: impl FnOnce(&mut Store)) {
         change(store);
         if store.class.results.is_empty() || store.class.is_sample {
             store.unload_guard = None;
+            store.storage_listener = None;
         } else if store.unload_guard.is_none() {
             store.unload_guard = confirm_before_unload();
+            store.storage_listener = web_sys::window()
+                .map(|window| EventListener::new(&window, "storage", reload_overrides));
         }
         store.page.clone()
     });

@@ -3,6 +3,7 @@
 
 mod details;
 mod files;
+mod override_form;
 mod summary;
 mod table;
 
@@ -16,7 +17,7 @@ use self::{
     files::{Class, Progress},
     table::{GradeTable, Sort},
 };
-use super::subpage;
+use super::{page_hash, subpage};
 use crate::{
     results::{self, ExerciseSummary, ResultFile, VERIFICATION_DISCLAIMER},
     view,
@@ -30,11 +31,17 @@ use crate::{
 
 const LEAD: &str = "Open the result files your learners submitted. You can select them all at \
     once. HSM Dojo verifies each result by replaying the learner's commands in your browser. \
-    Nothing is stored or uploaded.";
+    The files aren't stored or uploaded.";
+
+#[derive(PartialEq, Properties)]
+pub struct ClassResultsProps {
+    /// The URL's query string. It selects a learner, so that the browser's Back button works.
+    pub query: String,
+}
 
 /// The page where an instructor opens and grades the result files that learners submitted.
 #[function_component]
-pub fn ClassResults() -> Html {
+pub fn ClassResults(ClassResultsProps { query }: &ClassResultsProps) -> Html {
     let (class, progress) = files::use_class();
     let has_results = !class.results.is_empty();
 
@@ -44,7 +51,7 @@ pub fn ClassResults() -> Html {
         file_problems(&class),
         html! {
             if has_results {
-                <Exercises class={Rc::clone(&class)} />
+                <Exercises class={Rc::clone(&class)} query={query.clone()} />
             }
         },
         text_element("p", "small-print", VERIFICATION_DISCLAIMER),
@@ -72,7 +79,7 @@ fn toolbar(class: &Rc<Class>, is_busy: bool) -> Html {
 
     // Once there are results to look at, the large target shrinks to a button.
     html! {
-        <div class="row no-print">
+        <div class="row class-toolbar no-print">
             <DropZone
                 label="Open result files"
                 accept=".json"
@@ -124,17 +131,15 @@ fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
         )),
     };
     html! {
-        <>
+        <div class="class-status">
             <div class="no-print">{ status(feedback) }</div>
             if let Some(Progress { done, total: total @ 1.. }) = progress {
                 <ProgressBar name="Files verified" value={done} max={total} />
             }
             if class.is_sample {
-                <Callout tone={Tone::Info}>
-                    <p>{ "This is a sample class. Opening your own files replaces it." }</p>
-                </Callout>
+                <p>{ "This is a sample class. Opening your own files replaces it." }</p>
             }
-        </>
+        </div>
     }
 }
 
@@ -165,18 +170,30 @@ fn file_problems(class: &Class) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct ExercisesProps {
+    query: String,
     class: Rc<Class>,
 }
 
 /// Shows either the grades for the selected exercise or the details of one learner's result.
 #[function_component]
-fn Exercises(ExercisesProps { class }: &ExercisesProps) -> Html {
+fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
     let exercise_id = use_state_eq(String::new);
-    let selected = use_state_eq(|| None::<usize>);
     let sort = use_state_eq(Sort::default);
-    // Indexes change when a file is removed.
-    let set_selected = selected.setter();
-    use_effect_with(Rc::clone(class), move |_| set_selected.set(None));
+    let selected = class
+        .exercises
+        .iter()
+        .flat_map(|exercise| &exercise.grades)
+        .find(|grade| details_query(class, grade.index) == *query);
+    use_effect_with(selected.map(|grade| grade.index), |&index| {
+        if index.is_some() {
+            browser::focus(details::HEADING_ID);
+        }
+        move || {
+            if let Some(index) = index {
+                after_render(move || browser::focus(&table::details_button_id(index)));
+            }
+        }
+    });
 
     let exercises = &class.exercises;
     let Some(exercise) = exercises
@@ -187,30 +204,28 @@ fn Exercises(ExercisesProps { class }: &ExercisesProps) -> Html {
         return Html::default();
     };
 
-    let grades = &exercises[exercise].grades;
-    if let Some(grade) = grades.iter().find(|grade| Some(grade.index) == *selected) {
+    if let Some(grade) = selected {
         let index = grade.index;
-        let set_selected = selected.setter();
-        let on_close = move |()| {
-            set_selected.set(None);
-            after_render(move || browser::focus(&table::details_button_id(index)));
-        };
+        let on_close = |()| browser::navigate(&page_hash("results"));
         return html! {
             <LearnerDetails key={index} class={Rc::clone(class)} grade={grade.clone()} {on_close} />
         };
     }
 
-    let set_selected = selected.setter();
-    let on_select = move |index| {
-        set_selected.set(Some(index));
-        after_render(|| browser::focus(details::HEADING_ID));
+    let on_select = {
+        let class = Rc::clone(class);
+        move |index| {
+            browser::navigate(&page_hash(&format!(
+                "results?{}",
+                details_query(&class, index)
+            )));
+        }
     };
     let set_sort = sort.setter();
     html! {
         <>
             { exercise_header(class, exercise, exercise_id.setter()) }
             { summary::statistics(&exercises[exercise]) }
-            { summary::on_hold_notice(&exercises[exercise]) }
             <GradeTable
                 class={Rc::clone(class)}
                 {exercise}
@@ -218,9 +233,16 @@ fn Exercises(ExercisesProps { class }: &ExercisesProps) -> Html {
                 on_sort={move |sort| set_sort.set(sort)}
                 {on_select}
             />
+            { summary::on_hold_notice(&exercises[exercise]) }
             { summary::common_mistakes(&exercises[exercise]) }
         </>
     }
+}
+
+/// Identifies a result in the URL. Indexes shift when a file is removed, so the class size is
+/// included to keep an old URL from opening someone else's result.
+fn details_query(class: &Class, index: usize) -> String {
+    format!("file={}&of={}", index + 1, class.results.len())
 }
 
 fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<String>) -> Html {

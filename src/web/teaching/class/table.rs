@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::files::Class;
 use crate::{
-    results::{CheckedResult, Grade, WarningKind},
+    results::{Grade, WarningKind},
     view,
     web::{
         elements::{safe_text, text_element},
@@ -65,7 +65,7 @@ pub fn GradeTable(props: &GradeTableProps) -> Html {
     match props.sort.column {
         Column::Learner => {}
         Column::Result => grades.sort_by_key(|grade| grade.outcome),
-        Column::Points => grades.sort_by_key(|grade| grade.points),
+        Column::Points => grades.sort_by_key(|grade| grade.final_points()),
         Column::Time => grades.sort_by_key(|grade| grade.seconds),
         Column::Verification => grades.sort_by_key(|grade| results[grade.index].verdict.label()),
         Column::Warnings => grades.sort_by_key(|grade| Reverse(grade.warnings.len())),
@@ -77,7 +77,7 @@ pub fn GradeTable(props: &GradeTableProps) -> Html {
     let headings = COLUMNS.map(|(column, label)| heading(column, label, props));
     let rows = grades
         .into_iter()
-        .map(|grade| row(grade, &results[grade.index], &props.on_select));
+        .map(|grade| row(grade, &props.class, &props.on_select));
     html! {
         <div
             class="card flush class-table"
@@ -126,13 +126,13 @@ fn heading(column: Column, label: &'static str, props: &GradeTableProps) -> Html
     }
 }
 
-fn row(grade: &Grade, checked: &CheckedResult, on_select: &Callback<usize>) -> Html {
+fn row(grade: &Grade, class: &Class, on_select: &Callback<usize>) -> Html {
     let index = grade.index;
+    let checked = &class.results[index];
     let name = escape_control(&checked.result.name);
     let score = grade
-        .points
-        .zip(grade.score)
-        .map(|(points, (_, total))| format!("{points} of {total}"));
+        .final_points()
+        .map(|points| format!("{points} of {}", class.total_points(index)));
     let time = grade.seconds.map(view::format_stopwatch);
     let verification = if checked.is_verified() {
         html! { checked.verdict.label() }
@@ -161,7 +161,14 @@ fn row(grade: &Grade, checked: &CheckedResult, on_select: &Callback<usize>) -> H
             { text_element("td", "number", score.as_deref().unwrap_or("–")) }
             { text_element("td", "number", time.as_deref().unwrap_or("–")) }
             <td>{ verification }</td>
-            <td><div class="row">{ for warnings }</div></td>
+            <td>
+                <div class="row">
+                    if grade.grade_override.is_some() {
+                        <Badge label="Points overridden" tone={Tone::Info} />
+                    }
+                    { for warnings }
+                </div>
+            </td>
             <td>
                 <Button
                     id={details_button_id(index)}

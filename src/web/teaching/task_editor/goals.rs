@@ -6,6 +6,7 @@ use yew::prelude::*;
 use crate::{
     authoring::{
         CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, new_passwords, suggest_criteria,
+        ungraded_changes,
     },
     course::drill::parse_inline,
     host::World,
@@ -13,7 +14,8 @@ use crate::{
     web::{
         browser,
         elements::{
-            button, group, keyed, list, quiet_button, select, status, text_element, text_field,
+            bullet_list, button, group, keyed, list, quiet_button, select, status, text_element,
+            text_field,
         },
         lesson::{paragraph, tools},
         state::LabHandle,
@@ -28,6 +30,9 @@ const GOAL_HELP: &str = "Solve the task in the terminal, then capture what you c
 const SCORING_HELP: &str = "Each goal is worth one point. A safeguard is already true at the \
     start. It earns no points, but a learner who breaks one can't complete the task, and gets at \
     most one point less than the total. Anything that isn't listed here isn't graded.";
+
+const UNGRADED_HELP: &str = "Learners can skip them and still get every point. If they belong to \
+    another task, choose \"Load starting state\" in step 1.";
 
 const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still matches the task's \
     starting state, or your changes aren't ones that a goal condition can check. Solve the task in \
@@ -49,7 +54,8 @@ pub struct GoalEditorProps {
 pub fn GoalEditor(props: &GoalEditorProps) -> Html {
     let message = use_state_eq(|| None);
     let picker_message = use_state_eq(|| None);
-    let add_and_report = |message: UseStateSetter<Option<Feedback>>| {
+    let add_and_report = |message: UseStateSetter<Option<Feedback>>, is_capture: bool| {
+        let handle = props.handle.clone();
         let draft = props.draft.clone();
         let start = props.start.clone();
         let on_change = props.on_change.clone();
@@ -58,8 +64,21 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
                 Ok(mut criteria) => {
                     let mut draft = draft.clone();
                     criteria.retain(|criterion| !draft.criteria.contains(criterion));
-                    let feedback = added_message(&criteria, &start);
-                    draft.add_criteria(criteria);
+                    let mut feedback = added_message(&criteria, &start);
+                    if is_capture {
+                        let solved = handle.model().lab().world();
+                        draft.add_captured(criteria, &start, solved);
+                        if let count @ 1.. = ungraded_changes(&start, solved, &draft.criteria).len()
+                        {
+                            let changes = view::pluralize(count, "change");
+                            feedback = Feedback::new(
+                                Tone::Warning,
+                                format!("{} {changes} won't be graded.", feedback.text),
+                            );
+                        }
+                    } else {
+                        draft.add_criteria(criteria);
+                    }
                     on_change.emit(draft);
                     message.set(Some(feedback));
                 }
@@ -67,11 +86,11 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
             },
         )
     };
-    let on_add = add_and_report(picker_message.setter());
+    let on_add = add_and_report(picker_message.setter(), false);
     let on_capture = {
         let handle = props.handle.clone();
         let start = props.start.clone();
-        add_and_report(message.setter()).reform(move |_| {
+        add_and_report(message.setter(), true).reform(move |_| {
             let criteria = suggest_criteria(&start, handle.model().lab().world())?;
             if criteria.is_empty() {
                 Err(NOTHING_TO_CAPTURE.to_owned())
@@ -93,6 +112,13 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
             { text_element("p", "", GOAL_HELP) }
             { group("p", "row", vec![button("Capture goals from lab", on_capture)]) }
             { status((*message).clone()) }
+            if message.is_some() || !criteria.is_empty() {
+                <UngradedChanges
+                    start={props.start.clone()}
+                    handle={props.handle.clone()}
+                    criteria={criteria.clone()}
+                />
+            }
             { password_reminder(props) }
             if let Some(criteria_list) = criteria_list {
                 { criteria_list }
@@ -124,6 +150,31 @@ fn added_message(added: &[TaskCriterion], start: &World) -> Feedback {
         _ => {
             let safeguards = view::pluralize(safeguards, "safeguard");
             Feedback::success(format!("Added {goals} and {safeguards}."))
+        }
+    }
+}
+
+#[derive(PartialEq, Properties)]
+pub struct UngradedChangesProps {
+    pub start: World,
+    pub handle: LabHandle,
+    pub criteria: Vec<TaskCriterion>,
+}
+
+/// Lists what the instructor changed that learners could skip without losing a point.
+#[function_component]
+pub fn UngradedChanges(props: &UngradedChangesProps) -> Html {
+    let model = props.handle.model();
+    let changes = use_memo(
+        (model.change_count(), props.criteria.clone()),
+        |(_, criteria)| ungraded_changes(&props.start, model.lab().world(), criteria),
+    );
+    html! {
+        if !changes.is_empty() {
+            <Callout tone={Tone::Warning} class="ungraded" title="These changes aren't graded">
+                { bullet_list(changes.iter().cloned()) }
+                <p>{ UNGRADED_HELP }</p>
+            </Callout>
         }
     }
 }

@@ -11,7 +11,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use self::goals::GoalEditor;
+use self::goals::{GoalEditor, UngradedChanges};
 use crate::{
     authoring::Draft,
     view,
@@ -20,13 +20,16 @@ use crate::{
         effects::after_render,
         elements::{status, text_element},
         lesson::{ShareForm, undo_controls},
-        state::LabHandle,
-        storage::{self, TaskStart},
+        state::{Action, LabHandle},
+        storage::{DraftId, TaskStart},
         ui::{Button, Callout, ConfirmButton, EmptyState, Feedback, Icon, Tabs, Tone, Variant},
     },
 };
 
 const HEADING_ID: &str = "task-step-title";
+
+const EDITED_ELSEWHERE: &str = "This task was also edited in another tab. That version is now a \
+    separate task on the Teach page.";
 
 const VISIBILITY_WARNING: &str = "Anyone with the task file or link can inspect it to see the \
     goals, the faults, and the files in the lab. If you edit the task after sharing it, it becomes \
@@ -106,9 +109,10 @@ struct TaskEditorProps {
 
 #[function_component]
 fn TaskEditor(TaskEditorProps { handle }: &TaskEditorProps) -> Html {
-    let address = handle.address();
+    // Read this once, because another tab can select a different draft.
+    let id = *use_state(|| DraftId::selected(handle.address()));
     let work = use_state(|| {
-        storage::read_draft(address).map(|(draft, start)| Work {
+        id.read().map(|(draft, start)| Work {
             draft,
             start: Rc::new(start),
             revision: 0,
@@ -119,14 +123,7 @@ fn TaskEditor(TaskEditorProps { handle }: &TaskEditorProps) -> Html {
             .map_or(Step::Start, Work::first_unfinished_step)
     });
 
-    let set_work = work.setter();
-    let save = Callback::from(move |work: Work| {
-        storage::save_draft(address, &work.draft);
-        set_work.set(Some(Work {
-            revision: work.revision + 1,
-            ..work
-        }));
-    });
+    let save = use_save(id, handle, &work);
     let set_step = step.setter();
     let go_to = Callback::from(move |step| {
         set_step.set(step);
@@ -135,7 +132,7 @@ fn TaskEditor(TaskEditorProps { handle }: &TaskEditorProps) -> Html {
     let discard = {
         let set_work = work.setter();
         go_to.reform(move |()| {
-            storage::remove_draft(address);
+            id.remove();
             set_work.set(None);
             Step::Start
         })
@@ -184,6 +181,33 @@ fn TaskEditor(TaskEditorProps { handle }: &TaskEditorProps) -> Html {
             { undo_controls(handle) }
         </section>
     }
+}
+
+/// Returns a callback that saves an edit. If another tab has edited the same task, its version is
+/// first kept as a separate task.
+#[hook]
+fn use_save(
+    id: DraftId,
+    handle: &LabHandle,
+    work: &UseStateHandle<Option<Work>>,
+) -> Callback<Work> {
+    let last_saved = use_mut_ref(|| (**work).clone());
+    let (handle, set_work) = (handle.clone(), work.setter());
+    Callback::from(move |work: Work| {
+        let previous = last_saved.replace(Some(work.clone()));
+        let is_changed_elsewhere = id.draft().as_ref() != previous.as_ref().map(|it| &it.draft);
+        if is_changed_elsewhere && id.duplicate(" (from another tab)").is_some() {
+            handle.dispatch(Action::Warn(EDITED_ELSEWHERE.to_owned()));
+        }
+        if is_changed_elsewhere || previous.is_none_or(|it| !Rc::ptr_eq(&it.start, &work.start)) {
+            id.save_start(&work.start);
+        }
+        id.save(&work.draft);
+        set_work.set(Some(Work {
+            revision: work.revision + 1,
+            ..work
+        }));
+    })
 }
 
 /// Renders one of the steps that edit or share the draft.
@@ -308,6 +332,11 @@ fn share_step(
                     ) }</p>
                 </Callout>
             }
+            <UngradedChanges
+                start={work.start.lab.world().clone()}
+                handle={handle.clone()}
+                criteria={criteria.clone()}
+            />
             <ShareForm
                 {build}
                 revision={work.revision}

@@ -7,9 +7,10 @@ use yew::prelude::*;
 
 use super::{Step, Work};
 use crate::web::{
+    browser,
     elements::text_element,
     lesson::{scenario, tools},
-    state::{LabHandle, ScreenHistory},
+    state::{Action, LabHandle, ScreenHistory},
     storage::{self, TaskStart},
     ui::{Button, Callout, ConfirmButton, Tone, Variant},
 };
@@ -49,7 +50,7 @@ pub(super) fn start_step(
                 onclick={capture.reform(|_| ())}
             />
         },
-        Some(_) => html! {
+        Some(work) => html! {
             <>
                 <Button
                     label="Continue"
@@ -64,6 +65,7 @@ pub(super) fn start_step(
                     confirm_label="Replace"
                     on_confirm={capture}
                 />
+                { reset_button(handle, &work.start) }
             </>
         },
     };
@@ -92,13 +94,39 @@ fn captured_note(handle: &LabHandle, work: &Work) -> Html {
     }
 }
 
-/// Captures the lab's current state and saves it to storage.
 fn capture_start(handle: &LabHandle) -> Rc<TaskStart> {
     let screens = storage::serialize_screens(&handle.model().screens(), ScreenHistory::default());
     let start = TaskStart {
         lab: handle.model().lab().clone(),
         screens: saved::parse(&screens).unwrap_or_default(),
     };
-    storage::save_task_start(handle.address(), &start);
     Rc::new(start)
+}
+
+/// Tasks in the same scenario share a lab, so it may hold another task's work.
+fn reset_button(handle: &LabHandle, start: &Rc<TaskStart>) -> Html {
+    let (handle, start) = (handle.clone(), Rc::clone(start));
+    let on_confirm = move |()| {
+        let file = storage::lab_file(&start.lab.save(), Some(&saved::write(&start.screens)));
+        storage::prepare_for_import();
+        let result = storage::read_file(&file).and_then(|contents| {
+            storage::import(&contents).map_err(|error| error.advice().to_owned())
+        });
+        match result {
+            Ok(_) => browser::reload(),
+            Err(error) => {
+                handle.dispatch(Action::Warn(format!("Couldn't reset the lab: {error}.")));
+            }
+        }
+    };
+    html! {
+        <ConfirmButton
+            label="Load starting state"
+            question="Return the lab to the task's starting state?"
+            consequence="You can then solve the task again. The lab as it is now is kept as a \
+                recovery copy in Settings."
+            confirm_label="Load"
+            {on_confirm}
+        />
+    }
 }

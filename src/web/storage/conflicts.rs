@@ -1,0 +1,89 @@
+//! Finds the work in this browser that an import would replace with something older.
+
+use dojo_base::saved::Value;
+
+use super::{
+    BrowserStorage, Contents, custom_lesson,
+    dates::Dates,
+    fallback_store,
+    keys::{
+        DATES_KEY, DRAFT_PREFIX, LAB_PREFIX, OVERRIDE_PREFIX, RECORD_PREFIX, RUNBOOK_PREFIX,
+        lab_key,
+    },
+    unsaved::unsaved_lab,
+};
+use crate::web::addresses::LabAddress;
+
+/// Describes each record that importing `contents` would change, unless the file's version is known
+/// to be newer. A single lab's file has no date.
+pub(crate) fn newer_work(contents: &Contents) -> Vec<String> {
+    let records = match contents {
+        Contents::Task(_) => return Vec::new(),
+        Contents::Lab { address, lab, .. } => &vec![(lab_key(*address), lab.clone())],
+        Contents::Everything(records) => records,
+    };
+    let ours = BrowserStorage::open()
+        .map(|storage| Dates::read(&storage))
+        .unwrap_or_default();
+    let theirs = records
+        .iter()
+        .find(|(key, _)| key == DATES_KEY)
+        .map(|(_, text)| Dates::parse(text))
+        .unwrap_or_default();
+
+    let mut descriptions = Vec::new();
+    for (key, text) in records {
+        let lab = key.strip_prefix(LAB_PREFIX).and_then(LabAddress::from_name);
+        let is_replaced = lab.is_some_and(|lab| lab.exam().is_none())
+            || [DRAFT_PREFIX, RUNBOOK_PREFIX, OVERRIDE_PREFIX]
+                .iter()
+                .any(|prefix| key.starts_with(prefix));
+        let is_superseded = ours
+            .get(key)
+            .zip(theirs.get(key))
+            .is_some_and(|(ours, theirs)| ours < theirs);
+        let differs = || fallback_store::read_text(key).is_some_and(|stored| stored != *text);
+        if is_replaced && (lab.and_then(unsaved_lab).is_some() || (!is_superseded && differs())) {
+            descriptions.push(describe_record(key));
+        }
+    }
+    descriptions
+}
+
+/// Names the contents of a storage key for the learner.
+pub(super) fn describe_record(key: &str) -> String {
+    let key = key.strip_prefix(RECORD_PREFIX).unwrap_or(key);
+    let (kind, name) = key.split_once('.').unwrap_or((key, ""));
+    match kind {
+        "lab" => describe_lab(name),
+        "screen" => format!("Terminal output for {}", describe_lab(name)),
+        "trail" => format!("Undo history for {}", describe_lab(name)),
+        "runbook" => format!("Runbook values and check marks ({name})"),
+        "draft" if name.ends_with("start") => "Starting state of a task draft".to_owned(),
+        "draft" => {
+            let draft =
+                fallback_store::read::<Value>(&format!("{DRAFT_PREFIX}{name}")).unwrap_or_default();
+            format!("Task: {}", draft["title"].as_str().unwrap_or("untitled"))
+        }
+        "progress" => "Lesson progress".to_owned(),
+        "attempt" => "Recorded attempt".to_owned(),
+        "override" => "Grade override".to_owned(),
+        _ => format!("Other data ({key})"),
+    }
+}
+
+fn describe_lab(name: &str) -> String {
+    match LabAddress::from_name(name) {
+        Some(LabAddress::Sandbox { preset, .. }) => format!("Sandbox: {}", preset.title()),
+        Some(address) => {
+            let title = custom_lesson(address)
+                .map_or_else(|| address.title(), |custom| custom.lesson().title.clone());
+            if address.exam().is_some() {
+                format!("Exam: {title}")
+            } else {
+                title
+            }
+        }
+        None => name.to_owned(),
+    }
+}

@@ -1,0 +1,37 @@
+//! Remembers when each lab, draft, runbook record, and recovery copy was last written.
+//!
+//! A record may have no date. It's then evicted first, and an import asks before replacing it.
+
+use std::collections::BTreeMap;
+
+use super::{BrowserStorage, fallback_store, keys::DATES_KEY};
+use crate::web::browser;
+
+/// ISO 8601 timestamps in UTC, by storage key. They sort chronologically as strings.
+#[derive(Default)]
+pub struct Dates(BTreeMap<String, String>);
+
+impl Dates {
+    pub fn read(storage: &BrowserStorage) -> Self {
+        Self::parse(&storage.read(DATES_KEY).ok().flatten().unwrap_or_default())
+    }
+
+    pub fn parse(text: &str) -> Self {
+        Self(fallback_store::parse(text).unwrap_or_default())
+    }
+
+    pub fn get(&self, key: &str) -> Option<&str> {
+        self.0.get(key).map(String::as_str)
+    }
+
+    /// Records that `key` was written just now, and forgets the records that no longer exist.
+    pub fn touch(key: &str) {
+        let Ok(storage) = BrowserStorage::open() else {
+            return;
+        };
+        let Self(mut dates) = Self::read(&storage);
+        dates.insert(key.to_owned(), browser::now());
+        dates.retain(|key, _| storage.length(key) > 0);
+        _ = storage.write(DATES_KEY, &fallback_store::serialize(&dates));
+    }
+}

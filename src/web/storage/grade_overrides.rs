@@ -1,0 +1,27 @@
+//! Stores an instructor's grade overrides, so that they apply again when the results are reopened.
+
+use dojo_base::{bytes::to_hex, saved};
+use sha2::{Digest, Sha256};
+
+use super::{fallback_store, keys::OVERRIDE_PREFIX};
+use crate::results::{GradeOverride, ResultFile};
+
+/// The key covers the learner and their graded work, so it survives downloading the file again.
+fn key(result: &ResultFile) -> String {
+    let work = result
+        .graded()
+        .map(|attempt| (&attempt.start, &attempt.inputs));
+    let digest = Sha256::digest(saved::write(&(&result.name, &result.exercise, work)));
+    format!("{OVERRIDE_PREFIX}{}", to_hex(&digest[..16]))
+}
+
+pub(crate) fn grade_override(result: &ResultFile) -> Option<GradeOverride> {
+    fallback_store::read(&key(result))
+}
+
+pub(crate) fn save_grade_override(result: &ResultFile, grade: Option<&GradeOverride>) {
+    match grade {
+        Some(grade) => fallback_store::replace(&key(result), grade),
+        None => fallback_store::remove(&key(result)),
+    }
+}
