@@ -270,6 +270,10 @@ mod tests {
 
     #[test]
     fn attested_messages_match_reference() {
+        let reference = concat!(
+            include_str!("../../../docs/reference/errors.md"),
+            include_str!("../../../docs/reference/hsm-model.md")
+        );
         for (error, text) in [
             // `docs/reference/errors.md` §1.1, 1.2, 1.9, 1.17, 1.18, 1.19 and 2.
             (HsmError::LoginFailure, "HSM Error: RET_USER_LOGIN_FAILURE"),
@@ -313,6 +317,7 @@ mod tests {
             (HsmError::UserTypeDenied, "HSM Error: Invalid User Type."),
         ] {
             assert_eq!(error_text(error), text);
+            assert!(reference.contains(text), "{text}");
         }
     }
 }

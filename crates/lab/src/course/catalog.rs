@@ -255,15 +255,14 @@ mod tests {
 
     #[test]
     fn rejects_deeply_nested_goals() {
-        let text = LESSON_FILES[0].1;
-        let goal = r#""goal":{"#;
-        let deep = text.replacen(
-            goal,
-            &format!(r#""goal":{}"#, r#"{"all-of":["#.repeat(100_000)),
-            1,
-        );
-        assert_ne!(deep, text);
-        assert!(saved::read::<Lesson>(text).is_ok());
-        assert!(saved::read::<Lesson>(&deep).is_err());
+        let with_depth = |depth| {
+            let mut lesson = saved::parse(LESSON_FILES[0].1).unwrap();
+            lesson["steps"][0]["goal"] = "GOAL".into();
+            let goal = r#"{"all-of":["#.repeat(depth) + &"]}".repeat(depth);
+            saved::read::<Lesson>(&saved::write(&lesson).replace(r#""GOAL""#, &goal))
+        };
+        with_depth(10).unwrap();
+        let error = with_depth(100_000).unwrap_err().to_string();
+        assert!(error.contains("nested"), "{error}");
     }
 }
