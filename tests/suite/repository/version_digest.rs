@@ -27,7 +27,9 @@ fn every_included_file_is_part_of_the_digest() {
         {
             continue;
         }
-        for captures in include.captures_iter(&text) {
+        // Inline tests aren't compiled into the simulator, and the digest skips them too.
+        let code = text.split("\n#[cfg(test)]\nmod tests {\n").next().unwrap();
+        for captures in include.captures_iter(code) {
             included.push(source.with_file_name(&captures[1]).canonicalize().unwrap());
         }
     }
