@@ -303,3 +303,20 @@ fn sharing_another_key_with_the_same_label_does_not_count() {
     let (criteria, _) = capture(&start, &[protected, share]);
     assert!(!meets_all(&start, &[GENERATE, share, protected], &criteria));
 }
+
+#[test]
+fn copying_a_user_does_not_earn_the_point_for_their_new_password() {
+    let create_on = |server| [server, "createUser CU dan password1", "y", "exit"];
+    let mut start = Terminal::cmu(Preset::ThreeHsms);
+    start.play(&["loginHSM CO admin co12345"]);
+    start.play(&create_on("server 0"));
+    let mut copied = start.clone();
+    copied.play(&[create_on("server 1"), create_on("server 2")].concat());
+    let mut solved = copied.clone();
+    solved.play(&["changePswd CU dan password2", "y"]);
+
+    let start = start.lab.world();
+    let mut missed = suggest_criteria(start, solved.lab.world()).unwrap();
+    missed.retain(|criterion| !criterion.is_met(start, copied.lab.world()));
+    assert_eq!(missed, [TaskCriterion::new("new-password", &["dan"])]);
+}

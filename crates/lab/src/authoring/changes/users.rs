@@ -67,9 +67,13 @@ pub(super) fn changes(start: &World, solved: &World, names: &BTreeSet<&str>) -> 
         {
             // Setting a password is how you unlock a user or turn on two-factor authentication, so
             // it isn't worth a second point.
-            let mut change = Change::new(format!("Changed {name}'s password"))
-                .goal("unlocked", &[name])
-                .goal("registered", &[name, "login"]);
+            let mut change = Change::new(format!("Changed {name}'s password"));
+            if is_locked < was_locked {
+                change = change.goal("unlocked", &[name]);
+            }
+            if differ(before, after, User::two_factor) {
+                change = change.goal("registered", &[name, "login"]);
+            }
             if before.iter().any(|copy| !copy.shares_password(before[0])) {
                 change = change.goal("agree", &["passwords"]);
             }
