@@ -1,6 +1,6 @@
 //! Says why a check that found nothing wrong still can't be reported as passed.
 
-use super::{ReviewCheck, account, network::live_record, resilience};
+use super::{ReviewCheck, network::live_record, resilience};
 use crate::host::World;
 
 /// Words in the notice for an unsimulated call that could have made a subnet public.
@@ -12,11 +12,11 @@ const FIREWALL_CALLS: [&str; 3] = ["--ip-permissions", "security-group", "networ
 /// Returns what `check` couldn't see, as the title for a skipped finding.
 pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
     let is_guessed = || {
-        live_record(&account(world))
+        live_record(&world.effective_account())
             .is_some_and(|record| record.placement.is_placeholder(&world.salt))
     };
     let is_external =
-        || live_record(&account(world)).is_some_and(|record| record.has_external_client);
+        || live_record(&world.effective_account()).is_some_and(|record| record.has_external_client);
     Some(match check {
         ReviewCheck::PrivateSubnets if is_guessed() => {
             "The subnets are known only by ID, so they might be public"
@@ -47,7 +47,7 @@ pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
 }
 
 fn has_imported_subnet(world: &World) -> bool {
-    let account = account(world);
+    let account = world.effective_account();
     live_record(&account).is_some_and(|record| {
         account
             .network

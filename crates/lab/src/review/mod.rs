@@ -12,12 +12,7 @@ mod network;
 mod resilience;
 mod users;
 
-use std::borrow::Cow;
-
-use dojo_cluster::{
-    cloud::{Cluster, ClusterState},
-    service::Account,
-};
+use dojo_cluster::cloud::ClusterState;
 pub use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
 
@@ -124,7 +119,7 @@ impl Review {
             findings,
             has_blind_spot,
             state: world.cluster.state(),
-            subject: network::live_record(&account(world)).map(|record| {
+            subject: network::live_record(&world.effective_account()).map(|record| {
                 format!(
                     "{} ({}, {} mode)",
                     record.cluster.id(),
@@ -234,9 +229,9 @@ pub fn run(check: ReviewCheck, world: &World) -> Finding {
 fn examine(check: ReviewCheck, world: &World) -> Finding {
     match check {
         ReviewCheck::Activated => activated(world),
-        ReviewCheck::PrivateSubnets => network::private_subnets(&account(world)),
-        ReviewCheck::TwoZones => network::two_zones(&account(world)),
-        ReviewCheck::SecurityGroups => network::security_groups(&account(world)),
+        ReviewCheck::PrivateSubnets => network::private_subnets(&world.effective_account()),
+        ReviewCheck::TwoZones => network::two_zones(&world.effective_account()),
+        ReviewCheck::SecurityGroups => network::security_groups(&world.effective_account()),
         ReviewCheck::CaLifetime => certificates::ca_lifetime(world),
         ReviewCheck::CertificateLifetime => certificates::certificate_lifetime(world),
         ReviewCheck::CaKey => certificates::ca_key(world),
@@ -246,23 +241,12 @@ fn examine(check: ReviewCheck, world: &World) -> Finding {
         ReviewCheck::UsersInSync => users::in_sync(&world.cluster),
         ReviewCheck::KeysInSync => keys::in_sync(&world.cluster),
         ReviewCheck::KeyAvailability => keys::availability(world),
-        ReviewCheck::BackupRetention => keys::backup_retention(&account(world)),
+        ReviewCheck::BackupRetention => keys::backup_retention(&world.effective_account()),
         ReviewCheck::DistinctPasswords => hardening::distinct_passwords(&world.cluster),
         ReviewCheck::AdminQuorum => hardening::admin_quorum(&world.cluster),
         ReviewCheck::SurvivesFailure => resilience::survives_failure(world),
-        ReviewCheck::MutualTls => hardening::mutual_tls(&account(world)),
+        ReviewCheck::MutualTls => hardening::mutual_tls(&world.effective_account()),
     }
-}
-
-/// Returns the AWS account. If the lab doesn't have one yet, returns the account that the first
-/// `aws` command would create.
-fn account(world: &World) -> Cow<'_, Account> {
-    let Some(account) = world.account() else {
-        let cluster = Cluster::clone(&world.cluster);
-        let address = &world.instance.address;
-        return Cow::Owned(Account::with_cluster(cluster, address, &world.salt));
-    };
-    Cow::Borrowed(account)
 }
 
 fn activated(world: &World) -> Finding {

@@ -12,7 +12,7 @@ use dojo_cluster::{
 };
 
 use super::{
-    Finding, account,
+    Finding,
     clients::{ClientSettings, Clients},
     network::{create_hsm_command, live_record},
     users::active_nodes,
@@ -189,7 +189,7 @@ fn fix_cluster(finding: Finding, world: &World) -> Finding {
         ));
     }
 
-    let account = account(world);
+    let account = world.effective_account();
     let Some(record) = live_record(&account) else {
         return finding;
     };
