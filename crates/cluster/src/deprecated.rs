@@ -123,3 +123,17 @@ impl Cluster {
         self.next_key_handle()
     }
 }
+
+impl std::ops::Deref for crate::service::Clusters {
+    type Target = Cluster;
+
+    fn deref(&self) -> &Cluster {
+        self.current()
+    }
+}
+
+impl std::ops::DerefMut for crate::service::Clusters {
+    fn deref_mut(&mut self) -> &mut Cluster {
+        self.current_mut()
+    }
+}

@@ -47,8 +47,7 @@ pub struct Account {
     pub groups: Vec<SecurityGroup>,
     /// The account's clusters and their AWS settings, oldest first.
     pub clusters: Vec<ClusterRecord>,
-    /// The current cluster's index in `clusters`. The first cluster starts out as current. Changing
-    /// or connecting to another cluster makes that cluster current.
+    /// The current cluster's index in `clusters`. `current_cluster.rs` has the rules.
     #[serde(rename = "at_hand")]
     pub selected: usize,
     /// The backups in all Regions, oldest first.
@@ -309,23 +308,11 @@ impl Account {
         address != self.instance_address && !self.has_hsm_at(address)
     }
 
-    /// Returns the current cluster's record, or `None` if the account has no clusters.
-    pub fn selected_record(&self) -> Option<&ClusterRecord> {
-        self.clusters.get(self.selected)
-    }
-
-    /// Returns a mutable reference to the current cluster's record, if there is one.
-    pub fn selected_record_mut(&mut self) -> Option<&mut ClusterRecord> {
-        self.clusters.get_mut(self.selected)
-    }
-
-    /// Iterates over the records of all clusters except the current one.
-    pub fn other_records(&self) -> impl Iterator<Item = &ClusterRecord> {
+    /// Returns the AWS record for `cluster`, even if the cluster is being deleted.
+    pub fn record_of(&self, cluster: &Cluster) -> Option<&ClusterRecord> {
         self.clusters
             .iter()
-            .enumerate()
-            .filter(|(index, _)| *index != self.selected)
-            .map(|(_, record)| record)
+            .find(|record| record.cluster.id() == cluster.id())
     }
 
     /// Returns the HSM type for new clusters. Each era offers only one.

@@ -1,23 +1,22 @@
-//! A lab's clusters, one of which is selected as the current cluster.
+//! A lab's clusters, with or without an AWS account.
 
 use std::{
-    ops::{Deref, DerefMut},
+    ops::{Index, IndexMut},
     rc::Rc,
 };
 
 use super::Account;
 use crate::cloud::Cluster;
 
-/// All of a lab's clusters. Dereferences to the selected cluster, which lessons and the web app's
-/// diagram use.
+/// All of a lab's clusters.
 ///
 /// The clusters belong to an [`Account`]. A lab that starts with a ready-made cluster has no
 /// account until the learner first uses `aws`. Until then, the cluster is stored on its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clusters {
     account: Option<Rc<Account>>,
-    /// Holds the ready-made cluster until an account exists, then [`Cluster::none`]. `Deref` falls
-    /// back to this if there's no account or the account has no clusters.
+    /// Holds the ready-made cluster until an account exists, then [`Cluster::none`]. This is the
+    /// current cluster if there's no account or the account has no clusters.
     standalone: Cluster,
     /// Whether the client instance has an IAM role. Once there's an account, it decides instead.
     has_role: bool,
@@ -43,27 +42,87 @@ impl From<Account> for Clusters {
     }
 }
 
-impl Deref for Clusters {
-    type Target = Cluster;
+/// A cluster's position in [`Clusters`]. It's valid until a cluster is removed, so anything that
+/// outlives a command has to keep an ID or IP address instead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClusterIndex(usize);
 
-    fn deref(&self) -> &Cluster {
+impl Index<ClusterIndex> for Clusters {
+    type Output = Cluster;
+
+    fn index(&self, index: ClusterIndex) -> &Cluster {
         self.account()
-            .and_then(Account::selected_record)
+            .and_then(|account| account.clusters.get(index.0))
             .map_or(&self.standalone, |record| &record.cluster)
     }
 }
 
-impl DerefMut for Clusters {
-    fn deref_mut(&mut self) -> &mut Cluster {
-        let record = self
-            .account
+impl IndexMut<ClusterIndex> for Clusters {
+    fn index_mut(&mut self, index: ClusterIndex) -> &mut Cluster {
+        self.account
             .as_mut()
-            .and_then(|account| Rc::make_mut(account).selected_record_mut());
-        record.map_or(&mut self.standalone, |record| &mut record.cluster)
+            .and_then(|account| Rc::make_mut(account).clusters.get_mut(index.0))
+            .map_or(&mut self.standalone, |record| &mut record.cluster)
     }
 }
 
 impl Clusters {
+    /// Returns the cluster to use when the user hasn't named one, or [`Cluster::none`] if there
+    /// are no clusters. Call this once, where a request starts, and pass the result along.
+    pub fn current(&self) -> &Cluster {
+        &self[self.current_index()]
+    }
+
+    /// Returns a mutable reference to the [current](Self::current) cluster.
+    pub fn current_mut(&mut self) -> &mut Cluster {
+        let index = self.current_index();
+        &mut self[index]
+    }
+
+    /// Returns the position of the [current](Self::current) cluster.
+    pub fn current_index(&self) -> ClusterIndex {
+        ClusterIndex(self.account().map_or(0, |account| account.selected))
+    }
+
+    /// Finds the cluster whose ID is `id`.
+    pub fn index_of(&self, id: &str) -> Option<ClusterIndex> {
+        self.position(|cluster| cluster.id() == id)
+    }
+
+    /// Finds a cluster that has an HSM at any of `addresses`.
+    pub(crate) fn index_by_address<'a>(
+        &self,
+        addresses: impl Iterator<Item = &'a str> + Clone,
+    ) -> Option<ClusterIndex> {
+        self.position(|cluster| {
+            addresses
+                .clone()
+                .any(|address| cluster.hsm_at(address).is_some())
+        })
+    }
+
+    /// If several clusters match, this prefers the current one and then the oldest.
+    fn position(&self, is_wanted: impl Fn(&Cluster) -> bool) -> Option<ClusterIndex> {
+        if is_wanted(self.current()) {
+            return Some(self.current_index());
+        }
+        self.account()?
+            .clusters
+            .iter()
+            .position(|record| is_wanted(&record.cluster))
+            .map(ClusterIndex)
+    }
+
+    /// Records that a tool used a cluster.
+    pub(crate) fn note_activity(&mut self, index: ClusterIndex) {
+        // The comparison avoids copying an account that an undo snapshot shares.
+        if index != self.current_index()
+            && let Some(account) = self.account_mut()
+        {
+            account.note_activity(index.0);
+        }
+    }
+
     /// Returns the AWS account, or `None` if the lab started with a ready-made cluster and the
     /// learner hasn't used the AWS CLI yet.
     pub fn account(&self) -> Option<&Account> {
@@ -91,7 +150,7 @@ impl Clusters {
         }
     }
 
-    /// Iterates over every cluster, starting with the selected one. The save format depends on this
+    /// Iterates over every cluster, starting with the current one. The save format depends on this
     /// order.
     pub fn all(&self) -> impl Iterator<Item = &Cluster> {
         let others = self
@@ -99,10 +158,10 @@ impl Clusters {
             .into_iter()
             .flat_map(Account::other_records)
             .map(|record| &record.cluster);
-        [&**self].into_iter().chain(others)
+        [self.current()].into_iter().chain(others)
     }
 
-    /// Iterates mutably over every cluster, starting with the selected one.
+    /// Iterates mutably over every cluster, starting with the current one.
     pub fn all_mut(&mut self) -> impl Iterator<Item = &mut Cluster> {
         let mut others = Vec::new();
         let mut selected = &mut self.standalone;
@@ -123,34 +182,22 @@ impl Clusters {
         self.all().find(|cluster| cluster.hsm_at(address).is_some())
     }
 
-    /// Selects the cluster whose ID is `id`. Does nothing if there's no such cluster.
+    /// Makes `id` the current cluster. Does nothing if there's no such cluster.
     pub fn select_id(&mut self, id: &str) {
-        self.select(|cluster| cluster.id() == id);
-    }
-
-    /// Selects a cluster that has an HSM at any of `addresses`. Does nothing if no cluster matches.
-    pub fn select_by_address<'a>(&mut self, addresses: impl Iterator<Item = &'a str> + Clone) {
-        self.select(|cluster| {
-            addresses
-                .clone()
-                .any(|address| cluster.hsm_at(address).is_some())
-        });
-    }
-
-    fn select(&mut self, is_wanted: impl Fn(&Cluster) -> bool) {
-        if !is_wanted(self)
-            && let Some(account) = &mut self.account
-            && let Some(index) = account
-                .clusters
-                .iter()
-                .position(|record| is_wanted(&record.cluster))
-        {
-            Rc::make_mut(account).selected = index;
+        if let Some(index) = self.index_of(id) {
+            self.note_activity(index);
         }
     }
 
-    /// Returns separate copies of the selected cluster and the account, for saving. The save format
-    /// stores the selected cluster outside the account and [`Cluster::none`] in its record.
+    /// Makes a cluster that has an HSM at any of `addresses` current, if there is one.
+    pub fn select_by_address<'a>(&mut self, addresses: impl Iterator<Item = &'a str> + Clone) {
+        if let Some(index) = self.index_by_address(addresses) {
+            self.note_activity(index);
+        }
+    }
+
+    /// Returns separate copies of the current cluster and the account, for saving. The save format
+    /// stores the current cluster outside the account and [`Cluster::none`] in its record.
     pub fn to_saved(&self) -> (Cluster, Option<Account>) {
         let mut account = self.account().cloned();
         let selected = match account.as_mut().and_then(Account::selected_record_mut) {
@@ -167,7 +214,7 @@ impl Clusters {
             standalone: Cluster::none(),
             has_role: false,
         };
-        *clusters = selected;
+        *clusters.current_mut() = selected;
         clusters
     }
 }

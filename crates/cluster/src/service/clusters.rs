@@ -102,16 +102,7 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     };
     let description = call.describe_cluster(&record, false);
 
-    // Select the new cluster only if no cluster is selected or the selected cluster is being
-    // deleted. That way, the lesson stays on the first cluster if a second is created by mistake.
-    if call
-        .account
-        .selected_record()
-        .is_none_or(|current| current.cluster.state() == ClusterState::DeleteInProgress)
-    {
-        call.account.selected = call.account.clusters.len();
-    }
-    call.account.clusters.push(record);
+    call.account.add_cluster(record);
     Ok(json!({ "Cluster": description }))
 }
 
@@ -236,13 +227,6 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
 
     record.cluster.set_state(ClusterState::DeleteInProgress);
     record.due = Some(due);
-
-    // If the learner has already created a replacement, it becomes the current cluster.
-    let is_live = |record: &ClusterRecord| record.cluster.state() != ClusterState::DeleteInProgress;
-    if call.account.selected == index
-        && let Some(replacement) = call.account.clusters.iter().rposition(is_live)
-    {
-        call.account.selected = replacement;
-    }
+    call.account.note_deletion(index);
     Ok(json!({ "Cluster": call.describe_cluster(&call.account.clusters[index], true) }))
 }

@@ -60,7 +60,7 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
         phase,
         source,
     });
-    call.account.selected = index;
+    call.account.note_activity(index);
     Ok(json!({ "Hsm": description }))
 }
 
@@ -146,6 +146,6 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
     } else {
         return Err(resource_not_found(value));
     };
-    call.account.selected = index;
+    call.account.note_activity(index);
     Ok(json!({ "HsmId": id }))
 }

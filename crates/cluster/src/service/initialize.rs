@@ -64,7 +64,7 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
 
     let now = *call.clock;
     call.account.clusters[index].start_initialization(signed, anchor, now);
-    call.account.selected = index;
+    call.account.note_activity(index);
     Ok(json!({
         "State": ClusterState::InitializeInProgress.word(),
         "StateMessage":

@@ -256,10 +256,7 @@ impl Account {
             .iter()
             .position(|record| record.cluster.state() == ClusterState::Deleted)
         {
-            let mut record = self.clusters.remove(index);
-            if index <= self.selected {
-                self.selected = self.selected.saturating_sub(1);
-            }
+            let mut record = self.remove_cluster(index);
 
             // Delete the cluster's security group too, unless it's still attached to the client
             // instance. EC2 doesn't allow deleting a group that's in use.
