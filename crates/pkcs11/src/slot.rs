@@ -55,31 +55,27 @@ impl Slot {
         issuers: Vec<String>,
         mut context: Context,
     ) -> Result<Self> {
+        context.network.select(&connections);
         let mut slot = Self {
             options,
             user: None,
-            cluster_id: String::new(),
+            cluster_id: context.network.cluster().id().to_owned(),
             connections,
             trust_anchor: trust_anchor.clone(),
             issuers: issuers.clone(),
             skipped: Vec::new(),
         };
-        slot.client_as_is(context.reborrow())
+        slot.client_as_is(context)
             .connect(&trust_anchor, &issuers)
             .map_err(|error| Code::GENERAL_ERROR.because(explain(error)))?;
-        context
-            .network
-            .cluster
-            .id()
-            .clone_into(&mut slot.cluster_id);
         Ok(slot)
     }
 
     /// Returns a client for the slot's cluster, after catching up with any HSMs that have been
     /// added, lost, or restored.
     pub fn client<'a>(&'a mut self, mut context: Context<'a>) -> Result<ClusterClient<'a>> {
-        context.network.cluster.select_id(&self.cluster_id);
-        if context.network.cluster.id() != self.cluster_id {
+        context.network.select_id(&self.cluster_id);
+        if context.network.cluster().id() != self.cluster_id {
             return Err(Code::DEVICE_ERROR.because(format!(
                 "The cluster {} no longer exists. Reconfigure the library and restart the \
                  application.",
@@ -87,7 +83,7 @@ impl Slot {
             )));
         }
 
-        if !self.has_current_connections(context.network.cluster) {
+        if !self.has_current_connections(context.network.cluster()) {
             let no_factors = SecondFactors::new();
             let login = self.user.as_ref().map(|user| user.login(&no_factors));
             new_client(&mut self.connections, self.options, context.reborrow()).reconnect(
@@ -107,8 +103,8 @@ impl Slot {
     }
 
     /// Returns a client without reconnecting, for ending sessions.
-    pub fn client_as_is<'a>(&'a mut self, context: Context<'a>) -> ClusterClient<'a> {
-        context.network.cluster.select_id(&self.cluster_id);
+    pub fn client_as_is<'a>(&'a mut self, mut context: Context<'a>) -> ClusterClient<'a> {
+        context.network.select_id(&self.cluster_id);
         new_client(&mut self.connections, self.options, context)
     }
 

@@ -82,11 +82,7 @@ impl Application {
     fn client(&mut self) -> ClusterClient<'_> {
         ClusterClient {
             connections: &mut self.connections,
-            network: Network {
-                cluster: &mut self.world.cluster,
-                clock: &mut self.world.clock,
-                client: Client(1),
-            },
+            network: Network::new(&mut self.world.cluster, &mut self.world.clock, Client(1)),
             options: self.options,
             program: "application",
             single_command: false,

@@ -206,11 +206,7 @@ impl Backend {
 fn run_in<T>(world: &mut World, client: Client, action: impl FnOnce(Context) -> T) -> (T, u64) {
     let start = world.clock;
     let result = action(Context {
-        network: Network {
-            cluster: &mut world.cluster,
-            clock: &mut world.clock,
-            client,
-        },
+        network: Network::new(&mut world.cluster, &mut world.clock, client),
         salt: &world.salt,
         console: &mut Console::default(),
     });

@@ -66,7 +66,9 @@ impl Connections {
     /// fail, assuming it starts now.
     pub fn connect_finishes_at(&self, index: usize, network: &Network) -> LabTime {
         let server = &self.servers[index];
-        let delay = network.cluster.connect_delay(&server.hostname, server.port);
+        let delay = network
+            .cluster()
+            .connect_delay(&server.hostname, server.port);
         network
             .clock
             .plus_micros(MICROS_PER_SERVER.saturating_add(delay))
@@ -84,16 +86,17 @@ impl Connections {
         network: &mut Network,
     ) -> Result<(), OpenError> {
         let server = &mut self.servers[index];
-        if !network.cluster.can_connect(&server.hostname, server.port) {
+        if !network.cluster().can_connect(&server.hostname, server.port) {
             return Err(OpenError::TimedOut);
         }
         if server.port != listening_port {
             return Err(OpenError::Refused);
         }
 
+        let client = network.client;
         let session = network
-            .cluster
-            .open_session(&server.hostname, network.client)
+            .cluster_mut()
+            .open_session(&server.hostname, client)
             .ok_or(OpenError::Refused)?;
         server.set_session(session);
         Ok(())
@@ -197,17 +200,18 @@ impl Connections {
         network: &'n mut Network,
     ) -> Result<&'n Hsm, HsmError> {
         let server = &self.servers[index];
+        let now = *network.clock;
         let outcome = match server.session() {
             Some(session) => network
-                .cluster
-                .read(&server.hostname, *network.clock, session, command)
+                .cluster_mut()
+                .read(&server.hostname, now, session, command)
                 .map(drop),
             None => Err(HsmError::SessionLost),
         };
         self.close_if_lost(index, network, outcome)?;
 
         network
-            .cluster
+            .cluster()
             .hsm_at(&self.servers[index].hostname)
             .ok_or(HsmError::SessionLost)
     }
@@ -225,7 +229,7 @@ impl Connections {
         network: &mut Network,
     ) -> Result<(), HsmError> {
         let outcome = self.servers[index]
-            .hsm_and_session(network.cluster)
+            .hsm_and_session(network.cluster())
             .and_then(|(hsm, session)| {
                 let user = hsm.logged_in(session).ok_or(HsmError::NotLoggedIn)?;
                 if officer_only && !user.user_type().is_officer() {
@@ -240,8 +244,8 @@ impl Connections {
     /// Returns a server's extra response delay in microseconds, or zero if it isn't connected.
     pub fn latency(&self, index: usize, network: &Network) -> u64 {
         let server = &self.servers[index];
-        if server.is_connected(network.cluster) {
-            network.cluster.delay(&server.hostname)
+        if server.is_connected(network.cluster()) {
+            network.cluster().delay(&server.hostname)
         } else {
             0
         }
@@ -282,8 +286,8 @@ impl Connections {
     /// Takes over the sessions in `old` that still work, and closes the others.
     pub(super) fn take_live_sessions(&mut self, old: &mut Self, network: &mut Network) {
         for server in &mut old.servers {
-            let is_live = server.is_connected(network.cluster)
-                && network.cluster.can_connect(&server.hostname, server.port);
+            let is_live = server.is_connected(network.cluster())
+                && network.cluster().can_connect(&server.hostname, server.port);
             match self
                 .servers
                 .iter_mut()
@@ -315,7 +319,7 @@ fn encrypt(
     file: Option<&[u8]>,
     network: &mut Network,
 ) -> Result<Encryption, HsmError> {
-    let (hsm, session) = server.hsm_and_session(network.cluster)?;
+    let (hsm, session) = server.hsm_and_session(network.cluster())?;
     if !hsm.is_encrypted(session) {
         let Some(file) = file else {
             return Ok(Encryption::MissingFile);
@@ -368,14 +372,10 @@ mod tests {
     fn opens_encrypts_and_closes_a_connection() {
         let mut cluster = cluster();
         let mut clock = LabTime::default();
-        let network = &mut Network {
-            cluster: &mut cluster,
-            clock: &mut clock,
-            client: Client(1),
-        };
+        let network = &mut Network::new(&mut cluster, &mut clock, Client(1));
         let mut connections = connections(CMU_PORT);
         connections.open(0, CMU_PORT, network).unwrap();
-        assert!(connections.has_unencrypted_session(network.cluster));
+        assert!(connections.has_unencrypted_session(network.cluster()));
 
         assert_eq!(
             connections.encrypt(0, None, network),
@@ -406,8 +406,8 @@ mod tests {
         );
 
         connections.close(CloseReason::Quit, network);
-        assert!(network.cluster.clients().is_empty());
-        assert!(!connections.servers()[0].is_connected(network.cluster));
+        assert!(network.cluster().clients().is_empty());
+        assert!(!connections.servers()[0].is_connected(network.cluster()));
         assert_eq!(*network.clock, LabTime::from_micros(MICROS_PER_SERVER));
     }
 
@@ -415,17 +415,13 @@ mod tests {
     fn open_distinguishes_a_wrong_port_from_an_unreachable_hsm() {
         let mut cluster = cluster();
         let mut clock = LabTime::default();
-        let network = &mut Network {
-            cluster: &mut cluster,
-            clock: &mut clock,
-            client: Client(1),
-        };
+        let network = &mut Network::new(&mut cluster, &mut clock, Client(1));
         assert_eq!(
             connections(1).open(0, CMU_PORT, network),
             Err(OpenError::Refused)
         );
 
-        network.cluster.set_fault(IP, Fault::Unreachable);
+        network.cluster_mut().set_fault(IP, Fault::Unreachable);
         assert_eq!(
             connections(CMU_PORT).open(0, CMU_PORT, network),
             Err(OpenError::TimedOut)
@@ -436,27 +432,23 @@ mod tests {
     fn lost_connection_stays_closed_and_has_no_latency() {
         let mut cluster = cluster();
         let mut clock = LabTime::default();
-        let network = &mut Network {
-            cluster: &mut cluster,
-            clock: &mut clock,
-            client: Client(1),
-        };
+        let network = &mut Network::new(&mut cluster, &mut clock, Client(1));
         let mut connections = connections(CMU_PORT);
         connections.open(0, CMU_PORT, network).unwrap();
 
-        network.cluster.set_fault(IP, Fault::Unreachable);
+        network.cluster_mut().set_fault(IP, Fault::Unreachable);
         assert!(connections.latency(0, network) > 0);
         assert_eq!(
             connections.perform(0, &Operation::Logout, network),
             Err(HsmError::SessionLost)
         );
 
-        network.cluster.set_fault(IP, Fault::Slow);
+        network.cluster_mut().set_fault(IP, Fault::Slow);
         assert_eq!(connections.latency(0, network), 0);
         assert_eq!(
             connections.read(0, "listUsers", network).map(Hsm::id),
             Err(HsmError::SessionLost)
         );
-        assert!(network.cluster.clients().is_empty());
+        assert!(network.cluster().clients().is_empty());
     }
 }

@@ -111,14 +111,14 @@ impl<'a> DaemonClient<'a> {
 
         let server_at = |address: &String| {
             let is_open = |server: &&Server| {
-                server.hostname == *address && server.is_connected(network.cluster)
+                server.hostname == *address && server.is_connected(network.cluster())
             };
             let open = connections.servers().iter().find(is_open).cloned();
             open.unwrap_or_else(|| {
                 Server::new(address.clone(), address.clone(), SDK_PORT, String::new())
             })
         };
-        let mut nodes: Vec<_> = network.cluster.nodes().iter().collect();
+        let mut nodes: Vec<_> = network.cluster().nodes().iter().collect();
         nodes.sort_by_key(|node| node.hsm().node_id());
         **connections = Connections::new(
             nodes
@@ -131,7 +131,7 @@ impl<'a> DaemonClient<'a> {
         if connected.is_empty() && daemon == DaemonState::Disconnected {
             return;
         }
-        let trust_anchor = network.cluster.trust_anchor().to_owned();
+        let trust_anchor = network.cluster().trust_anchor().to_owned();
         for index in (0..connections.len()).filter(|index| !connected.contains(index)) {
             if connections.open(index, SDK_PORT, network).is_ok()
                 && connections
@@ -184,10 +184,13 @@ impl<'a> DaemonClient<'a> {
         if user_type != UserType::Cu {
             let (_, session) = self.hsm_and_session(first).map_err(DaemonError::Rejected)?;
             let address = self.server(first).hostname.clone();
-            let Network { cluster, clock, .. } = &mut self.client.network;
-            cluster.update_hsm(&address, |hsm| {
-                hsm.record_rejection(**clock, session, &operation, HsmError::UserTypeDenied);
-            });
+            let now = *self.client.network.clock;
+            self.client
+                .network
+                .cluster_mut()
+                .update_hsm(&address, |hsm| {
+                    hsm.record_rejection(now, session, &operation, HsmError::UserTypeDenied);
+                });
             return Err(DaemonError::Rejected(HsmError::UserTypeDenied));
         }
 
@@ -202,7 +205,7 @@ impl<'a> DaemonClient<'a> {
             // Don't leave the previous user logged in on an HSM that rejects this login.
             if self
                 .server(index)
-                .logged_in(self.client.network.cluster)
+                .logged_in(self.client.network.cluster())
                 .is_some()
             {
                 _ = self.perform(index, &Operation::Logout);
@@ -266,8 +269,7 @@ impl<'a> DaemonClient<'a> {
     /// Fails if no user is logged in, an HSM rejects the command, or none responds.
     pub fn read_keys(&mut self, command: &str) -> Result<NodeResults, DaemonError> {
         self.require_login()?;
-        let Network { cluster, clock, .. } = &mut self.client.network;
-        cluster.synchronize_keys(**clock);
+        self.client.network.synchronize_keys();
         let results = self.read(command)?;
         Ok(self.node_results(&results))
     }
@@ -275,7 +277,7 @@ impl<'a> DaemonClient<'a> {
     /// Returns the handles of the user's keys that match `filter`, in ascending order, without
     /// contacting an HSM.
     pub fn key_handles(&self, filter: impl Fn(&Hsm, &Key) -> bool) -> Vec<u32> {
-        let mut keys = self.client.connections.keys(self.client.network.cluster);
+        let mut keys = self.client.connections.keys(self.client.network.cluster());
         keys.retain(|found| {
             self.hsm_and_session(found.servers()[0])
                 .is_ok_and(|(hsm, _)| filter(hsm, found.key()))
@@ -318,7 +320,7 @@ impl<'a> DaemonClient<'a> {
     pub fn key_creator(&self) -> Result<usize, DaemonError> {
         let connections = &self.client.connections;
         let candidates =
-            connections.key_creation_order(&connections.connected(), self.client.network.cluster);
+            connections.key_creation_order(&connections.connected(), self.client.network.cluster());
         self.responding(candidates)
             .first()
             .copied()
@@ -331,7 +333,7 @@ impl<'a> DaemonClient<'a> {
     /// Returns [`HsmError::SessionLost`] if the session isn't open.
     pub fn hsm_and_session(&self, index: usize) -> Result<(&Hsm, SessionHandle), HsmError> {
         self.server(index)
-            .hsm_and_session(self.client.network.cluster)
+            .hsm_and_session(self.client.network.cluster())
     }
 
     /// Assigns handles to a new key or key pair, stores it on the server at index `creator`, and
@@ -349,7 +351,7 @@ impl<'a> DaemonClient<'a> {
         source: Source,
         min_copies: usize,
     ) -> Result<CreatedKeys, HsmError> {
-        assign_key_handles(keys, self.client.network.cluster);
+        assign_key_handles(keys, self.client.network.cluster());
         let operation = KeyOperation::Create(keys, source);
         let origin = self.client.origin(creator);
         let event = self
@@ -508,7 +510,7 @@ impl<'a> DaemonClient<'a> {
             let hsm = self
                 .client
                 .connections
-                .hsm(*index, self.client.network.cluster)?;
+                .hsm(*index, self.client.network.cluster())?;
             Some((
                 hsm.node_id(),
                 result.map_err(|error| self.reported_error(error)),
@@ -534,7 +536,7 @@ impl<'a> DaemonClient<'a> {
         servers.retain(|index| {
             self.client
                 .network
-                .cluster
+                .cluster()
                 .is_reachable(&self.server(*index).hostname)
         });
         servers

@@ -47,12 +47,12 @@ impl ClusterClient<'_> {
         allow_admin: bool,
         filter: impl Fn(&Key) -> bool,
     ) -> Result<Vec<FoundKey>, ClientError> {
-        self.network.cluster.synchronize_keys(*self.network.clock);
+        self.network.synchronize_keys();
         let servers = self.read("findKey")?;
         self.connections
-            .require_user(allow_admin, self.network.cluster)?;
+            .require_user(allow_admin, self.network.cluster())?;
 
-        let mut keys = self.connections.keys(self.network.cluster);
+        let mut keys = self.connections.keys(self.network.cluster());
         keys.retain(|found| found.copies().any(&filter));
         if keys.is_empty() || keys.iter().any(|found| found.key().is_token()) {
             self.require_copies(servers.len())?;
@@ -65,14 +65,14 @@ impl ClusterClient<'_> {
     /// # Errors
     /// Fails if the key or the session no longer exists.
     pub fn key(&self, handle: u32) -> Result<FoundKey, HsmError> {
-        let is_logged_in = self.connections.user(self.network.cluster).is_some();
+        let is_logged_in = self.connections.user(self.network.cluster()).is_some();
         let error = if is_logged_in {
             HsmError::BadObjectHandle
         } else {
             HsmError::SessionLost
         };
         self.connections
-            .key(handle, self.network.cluster)
+            .key(handle, self.network.cluster())
             .ok_or(error)
     }
 
@@ -87,13 +87,14 @@ impl ClusterClient<'_> {
             .connections
             .servers()
             .iter()
-            .filter(|server| server.is_connected(self.network.cluster))
+            .filter(|server| server.is_connected(self.network.cluster()))
             .count();
         if hsm_count == 0 {
             return Err(HsmError::SessionLost.into());
         }
 
-        self.connections.require_user(false, self.network.cluster)?;
+        self.connections
+            .require_user(false, self.network.cluster())?;
         if is_token {
             self.require_copies(hsm_count)
         } else {
@@ -113,7 +114,7 @@ impl ClusterClient<'_> {
         replay: &mut Replay<RecordedResponse<T>>,
     ) -> Result<KeyMaterial, Stop<ClientError>> {
         for index in self.connections.connected() {
-            if let Some(hsm) = self.connections.hsm(index, self.network.cluster) {
+            if let Some(hsm) = self.connections.hsm(index, self.network.cluster()) {
                 spec.check(hsm).map_err(ClientError::Hsm)?;
             }
         }
@@ -177,10 +178,10 @@ impl ClusterClient<'_> {
         source: Source,
         guards: &[GuardedKey],
     ) -> Result<Vec<FoundKey>, ClientError> {
-        assign_key_handles(&mut keys, self.network.cluster);
+        assign_key_handles(&mut keys, self.network.cluster());
         let servers = self
             .connections
-            .key_creation_order(servers, self.network.cluster);
+            .key_creation_order(servers, self.network.cluster());
         let creator = self.perform_once(&servers, KeyOperation::Create(&keys, source), guards)?;
         for key in keys.iter().filter(|key| key.is_token()) {
             self.connections
@@ -189,7 +190,7 @@ impl ClusterClient<'_> {
 
         let stored = keys
             .iter()
-            .map(|key| self.connections.key(key.handle, self.network.cluster))
+            .map(|key| self.connections.key(key.handle, self.network.cluster()))
             .collect::<Option<Vec<_>>>()
             .ok_or(HsmError::SessionLost)?;
         if let Err(error) = stored

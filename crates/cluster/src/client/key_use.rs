@@ -222,7 +222,7 @@ impl ClusterClient<'_> {
     /// # Errors
     /// Returns [`ClientError::WeakHash`] if FIPS mode doesn't allow the combination.
     pub fn check_hash(&self, scheme: Scheme, key: &Key) -> Result<(), ClientError> {
-        let is_fips = self.connections.hsm_type(self.network.cluster) == HsmType::Hsm2m;
+        let is_fips = self.connections.hsm_type(self.network.cluster()) == HsmType::Hsm2m;
         if is_fips
             && !self.options.allow_weak_hashes
             && is_weak_hash(scheme, key.material.algorithm)
@@ -239,7 +239,7 @@ impl ClusterClient<'_> {
     /// Returns [`ClientError::MechanismNotAllowed`] if FIPS mode rules it out.
     pub fn check_mechanism(&self, mechanism: &Wrapping) -> Result<(), ClientError> {
         for index in self.connections.connected() {
-            if let Some(hsm) = self.connections.hsm(index, self.network.cluster) {
+            if let Some(hsm) = self.connections.hsm(index, self.network.cluster()) {
                 hsm.check_wrapping_mechanism(*self.network.clock, mechanism)
                     .map_err(ClientError::MechanismNotAllowed)?;
             }
@@ -254,7 +254,7 @@ impl ClusterClient<'_> {
         let server = &self.connections.servers()[found.servers()[0]];
         let authorization =
             server
-                .hsm_and_session(self.network.cluster)
+                .hsm_and_session(self.network.cluster())
                 .and_then(|(hsm, session)| {
                     hsm.authorize(*self.network.clock, session, &Operation::Key(operation))
                 });

@@ -195,7 +195,7 @@ impl Connections {
     ) -> ServerResults {
         let lacks_key = |index: &usize| {
             network
-                .cluster
+                .cluster()
                 .hsm_at(&self.servers()[*index].hostname)
                 .is_some_and(|hsm| hsm.key(handle).is_none())
         };

@@ -71,13 +71,10 @@ impl Probe {
             hsm.set_user_password(UserType::Cu, NAME, password.clone());
         }
 
+        let mut clusters = copy.into();
         let mut client = ClusterClient {
             connections: &mut Connections::new(self.servers.clone()),
-            network: Network {
-                cluster: &mut copy.into(),
-                clock: &mut clock,
-                client: Client::ELSEWHERE,
-            },
+            network: Network::new(&mut clusters, &mut clock, Client::ELSEWHERE),
             options: self.options,
             program: NAME,
             single_command: false,

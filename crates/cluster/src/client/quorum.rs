@@ -113,7 +113,7 @@ impl ClusterClient<'_> {
         records: &[u8],
         submitted: usize,
     ) -> ClientError {
-        match (error, self.connections.hsm(server, self.network.cluster)) {
+        match (error, self.connections.hsm(server, self.network.cluster())) {
             (HsmError::QuorumMissing, Some(hsm)) => {
                 let is_in_request =
                     |record: &[u8]| records.chunks(RECORD_LENGTH).any(|chunk| chunk == record);

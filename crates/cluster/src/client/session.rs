@@ -216,7 +216,7 @@ impl ClusterClient<'_> {
             (0..connections.len()).any(|index| connections.open(index, SDK_PORT, network).is_ok());
         connections.close(CloseReason::Quit, network);
         **connections = if is_reachable {
-            Connections::for_cluster(network.cluster)
+            Connections::for_cluster(network.cluster())
         } else {
             Connections::default()
         };
@@ -258,7 +258,7 @@ impl ClusterClient<'_> {
             network,
             ..
         } = self;
-        let mut current = Connections::for_cluster(network.cluster);
+        let mut current = Connections::for_cluster(network.cluster());
         current.take_live_sessions(connections, network);
         **connections = current;
 
@@ -267,7 +267,7 @@ impl ClusterClient<'_> {
             if server.session().is_some() || skipped.contains(&server.hostname) {
                 continue;
             }
-            let has_planned_fault = network.cluster.nodes()[index].faults().has_scheduled();
+            let has_planned_fault = network.cluster().nodes()[index].faults().has_scheduled();
             let opened = connections.open_encrypted(index, trust_anchor, issuers, network);
             let is_rejected = match (opened, login) {
                 (Err(error), _) => error != ConnectError::Unreachable,
@@ -303,12 +303,12 @@ impl ClusterClient<'_> {
             password,
             factors,
         } = *login;
-        if self.connections.user(self.network.cluster).is_some() {
+        if self.connections.user(self.network.cluster()).is_some() {
             return Err(LoginError::AlreadyLoggedIn);
         }
         if !self
             .connections
-            .is_user_consistent(user_type, name, self.network.cluster)
+            .is_user_consistent(user_type, name, self.network.cluster())
         {
             return Err(LoginError::Inconsistent);
         }
@@ -373,7 +373,7 @@ impl ClusterClient<'_> {
         login: &Login,
         predicate: impl FnOnce(&Hsm, &User) -> bool,
     ) -> bool {
-        let hsm = self.connections.hsm(server, self.network.cluster);
+        let hsm = self.connections.hsm(server, self.network.cluster());
         hsm.is_some_and(|hsm| {
             hsm.user(login.user_type, login.name)
                 .is_some_and(|user| predicate(hsm, user))
@@ -432,7 +432,7 @@ impl ClusterClient<'_> {
     pub fn origin(&self, index: usize) -> EventOrigin {
         let server = &self.connections.servers()[index];
         let username = server
-            .logged_in(self.network.cluster)
+            .logged_in(self.network.cluster())
             .map_or("", User::name)
             .to_owned();
         EventOrigin {
@@ -449,7 +449,7 @@ impl ClusterClient<'_> {
         match *operation {
             Operation::Key(operation) => key_event(
                 operation,
-                self.connections.hsm(index, self.network.cluster)?,
+                self.connections.hsm(index, self.network.cluster())?,
                 &self.origin(index),
             ),
             Operation::ApproveToken { approvals, .. } => Some(ToolEvent::Changed(

@@ -86,7 +86,7 @@ impl CloudhsmCli {
             self.other_clusters.rotate_left(1);
             // `select` looks up a cluster by its server addresses. A cluster that failed to connect
             // has no addresses, so select it by ID first.
-            context.network.cluster.select_id(&self.cluster_config.id);
+            context.network.select_id(&self.cluster_config.id);
             context.network.select(&self.connections);
         }
     }
@@ -131,7 +131,8 @@ impl CloudhsmCli {
 
         for _ in 0..=self.other_clusters.len() {
             let current_id = &self.cluster_config.id;
-            if *current_id == id || (current_id.is_empty() && context.network.cluster.id() == id) {
+            if *current_id == id || (current_id.is_empty() && context.network.cluster().id() == id)
+            {
                 return Ok(());
             }
             self.rotate_clusters(context);
@@ -156,18 +157,18 @@ impl CloudhsmCli {
         request: &Request,
         context: &mut Context,
     ) -> Result<bool, CommandError> {
-        let source = Cluster::clone(context.network.cluster);
+        let source = Cluster::clone(context.network.cluster());
         self.select_cluster(request.option(DESTINATION_CLUSTER_ID), context)?;
         if self.connections.connected().is_empty() {
             return Err(HsmError::SessionLost.into());
         }
 
-        if self.single_command && self.connections.user(context.network.cluster).is_none() {
+        if self.single_command && self.connections.user(context.network.cluster()).is_none() {
             let environment = context.environment;
             self.log_in_with(&environment.destination_credentials()?, context)?;
         }
         self.connections
-            .require_user(true, context.network.cluster)?;
-        Ok(context.network.cluster.is_clone_of(&source))
+            .require_user(true, context.network.cluster())?;
+        Ok(context.network.cluster().is_clone_of(&source))
     }
 }

@@ -195,7 +195,7 @@ impl CloudhsmCli {
                 password,
                 ..
             } => {
-                let hsm = context.network.cluster.hsm_at(&origin.address);
+                let hsm = context.network.cluster().hsm_at(&origin.address);
                 let user = hsm.and_then(|hsm| hsm.user(user_type, name));
                 HsmChange::PasswordSet {
                     user_type: role_name(user_type).to_owned(),
@@ -373,7 +373,7 @@ impl CloudhsmCli {
     ) -> Result<(), CommandError> {
         let is_consistent =
             self.connections
-                .is_user_consistent(user_type, name, context.network.cluster);
+                .is_user_consistent(user_type, name, context.network.cluster());
         if is_consistent {
             Ok(())
         } else {
@@ -496,7 +496,7 @@ impl CloudhsmCli {
     }
 
     pub(super) fn hsm<'c>(&self, index: usize, context: &'c Context) -> Option<&'c Hsm> {
-        self.connections.hsm(index, context.network.cluster)
+        self.connections.hsm(index, context.network.cluster())
     }
 }
 

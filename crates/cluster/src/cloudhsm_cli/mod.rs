@@ -377,7 +377,7 @@ impl CloudhsmCli {
         match result {
             Ok(output) => context.console.print_line(&output),
             Err(error) => {
-                let event = request.rejection_event(PROGRAM, &error, context.network.cluster);
+                let event = request.rejection_event(PROGRAM, &error, context.network.cluster());
                 context.console.report(event);
                 context.console.print_line(&reply::failure(&error));
                 context.console.explain(error.notice);
@@ -388,10 +388,13 @@ impl CloudhsmCli {
             // Switch back to the cluster that `--cluster-id` named at startup. If none was named,
             // this fails harmlessly and the current cluster stays selected.
             _ = self.select_cluster(None, context);
-            self.prompt = self.connections.user(context.network.cluster).map(|user| {
-                let username = user.name().to_ascii_lowercase();
-                format!("{username}@{} > ", self.cluster_config.id)
-            });
+            self.prompt = self
+                .connections
+                .user(context.network.cluster())
+                .map(|user| {
+                    let username = user.name().to_ascii_lowercase();
+                    format!("{username}@{} > ", self.cluster_config.id)
+                });
         }
 
         if self.single_command {

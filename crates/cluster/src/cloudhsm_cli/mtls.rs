@@ -41,7 +41,7 @@ impl CloudhsmCli {
             self.client(context).read("")?;
             Ok(String::new())
         })?;
-        if self.connections.hsm_type(context.network.cluster) == HsmType::Hsm1 {
+        if self.connections.hsm_type(context.network.cluster()) == HsmType::Hsm1 {
             return Err(CommandError::new("older-hsm", inferred::CLI_UNSUPPORTED_ON_HSM1).into());
         }
 
@@ -126,7 +126,7 @@ impl CloudhsmCli {
 
     fn get_enforcement(&self, context: &Context) -> Result<String, Stop> {
         self.connections
-            .require_user(true, context.network.cluster)?;
+            .require_user(true, context.network.cluster())?;
         let states = self.mtls_states(context);
         let level = match states.iter().filter(|state| state.is_enforced).count() {
             0 => "none",
@@ -271,7 +271,7 @@ pub(super) fn issuers(
     context: &Context,
 ) -> Result<Vec<String>, Stop> {
     let anchors = replay::once(replay, || {
-        Ok(saved::write(&mutual_tls_anchors(context.network.cluster)))
+        Ok(saved::write(&mutual_tls_anchors(context.network.cluster())))
     })?;
     let anchors: Vec<String> = saved::read(&anchors).unwrap_or_default();
     Ok(client_issuers(

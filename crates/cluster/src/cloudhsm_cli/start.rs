@@ -120,7 +120,7 @@ impl CloudhsmCli {
 
     /// Infers the cluster ID from the configured HSMs if the `cluster_id` setting is missing.
     fn discover_cluster_id(&mut self, context: &Context) {
-        let cluster = &context.network.cluster;
+        let cluster = context.network.cluster();
         let lists_an_hsm = self
             .servers()
             .iter()
@@ -134,7 +134,7 @@ impl CloudhsmCli {
     /// discovered HSMs will have finished. Returns `None` if there are no HSMs to try.
     fn connection_deadline(&self, context: &Context) -> Option<LabTime> {
         let network = &context.network;
-        let discovered = Connections::for_cluster(network.cluster);
+        let discovered = Connections::for_cluster(network.cluster());
         [&self.connections, &discovered]
             .into_iter()
             .flat_map(|connections| {

@@ -288,7 +288,7 @@ impl CloudhsmCli {
             &signatures,
             approvers,
             &self.connections,
-            context.network.cluster,
+            context.network.cluster(),
             replay,
         )?)
     }
@@ -308,7 +308,7 @@ impl CloudhsmCli {
         let mut key_reference = None;
         let operation = if is_registration {
             self.connections
-                .require_user(true, context.network.cluster)?;
+                .require_user(true, context.network.cluster())?;
             Operation::Challenge
         } else if matches!(service, Service::KeyUsage | Service::KeyManagement) {
             if request.list("filter").is_empty() {
@@ -381,7 +381,7 @@ impl CloudhsmCli {
 
         let user = self
             .connections
-            .user(context.network.cluster)
+            .user(context.network.cluster())
             .ok_or(HsmError::NotLoggedIn)?;
         let name = user.name().to_owned();
         let user_type = user.user_type();
@@ -398,7 +398,7 @@ impl CloudhsmCli {
 
     /// Checks, without contacting an HSM, that an admin is logged in.
     pub(super) fn require_admin(&self, context: &Context) -> Result<(), HsmError> {
-        match self.connections.user(context.network.cluster) {
+        match self.connections.user(context.network.cluster()) {
             None => Err(HsmError::NotLoggedIn),
             Some(user) if !user.user_type().is_officer() => Err(HsmError::NotPermitted),
             Some(_) => Ok(()),
@@ -479,7 +479,7 @@ impl CloudhsmCli {
 
     pub(super) fn list_tokens(&mut self, context: &mut Context) -> Result<String, Stop> {
         self.connections
-            .user(context.network.cluster)
+            .user(context.network.cluster())
             .ok_or(HsmError::NotLoggedIn)?;
         let servers = self.client(context).read("listTokens")?;
 

@@ -67,7 +67,7 @@ impl Cmu {
 
         for index in self.targets() {
             let server = &self.servers()[index];
-            if !command.works_unencrypted && server.is_unencrypted(context.network.cluster) {
+            if !command.works_unencrypted && server.is_unencrypted(context.network.cluster()) {
                 return Err(CommandError {
                     id: "limited-mode",
                     reason: wording::failed_line(

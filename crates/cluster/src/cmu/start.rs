@@ -69,7 +69,7 @@ impl Cmu {
             // Startup has now tried to encrypt every session, so any unencrypted one is a failure.
             let failed = self
                 .connections
-                .has_unencrypted_session(context.network.cluster);
+                .has_unencrypted_session(context.network.cluster());
             encryption::report_outcome(&Request::bare(&encryption::ENABLE_E2E), failed, context);
             context
                 .console

@@ -372,7 +372,7 @@ impl Target<'_> {
     ) -> Option<&'n User> {
         context
             .network
-            .cluster
+            .cluster()
             .hsm_at(&self.server().hostname)?
             .user(user_type, name)
     }
@@ -381,7 +381,7 @@ impl Target<'_> {
     pub fn origin(&self, context: &Context) -> EventOrigin {
         let server = self.server();
         let username = server
-            .logged_in(context.network.cluster)
+            .logged_in(context.network.cluster())
             .map_or("", User::name)
             .to_owned();
         EventOrigin {

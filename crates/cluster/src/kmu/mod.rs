@@ -74,7 +74,7 @@ pub struct Context<'a> {
 impl Context<'_> {
     /// Derives the seed for a cryptographic job from the cluster's state and the simulated time.
     fn seed(&self) -> [u8; 32] {
-        let cluster = &self.network.cluster;
+        let cluster = self.network.cluster();
         let now = self.network.clock.micros();
         self.salt.random_bytes(&format!(
             "key {} {} {now}",

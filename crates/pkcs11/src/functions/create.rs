@@ -31,7 +31,7 @@ impl Request<'_> {
                 other.class != key.class && other.material.public == key.material.public;
             other.id == key.id && !is_other_half
         };
-        let visible = || self.client.connections.keys(self.client.network.cluster);
+        let visible = || self.client.connections.keys(self.client.network.cluster());
         if key.id.0.is_empty() || !visible().iter().any(|found| is_duplicate(found.key())) {
             return Ok(());
         }
@@ -46,7 +46,7 @@ impl Request<'_> {
         let mut hsms = self
             .client
             .network
-            .cluster
+            .cluster()
             .nodes()
             .iter()
             .map(|node| node.hsm());

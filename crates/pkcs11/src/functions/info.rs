@@ -97,7 +97,7 @@ impl<H: Host> Library<H> {
     pub fn token_info(&mut self, slot: SlotId) -> Result<TokenInfo> {
         self.0.with_cluster(Access::Read, |token, context| {
             let index = token.slot_index(slot)?;
-            let cluster = token.slots[index].cluster(context.network.cluster);
+            let cluster = token.slots[index].cluster(context.network.clusters());
             let hsm = cluster.and_then(|cluster| Some(cluster.nodes().first()?.hsm()));
             let (model, firmware_version) = match hsm.map(|hsm| hsm.policy().hsm_type) {
                 Some(HsmType::Hsm1) => ("NITROX-III CNN35", [2, 6]),

@@ -54,7 +54,7 @@ impl<H: Host> Library<H> {
             let (anchors, now) = self.0.with_cluster(Access::Read, |_, mut context| {
                 context.network.select(&connections);
                 Ok((
-                    mutual_tls_anchors(context.network.cluster),
+                    mutual_tls_anchors(context.network.cluster()),
                     *context.network.clock,
                 ))
             })?;

@@ -131,7 +131,7 @@ impl Request<'_> {
 
     fn synchronize_keys(&mut self) {
         let network = &mut self.client.network;
-        network.cluster.synchronize_keys(*network.clock);
+        network.synchronize_keys();
     }
 
     /// Looks up the key for an `Init` function, checking it unless the configuration says not to.
@@ -173,7 +173,7 @@ impl Request<'_> {
         connections
             .connected()
             .into_iter()
-            .filter_map(|index| connections.hsm(index, network.cluster))
+            .filter_map(|index| connections.hsm(index, network.cluster()))
             .all(|hsm| hsm.allows_deprecated(*network.clock))
     }
 

@@ -38,7 +38,7 @@ impl Objects<'_> {
     fn get(&self, handle: ObjectHandle) -> Result<Found> {
         let found = match self.handles.get(self.slot, handle) {
             Some(Object::Certificate(number)) => {
-                let certificate = self.client.network.cluster.certificate_store.get(number);
+                let certificate = self.client.network.cluster().certificate_store.get(number);
                 certificate.map(|certificate| Found::Certificate(number, certificate.clone()))
             }
             object => object
@@ -59,7 +59,7 @@ impl Objects<'_> {
             objects.extend(keys.iter().map(|found| Object::from(found.key())));
         }
         if self.has_certificates {
-            let certificates = self.client.network.cluster.certificate_store.iter();
+            let certificates = self.client.network.cluster().certificate_store.iter();
             let matching =
                 certificates.filter(|(_, stored)| certificate::matches(stored, template));
             objects.extend(matching.map(|(number, _)| Object::Certificate(number)));
@@ -85,7 +85,7 @@ impl<H: Host> Library<H> {
             let is_logged_in = slot.user.is_some();
             let stores_certificates = slot.options.certificate_storage;
             let client = slot.client(context.reborrow())?;
-            let hsm_type = client.connections.hsm_type(client.network.cluster);
+            let hsm_type = client.connections.hsm_type(client.network.cluster());
             action(&mut Objects {
                 client,
                 handles: &mut token.handles,
@@ -178,7 +178,7 @@ impl<H: Host> Library<H> {
             objects
                 .client
                 .network
-                .cluster
+                .cluster_mut()
                 .certificate_store
                 .replace(number, updated);
             Ok(())
@@ -201,7 +201,7 @@ impl<H: Host> Library<H> {
                     objects
                         .client
                         .network
-                        .cluster
+                        .cluster_mut()
                         .certificate_store
                         .remove(number);
                 }
@@ -229,7 +229,7 @@ impl<H: Host> Library<H> {
             let number = objects
                 .client
                 .network
-                .cluster
+                .cluster_mut()
                 .certificate_store
                 .add(certificate);
             let number = number.ok_or_else(|| {

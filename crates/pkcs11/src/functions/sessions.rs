@@ -223,7 +223,7 @@ fn split_pin(pin: &[u8]) -> Result<(&str, &str)> {
 
 /// Explains a failed login if the name belongs to an admin and not to a crypto user.
 fn admin_error(client: &ClusterClient, name: &str) -> Option<Error> {
-    let hsm = client.network.cluster.nodes().first()?.hsm();
+    let hsm = client.network.cluster().nodes().first()?.hsm();
     let is_admin =
         |user_type: &UserType| user_type.is_officer() && hsm.user(*user_type, name).is_some();
     (UserType::ALL.iter().any(is_admin) && hsm.user(UserType::Cu, name).is_none()).then(|| {

@@ -63,11 +63,7 @@ impl Host for MemoryHost {
         let mut synchronized = before.clone();
         synchronized.synchronize_keys(self.clock);
         let context = Context {
-            network: Network {
-                cluster: &mut self.clusters,
-                clock: &mut self.clock,
-                client: Client(1),
-            },
+            network: Network::new(&mut self.clusters, &mut self.clock, Client(1)),
             salt: &self.salt,
             console: &mut Console::default(),
         };

@@ -24,7 +24,7 @@ impl<'a> DaemonClient<'a> {
         let found = self
             .client
             .connections
-            .key(handle, self.client.network.cluster);
+            .key(handle, self.client.network.cluster());
         found.ok_or(DaemonError::Rejected(HsmError::BadObjectHandle))
     }
 

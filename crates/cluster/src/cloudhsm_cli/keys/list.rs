@@ -29,7 +29,7 @@ impl CloudhsmCli {
         let is_verbose = request.option("verbose").is_some()
             && self
                 .connections
-                .require_user(false, context.network.cluster)
+                .require_user(false, context.network.cluster())
                 .is_ok();
 
         let start = request
@@ -39,7 +39,7 @@ impl CloudhsmCli {
         let max_items = request.number("max-items").unwrap_or(DEFAULT_MAX_ITEMS);
         let end = start.saturating_add(max_items).min(keys.len());
 
-        let hsm_type = self.connections.hsm_type(context.network.cluster);
+        let hsm_type = self.connections.hsm_type(context.network.cluster());
         let page: Vec<_> = keys[start..end]
             .iter()
             .map(|found| {
@@ -69,7 +69,7 @@ impl CloudhsmCli {
     /// Builds the JSON that `key list --verbose` prints for a key.
     pub(super) fn key_json(&self, found: &FoundKey, context: &Context) -> Value {
         let key = found.key();
-        let hsm_type = self.connections.hsm_type(context.network.cluster);
+        let hsm_type = self.connections.hsm_type(context.network.cluster());
         // A session key lives on only one HSM, so one copy is full coverage.
         let expected_copies = if key.is_token() {
             self.connections.connected().len()

@@ -74,7 +74,7 @@ impl CloudhsmCli {
         // An RSA key's `derive` attribute is read-only on hsm1.medium. That restriction is
         // documented only for CloudHSM CLI, so it's enforced here rather than in the HSM model
         // that all tools share (`docs/reference/cloudhsm-cli-keys.md` §9).
-        let is_hsm1_rsa = self.connections.hsm_type(context.network.cluster) == HsmType::Hsm1
+        let is_hsm1_rsa = self.connections.hsm_type(context.network.cluster()) == HsmType::Hsm1
             && key.material.algorithm == Algorithm::Rsa;
         if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {
             change = Change::ReadOnly;

@@ -47,7 +47,7 @@ impl CloudhsmCli {
             .iter()
             .filter_map(|text| Criterion::parse(text).ok())
             .collect();
-        let hsm_type = self.connections.hsm_type(context.network.cluster);
+        let hsm_type = self.connections.hsm_type(context.network.cluster());
         let is_match = |key: &Key| {
             criteria
                 .iter()
@@ -128,7 +128,7 @@ impl CloudhsmCli {
 
 /// Returns 32 random bytes that stay the same when the command reruns.
 fn random_seed(replay: &mut Replay, context: &Context) -> Result<[u8; 32], Stop> {
-    let cluster = &*context.network.cluster;
+    let cluster = context.network.cluster();
     let now = context.network.clock.micros();
     let label = format!("key {} {} {now}", cluster.id(), cluster.next_key_handle());
     let hex = replay::once(replay, || Ok(to_hex(&context.salt.random_bytes(&label))))?;

@@ -44,7 +44,7 @@ impl CloudhsmCli {
         let is_clone = self.select_destination(request, context)?;
         // If an earlier attempt copied the key to only some HSMs, give the remaining copies the
         // same handle.
-        let cluster = &*context.network.cluster;
+        let cluster = context.network.cluster();
         let earlier_copy = cluster
             .nodes()
             .iter()
@@ -81,7 +81,7 @@ impl CloudhsmCli {
             }
         }
 
-        let replica = self.connections.key(handle, context.network.cluster);
+        let replica = self.connections.key(handle, context.network.cluster());
         if failed == 0
             && let Some(replica) = replica
         {

@@ -54,10 +54,10 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
             .certificate(kind)
             .ok_or(HsmError::NoCertificate)?;
 
-        let custom_trust_anchor = context.network.cluster.custom_trust_anchor();
+        let custom_trust_anchor = context.network.cluster().custom_trust_anchor();
         let custom_certificate = match kind {
             CertificateKind::CustomerRoot => custom_trust_anchor,
-            CertificateKind::Cluster => context.network.cluster.certificate(),
+            CertificateKind::Cluster => context.network.cluster().certificate(),
             _ => None,
         };
         if kind == CertificateKind::Cluster

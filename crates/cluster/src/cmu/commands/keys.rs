@@ -175,10 +175,7 @@ fn number(request: &Request, param: usize) -> u32 {
 }
 
 fn synchronize(_: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    context
-        .network
-        .cluster
-        .synchronize_keys(*context.network.clock);
+    context.network.synchronize_keys();
     Ok(Next::Done)
 }
 
@@ -218,7 +215,7 @@ fn read<'c>(
     context: &'c mut Context,
 ) -> Result<(&'c Hsm, SessionHandle), HsmError> {
     target.read(task.request.command.name, context)?;
-    target.server().hsm_and_session(context.network.cluster)
+    target.server().hsm_and_session(context.network.cluster())
 }
 
 fn is_last(target: &Target) -> bool {
@@ -371,7 +368,7 @@ fn perform_and_report(
     target: &mut Target,
     context: &mut Context,
 ) -> Result<Next, HsmError> {
-    let hsm = context.network.cluster.hsm_at(&target.server().hostname);
+    let hsm = context.network.cluster().hsm_at(&target.server().hostname);
     let event = hsm.and_then(|hsm| key_event(operation, hsm, &target.origin(context)));
     target.perform(&Operation::Key(operation), context)?;
     if let Some(event) = event {
@@ -408,7 +405,7 @@ fn share_key(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     let request = &task.request;
     let username = context
         .network
-        .cluster
+        .cluster()
         .hsm_at(&target.server().hostname)
         .and_then(|hsm| hsm.user_by_id(number(request, 1)))
         .filter(|user| user.user_type() == UserType::Cu)
@@ -439,7 +436,7 @@ fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Nex
     }
 
     let target = cmu.target(to);
-    let cluster = &*context.network.cluster;
+    let cluster = context.network.cluster();
     let key = cluster
         .hsm_at(&target.server().hostname)
         .and_then(|hsm| hsm.key(handle));

@@ -106,7 +106,7 @@ fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next,
 
     // Selecting a server succeeds even if its connection is lost. The next command sent to that
     // server reports the failure.
-    let mode = if server.is_unencrypted(context.network.cluster) {
+    let mode = if server.is_unencrypted(context.network.cluster()) {
         inferred::SERVER_MODE_PLAIN
     } else {
         wording::SERVER_MODE
@@ -146,7 +146,7 @@ fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
         return Ok(Next::Stop);
     };
 
-    let cluster = &*context.network.cluster;
+    let cluster = context.network.cluster();
     let partition = server.hsm_id(cluster);
     let user = server.logged_in(cluster);
     let lines = wording::server_info(index, server, partition, user, server.is_connected(cluster));
@@ -177,7 +177,7 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
     let has_second_factor = request.authdata_path().is_some();
     let address = target.server().hostname.clone();
     let is_locked = |context: &Context| {
-        let hsm = context.network.cluster.hsm_at(&address);
+        let hsm = context.network.cluster().hsm_at(&address);
         hsm.is_some_and(|hsm| {
             hsm.user(user_type, name)
                 .is_some_and(|user| hsm.is_locked(user))

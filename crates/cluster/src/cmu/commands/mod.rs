@@ -71,7 +71,7 @@ pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next
 /// with the wrong capitalization, the reported event includes that command's name.
 pub(super) fn print_unknown(word: &str, context: &mut Context) {
     // CMU doesn't split at tabs, so `word` may be a whole tab-separated line, password included.
-    let passwords = super::passwords(word, context.network.cluster)
+    let passwords = super::passwords(word, context.network.cluster())
         .into_iter()
         .map(|range| &word[range]);
     let message = fill(inferred::UNKNOWN_COMMAND, &[("word", word)]) + "\n";
@@ -179,7 +179,7 @@ fn has_correct_password(request: &Request, context: &Context) -> bool {
         return false;
     };
 
-    let nodes = context.network.cluster.nodes();
+    let nodes = context.network.cluster().nodes();
     nodes
         .iter()
         .filter_map(|node| node.hsm().user(user_type, name))
@@ -369,11 +369,7 @@ mod tests {
                 *clock = due;
             }
 
-            let network = Network {
-                cluster,
-                clock,
-                client: Client(1),
-            };
+            let network = Network::new(cluster, clock, Client(1));
             let mut context = Context {
                 network,
                 salt,

@@ -183,7 +183,7 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
 
     // The HSM itself lets a crypto user register a key, but AWS's documentation limits this CMU
     // command to crypto officers.
-    if let Some(user) = target.server().logged_in(context.network.cluster)
+    if let Some(user) = target.server().logged_in(context.network.cluster())
         && !user.user_type().is_officer()
     {
         return Err(HsmError::NotPermitted.into());
@@ -231,7 +231,7 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     let service = parse_service(request.word(0))?;
     let user = target
         .server()
-        .logged_in(context.network.cluster)
+        .logged_in(context.network.cluster())
         .map_or("", User::name);
     if !user.eq_ignore_ascii_case(request.word(1)) {
         return Err(HsmError::NotPermitted.into());
@@ -243,7 +243,7 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
     context
         .console
         .print_line(&wording::success(request.command.name, target));
-    if let Some(hsm) = context.network.cluster.hsm_at(&target.server().hostname) {
+    if let Some(hsm) = context.network.cluster().hsm_at(&target.server().hostname) {
         context.console.print(&wording::token_details(&token, hsm));
     }
     let origin = target.origin(context);

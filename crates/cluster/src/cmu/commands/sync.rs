@@ -108,7 +108,7 @@ fn copy_user(
 
     let source = context
         .network
-        .cluster
+        .cluster()
         .hsm_at(&cmu.servers()[from].hostname);
     let name = source
         .and_then(|hsm| hsm.user_by_id(id))

@@ -99,7 +99,7 @@ fn request_challenges(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> 
         if let Ok(Reply::Challenge(record)) = target.perform(&Operation::Challenge, context) {
             let digest = Sha256::digest(record);
             data.push((
-                target.server().hsm_id(context.network.cluster).to_owned(),
+                target.server().hsm_id(context.network.cluster()).to_owned(),
                 BASE64_STANDARD.encode(digest),
             ));
             task.collected.push(Collected {

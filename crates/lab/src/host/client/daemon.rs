@@ -92,26 +92,24 @@ pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
     connected_cluster(world, id).map(|_| READY_LINE)
 }
 
-/// Selects the cluster for KMU to use and returns the daemon's state.
-///
-/// `servers` lists the HSMs that KMU is already connected to, and is empty when KMU starts. These
-/// HSMs take priority over the HSM in the daemon's configuration file. If `assume_running` is set,
-/// the daemon counts as running even if its service was never started.
-pub fn select_cluster(world: &mut World, assume_running: bool, servers: &[Server]) -> DaemonState {
+/// Returns the IP addresses that identify KMU's cluster: the `servers` that it's already connected
+/// to, and the HSM in the daemon's configuration file.
+pub fn kmu_hosts(world: &World, servers: &[Server]) -> Vec<String> {
+    servers
+        .iter()
+        .map(|server| server.hostname.clone())
+        .chain([configured_host(&world.instance)])
+        .collect()
+}
+
+/// Returns the daemon's state. If `assume_running` is set, the daemon counts as running even if its
+/// service was never started.
+pub fn state(world: &World, assume_running: bool) -> DaemonState {
     let machine = &world.instance;
     let is_running = assume_running
         || SERVICES.iter().any(|(flavour, service)| {
             *flavour == machine.flavour && machine.running_since(service).is_some()
         });
-
-    let hosts: Vec<_> = servers
-        .iter()
-        .map(|server| server.hostname.clone())
-        .chain([configured_host(machine)])
-        .collect();
-    world
-        .cluster
-        .select_by_address(hosts.iter().map(String::as_str));
 
     if !is_running {
         DaemonState::Stopped

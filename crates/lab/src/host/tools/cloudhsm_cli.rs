@@ -40,11 +40,11 @@ impl Run for Cli {
             hsm_type,
             ..
         } = world.era().versions();
-        let network = Network {
-            cluster: &mut world.cluster,
-            clock: &mut world.clock,
-            client: Client(context.session),
-        };
+        let network = Network::new(
+            &mut world.cluster,
+            &mut world.clock,
+            Client(context.session),
+        );
         let environment = &super::decode_environment(&context.derived);
         let mut tool_context = cli::Context {
             network,

@@ -79,11 +79,11 @@ impl Interactive for CloudhsmMgmtUtil {
 
 fn tool_context<'a>(context: &'a mut ProgramContext, console: &'a mut Console) -> cmu::Context<'a> {
     let world = lab_world_mut(context.world);
-    let network = Network {
-        cluster: &mut world.cluster,
-        clock: &mut world.clock,
-        client: Client(context.session),
-    };
+    let network = Network::new(
+        &mut world.cluster,
+        &mut world.clock,
+        Client(context.session),
+    );
     cmu::Context {
         network,
         salt: &world.salt,

@@ -33,15 +33,17 @@ impl Run for KeyMgmtUtil {
         let world = lab_world_mut(context.world);
         // A script that runs KMU directly has no emulated shell to start the daemon from, so assume
         // that the daemon is running.
-        let daemon = daemon::select_cluster(world, has_no_shell, self.kmu.servers());
+        let daemon = daemon::state(world, has_no_shell);
         let cannot_start =
             matches!(event, Event::Started(_)) && daemon == kmu::DaemonState::Disconnected;
 
-        let network = Network {
-            cluster: &mut world.cluster,
-            clock: &mut world.clock,
-            client: Client(context.session),
-        };
+        let hosts = daemon::kmu_hosts(world, self.kmu.servers());
+        let mut network = Network::new(
+            &mut world.cluster,
+            &mut world.clock,
+            Client(context.session),
+        );
+        network.select_by_address(hosts.iter().map(String::as_str));
         let outcome = self.kmu.handle(
             event,
             &mut kmu::Context {

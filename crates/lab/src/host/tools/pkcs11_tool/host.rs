@@ -63,11 +63,7 @@ impl Host for LabHost<'_> {
         action: impl FnOnce(&mut Token, Context) -> Result<T> + Send,
     ) -> Result<T> {
         let context = Context {
-            network: Network {
-                cluster: &mut self.clusters,
-                clock: &mut self.clock,
-                client: self.client,
-            },
+            network: Network::new(&mut self.clusters, &mut self.clock, self.client),
             salt: &self.salt,
             console: &mut self.console,
         };

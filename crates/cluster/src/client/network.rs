@@ -1,0 +1,109 @@
+//! A tool's route to the cluster that it's configured for.
+
+use dojo_base::clock::LabTime;
+
+use super::{Connections, Server};
+use crate::{
+    cloud::Cluster,
+    hsm::{Client, CloseReason, HsmError, Operation, Reply},
+    service::{ClusterIndex, Clusters},
+};
+
+/// The simulator state that a tool needs to contact one cluster's HSMs.
+pub struct Network<'a> {
+    clusters: &'a mut Clusters,
+    target: ClusterIndex,
+    /// The simulated clock, which advances as operations run.
+    pub clock: &'a mut LabTime,
+    /// Identifies the tool's process as the owner of any sessions it opens.
+    pub client: Client,
+}
+
+impl<'a> Network<'a> {
+    /// Creates a network that leads to the current cluster until the tool [selects](Self::select)
+    /// its own.
+    pub fn new(clusters: &'a mut Clusters, clock: &'a mut LabTime, client: Client) -> Self {
+        Self {
+            target: clusters.current_index(),
+            clusters,
+            clock,
+            client,
+        }
+    }
+
+    /// Returns a temporary `Network` that borrows from `self`. Use it to pass a `Network` by value
+    /// without moving the original. Selecting a cluster in it doesn't redirect the original.
+    pub fn reborrow(&mut self) -> Network<'_> {
+        Network {
+            clusters: self.clusters,
+            target: self.target,
+            clock: self.clock,
+            client: self.client,
+        }
+    }
+
+    /// Returns every cluster, whether or not the tool is configured for it.
+    pub fn clusters(&self) -> &Clusters {
+        self.clusters
+    }
+
+    /// Returns the cluster that the tool selected.
+    pub fn cluster(&self) -> &Cluster {
+        &self.clusters[self.target]
+    }
+
+    /// Returns a mutable reference to the cluster that the tool selected.
+    pub fn cluster_mut(&mut self) -> &mut Cluster {
+        &mut self.clusters[self.target]
+    }
+
+    /// Selects the cluster that the servers in `connections` belong to, if there is one.
+    pub fn select(&mut self, connections: &Connections) {
+        let servers = connections.servers().iter();
+        self.select_by_address(servers.map(|server| server.hostname.as_str()));
+    }
+
+    /// Selects a cluster that has an HSM at any of `addresses`, if there is one.
+    pub fn select_by_address<'s>(&mut self, addresses: impl Iterator<Item = &'s str> + Clone) {
+        if let Some(index) = self.clusters.index_by_address(addresses) {
+            self.set_target(index);
+        }
+    }
+
+    /// Selects the cluster whose ID is `id`, if there is one.
+    pub fn select_id(&mut self, id: &str) {
+        if let Some(index) = self.clusters.index_of(id) {
+            self.set_target(index);
+        }
+    }
+
+    fn set_target(&mut self, index: ClusterIndex) {
+        self.target = index;
+        self.clusters.note_activity(index);
+    }
+
+    /// Runs any key synchronization that's due in the cluster.
+    pub fn synchronize_keys(&mut self) {
+        self.clusters[self.target].synchronize_keys(*self.clock);
+    }
+
+    pub(super) fn advance_clock(&mut self, micros: u64) {
+        *self.clock = self.clock.plus_micros(micros);
+    }
+
+    /// Performs an operation on a server without advancing the clock.
+    pub(super) fn perform(
+        &mut self,
+        server: &Server,
+        operation: &Operation,
+    ) -> Result<Reply, HsmError> {
+        let session = server.session().ok_or(HsmError::SessionLost)?;
+        self.clusters[self.target].perform(&server.hostname, *self.clock, session, operation)
+    }
+
+    pub(super) fn close(&mut self, server: &mut Server, closing: CloseReason) {
+        // Ignore errors. If the HSM has already lost the session, there's nothing to close.
+        let _ = self.perform(server, &Operation::Close(closing));
+        server.forget_session();
+    }
+}
