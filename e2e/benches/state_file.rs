@@ -177,20 +177,23 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     // Copying one key is much quicker than generating thousands.
     let sample = Preset::Keys.world(Flavour::Linux, 1);
     let is_template = |key: &&Rc<Key>| key.class == Class::Secret && key.is_owned_by("alice");
-    let template = sample.cluster.nodes()[0]
+    let template = sample.cluster.current().nodes()[0]
         .hsm()
         .keys()
         .iter()
         .find(is_template)
         .unwrap();
-    for (number, handle) in (world.cluster.next_key_handle()..).take(keys).enumerate() {
+    for (number, handle) in (world.cluster.current().next_key_handle()..)
+        .take(keys)
+        .enumerate()
+    {
         let key = Rc::new(Key {
             handle,
             label: format!("key-{number}"),
             shared_with: Vec::new(),
             ..Key::clone(template)
         });
-        for hsm in world.cluster.hsms_mut() {
+        for hsm in world.cluster.current_mut().hsms_mut() {
             assert!(hsm.put_key(&key));
         }
     }
@@ -201,7 +204,7 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     .unwrap();
 
     // Each round produces two backups: one from creating an HSM and one from deleting it.
-    let cluster = format!("--cluster-id {}", world.cluster.id());
+    let cluster = format!("--cluster-id {}", world.cluster.current().id());
     for round in 0..backups / 2 {
         let key = format!("--filter attr.label=key-{}", round * 64 % keys);
         run(

@@ -254,7 +254,7 @@ fn saving(criterion: &mut Criterion) {
 }
 
 fn key_count(lab: &Lab) -> usize {
-    lab.world().cluster.nodes()[0].hsm().keys().len()
+    lab.world().cluster.current().nodes()[0].hsm().keys().len()
 }
 
 /// Returns a lab with `count` keys on each of two HSMs, where CloudHSM CLI is logged in as `alice`.

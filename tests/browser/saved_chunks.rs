@@ -219,7 +219,7 @@ async fn unchunked_lab_opens_and_is_resaved_in_chunks() {
     wait_until("the chunks to be saved", || read_record(UNDO).is_some()).await;
     assert_contains(&read_record(LAB).unwrap(), "\"format\":2");
 
-    let full_chunks = headless.lab.world().cluster.nodes()[0]
+    let full_chunks = headless.lab.world().cluster.current().nodes()[0]
         .hsm()
         .audit_log()
         .len()
@@ -235,7 +235,7 @@ async fn unchunked_lab_opens_and_is_resaved_in_chunks() {
     page.close().await;
     let opened = storage::open_lab(sandbox_address(), None);
     let audit_log = |lab: &Lab| {
-        lab.world().cluster.nodes()[0]
+        lab.world().cluster.current().nodes()[0]
             .hsm()
             .audit_log()
             .iter()
@@ -433,11 +433,11 @@ async fn backups_share_keys_in_storage_and_survive_export_and_import() {
     };
     let mut world = headless.lab.world().clone();
     let sample = Preset::Keys.world(Flavour::Linux, 1);
-    for hsm in world.cluster.hsms_mut() {
+    for hsm in world.cluster.current_mut().hsms_mut() {
         assert!(hsm.put_key(sample.cluster.nodes()[0].hsm().key(6).unwrap()));
     }
 
-    let cluster = world.cluster.id().to_owned();
+    let cluster = world.cluster.current().id().to_owned();
     headless.lab.set_world(world);
     for _ in 0..4 {
         let create = format!(

@@ -35,7 +35,7 @@ fn invoke(world: &mut World, operation: &str, request: &Value) -> Result<Value, 
 /// Returns a world and the IDs of its two clusters. The first is active, and the second is new.
 fn two_clusters() -> (World, [String; 2]) {
     let mut world = WorldBuilder::preset(Preset::ActiveCluster).world();
-    let active = world.cluster.id().to_owned();
+    let active = world.cluster.current().id().to_owned();
     let subnet = SUBNETS[0].id;
     let request = json!({"HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": [subnet]});
     let response = invoke(&mut world, "CreateCluster", &request).unwrap();
@@ -66,7 +66,7 @@ fn call_first_completes_changes_that_are_due() {
     // Use an invalid request, so that the state change can't come from the operation's handler.
     invoke(&mut world, "CreateHsm", &json!({})).unwrap_err();
     world.cluster.select_id(&created);
-    assert_eq!(world.cluster.state(), ClusterState::Uninitialized);
+    assert_eq!(world.cluster.current().state(), ClusterState::Uninitialized);
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn selecting_a_cluster_modifies_nothing_and_survives_saving() {
     let described = invoke(&mut world, "DescribeClusters", &json!({})).unwrap();
     for id in &ids {
         world.cluster.select_id(id);
-        assert_eq!(world.cluster.id(), id);
+        assert_eq!(world.cluster.current().id(), id);
         assert_eq!(
             invoke(&mut world, "DescribeClusters", &json!({})).unwrap(),
             described
@@ -96,5 +96,5 @@ fn selecting_a_cluster_modifies_nothing_and_survives_saving() {
     }
 
     world.cluster.select_id("cluster-unknown");
-    assert_eq!(world.cluster.id(), ids[1]);
+    assert_eq!(world.cluster.current().id(), ids[1]);
 }

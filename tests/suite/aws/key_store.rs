@@ -74,7 +74,7 @@ fn key_state(shell: &mut Shell) -> String {
 
 /// Returns the number of KMS-created keys on each HSM.
 fn backing_keys(shell: &Shell) -> Vec<usize> {
-    let nodes = shell.0.lab.world().cluster.nodes().iter();
+    let nodes = shell.0.lab.world().cluster.current().nodes().iter();
     nodes
         .map(|node| {
             node.hsm()

@@ -56,7 +56,7 @@ fn a_cluster_can_use_a_new_network() {
         let error = shell.run(&format!("aws ec2 {command}"));
         assert!(error.contains("different networks"), "{error}");
     }
-    assert!(!shell.0.lab.world().cluster.allows_port(2223));
+    assert!(!shell.0.lab.world().cluster.current().allows_port(2223));
 }
 
 #[test]

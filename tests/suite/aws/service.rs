@@ -343,7 +343,7 @@ fn cluster_is_activated_with_cmu_in_2023() {
 
     shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2b");
     shell.wait_for("Hsms[1].State", "ACTIVE");
-    assert_eq!(shell.0.lab.world().cluster.nodes().len(), 2);
+    assert_eq!(shell.0.lab.world().cluster.current().nodes().len(), 2);
 }
 
 #[test]

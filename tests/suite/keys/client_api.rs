@@ -54,7 +54,7 @@ struct Application {
 impl Application {
     fn new() -> Self {
         let world = WorldBuilder::preset(Preset::ActiveCluster).world();
-        let connections = Connections::for_cluster(&world.cluster);
+        let connections = Connections::for_cluster(world.cluster.current());
         Self {
             world,
             connections,
@@ -65,7 +65,12 @@ impl Application {
 
     fn connected() -> Self {
         let mut application = Self::new();
-        let trust_anchor = application.world.cluster.trust_anchor().to_owned();
+        let trust_anchor = application
+            .world
+            .cluster
+            .current()
+            .trust_anchor()
+            .to_owned();
         application
             .client()
             .connect(trust_anchor.as_bytes(), &[])
@@ -139,7 +144,7 @@ fn wrong_trust_anchor_leaves_no_session_open() {
         application.client().connect(b"not a certificate", &[]),
         Err(ConnectError::WrongTrustAnchor)
     );
-    assert_eq!(application.world.cluster.clients(), []);
+    assert_eq!(application.world.cluster.current().clients(), []);
 }
 
 #[test]
@@ -200,7 +205,11 @@ fn weak_hash_is_rejected_unless_the_configuration_allows_it() {
 fn token_keys_need_two_hsms_unless_the_availability_check_is_off() {
     let mut application = Application::logged_in();
     let [_, private] = application.generate_pair();
-    application.world.cluster.remove(HSM_ADDRESSES[1]);
+    application
+        .world
+        .cluster
+        .current_mut()
+        .remove(HSM_ADDRESSES[1]);
 
     let private = application.client().key(private.key().handle).unwrap();
     let message = message(Hash::Sha384, "data");

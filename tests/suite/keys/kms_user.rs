@@ -131,7 +131,7 @@ fn kms_logs_in_to_a_new_hsm() {
         "aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2c; \
          sleep 900",
     );
-    let nodes = shell.0.lab.world().cluster.nodes().iter();
+    let nodes = shell.0.lab.world().cluster.current().nodes().iter();
     let names: Vec<_> = nodes
         .map(|node| node.hsm().logged_in_elsewhere().map(User::name))
         .collect();

@@ -21,14 +21,14 @@ fn fill_with_keys(world: &mut World, total: u32) {
     const FIRST_HANDLE: u32 = 6;
     const FIRST_FREE_HANDLE: u32 = 16;
 
-    let template = Rc::clone(&world.cluster.nodes()[0].hsm().keys()[0]);
+    let template = Rc::clone(&world.cluster.current().nodes()[0].hsm().keys()[0]);
     for handle in FIRST_FREE_HANDLE..FIRST_HANDLE + total {
         let key = Rc::new(Key {
             handle,
             label: format!("key-{handle}"),
             ..Key::clone(&template)
         });
-        for hsm in world.cluster.hsms_mut() {
+        for hsm in world.cluster.current_mut().hsms_mut() {
             assert!(hsm.put_key(&key));
         }
     }

@@ -185,7 +185,9 @@ fn quorum_controls_key_use_sharing_and_rotation() {
 }
 
 fn assert_rotation_is_audited(shell: &Shell) {
-    let log = shell.0.lab.world().cluster.nodes()[0].hsm().audit_log();
+    let log = shell.0.lab.world().cluster.current().nodes()[0]
+        .hsm()
+        .audit_log();
     let success_count = |opcode| {
         log.iter()
             .filter(|event| event.opcode == opcode && event.response.code == 0)

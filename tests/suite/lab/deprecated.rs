@@ -15,7 +15,7 @@ fn former_names_refer_to_the_renamed_items() {
     assert!(lab.offers_faults());
     assert!(lab.world().is_configured());
 
-    let cluster = &lab.world().cluster;
+    let cluster = lab.world().cluster.current();
     let hsm = cluster.at(&cluster.nodes()[0].eni_ip).unwrap();
     assert_eq!(hsm.policy().hsm_type, DeviceKind::Hsm1);
 

@@ -39,7 +39,7 @@ fn reached_milestones(terminal: &Terminal) -> Vec<&'static str> {
 fn every_hsm_appears_once_in_its_availability_zone() {
     for preset in Preset::ALL {
         let lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
-        let nodes = lab.world().cluster.nodes();
+        let nodes = lab.world().cluster.current().nodes();
         let diagram = view::diagram(&lab);
         assert_eq!(diagram.hsms().count(), nodes.len(), "{}", preset.id());
 

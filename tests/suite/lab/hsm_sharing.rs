@@ -18,7 +18,7 @@ fn shared_hsms(before: &Cluster, terminal: &Terminal) -> Vec<bool> {
     before
         .nodes()
         .iter()
-        .zip(after.nodes())
+        .zip(after.current().nodes())
         .map(|(old, new)| old.shares_hsm(new))
         .collect()
 }
@@ -43,7 +43,11 @@ fn reading_copies_no_hsms() {
         "nonsense",
     ] {
         terminal.play(&[line]);
-        assert_eq!(shared_hsms(&before, &terminal), [true; 3], "{line}");
+        assert_eq!(
+            shared_hsms(before.current(), &terminal),
+            [true; 3],
+            "{line}"
+        );
     }
     assert_contains(&terminal.screen, "getCert Success");
 }
@@ -60,10 +64,10 @@ fn fault_during_a_read_copies_no_hsms() {
     terminal.play(&["listUsers"]);
     let remaining = Fault::fails(1, HsmError::InvalidInput);
     assert_eq!(
-        terminal.lab.world().cluster.faults("10.0.3.11"),
+        terminal.lab.world().cluster.current().faults("10.0.3.11"),
         Some(&Faults::from(vec![remaining]))
     );
-    assert_eq!(shared_hsms(&before, &terminal), [true; 3]);
+    assert_eq!(shared_hsms(before.current(), &terminal), [true; 3]);
 }
 
 #[test]
@@ -72,7 +76,10 @@ fn change_copies_only_the_affected_hsm() {
     terminal.play(&["server 1"]);
     let before = terminal.lab.world().cluster.clone();
     terminal.play(&["loginHSM CO admin co12345"]);
-    assert_eq!(shared_hsms(&before, &terminal), [true, false, true]);
+    assert_eq!(
+        shared_hsms(before.current(), &terminal),
+        [true, false, true]
+    );
 }
 
 #[test]

@@ -153,6 +153,7 @@ fn unreadable_trust_anchor_is_a_warning() {
     // This is a valid DER sequence, but it isn't a certificate.
     world
         .cluster
+        .current_mut()
         .trust("-----BEGIN CERTIFICATE-----\nMAMCAQA=\n-----END CERTIFICATE-----\n");
     let finding = review::run(ReviewCheck::CaLifetime, &world);
     assert_eq!(finding.title, "The review couldn't read the CA certificate");
@@ -366,7 +367,7 @@ fn key_that_is_missing_from_an_hsm_is_a_warning() {
         ReviewStatus::Passed
     );
 
-    world.cluster.update_hsm("10.0.2.10", |hsm| {
+    world.cluster.current_mut().update_hsm("10.0.2.10", |hsm| {
         hsm.remove_keys(|key| key.label == "webhook");
     });
     let finding = review::run(ReviewCheck::KeysInSync, &world);
@@ -377,7 +378,7 @@ fn key_that_is_missing_from_an_hsm_is_a_warning() {
 #[test]
 fn key_that_is_shared_on_only_one_hsm_is_a_warning() {
     let mut world = Terminal::sandbox(Preset::Keys).lab.world().clone();
-    world.cluster.update_hsm("10.0.2.10", |hsm| {
+    world.cluster.current_mut().update_hsm("10.0.2.10", |hsm| {
         let mut key = hsm.keys()[0].clone();
         std::rc::Rc::make_mut(&mut key)
             .shared_with
@@ -392,7 +393,10 @@ fn key_that_is_shared_on_only_one_hsm_is_a_warning() {
 #[test]
 fn unreachable_hsm_does_not_count_as_a_second_zone() {
     let mut world = Terminal::sandbox(Preset::Keys).lab.world().clone();
-    world.cluster.set_fault("10.0.2.10", Fault::Unreachable);
+    world
+        .cluster
+        .current_mut()
+        .set_fault("10.0.2.10", Fault::Unreachable);
     let finding = review::run(ReviewCheck::TwoZones, &world);
     assert_eq!(finding.status, ReviewStatus::MustFix);
     assert_eq!(finding.fix, "Replace the HSM at `10.0.2.10`.");
@@ -505,7 +509,10 @@ fn every_certificate_in_the_chain_and_its_key_are_checked() {
         .instance
         .read_file("/home/ec2-user/chain.crt")
         .unwrap();
-    world.cluster.trust(str::from_utf8(chain).unwrap());
+    world
+        .cluster
+        .current_mut()
+        .trust(str::from_utf8(chain).unwrap());
 
     let lifetime = review::run(ReviewCheck::CaLifetime, &world);
     assert_eq!(
@@ -620,9 +627,10 @@ fn mutual_tls_is_skipped_where_it_is_not_supported() {
 #[test]
 fn cluster_that_will_reject_operations_does_not_pass_the_failure_test() {
     let mut world = build(&ClusterPlan::SAFE.commands()).lab.world().clone();
-    let address = world.cluster.nodes()[0].eni_ip.clone();
+    let address = world.cluster.current().nodes()[0].eni_ip.clone();
     world
         .cluster
+        .current_mut()
         .set_fault(&address, Fault::parse("fails 99 user-exists").unwrap());
     let finding = review::run(ReviewCheck::SurvivesFailure, &world);
     assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");

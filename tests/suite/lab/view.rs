@@ -73,7 +73,7 @@ fn is_logged_in(hsm: &Hsm, id: u32) -> bool {
 /// Asserts that the diagram has one card per HSM, and that each card's labels and gate
 /// icon reflect the HSM's state.
 fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
-    let nodes = lab.world().cluster.nodes();
+    let nodes = lab.world().cluster.current().nodes();
     assert_eq!(diagram.hsms().count(), nodes.len());
     for card in diagram.hsms() {
         let node = &nodes[card.index.unwrap()];
@@ -115,7 +115,7 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
 /// Asserts that the user table has one cell per user per HSM, and that each cell matches the HSM's
 /// state.
 fn assert_user_table_matches(lab: &Lab) {
-    let nodes = lab.world().cluster.nodes();
+    let nodes = lab.world().cluster.current().nodes();
     let rows = view::users(lab.world(), "");
     for (index, node) in nodes.iter().enumerate() {
         let hsm = node.hsm();
@@ -144,7 +144,7 @@ fn assert_user_table_matches(lab: &Lab) {
 
 /// Asserts that the audit view lists each HSM's records exactly once, in chronological order.
 fn assert_audit_view_matches(lab: &Lab) {
-    let nodes = lab.world().cluster.nodes();
+    let nodes = lab.world().cluster.current().nodes();
     let (rows, total) = view::audit(lab.world(), &AuditFilter::default(), usize::MAX);
     let recorded: usize = nodes.iter().map(|node| node.hsm().audit_log().len()).sum();
     assert_eq!(rows.len(), recorded);
@@ -179,8 +179,8 @@ proptest! {
             let after = &lab.world().cluster;
 
             let number = pulses.number;
-            pulses.update(&before, after);
-            let grown = before.nodes().iter().zip(after.nodes()).any(|(old, new)| {
+            pulses.update(before.current(), after.current());
+            let grown = before.current().nodes().iter().zip(after.current().nodes()).any(|(old, new)| {
                 new.hsm().audit_log().len() > old.hsm().audit_log().len()
             });
             prop_assert!(!grown || pulses.number == number + 1, "a new record starts a pulse");
@@ -195,7 +195,7 @@ proptest! {
 #[test]
 fn important_users_are_shown_and_all_users_are_counted() {
     let lab = Lab::new(Start::sandbox(Preset::Big, Flavour::Linux, 1), None);
-    let hsm = lab.world().cluster.nodes()[3].hsm();
+    let hsm = lab.world().cluster.current().nodes()[3].hsm();
     let important = view::important_users(hsm, 3);
     assert_eq!(important.len(), 3);
     assert!(important[0].user_type().is_officer());
@@ -233,7 +233,7 @@ fn audit_events_start_pulses_and_undo_clears_them() {
         let before = terminal.lab.world().cluster.clone();
         let number = pulses.number;
         play(&mut terminal, line);
-        pulses.update(&before, &terminal.lab.world().cluster);
+        pulses.update(before.current(), terminal.lab.world().cluster.current());
         let last = pulses.list.first().map_or("none", |pulse| pulse.label);
         captions.push(if pulses.number > number { last } else { "" });
     }
@@ -257,13 +257,13 @@ fn audit_events_start_pulses_and_undo_clears_them() {
     }
     let before = terminal.lab.world().cluster.clone();
     terminal.play(&["loginHSM CO admin wrong"]);
-    pulses.update(&before, &terminal.lab.world().cluster);
+    pulses.update(before.current(), terminal.lab.world().cluster.current());
     assert_eq!(pulses.list[0].label, "user locked");
     assert!(!pulses.list[0].succeeded);
 
     let before = terminal.lab.world().cluster.clone();
     terminal.play(&["quit"]);
-    pulses.update(&before, &terminal.lab.world().cluster);
+    pulses.update(before.current(), terminal.lab.world().cluster.current());
     assert_eq!(
         pulses.list[0].label, "session closed",
         "closing a session pulses even if no one was logged in"
@@ -368,7 +368,7 @@ fn audit_log_can_be_filtered() {
     let raw = view::raw_audit_log(world, &rows);
     assert_eq!(raw.matches("Sequence No\t\t: ").count(), 2);
     assert!(
-        raw.starts_with(world.cluster.nodes()[2].hsm().id()),
+        raw.starts_with(world.cluster.current().nodes()[2].hsm().id()),
         "{raw}"
     );
     assert_eq!(

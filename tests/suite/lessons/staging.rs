@@ -65,7 +65,7 @@ fn bob(with: UserState) -> WorldChange {
 }
 
 fn users<'a>(world: &'a World, ip: &str) -> Vec<(u32, &'a str)> {
-    let hsm = world.cluster.hsm_at(ip).unwrap();
+    let hsm = world.cluster.current().hsm_at(ip).unwrap();
     hsm.users()
         .iter()
         .map(|user| (user.id(), user.name()))
@@ -75,7 +75,7 @@ fn users<'a>(world: &'a World, ip: &str) -> Vec<(u32, &'a str)> {
 #[test]
 fn user_changes_apply_to_one_or_all_hsms_without_audit_records() {
     let mut world = three_hsms_with(None, bob(password("bobs-own")));
-    for node in world.cluster.nodes() {
+    for node in world.cluster.current().nodes() {
         assert_eq!(
             users(&world, &node.eni_ip),
             [(1, "admin"), (2, "app_user"), (3, "bob")]
@@ -86,7 +86,7 @@ fn user_changes_apply_to_one_or_all_hsms_without_audit_records() {
         assert!(apply(Some(SECOND), bob(with), &mut world));
     }
     let bob_on = |ip: &str| {
-        let hsm = world.cluster.hsm_at(ip).unwrap();
+        let hsm = world.cluster.current().hsm_at(ip).unwrap();
         hsm.user(UserType::Cu, "bob").unwrap()
     };
     assert!(bob_on(SECOND).has_password(&Secret::new(&world.salt, "another")));
@@ -99,7 +99,13 @@ fn user_changes_apply_to_one_or_all_hsms_without_audit_records() {
     assert_eq!(users(&world, SECOND).len(), 3);
 
     let original = three_hsms();
-    for (node, before) in world.cluster.nodes().iter().zip(original.cluster.nodes()) {
+    for (node, before) in world
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .zip(original.cluster.current().nodes())
+    {
         assert_eq!(node.hsm().audit_log(), before.hsm().audit_log());
     }
 }
@@ -118,10 +124,13 @@ fn fault_change_is_parsed_and_applied_to_one_hsm() {
     ] {
         let world = three_hsms_with(Some(SECOND), WorldChange::SetFault(text.to_owned()));
         assert_eq!(
-            world.cluster.faults(SECOND),
+            world.cluster.current().faults(SECOND),
             Some(&Faults::from(vec![fault]))
         );
-        assert_eq!(world.cluster.faults(FIRST), Some(&Faults::default()));
+        assert_eq!(
+            world.cluster.current().faults(FIRST),
+            Some(&Faults::default())
+        );
     }
 }
 
@@ -143,14 +152,17 @@ fn faults_accumulate_until_healthy_clears_them() {
         "fails deleteUser 1 user-busy",
     ]
     .map(|text| Fault::parse(text).unwrap());
-    assert_eq!(world.cluster.faults(SECOND).unwrap().list(), expected);
+    assert_eq!(
+        world.cluster.current().faults(SECOND).unwrap().list(),
+        expected
+    );
 
     for invalid in ["", "fails", "slow; fails", "fails payments 1 invalid-input"] {
         assert!(!set_fault(invalid, &mut world), "{invalid}");
     }
 
     assert!(set_fault("healthy", &mut world));
-    assert!(world.cluster.faults(SECOND).unwrap().is_healthy());
+    assert!(world.cluster.current().faults(SECOND).unwrap().is_healthy());
 }
 
 #[test]
@@ -188,7 +200,7 @@ fn typed_lines_are_audited_and_advance_the_clock() {
     let world = three_hsms_with(None, WorldChange::RunLines(lines));
     assert!(world.clock > LabTime::default().plus_micros(40_000_000));
 
-    for node in world.cluster.nodes() {
+    for node in world.cluster.current().nodes() {
         let last = node.hsm().audit_log().last().unwrap();
         assert_eq!(last.opcode, Opcode::Login);
         assert_eq!(last.response.code, 0);
@@ -211,13 +223,13 @@ fn login_from_elsewhere_opens_a_session_and_is_audited() {
     ));
 
     let logged_in = |ip: &str| {
-        let hsm = world.cluster.hsm_at(ip).unwrap();
+        let hsm = world.cluster.current().hsm_at(ip).unwrap();
         hsm.logged_in_users().map(User::name).collect::<Vec<_>>()
     };
     assert_eq!(logged_in(SECOND), ["bob"]);
     assert!(logged_in(FIRST).is_empty());
 
-    let log = world.cluster.hsm_at(SECOND).unwrap().audit_log();
+    let log = world.cluster.current().hsm_at(SECOND).unwrap().audit_log();
     assert_eq!(log.last().unwrap().opcode, Opcode::Login);
 }
 
@@ -311,7 +323,7 @@ fn every_change_in_the_built_in_lessons_can_be_applied() {
 #[test]
 fn change_applies_after_its_step_and_is_undone_with_it() {
     let is_healthy = |terminal: &Terminal, ip: &str| {
-        let cluster = &terminal.lab.world().cluster;
+        let cluster = terminal.lab.world().cluster.current();
         cluster.faults(ip).unwrap().is_healthy()
     };
 
@@ -360,7 +372,7 @@ fn scheduled_fault_waits_for_its_operation_and_expires_with_its_step() {
     let login_fault = "fails loginHSM admin 1 invalid-input";
     let create_fault = "fails createUser payments 1 invalid-input";
     let is_scheduled = |terminal: &Terminal, fault| {
-        let cluster = &terminal.lab.world().cluster;
+        let cluster = terminal.lab.world().cluster.current();
         cluster.faults(SECOND).unwrap().contains_any(fault)
     };
 
@@ -591,7 +603,7 @@ fn changes_can_register_quorum_keys_and_add_key_files() {
         "{key}"
     );
 
-    for node in world.cluster.nodes() {
+    for node in world.cluster.current().nodes() {
         let officer = |name: &str| node.hsm().user(UserType::Co, name).unwrap();
         assert!(officer("officer2").has_quorum_key());
         assert!(!officer("officer1").has_quorum_key());
@@ -601,7 +613,7 @@ fn changes_can_register_quorum_keys_and_add_key_files() {
 #[test]
 fn change_can_expire_quorum_tokens() {
     let token_count = |world: &World| -> usize {
-        let nodes = world.cluster.nodes();
+        let nodes = world.cluster.current().nodes();
         nodes.iter().map(|node| node.hsm().tokens().len()).sum()
     };
 

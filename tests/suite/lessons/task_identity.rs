@@ -238,7 +238,7 @@ fn solution_with_too_many_changes_is_rejected() {
 fn copying_a_key_to_another_hsm_is_captured() {
     let solved = Terminal::sandbox(Preset::Keys).lab.world().clone();
     let mut start = solved.clone();
-    let hsm = start.cluster.hsms_mut().last().unwrap();
+    let hsm = start.cluster.current_mut().hsms_mut().last().unwrap();
     hsm.remove_keys(|key| key.label == "card-data");
 
     let expected = TaskCriterion::new("original-key", &["card-data", "label=card-data"]);

@@ -239,7 +239,7 @@ fn task_omits_what_the_instructor_hides() {
     assert!(!lab.save().contains("riddle"));
     assert!(lab.custom_lesson().unwrap().screens().is_none());
     assert!(!lab.allows_faults());
-    assert!(lab.world().cluster.clients().is_empty());
+    assert!(lab.world().cluster.current().clients().is_empty());
     assert_eq!(lab.undo_labels().next(), None);
 
     let hides_only_users = Draft {

@@ -327,7 +327,7 @@ impl Model {
 /// Starts a tool, closing any sessions that its previous run left open.
 fn start(kind: ToolKind, world: &mut World) -> StandaloneTool {
     let client = Client(kind as u32 + 1);
-    world.cluster.drop_client(world.clock, client);
+    world.cluster.current_mut().drop_client(world.clock, client);
     match kind {
         ToolKind::Cli => StandaloneTool::start_cli(client, world),
         ToolKind::Cmu => StandaloneTool::start_cmu(client, world),
@@ -366,7 +366,7 @@ fn build_world(hsm_count: usize, checks_availability: bool) -> World {
         .map(|address| (*address).to_owned())
         .collect();
     let mut world = Preset::Keys.world_at(Flavour::Linux, 1, &addresses);
-    for hsm in world.cluster.hsms_mut() {
+    for hsm in world.cluster.current_mut().hsms_mut() {
         hsm.remove_keys(|_| true);
     }
 
@@ -387,6 +387,7 @@ fn run_step(step: Step, handle: u32, tool: &mut StandaloneTool, world: &mut Worl
     if let Some(fault) = step.fault {
         world
             .cluster
+            .current_mut()
             .set_fault(ADDRESSES[fault.hsm], fault.to_fault(step.action));
     }
     if matches!(step.action, Action::Wait) {
@@ -424,6 +425,7 @@ fn run(hsm_count: usize, checks_availability: bool, steps: &[Step]) -> TestCaseR
         if let Some(fault) = step.fault {
             world
                 .cluster
+                .current_mut()
                 .set_fault(ADDRESSES[fault.hsm], Fault::Healthy);
             // Restart the tool so that it reconnects to the HSM. KMU's daemon reconnects by itself,
             // provided that it still has a connection to another HSM.
@@ -460,7 +462,7 @@ fn compare_keys(model: &Model, world: &World, context: &str) -> TestCaseResult {
             .collect::<Vec<_>>()
     };
 
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     for (node, expected) in nodes.iter().zip(&model.hsms) {
         let mut actual = BTreeMap::new();
         for key in node.hsm().keys() {

@@ -151,7 +151,7 @@ fn text_and_json_records_agree() {
     let native = world_with_every_audit_event();
     let world = native.world();
     let mut seen = Vec::new();
-    for node in world.cluster.nodes() {
+    for node in world.cluster.current().nodes() {
         let audit = |options: &[&str]| {
             let args = [&["audit", "world", &node.eni_ip], options].concat();
             let result = run_dojo(&native, &args);
@@ -221,6 +221,7 @@ fn prints_sorted_logs_and_reads_both_kinds_of_state_file() {
     let total: usize = native
         .world()
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.hsm().audit_log().len())

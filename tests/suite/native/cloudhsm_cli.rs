@@ -313,7 +313,7 @@ fn cluster_activated_by_one_tool_works_with_the_other() {
     );
     assert_contains(&result.stdout, "loginHSM success");
     assert!(
-        native.world().cluster.clients().is_empty(),
+        native.world().cluster.current().clients().is_empty(),
         "every client should have disconnected"
     );
 }
@@ -409,7 +409,7 @@ fn single_command_mode_requires_valid_login_variables() {
         assert_eq!(expect_error(&result), reason, "{variables:?}");
     }
 
-    for node in native.world().cluster.nodes() {
+    for node in native.world().cluster.current().nodes() {
         assert!(node.hsm().user(UserType::Cu, "bob").is_none());
     }
 }

@@ -82,7 +82,7 @@ fn config_defines_the_hsms_of_a_new_world_only() {
     );
     assert_contains(&four.stdout, "loginHSM success on server 3(192.0.2.4)");
     assert_not_contains(&four.stdout, "PRECO");
-    assert_eq!(native.world().cluster.state().word(), "ACTIVE");
+    assert_eq!(native.world().cluster.current().state().word(), "ACTIVE");
 
     let default_config = run(
         native.dojo(&["cmu", "--state", "world", CMU_CONFIG_PATH]),
@@ -114,7 +114,7 @@ fn config_defines_the_hsms_of_a_new_world_only() {
          there's no HSM at that IP address. The cluster's HSMs are at 192.0.2.1, 192.0.2.2, \
          192.0.2.3, 192.0.2.4.\n"
     );
-    assert_eq!(native.world().cluster.nodes().len(), 4);
+    assert_eq!(native.world().cluster.current().nodes().len(), 4);
 
     let reset = run(native.dojo(&["--state", "world"]), ":reset\n:fault\n");
     assert!(
@@ -156,7 +156,11 @@ fn invalid_hostname_is_a_parse_error() {
         );
         assert_eq!(result.stdout, "Failed to parse bad.cfg\n", "{host:?}");
         assert_eq!(result.status, Some(1), "{host:?}");
-        assert_eq!(native.world().cluster.nodes().len(), 1, "{host:?}");
+        assert_eq!(
+            native.world().cluster.current().nodes().len(),
+            1,
+            "{host:?}"
+        );
     }
 }
 

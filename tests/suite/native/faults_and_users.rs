@@ -77,7 +77,7 @@ fn prints_faults_users_and_lists_as_json() {
     );
     assert_eq!(
         faults[0]["hsm"],
-        native.world().cluster.nodes()[0].hsm().id()
+        native.world().cluster.current().nodes()[0].hsm().id()
     );
 
     let result = run_dojo(&native, &["fault", "world", "10.0.3.11", "slow", "--json"]);

@@ -156,7 +156,13 @@ fn format_4_journal_opens_with_all_its_data() {
 #[test]
 fn bundle_opens_whole_or_as_separate_chunks() {
     let whole = SavedLab::read(BUNDLE).unwrap();
-    assert_eq!(whole.world().cluster.nodes()[1].hsm().keys().len(), 65);
+    assert_eq!(
+        whole.world().cluster.current().nodes()[1]
+            .hsm()
+            .keys()
+            .len(),
+        65
+    );
     assert_eq!(whole.world().account().unwrap().backups.len(), 2);
 
     let mut head = saved::parse(BUNDLE).unwrap();
@@ -264,7 +270,10 @@ fn tool_keeps_working_when_its_file_changes_format() {
         read_state_file(&native).lines().count() > 1,
         "the file should now be a journal"
     );
-    world.cluster.set_fault("10.0.1.10", Fault::Slow);
+    world
+        .cluster
+        .current_mut()
+        .set_fault("10.0.1.10", Fault::Slow);
 
     let mut command = native.dojo(&["aws", "configure"]);
     command.env("HSM_DOJO_STATE", "world");

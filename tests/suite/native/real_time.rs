@@ -93,6 +93,7 @@ fn cmu_releases_the_lock_while_waiting_and_can_be_interrupted() {
     let faults = native
         .world()
         .cluster
+        .current()
         .faults("10.0.1.12")
         .unwrap()
         .list()

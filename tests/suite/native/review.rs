@@ -82,7 +82,7 @@ fn commands_can_be_told_which_cluster_to_use() {
         create,
     );
     let clusters = native.world().cluster;
-    let (new, active) = (clusters.id(), clusters.all().nth(1).unwrap().id());
+    let (new, active) = (clusters.current().id(), clusters.all().nth(1).unwrap().id());
 
     for (id, status) in [(active, 0), (new, 1), ("cluster-aaaaaaaaaaa", 2), ("", 2)] {
         assert_status(
@@ -125,7 +125,7 @@ fn commands_can_be_told_which_cluster_to_use() {
             .unwrap()
             .is_reachable("10.0.1.10")
     );
-    assert_eq!(after.id(), new);
+    assert_eq!(after.current().id(), new);
 }
 
 #[test]

@@ -103,7 +103,7 @@ fn every_command_shares_one_state_file() {
         assert_eq!(result.status, Some(0), "{args:?}");
     }
     assert!(
-        native.world().cluster.clients().is_empty(),
+        native.world().cluster.current().clients().is_empty(),
         "every client should have disconnected"
     );
 
@@ -158,11 +158,11 @@ fn concurrent_processes_see_each_others_changes() {
         "success",
     );
 
-    assert_eq!(native.world().cluster.clients().len(), 2);
+    assert_eq!(native.world().cluster.current().clients().len(), 2);
     first.quit();
     assert_contains(&second.send("listUsers", CMU_PROMPT), "CO ");
     second.quit();
-    assert!(native.world().cluster.clients().is_empty());
+    assert!(native.world().cluster.current().clients().is_empty());
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn next_process_closes_sessions_left_by_a_killed_process() {
 
     assert_status(&run(native.cmu_with_state_file(), "quit\n"), 0);
     assert!(native.audit_opcodes().contains(&Opcode::AppFinalize));
-    assert!(native.world().cluster.clients().is_empty());
+    assert!(native.world().cluster.current().clients().is_empty());
 }
 
 #[test]
@@ -216,7 +216,7 @@ fn zombie_process_counts_as_exited() {
     assert_not_contains(&run_dojo(&native, &["users", "world"]).stdout, "logged in");
 
     assert_status(&run(native.cmu_with_state_file(), "quit\n"), 0);
-    assert!(native.world().cluster.clients().is_empty());
+    assert!(native.world().cluster.current().clients().is_empty());
     killed.child.wait().unwrap();
 }
 

@@ -56,7 +56,7 @@ fn reports_failure_to_write_stdout() {
         ["lab", "lab.lock", "world", "world.lock"]
     );
     assert!(
-        native.world().cluster.clients().is_empty(),
+        native.world().cluster.current().clients().is_empty(),
         "CMU should have closed its sessions"
     );
 }

@@ -84,7 +84,7 @@ fn strict_mode_exits_at_the_first_unsimulated_feature() {
         );
     }
     assert!(
-        native.world().cluster.clients().is_empty(),
+        native.world().cluster.current().clients().is_empty(),
         "every client should have disconnected"
     );
 

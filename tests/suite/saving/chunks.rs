@@ -78,7 +78,10 @@ fn log_in_and_out(terminal: &mut Terminal, commands: usize) {
 }
 
 fn audit_record_count(lab: &Lab) -> usize {
-    lab.world().cluster.nodes()[0].hsm().audit_log().len()
+    lab.world().cluster.current().nodes()[0]
+        .hsm()
+        .audit_log()
+        .len()
 }
 
 #[test]
@@ -196,7 +199,7 @@ fn lab_and_undo_history_share_chunks_and_read_each_once() {
     assert_eq!(reads.get(), store.chunks.len());
 
     let sealed_chunks = |lab: &Lab| {
-        lab.world().cluster.nodes()[0]
+        lab.world().cluster.current().nodes()[0]
             .hsm()
             .audit_log()
             .sealed()

@@ -183,7 +183,7 @@ fn save_during_delete_user(fault: Fault, setup_lines: &[&str]) -> String {
     terminal.play(setup_lines);
 
     let mut world = terminal.lab.world().clone();
-    world.cluster.set_fault("10.0.2.9", fault);
+    world.cluster.current_mut().set_fault("10.0.2.9", fault);
     terminal.lab.set_world(world);
 
     let now = terminal.lab.world().clock;

@@ -651,7 +651,7 @@ fn interrupt_stops_the_running_program_in_every_saved_lab() {
             );
             assert_eq!(waiting.is_none(), session.is_standalone(), "{name}");
             assert!(
-                !lab.world().cluster.clients().contains(&client),
+                !lab.world().cluster.current().clients().contains(&client),
                 "{name}: the HSM sessions should be closed"
             );
         }

@@ -184,5 +184,5 @@ fn output_and_audit_log_are_not_masked() {
 
     let mut terminal = terminal_at("before the login");
     terminal.play(&["loginHSM CO nobody99 hunter22"]);
-    assert!(saved::write(&*terminal.lab.world().cluster).contains("nobody99"));
+    assert!(saved::write(terminal.lab.world().cluster.current()).contains("nobody99"));
 }

@@ -33,7 +33,7 @@ fn concurrent_clients_and_tools_lose_no_change() {
     const ROUNDS: usize = 4;
 
     let (native, server) = serve("active-cluster", &[]);
-    let cluster = native.world().cluster.id().to_owned();
+    let cluster = native.world().cluster.current().id().to_owned();
     let start = Barrier::new(CLIENTS + PROCESSES);
     let client = &|key| {
         start.wait();
@@ -69,7 +69,7 @@ fn killing_the_server_keeps_every_acknowledged_change() {
     const CLIENTS: usize = 4;
 
     let (native, mut server) = serve("active-cluster", &[]);
-    let cluster = native.world().cluster.id().to_owned();
+    let cluster = native.world().cluster.current().id().to_owned();
     for responses_before_kill in 0..10 {
         for key in 0..CLIENTS {
             call(&server.url, "TagResource", &tag(&cluster, key, 0));

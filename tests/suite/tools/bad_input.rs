@@ -208,7 +208,13 @@ fn users_by_hsm(cluster: &Cluster) -> Vec<Vec<Rc<User>>> {
 
 /// Asserts that every HSM has a gapless audit log and strictly increasing user IDs.
 fn assert_invariants(world: &World, context: &str) {
-    for hsm in world.cluster.nodes().iter().map(|node| node.hsm()) {
+    for hsm in world
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .map(|node| node.hsm())
+    {
         let log = hsm.audit_log();
         assert!(
             log.iter()
@@ -303,7 +309,7 @@ fn invalid_arguments_are_rejected_and_change_nothing() {
                     let (mut world, mut cmu) = cmu_on_three_hsms();
                     cmu.enter(&mut world, mode);
                     cmu.take_printed();
-                    let before = users_by_hsm(&world.cluster);
+                    let before = users_by_hsm(world.cluster.current());
 
                     let line = command_line(command, Some((index, &word)));
                     cmu.enter(&mut world, &line);
@@ -319,7 +325,7 @@ fn invalid_arguments_are_rejected_and_change_nothing() {
                             cmu.printed
                         );
                         if command.name != "loginHSM" {
-                            assert_eq!(users_by_hsm(&world.cluster), before, "{context}");
+                            assert_eq!(users_by_hsm(world.cluster.current()), before, "{context}");
                         }
                     }
                     assert!(
@@ -423,8 +429,8 @@ fn prompts_accept_only_valid_answers() {
                 assert_eq!(cmu.printed, format!("{message}{prompt}"), "{answer:?}");
             }
             assert_eq!(
-                users_by_hsm(&world.cluster),
-                users_by_hsm(&before),
+                users_by_hsm(world.cluster.current()),
+                users_by_hsm(before.current()),
                 "bob already has that password, and there's no user named nobody"
             );
             assert_invariants(&world, answer);
@@ -488,6 +494,7 @@ fn run_with_fault(
         {
             world
                 .cluster
+                .current_mut()
                 .set_fault(ADDRESSES[scheduled.hsm], scheduled.fault.clone());
         }
         let line = match cmu.session().input_kind() {
@@ -502,7 +509,7 @@ fn run_with_fault(
     }
     finish_command(&mut cmu, &mut world, on_failure);
     assert_invariants(&world, command.name);
-    users_by_hsm(&world.cluster)
+    users_by_hsm(world.cluster.current())
 }
 
 #[test]
@@ -513,7 +520,7 @@ fn fault_at_any_step_has_the_documented_result() {
         let can_roll_back = command.name == "deleteUser";
 
         for mode in MODES {
-            let before = users_by_hsm(&cmu_on_three_hsms().0.cluster);
+            let before = users_by_hsm(cmu_on_three_hsms().0.cluster.current());
             let after = run_with_fault(command, mode, None, "I");
             // Returns each HSM's expected users. `performed` says whether the HSM at a given index
             // carried out the command.
@@ -578,7 +585,7 @@ fn sync_user_is_all_or_nothing_under_faults() {
         .iter()
         .find(|command| command.name == "syncUser")
         .unwrap();
-    let before = users_by_hsm(&cmu_on_three_hsms().0.cluster);
+    let before = users_by_hsm(cmu_on_three_hsms().0.cluster.current());
     let after = run_with_fault(command, "server 0", None, "I");
     assert_ne!(before, after);
 

@@ -255,7 +255,7 @@ fn startup_reports_configuration_errors() {
         terminal.play(&[START]);
         let expected = format!("{START}\n{error}\n{}", terminal.prompt());
         assert_eq!(terminal.screen, expected, "{lines:?}");
-        assert!(terminal.lab.world().cluster.clients().is_empty());
+        assert!(terminal.lab.world().cluster.current().clients().is_empty());
     }
     assert_eq!(config, "/opt/cloudhsm/etc/cloudhsm-cli.cfg");
 }

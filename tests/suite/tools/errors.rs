@@ -656,7 +656,7 @@ fn every_rejection_is_printed_reported_and_audited() {
         let mut world = (row.world)();
         let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
         enter_lines(&mut cmu, &mut world, row.setup);
-        let recorded = world.cluster.nodes()[0].hsm().audit_log().len();
+        let recorded = world.cluster.current().nodes()[0].hsm().audit_log().len();
         cmu.take_printed();
         cmu.events.clear();
 
@@ -675,7 +675,7 @@ fn every_rejection_is_printed_reported_and_audited() {
             "{input:?}: {command}"
         );
 
-        let log: Vec<_> = world.cluster.nodes()[0]
+        let log: Vec<_> = world.cluster.current().nodes()[0]
             .hsm()
             .audit_log()
             .since(recorded)
@@ -756,7 +756,7 @@ fn every_documented_error_can_be_injected_as_a_fault() {
         let mut world = two_hsms();
         let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
         cmu.enter(&mut world, LOGIN);
-        world.cluster.set_fault(
+        world.cluster.current_mut().set_fault(
             "10.0.2.9",
             Fault::parse(&format!("fails createUser 1 {id}")).unwrap(),
         );
@@ -765,7 +765,11 @@ fn every_documented_error_can_be_injected_as_a_fault() {
         cmu.enter(&mut world, "createUser CU dave password1");
         cmu.enter(&mut world, "y");
         let printed = cmu.take_printed();
-        let last = world.cluster.nodes()[0].hsm().audit_log().last().unwrap();
+        let last = world.cluster.current().nodes()[0]
+            .hsm()
+            .audit_log()
+            .last()
+            .unwrap();
         let error = HsmError::from_name(id).unwrap();
         assert_eq!(Some(last.response.code), error.code(), "{id}");
 
@@ -836,7 +840,7 @@ fn each_command_has_its_own_failure_message_and_prompt() {
             let mut world = two_hsms();
             let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
             cmu.enter(&mut world, LOGIN);
-            world.cluster.set_fault(
+            world.cluster.current_mut().set_fault(
                 "10.0.3.11",
                 Fault::parse(&format!("fails {name} 1 {id}")).unwrap(),
             );
@@ -855,7 +859,7 @@ fn each_command_has_its_own_failure_message_and_prompt() {
 fn successful_commands_are_audited() {
     let mut world = two_hsms();
     let mut cmu = StandaloneTool::start_cmu(Client(1), &mut world);
-    let start = world.cluster.nodes()[0]
+    let start = world.cluster.current().nodes()[0]
         .hsm()
         .audit_log()
         .last()
@@ -863,7 +867,7 @@ fn successful_commands_are_audited() {
         .unwrap();
     assert_eq!(start, ["CN_ENCRYPT_SESSION_V2", SUCCESS, "", ""]);
 
-    let recorded = world.cluster.nodes()[0].hsm().audit_log().len();
+    let recorded = world.cluster.current().nodes()[0].hsm().audit_log().len();
     for line in [
         LOGIN,
         "createUser CU dave password1",
@@ -889,7 +893,7 @@ fn successful_commands_are_audited() {
         cmu.enter(&mut world, line);
     }
 
-    let log: Vec<_> = world.cluster.nodes()[0]
+    let log: Vec<_> = world.cluster.current().nodes()[0]
         .hsm()
         .audit_log()
         .since(recorded)

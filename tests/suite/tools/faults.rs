@@ -181,17 +181,17 @@ fn fault_is_reported_and_can_be_undone_and_redone() {
 
     terminal.apply(Input::Undo);
     assert_eq!(
-        terminal.lab.world().cluster.faults(SECOND),
+        terminal.lab.world().cluster.current().faults(SECOND),
         Some(&Faults::from(vec![Fault::Slow]))
     );
     terminal.apply(Input::Undo);
     assert_eq!(
-        terminal.lab.world().cluster.faults(SECOND),
+        terminal.lab.world().cluster.current().faults(SECOND),
         Some(&Faults::default())
     );
     terminal.apply(Input::Redo);
     assert_eq!(
-        terminal.lab.world().cluster.faults(SECOND),
+        terminal.lab.world().cluster.current().faults(SECOND),
         Some(&Faults::from(vec![Fault::Slow]))
     );
     assert_eq!(terminal.prompt(), "aws-cloudhsm>", "CMU is still running");
@@ -343,7 +343,7 @@ fn login_elsewhere_resets_failures_and_logout_tolerates_a_missing_user() {
         log_in(UserType::Cu, "example_user"),
     );
     let mut world = terminal.lab.world().clone();
-    let hsm = world.cluster.hsm_at("10.0.2.9").unwrap();
+    let hsm = world.cluster.current().hsm_at("10.0.2.9").unwrap();
     let user = hsm.user(UserType::Cu, "example_user");
     assert_eq!(user.map(User::login_failures), Some(0));
 
@@ -355,9 +355,12 @@ fn login_elsewhere_resets_failures_and_logout_tolerates_a_missing_user() {
         hsm.open_session(Client::ELSEWHERE);
         hsm.log_out_elsewhere(at)
     };
-    assert_eq!(world.cluster.update_hsm("10.0.2.9", log_out), Some(false));
+    assert_eq!(
+        world.cluster.current_mut().update_hsm("10.0.2.9", log_out),
+        Some(false)
+    );
 
-    let hsm = world.cluster.hsm_at("10.0.2.9").unwrap();
+    let hsm = world.cluster.current().hsm_at("10.0.2.9").unwrap();
     assert!(hsm.clients().all(|client| client != Client::ELSEWHERE));
     assert!(
         hsm.audit_log()

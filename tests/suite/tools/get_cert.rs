@@ -94,7 +94,12 @@ fn waits_for_a_slow_server() {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["server 0"]);
     let mut world = terminal.lab.world().clone();
-    assert!(world.cluster.set_fault("10.0.2.9", Fault::Slow));
+    assert!(
+        world
+            .cluster
+            .current_mut()
+            .set_fault("10.0.2.9", Fault::Slow)
+    );
     terminal.lab.set_world(world);
 
     let effects = terminal.lab.apply(
@@ -176,7 +181,7 @@ fn native_cmu_saves_certificates_to_real_files() {
         let saved = fs::read_to_string(native.path(&format!("{kind}.crt"))).unwrap();
         assert_eq!(
             saved,
-            expected_certificate(world.cluster.nodes()[0].hsm(), kind)
+            expected_certificate(world.cluster.current().nodes()[0].hsm(), kind)
         );
     }
 }

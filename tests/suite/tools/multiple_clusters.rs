@@ -98,7 +98,7 @@ fn named_cluster_is_selected_even_if_the_connection_fails() {
 
     let (_, status) = shell.run_with_status(&format!("{CLI} user list --cluster-id {first}"));
     assert_ne!(status, 0);
-    assert_eq!(shell.0.lab.world().cluster.id(), first);
+    assert_eq!(shell.0.lab.world().cluster.current().id(), first);
 }
 
 #[test]

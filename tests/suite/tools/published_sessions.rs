@@ -123,7 +123,10 @@ fn register_other_officers(session: &mut Session) {
             for address in ["10.0.2.14", "10.0.1.4"] {
                 let register =
                     |hsm: &mut Hsm| hsm.register_quorum_key(UserType::Co, &name, key.clone());
-                assert_eq!(world.cluster.update_hsm(address, register), Some(true));
+                assert_eq!(
+                    world.cluster.current_mut().update_hsm(address, register),
+                    Some(true)
+                );
             }
         });
     }
@@ -201,7 +204,7 @@ fn quorum_session_matches_the_published_output() {
 
 /// Returns the issue time of the newest token on the first HSM, accurate to within a second.
 fn token_issue_time(world: &World) -> LabTime {
-    let token = world.cluster.nodes()[0]
+    let token = world.cluster.current().nodes()[0]
         .hsm()
         .tokens()
         .last()

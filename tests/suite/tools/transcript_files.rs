@@ -208,7 +208,7 @@ impl Player {
         let (address, fault) = value.split_once(' ').unwrap();
         let fault = Fault::parse(fault).expect(value);
         assert!(
-            self.with_world(|world| world.cluster.set_fault(address, fault)),
+            self.with_world(|world| world.cluster.current_mut().set_fault(address, fault)),
             "{address}"
         );
     }
@@ -247,6 +247,7 @@ impl Player {
         let mut sessions = std::mem::take(&mut self.other_sessions);
         self.with_world(|World { cluster, .. }| {
             let addresses: Vec<_> = cluster
+                .current()
                 .nodes()
                 .iter()
                 .map(|node| node.eni_ip.clone())
@@ -255,14 +256,16 @@ impl Player {
                 ["nobody"] => {
                     for (ip, handle) in sessions.drain(..) {
                         cluster
+                            .current_mut()
                             .perform(&ip, at, handle, &Operation::Close(CloseReason::Quit))
                             .unwrap();
                     }
                 }
                 [user_type, name, password] => {
                     for ip in addresses {
-                        let handle = cluster.open_session(&ip, ELSEWHERE).unwrap();
+                        let handle = cluster.current_mut().open_session(&ip, ELSEWHERE).unwrap();
                         cluster
+                            .current_mut()
                             .perform(&ip, at, handle, &Operation::Encrypt)
                             .unwrap();
                         let login = Operation::Login {
@@ -271,7 +274,10 @@ impl Player {
                             password: &Secret::new(&salt, password),
                             second_factor: None,
                         };
-                        cluster.perform(&ip, at, handle, &login).unwrap();
+                        cluster
+                            .current_mut()
+                            .perform(&ip, at, handle, &login)
+                            .unwrap();
                         sessions.push((ip, handle));
                     }
                 }

@@ -593,7 +593,7 @@ fn start_with_config(config: &str) -> (String, Option<i32>) {
     }
     if status.is_some() {
         assert!(
-            lab.world().cluster.clients().is_empty(),
+            lab.world().cluster.current().clients().is_empty(),
             "CMU should close its sessions when it exits"
         );
     }
@@ -648,7 +648,7 @@ fn ctrl_c_exits_cmu_at_every_prompt() {
             terminal.screen
         );
         assert_eq!(terminal.cluster_state(), "INITIALIZED");
-        assert!(terminal.lab.world().cluster.clients().is_empty());
+        assert!(terminal.lab.world().cluster.current().clients().is_empty());
     }
 }
 

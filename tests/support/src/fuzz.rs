@@ -224,7 +224,14 @@ pub fn files(data: &[u8]) {
     }
 
     check_invariants(&lab);
-    for hsm in lab.world().cluster.nodes().iter().map(|node| node.hsm()) {
+    for hsm in lab
+        .world()
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .map(|node| node.hsm())
+    {
         assert_eq!(hsm.users().len(), 7);
         for user in hsm.users() {
             assert!(!user.has_quorum_key());
@@ -365,7 +372,7 @@ fn parse_input(line: &str, world: &World) -> Input {
         Some('\u{f}') => {
             let args = characters.as_str().as_bytes();
             let arg = |index: usize| args.get(index).map_or(0, |byte| usize::from(byte % 16));
-            let nodes = world.cluster.nodes();
+            let nodes = world.cluster.current().nodes();
             let address = nodes
                 .get(arg(0) % nodes.len().max(1))
                 .map_or_else(String::new, |node| node.eni_ip.clone());
@@ -473,7 +480,14 @@ fn check_invariants(lab: &Lab) {
         );
     }
 
-    for hsm in lab.world().cluster.nodes().iter().map(|node| node.hsm()) {
+    for hsm in lab
+        .world()
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .map(|node| node.hsm())
+    {
         let log = hsm.audit_log();
         assert!(
             log.iter()

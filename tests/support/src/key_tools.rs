@@ -110,7 +110,7 @@ impl Shell {
 
     /// Returns a copy of each HSM's keys.
     pub fn keys(&self) -> Vec<Vec<Key>> {
-        let nodes = self.0.lab.world().cluster.nodes();
+        let nodes = self.0.lab.world().cluster.current().nodes();
         nodes
             .iter()
             .map(|node| {
@@ -203,7 +203,7 @@ impl Shell {
     /// Restores a backup into a second cluster with two HSMs and configures CloudHSM CLI for both
     /// clusters. Returns the IDs of the original and the clone.
     pub fn clone_cluster(&mut self) -> [String; 2] {
-        let original = self.0.lab.world().cluster.id().to_owned();
+        let original = self.0.lab.world().cluster.current().id().to_owned();
         let backups = "aws cloudhsmv2 describe-backups --output text --query 'Backups[0].BackupId'";
         let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
                       --output text --query Cluster.ClusterId";

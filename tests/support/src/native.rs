@@ -161,7 +161,7 @@ impl NativeEnv {
 
     /// Loads the `world` state file and returns the opcodes in the first HSM's audit log.
     pub fn audit_opcodes(&self) -> Vec<Opcode> {
-        self.world().cluster.nodes()[0]
+        self.world().cluster.current().nodes()[0]
             .hsm()
             .audit_log()
             .iter()

@@ -254,7 +254,7 @@ impl Terminal {
     }
 
     pub fn cluster(&self) -> &Cluster {
-        &self.lab.world().cluster
+        self.lab.world().cluster.current()
     }
 
     pub fn save_and_reload(&mut self) {
@@ -263,7 +263,7 @@ impl Terminal {
 
     /// Returns the current cluster's state as the AWS API spells it, such as `ACTIVE`.
     pub fn cluster_state(&self) -> &'static str {
-        self.lab.world().cluster.state().word()
+        self.lab.world().cluster.current().state().word()
     }
 }
 

@@ -92,7 +92,7 @@ impl WorldBuilder {
     /// The first user becomes the HSM's initial officer. The appliance user, if present, must be
     /// second.
     pub fn users(mut self, address: &str, users: &[TestUser]) -> Self {
-        let cluster = &self.world.cluster;
+        let cluster = self.world.cluster.current();
         assert!(
             cluster.hsm_at(address).is_some(),
             "there is no HSM at {address}"
@@ -106,7 +106,7 @@ impl WorldBuilder {
                 node.clone()
             }
         });
-        *self.world.cluster = Cluster::new(cluster.id(), nodes.collect());
+        *self.world.cluster.current_mut() = Cluster::new(cluster.id(), nodes.collect());
         self
     }
 

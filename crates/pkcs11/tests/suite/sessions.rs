@@ -17,13 +17,14 @@ fn initialization_fails_if_no_configured_hsm_responds() {
     library
         .0
         .clusters
+        .current_mut()
         .set_fault(ADDRESSES[0], Fault::Unreachable);
     assert_fails(
         initialize(&mut library, &[]),
         Code::GENERAL_ERROR,
         "configure-pkcs11 -a",
     );
-    assert!(library.0.clusters.clients().is_empty());
+    assert!(library.0.clusters.current().clients().is_empty());
 }
 
 #[test]

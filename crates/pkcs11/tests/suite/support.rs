@@ -61,7 +61,7 @@ impl Host for MemoryHost {
         let is_unsaved = access == Access::Read && self.token.is_steady(&self.clusters);
         let before = self.clusters.clone();
         let mut synchronized = before.clone();
-        synchronized.synchronize_keys(self.clock);
+        synchronized.current_mut().synchronize_keys(self.clock);
         let context = Context {
             network: Network::new(&mut self.clusters, &mut self.clock, Client(1)),
             salt: &self.salt,
@@ -173,7 +173,7 @@ impl App {
     }
 
     pub fn cluster(&mut self) -> &mut Cluster {
-        &mut self.library.0.clusters
+        self.library.0.clusters.current_mut()
     }
 
     pub fn set_fault(&mut self, hsm: usize, spec: &str) {

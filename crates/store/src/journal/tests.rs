@@ -68,7 +68,7 @@ fn add_records(world: &mut World, ip: &str, records: usize) {
     for _ in 0..records / 2 {
         world.clock = world.clock.plus_micros(1);
         let at = world.clock;
-        world.cluster.update_hsm(ip, |hsm| {
+        world.cluster.current_mut().update_hsm(ip, |hsm| {
             hsm.log_in_elsewhere(at, UserType::Co, "admin").unwrap();
             hsm.log_out_elsewhere(at);
         });
@@ -78,6 +78,7 @@ fn add_records(world: &mut World, ip: &str, records: usize) {
 fn log_lengths(world: &World) -> Vec<usize> {
     world
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.hsm().audit_log().len())
@@ -224,7 +225,7 @@ fn alternating_processes_lose_no_records() {
     assert_eq!(read(&processes[0]), expected);
 
     let recent = read(&directory.file().recent_records_only());
-    let log = recent.cluster.hsm_at(IPS[0]).unwrap().audit_log();
+    let log = recent.cluster.current().hsm_at(IPS[0]).unwrap().audit_log();
     assert!(log.get(0).is_none(), "old records shouldn't be in memory");
     assert!(log.len() > 600);
 }
@@ -266,9 +267,9 @@ fn replacement_hsm_gets_its_own_log() {
     save(&file, &world);
 
     let mut world = read(&file);
-    world.cluster.remove(IPS[0]);
+    world.cluster.current_mut().remove(IPS[0]);
     world.add_hsm().unwrap();
-    let added_ip = world.cluster.nodes()[2].eni_ip.clone();
+    let added_ip = world.cluster.current().nodes()[2].eni_ip.clone();
     save(&file, &world);
 
     for _ in 0..3 {
@@ -337,13 +338,24 @@ fn compaction_keeps_newest_records_of_very_long_log() {
     assert!(chunk_count() <= LOG_CHUNKS_KEPT + 1, "{}", chunk_count());
 
     let reopened = directory.read();
-    let log = reopened.cluster.hsm_at(IPS[0]).unwrap().audit_log();
+    let log = reopened
+        .cluster
+        .current()
+        .hsm_at(IPS[0])
+        .unwrap()
+        .audit_log();
     assert_eq!(log_lengths(&reopened), log_lengths(&world));
     assert!(log.iter().count() >= records_kept);
     assert!(log.iter().count() < records_kept + 128);
     assert_eq!(
         log.last(),
-        world.cluster.hsm_at(IPS[0]).unwrap().audit_log().last()
+        world
+            .cluster
+            .current()
+            .hsm_at(IPS[0])
+            .unwrap()
+            .audit_log()
+            .last()
     );
 
     let (rows, _) = dojo_lab::view::audit(
@@ -372,6 +384,7 @@ fn changing_one_of_many_users_appends_one_page() {
 
     let addresses: Vec<_> = world
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.eni_ip.clone())
@@ -387,7 +400,7 @@ fn changing_one_of_many_users_appends_one_page() {
         let before = page_count();
         let password = Secret::new(&world.salt, &format!("password{round}"));
         for ip in targets {
-            world.cluster.update_hsm(ip, |hsm| {
+            world.cluster.current_mut().update_hsm(ip, |hsm| {
                 hsm.set_user_password(UserType::Cu, "user_700", password.clone())
             });
         }
@@ -435,7 +448,7 @@ fn rejects_corrupted_journal() {
     let mut world = new_world();
     add_records(&mut world, IPS[0], 200);
     let password = Secret::new(&world.salt, "password1");
-    world.cluster.update_hsm(IPS[1], |hsm| {
+    world.cluster.current_mut().update_hsm(IPS[1], |hsm| {
         *hsm = hsm.clone().with_crypto_users(100, &password);
     });
     save(&directory.file(), &world);

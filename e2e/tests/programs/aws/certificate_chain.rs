@@ -89,7 +89,7 @@ impl OpensslDirectory {
 /// Returns the HSMs of the largest preset. Each one runs on a different hardware card.
 fn hsms() -> Vec<Hsm> {
     let world = Preset::Big.world(Flavour::Linux, 1);
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     nodes.iter().map(|node| node.hsm().clone()).collect()
 }
 

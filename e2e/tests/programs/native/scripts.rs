@@ -110,6 +110,7 @@ impl SharedWorld {
         self.native
             .world()
             .cluster
+            .current()
             .nodes()
             .iter()
             .map(|node| inspect(node.hsm()))

@@ -76,7 +76,10 @@ fn moto_can_handle_every_other_service() {
     let moto = moto::start(&native.path(""));
     let mut command = python("e2e/tests/programs/serve/with_moto.py", &[], &native, &moto);
     command.env("AWS_ENDPOINT_URL_CLOUDHSM_V2", &dojo.url);
-    assert_eq!(succeed(command).trim(), native.world().cluster.id());
+    assert_eq!(
+        succeed(command).trim(),
+        native.world().cluster.current().id()
+    );
     native.bash_ok("hsm-dojo check world all-simulated");
 }
 

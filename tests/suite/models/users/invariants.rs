@@ -7,7 +7,7 @@ use hsm_dojo::{cloud::ClusterState, host::World, hsm::UserType};
 /// and 10 from `docs/reference/hsm-model.md` §13.
 pub fn assert_invariants(world: &World) {
     let mut has_preco = false;
-    for node in world.cluster.nodes() {
+    for node in world.cluster.current().nodes() {
         let hsm = node.hsm();
         let log = hsm.audit_log();
         let sequence_numbers = log.iter().map(|event| event.sequence);
@@ -28,7 +28,7 @@ pub fn assert_invariants(world: &World) {
 
     assert_eq!(
         has_preco,
-        world.cluster.state() == ClusterState::Initialized,
+        world.cluster.current().state() == ClusterState::Initialized,
         "invariant 4: a cluster has a PRECO exactly when it's INITIALIZED"
     );
 }

@@ -216,7 +216,10 @@ impl Harness {
         match step.clone() {
             Step::Fault(index, fault) => {
                 let index = index % model.hsms.len();
-                world.cluster.set_fault(ADDRESSES[index], fault.to_fault());
+                world
+                    .cluster
+                    .current_mut()
+                    .set_fault(ADDRESSES[index], fault.to_fault());
                 model.hsms[index].faults.set(fault);
             }
             Step::Cli(_) | Step::ExitCli { .. } if !model.is_cli_running => {
@@ -284,7 +287,7 @@ impl Harness {
             prop_assert_eq!(cmu.prompt(world), model.cmu_prompt(client), "{:?}", step);
         }
 
-        for (node, expected) in world.cluster.nodes().iter().zip(&model.hsms) {
+        for (node, expected) in world.cluster.current().nodes().iter().zip(&model.hsms) {
             assert_hsm_matches(node.hsm(), expected, &self.secrets);
             prop_assert_eq!(node.faults().list(), expected.faults.to_faults());
         }
@@ -417,7 +420,7 @@ proptest! {
             run_to_completion(&mut cmu, &mut world, &[format!("server {server}")]);
             run_to_completion(&mut cmu, &mut world, &command.lines());
             if let Some(fault) = fault {
-                world.cluster.set_fault(ADDRESSES[server % 3], fault.to_fault());
+                world.cluster.current_mut().set_fault(ADDRESSES[server % 3], fault.to_fault());
             }
         }
         cmu.enter(&mut world, "exit");

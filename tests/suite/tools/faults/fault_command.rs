@@ -63,7 +63,7 @@ fn faults_in_a_state_file_affect_later_runs() {
             .stderr
             .contains("was removed from the cluster")
     );
-    assert_eq!(native.world().cluster.nodes().len(), 3);
+    assert_eq!(native.world().cluster.current().nodes().len(), 3);
 }
 
 #[test]
@@ -96,7 +96,13 @@ fn success_is_reported_only_after_the_file_is_written() {
 
     // If the test runs as root, the write succeeds despite the read-only directory. Accept either
     // outcome, as long as the exit status and message match what was saved.
-    let is_slow = native.world().cluster.faults(SECOND).unwrap().is_slow();
+    let is_slow = native
+        .world()
+        .cluster
+        .current()
+        .faults(SECOND)
+        .unwrap()
+        .is_slow();
     assert_eq!(result.status == Some(0), is_slow, "{}", result.stderr);
     assert_eq!(
         result.stderr.contains("is slow"),
@@ -150,6 +156,7 @@ fn faults_can_target_specific_commands_and_users() {
     let responses: Vec<u16> = native
         .world()
         .cluster
+        .current()
         .hsm_at(SECOND)
         .unwrap()
         .audit_log()

@@ -236,7 +236,7 @@ fn attempt_that_causes_lockout_still_reports_the_missing_factor() {
     let mut world = cli_with_mfa().lab.world().clone();
     let mut tool = StandaloneTool::start_cli(Client(7), &mut world);
     let is_locked = |world: &World| {
-        let hsm = world.cluster.nodes()[0].hsm();
+        let hsm = world.cluster.current().nodes()[0].hsm();
         hsm.users().iter().any(|user| hsm.is_locked(user))
     };
     for _ in 0..20 {

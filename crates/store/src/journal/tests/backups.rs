@@ -39,20 +39,21 @@ fn world_with_keys(count: u32) -> World {
 fn add_keys(world: &mut World, count: u32) {
     let Some(template) = world
         .cluster
+        .current()
         .nodes()
         .first()
         .and_then(|node| node.hsm().keys().first().cloned())
     else {
         return;
     };
-    let first = world.cluster.next_key_handle();
+    let first = world.cluster.current().next_key_handle();
     for handle in first..first + count {
         let key = Rc::new(Key {
             handle,
             label: format!("key-{handle}"),
             ..Key::clone(&template)
         });
-        for hsm in world.cluster.hsms_mut() {
+        for hsm in world.cluster.current_mut().hsms_mut() {
             hsm.put_key(&key);
         }
     }
@@ -136,6 +137,7 @@ fn backup_count(world: &World) -> usize {
 fn has_parsed_keys(world: &World) -> bool {
     world
         .cluster
+        .current()
         .nodes()
         .iter()
         .any(|node| node.hsm().key_list().contents().parsed().is_some())
@@ -249,7 +251,7 @@ fn compaction_keeps_keys_that_exist_only_in_backup() {
     let directory = Directory::new();
     let mut expected = world_with_keys(100);
     back_up_twice(&mut expected);
-    for hsm in expected.cluster.hsms_mut() {
+    for hsm in expected.cluster.current_mut().hsms_mut() {
         hsm.remove_keys(|key| key.handle > 20);
     }
     save(&directory.file(), &expected);
@@ -308,20 +310,20 @@ impl Step {
         match self {
             Self::AddKeys(count) => add_keys(world, *count),
             Self::DeleteKeys(divisor) => {
-                for hsm in world.cluster.hsms_mut() {
+                for hsm in world.cluster.current_mut().hsms_mut() {
                     hsm.remove_keys(|key| key.handle > 6 && key.handle % divisor == 0);
                 }
             }
             Self::AddUsers(count) => {
                 let password = password(1);
-                for hsm in world.cluster.hsms_mut() {
+                for hsm in world.cluster.current_mut().hsms_mut() {
                     *hsm = hsm.clone().with_crypto_users(*count, &password);
                 }
             }
             Self::ChangePassword(number) => {
                 let password = password(*number);
                 // Changing just one HSM makes its pages differ from the others'.
-                if let Some(hsm) = world.cluster.hsms_mut().next() {
+                if let Some(hsm) = world.cluster.current_mut().hsms_mut().next() {
                     hsm.set_user_password(UserType::Cu, "bob", password);
                 }
             }
