@@ -124,6 +124,9 @@ impl Cluster {
     }
 }
 
+// Released programs write `world.cluster.current().state()`. A trait implementation can't be deprecated, so
+// these two are hidden from Clippy, which makes `make lint` reject any use of them in our own code.
+#[cfg(not(clippy))]
 impl std::ops::Deref for crate::service::Clusters {
     type Target = Cluster;
 
@@ -132,6 +135,7 @@ impl std::ops::Deref for crate::service::Clusters {
     }
 }
 
+#[cfg(not(clippy))]
 impl std::ops::DerefMut for crate::service::Clusters {
     fn deref_mut(&mut self) -> &mut Cluster {
         self.current_mut()

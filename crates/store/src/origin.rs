@@ -97,7 +97,7 @@ impl Origin {
             world.set_start_time(time);
         }
         if let Some(id) = &self.cluster_id {
-            world.cluster.set_id(id);
+            world.cluster.current_mut().set_id(id);
         }
         if let Some(pem) = &self.trust_anchor {
             world.set_trust_anchor(pem);
@@ -120,7 +120,7 @@ impl Origin {
     /// empty account. Duplicates and addresses beyond the cluster's HSM limit are ignored.
     pub fn adopt_addresses(&mut self, configured: &[String]) {
         let world = self.preset.world(self.flavour, self.seed);
-        let has_hsm = |host: &String| world.cluster.hsm_at(host).is_some();
+        let has_hsm = |host: &String| world.cluster.current().hsm_at(host).is_some();
         if self.preset.empty_account_era().is_some() || configured.iter().all(has_hsm) {
             return;
         }
@@ -179,9 +179,9 @@ mod tests {
 
             let world = origin.world();
             let distinct = hosts.iter().collect::<BTreeSet<_>>().len();
-            assert_eq!(world.cluster.state(), state, "{hosts:?}");
-            assert_eq!(world.cluster.nodes().len(), distinct);
-            for node in world.cluster.nodes() {
+            assert_eq!(world.cluster.current().state(), state, "{hosts:?}");
+            assert_eq!(world.cluster.current().nodes().len(), distinct);
+            for node in world.cluster.current().nodes() {
                 assert_eq!(node.hsm().users()[0].user_type(), officer, "{hosts:?}");
             }
             assert!(world.is_cmu_configured(), "{hosts:?}");

@@ -26,7 +26,7 @@ const END_ID: &str = "audit-end";
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let state = handle.model().panel();
     let (rows, total) = visible_records(handle);
-    let has_multiple_hsms = handle.model().lab().world().cluster.nodes().len() > 1;
+    let has_multiple_hsms = handle.model().lab().world().cluster.current().nodes().len() > 1;
 
     let mut controls = vec![search_field(handle, "Search the audit log")];
     if has_multiple_hsms {
@@ -102,13 +102,13 @@ fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
 /// `None` if the selected index is out of range because an HSM was removed.
 fn selected_hsm(handle: &LabHandle) -> Option<usize> {
     let model = handle.model();
-    let hsm_count = model.lab().world().cluster.nodes().len();
+    let hsm_count = model.lab().world().cluster.current().nodes().len();
     model.panel().audit_hsm.filter(|index| *index < hsm_count)
 }
 
 fn hsm_select(handle: &LabHandle) -> Html {
     let selected = selected_hsm(handle);
-    let nodes = handle.model().lab().world().cluster.nodes();
+    let nodes = handle.model().lab().world().cluster.current().nodes();
     let mut options = vec![(String::new(), "All HSMs".to_owned(), selected.is_none())];
     for (index, node) in nodes.iter().enumerate() {
         let is_selected = selected == Some(index);
@@ -152,7 +152,7 @@ fn record_item(handle: &LabHandle, row: &AuditRow, show_address: bool) -> Html {
     let event = row.event;
     let columns = row.columns();
     let address = if show_address {
-        let nodes = handle.model().lab().world().cluster.nodes();
+        let nodes = handle.model().lab().world().cluster.current().nodes();
         nodes[row.hsm].eni_ip.as_str()
     } else {
         ""

@@ -97,7 +97,14 @@ fn selected_tool(
         Some((tool, program)) if program == running => tool,
         _ => running,
     };
-    let is_provisioning = !handle.model().lab().world().cluster.state().is_claimed();
+    let is_provisioning = !handle
+        .model()
+        .lab()
+        .world()
+        .cluster
+        .current()
+        .state()
+        .is_claimed();
     if tools.contains(&preferred) {
         preferred
     } else if is_provisioning && tools.contains(&aws_cli::PROGRAM) {

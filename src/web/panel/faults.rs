@@ -39,7 +39,7 @@ type SelectOption = (String, String, bool);
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     // Yew uses keys only if every sibling has one, so the HSMs get their own list. That way, a
     // removed HSM's `select` elements aren't reused for another HSM.
-    let nodes = handle.model().lab().world().cluster.nodes();
+    let nodes = handle.model().lab().world().cluster.current().nodes();
     let hsms: Html = nodes.iter().map(|node| hsm_section(handle, node)).collect();
 
     let onclick = handle.on_click_input(Input::AddHsm);

@@ -53,7 +53,7 @@ fn ClusterPanel(ClusterPanelProps { handle }: &ClusterPanelProps) -> Html {
                 <div class="cluster-header">
                     <h2>{ "Cluster" }</h2>
                     { tab_list(handle) }
-                    { state_badge(handle.model().lab().world().cluster.state()) }
+                    { state_badge(handle.model().lab().world().cluster.current().state()) }
                     <Button
                         class="expand-button"
                         name="Expand cluster panel"

@@ -70,7 +70,7 @@ fn available_tabs(handle: &LabHandle) -> Vec<PanelTab> {
         PanelTab::Keys => {
             *tab == selected
                 || lab.start().preset.is_for_key_management()
-                || lab.world().cluster.has_keys()
+                || lab.world().cluster.current().has_keys()
         }
         _ => true,
     };

@@ -30,7 +30,7 @@ const LEADING_COLUMNS: usize = 2;
 /// Renders the contents of the Users tab.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
-    let nodes = lab.world().cluster.nodes();
+    let nodes = lab.world().cluster.current().nodes();
     let query = search_text(handle);
     let users = view::users(lab.world(), query);
 

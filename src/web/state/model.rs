@@ -281,8 +281,10 @@ impl Model {
     pub(super) fn run(&mut self, timed: TimedAction) {
         let before = Rc::clone(&self.lab);
         self.apply_action(timed.micros, timed.terminal, timed.action);
-        self.pulses
-            .update(&before.world().cluster, &self.lab.world().cluster);
+        self.pulses.update(
+            before.world().cluster.current(),
+            self.lab.world().cluster.current(),
+        );
     }
 
     fn apply_action(&mut self, micros: u64, id: TerminalId, action: Action) {

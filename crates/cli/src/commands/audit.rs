@@ -102,7 +102,7 @@ fn format_json(world: &World, rows: &[AuditRow]) -> String {
             keys,
         } = event;
         let record = Record {
-            hsm: world.cluster.nodes()[*hsm].hsm().id().to_owned(),
+            hsm: world.cluster.current().nodes()[*hsm].hsm().id().to_owned(),
             usecs: at.unix_micros(),
             sequence: *sequence,
             reboot_counter: *reboot_counter,

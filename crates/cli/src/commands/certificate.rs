@@ -28,12 +28,14 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     }
 
     let cluster = target.world()?.cluster;
-    if !cluster.state().is_claimed() {
+    if !cluster.current().state().is_claimed() {
         let message = "There's no trust anchor to print because this environment doesn't have an \
             initialized cluster.";
         return Err(Failure::Usage(message.to_owned()));
     }
-    Screen::new().print(cluster.trust_anchor()).map(|()| 0)
+    Screen::new()
+        .print(cluster.current().trust_anchor())
+        .map(|()| 0)
 }
 
 /// Removes private keys from PEM text, so that a key bundled with a certificate doesn't end up in

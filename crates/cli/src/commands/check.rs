@@ -250,7 +250,7 @@ impl Condition {
     }
 
     fn names_existing_label(&self, world: &World) -> bool {
-        let nodes = world.cluster.nodes();
+        let nodes = world.cluster.current().nodes();
         self.key_conditions
             .iter()
             .filter(|condition| condition.starts_with("label="))
@@ -324,6 +324,7 @@ impl Condition {
                 let conditions = as_strs(&self.key_conditions);
                 let results: Vec<_> = world
                     .cluster
+                    .current()
                     .nodes()
                     .iter()
                     .map(|node| {
@@ -355,6 +356,7 @@ impl Condition {
 
         let mut users = world
             .cluster
+            .current()
             .nodes()
             .iter()
             .flat_map(|node| node.hsm().users());
@@ -364,7 +366,7 @@ impl Condition {
     /// Lists the HSMs where the condition isn't met, formatted as a suffix for the failure message.
     /// Returns an empty string if the condition fails on every HSM or targets one specific HSM.
     fn describe_failing_hsms(&self, world: &World) -> String {
-        let nodes = world.cluster.nodes();
+        let nodes = world.cluster.current().nodes();
         let failing: Vec<_> = nodes
             .iter()
             .map(|node| node.eni_ip.as_str())

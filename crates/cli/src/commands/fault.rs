@@ -81,7 +81,7 @@ fn apply_and_save(
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     handle.update(&mut lab, |lab| {
         let mut world = lab.world().clone();
-        let current = world.cluster.id().to_owned();
+        let current = world.cluster.current().id().to_owned();
         if let Some(id) = cluster_id {
             lookup::select_cluster(&mut world, id)?;
         }
@@ -146,7 +146,7 @@ fn conditions(node: &Node) -> Vec<String> {
 
 fn list_json(world: &World) -> String {
     let mut output = String::new();
-    for node in world.cluster.nodes() {
+    for node in world.cluster.current().nodes() {
         let row = Row {
             address: &node.eni_ip,
             hsm: node.hsm().id(),
@@ -165,7 +165,7 @@ fn list_json(world: &World) -> String {
 /// Returns one line per HSM, showing its faults and any user logged in from another simulated
 /// session.
 pub(crate) fn list(world: &World) -> Vec<String> {
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     let Some(width) = nodes.iter().map(|node| node.eni_ip.len()).max() else {
         return vec!["This cluster has no HSMs.".to_owned()];
     };

@@ -91,7 +91,7 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
     }
     lock.replace(&state)?;
 
-    let cluster = match state.world().cluster.id() {
+    let cluster = match state.world().cluster.current().id() {
         "" => "The environment doesn't have a cluster yet".to_owned(),
         id => format!("The cluster ID is {id}"),
     };

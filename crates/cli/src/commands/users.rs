@@ -105,7 +105,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 /// included.
 fn format_users(world: &World, only_hsm: Option<usize>, json: bool) -> String {
     let mut output = String::new();
-    for (index, node) in world.cluster.nodes().iter().enumerate() {
+    for (index, node) in world.cluster.current().nodes().iter().enumerate() {
         if only_hsm.is_some_and(|only_hsm| only_hsm != index) {
             continue;
         }

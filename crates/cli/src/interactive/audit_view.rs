@@ -41,7 +41,7 @@ pub(crate) fn format_records(world: &World, arguments: &str) -> Vec<String> {
 }
 
 fn summary_line(world: &World, row: &AuditRow) -> String {
-    let address = &world.cluster.nodes()[row.hsm].eni_ip;
+    let address = &world.cluster.current().nodes()[row.hsm].eni_ip;
     let AuditColumns {
         time,
         sequence,
@@ -80,7 +80,7 @@ mod tests {
     fn full_records_start_with_the_hsm_id() {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
         let text = format_records(&world, " full init_done").join("\n");
-        for node in world.cluster.nodes() {
+        for node in world.cluster.current().nodes() {
             assert!(
                 text.contains(&format!(
                     "{}\nTime: 05/12/23 14:02:11.000000, usecs:",

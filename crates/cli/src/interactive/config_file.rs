@@ -111,7 +111,7 @@ impl ConfigFile {
                 .zip(path.strip_prefix(ETC))
                 .map(|(directory, name)| directory.path().join(name));
             let display_path = real_path.or(in_directory).unwrap_or_else(|| path.into());
-            certificate::explain(&display_path, contents.as_deref(), &world.cluster)
+            certificate::explain(&display_path, contents.as_deref(), world.cluster.current())
         })
     }
 
@@ -155,14 +155,14 @@ impl ConfigFile {
         }
 
         let hosts = self.hosts(&text);
-        let has_hsm = |host: &String| world.cluster.hsm_at(host).is_some();
+        let has_hsm = |host: &String| world.cluster.current().hsm_at(host).is_some();
         let lists_an_hsm = hosts.iter().any(has_hsm);
         let port = if self.tool == Tool::Cmu {
             CMU_PORT
         } else {
             SDK_PORT
         };
-        if lists_an_hsm && !world.cluster.allows_port(port) {
+        if lists_an_hsm && !world.cluster.current().allows_port(port) {
             return Some(format!(
                 "The cluster's security group doesn't allow traffic from the client instance on \
                  port {port}. Attach that security group to the instance, or add an inbound rule \
@@ -177,6 +177,7 @@ impl ConfigFile {
         let unknown = hosts.iter().find(|host| !has_hsm(host))?;
         let addresses: Vec<&str> = world
             .cluster
+            .current()
             .nodes()
             .iter()
             .map(|node| node.eni_ip.as_str())

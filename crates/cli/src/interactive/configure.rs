@@ -96,7 +96,9 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
             None => path.into(),
         };
         let contents = world.instance.read_file(path);
-        if let Some(message) = certificate::explain(&display_path, contents, &world.cluster) {
+        if let Some(message) =
+            certificate::explain(&display_path, contents, world.cluster.current())
+        {
             screen::print_notice(&message);
         }
     }

@@ -381,7 +381,7 @@ mod tests {
             let config = Config::new("/opt/cloudhsm/etc/customerCA.crt", "", hosts).to_json();
             let (output, process) = list_users(file(&config), |_| {});
             assert!(output.contains("\"error_code\": 0"), "{output}");
-            let nodes = process.lab.world().cluster.nodes();
+            let nodes = process.lab.world().cluster.current().nodes();
             assert_eq!(
                 nodes.iter().map(|node| &*node.eni_ip).collect::<Vec<_>>(),
                 hosts

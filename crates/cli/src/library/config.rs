@@ -21,6 +21,7 @@ pub(super) fn default_config(world: &World, origin: Option<&Origin>) -> String {
     });
     let mut addresses: Vec<_> = world
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.eni_ip.as_str())

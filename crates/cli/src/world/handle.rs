@@ -253,7 +253,13 @@ impl WorldHandle {
     /// Closes any HSM sessions that this process still has open. Call this before exiting.
     pub fn close_sessions(&mut self, lab: &mut Lab) -> Result<(), Failure> {
         let own_client = self.client();
-        if !lab.world().cluster.clients().contains(&own_client) {
+        if !lab
+            .world()
+            .cluster
+            .current()
+            .clients()
+            .contains(&own_client)
+        {
             return Ok(());
         }
         self.update(lab, |lab| {

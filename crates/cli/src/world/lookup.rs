@@ -64,6 +64,7 @@ pub(crate) fn flavour_ids() -> Vec<&'static str> {
 pub(crate) fn hsm_index(world: &World, address: &str) -> Result<usize, Failure> {
     let addresses: Vec<_> = world
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.eni_ip.as_str())

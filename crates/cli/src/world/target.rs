@@ -90,7 +90,7 @@ impl Target {
             };
             screen::print_notice(&format!(
                 "Using {}, one of {count} clusters.{advice}",
-                world.cluster.id()
+                world.cluster.current().id()
             ));
         }
         Ok(world)

@@ -15,7 +15,7 @@ use crate::{
 /// goal is always met.
 pub(super) fn same_user(start: &World, name: &str) -> Goal {
     let is_match = |resource: &Resource| {
-        resource.cluster == start.cluster.id()
+        resource.cluster == start.cluster.current().id()
             && matches!(&resource.kind, ResourceKind::User { name: other, .. }
                 if other.eq_ignore_ascii_case(name))
     };
@@ -33,7 +33,7 @@ pub(super) fn in_same_cluster(start: &World, goal: Goal) -> Goal {
             .collect()
     };
     match goal {
-        _ if start.cluster.nodes().is_empty() => goal,
+        _ if start.cluster.current().nodes().is_empty() => goal,
         Goal::AllOf(goals) => Goal::AllOf(each(goals)),
         Goal::AnyOf(goals) => Goal::AnyOf(each(goals)),
         Goal::NoneOf(goals) => Goal::NoneOf(each(goals)),
@@ -47,7 +47,7 @@ pub(super) fn in_same_cluster(start: &World, goal: Goal) -> Goal {
         | Goal::Event(_)
         | Goal::WithMessage(..) => goal,
         Goal::Fact(fact) => Goal::Fact(Fact::InCluster(
-            start.cluster.id().to_owned(),
+            start.cluster.current().id().to_owned(),
             Box::new(fact),
         )),
     }
@@ -55,7 +55,12 @@ pub(super) fn in_same_cluster(start: &World, goal: Goal) -> Goal {
 
 /// Requires every user to be in the starting state or in `allowed`.
 pub(super) fn no_new_users(start: &World, mut allowed: Vec<String>) -> Goal {
-    let hsms = start.cluster.nodes().iter().map(|node| node.hsm());
+    let hsms = start
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .map(|node| node.hsm());
     allowed.extend(
         hsms.flat_map(|hsm| hsm.users())
             .map(|user| user.name().to_owned()),
@@ -72,7 +77,12 @@ pub(super) fn no_password_changes(start: &World, exempt: &[String]) -> Goal {
 
 fn unchanged_passwords(start: &World, exempt: &[String]) -> impl Iterator<Item = Fact> {
     let mut users: BTreeMap<&str, BTreeSet<_>> = BTreeMap::new();
-    let hsms = start.cluster.nodes().iter().map(|node| node.hsm());
+    let hsms = start
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .map(|node| node.hsm());
     for user in hsms.flat_map(|hsm| hsm.users()) {
         if let Some(digest) = user.password_digest()
             && !exempt

@@ -95,7 +95,7 @@ pub(crate) fn side_effects(lab: &Lab) -> Vec<String> {
         return Vec::new();
     };
     let start = scene.world;
-    let end = &*lab.world().focused_on(start.cluster.id());
+    let end = &*lab.world().focused_on(start.cluster.current().id());
     let facts = facts_in(goal);
 
     let mut admins = lockouts(start, end);
@@ -187,6 +187,7 @@ fn is_locked_out(world: &World, name: &str) -> bool {
 pub(super) fn unlocked_admins(world: &World) -> BTreeSet<String> {
     world
         .cluster
+        .current()
         .nodes()
         .iter()
         .flat_map(|node| node.hsm().users())

@@ -223,7 +223,7 @@ impl<'a> Interpreter<'a> {
     /// Tries to log in to the running tool as `admin`, activating the cluster first if necessary.
     fn log_in(&mut self, password: &str) -> Result<(), String> {
         let lab = self.driver.lab();
-        let is_active = lab.world().cluster.state().word() == "ACTIVE";
+        let is_active = lab.world().cluster.current().state().word() == "ACTIVE";
         let is_cli = lab
             .session(FIRST_TERMINAL)
             .is_some_and(|session| session.program() == "cloudhsm-cli");

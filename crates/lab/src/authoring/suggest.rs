@@ -21,12 +21,12 @@ use crate::host::World;
 /// # Errors
 /// Returns a message for the instructor if too many users and keys changed.
 pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriterion>, String> {
-    let solved = &*solved.focused_on(start.cluster.id());
+    let solved = &*solved.focused_on(start.cluster.current().id());
     let changes = changes::list(start, solved)?;
     // These outcomes can come from several changes together. HSMs that have the same passwords also
     // have the same users, so only the first of those two applies.
     let mut outcomes = Vec::new();
-    if !solved.cluster.nodes().is_empty() {
+    if !solved.cluster.current().nodes().is_empty() {
         outcomes.push(
             ["passwords", "users"]
                 .map(|what| TaskCriterion::new("agree", &[what]))
@@ -62,7 +62,7 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriteri
 
 /// Describes each change between `start` and `solved` that none of `criteria` gives a point for.
 pub fn ungraded_changes(start: &World, solved: &World, criteria: &[TaskCriterion]) -> Vec<String> {
-    let solved = &*solved.focused_on(start.cluster.id());
+    let solved = &*solved.focused_on(start.cluster.current().id());
     let Ok(changes) = changes::list(start, solved) else {
         return vec!["Changed too many users and keys to list".to_owned()];
     };
@@ -90,8 +90,8 @@ fn has_goal(username: &str, goals: &[TaskCriterion]) -> bool {
 }
 
 fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<TaskCriterion> {
-    let original_users = users(&start.cluster);
-    let (created, existing): (Vec<_>, Vec<_>) = users(&solved.cluster)
+    let original_users = users(start.cluster.current());
+    let (created, existing): (Vec<_>, Vec<_>) = users(solved.cluster.current())
         .ids()
         .map(str::to_owned)
         .partition(|name| original_users.get(name).is_empty());
@@ -117,11 +117,11 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
             originals::deletions(start, solved),
         ),
     ];
-    if token_keys(&solved.cluster).ids().next().is_some() {
+    if token_keys(solved.cluster.current()).ids().next().is_some() {
         let shares = originals::new_shares(start, solved);
         safeguards.push(("no-new-shares", "no-other-new-shares", shares));
     }
-    if token_keys(&start.cluster).ids().next().is_some() {
+    if token_keys(start.cluster.current()).ids().next().is_some() {
         safeguards.push((
             "no-key-changes",
             "no-other-key-changes",
@@ -156,8 +156,11 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
 /// Names the users who were created or given a new password between `start` and `solved`.
 /// The passwords themselves aren't captured, because a task often lets learners choose them.
 pub fn new_passwords(start: &World, solved: &World) -> BTreeSet<String> {
-    let solved = &*solved.focused_on(start.cluster.id());
-    let (before, after) = (users(&start.cluster), users(&solved.cluster));
+    let solved = &*solved.focused_on(start.cluster.current().id());
+    let (before, after) = (
+        users(start.cluster.current()),
+        users(solved.cluster.current()),
+    );
     let has_new_password = |user: &&User| {
         let originals = before.get(user.name());
         !originals.iter().any(|old| old.shares_password(user))

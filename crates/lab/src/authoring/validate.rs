@@ -85,7 +85,7 @@ fn check_event(pattern: &EventPattern, world: &World) -> Result<(), String> {
 /// Checks that there's an HSM at `address`. Accepts any address if the world has an AWS account,
 /// because the learner can then create more HSMs.
 fn check_address(address: &str, world: &World) -> Result<(), String> {
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
     if addresses.contains(&address) || world.account().is_some() {
         return Ok(());

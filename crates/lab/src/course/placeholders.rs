@@ -66,7 +66,7 @@ fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
     match words[..] {
         ["server", address] => Some(scene.server_number(address)?.to_string()),
         ["id", name, address] => {
-            let hsm = scene.world.cluster.hsm_at(address)?;
+            let hsm = scene.world.cluster.current().hsm_at(address)?;
             let user = hsm
                 .users()
                 .iter()
@@ -90,7 +90,7 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
     let is_failed_login = |event: &&AuditEvent| {
         event.opcode == Opcode::Login && Some(event.response.code) == HsmError::LoginFailure.code()
     };
-    let nodes = scene.world.cluster.nodes();
+    let nodes = scene.world.cluster.current().nodes();
     let event = nodes
         .iter()
         .filter_map(|node| node.hsm().audit_log().since(0).rfind(is_failed_login))
@@ -103,17 +103,23 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
 /// everywhere.
 fn tries_left(scene: &Scene) -> Option<u32> {
     let (name, user_type) = last_failed_login(scene)?;
-    let per_hsm = scene.world.cluster.nodes().iter().filter_map(|node| {
-        let hsm = node.hsm();
-        let user = hsm.users().iter().find(|user| {
-            user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name)
-        })?;
-        let tolerated = hsm
-            .policy()
-            .login_failures_max
-            .checked_sub(user.login_failures())?;
-        Some(tolerated.saturating_add(1))
-    });
+    let per_hsm = scene
+        .world
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .filter_map(|node| {
+            let hsm = node.hsm();
+            let user = hsm.users().iter().find(|user| {
+                user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name)
+            })?;
+            let tolerated = hsm
+                .policy()
+                .login_failures_max
+                .checked_sub(user.login_failures())?;
+            Some(tolerated.saturating_add(1))
+        });
     Some(per_hsm.min().unwrap_or(0))
 }
 
@@ -121,7 +127,7 @@ fn tries_left(scene: &Scene) -> Option<u32> {
 /// exists. Returns [`PASSWORD_PLACEHOLDER`] if none matches, or the first candidate if the user
 /// doesn't exist yet.
 fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'a str {
-    let nodes = scene.world.cluster.nodes();
+    let nodes = scene.world.cluster.current().nodes();
     candidates
         .iter()
         .copied()

@@ -373,7 +373,7 @@ impl Progress {
     /// Returns the audit events that were logged since the previous call.
     fn new_audit_events(&mut self, scene: &Scene) -> Vec<MatchableEvent> {
         let mut events = Vec::new();
-        for node in scene.world.cluster.nodes() {
+        for node in scene.world.cluster.current().nodes() {
             let log = node.hsm().audit_log();
             let position = self
                 .audit_positions

@@ -60,7 +60,7 @@ impl World {
     /// is already in the requested state.
     pub fn change_hsm(&mut self, address: &str, change: NodeChange) -> Result<String, Unchanged> {
         let now = self.clock;
-        let cluster = &mut self.cluster;
+        let cluster = self.cluster.current_mut();
         let Some(old_faults) = cluster.faults(address).cloned() else {
             return Err(Unchanged::impossible(format!(
                 "there is no HSM at {address}"
@@ -135,7 +135,9 @@ impl World {
             ));
         }
         // An empty cluster needn't be active, so an HSM removed before activation can be replaced.
-        if self.cluster.state() != ClusterState::Active && !self.cluster.nodes().is_empty() {
+        if self.cluster.current().state() != ClusterState::Active
+            && !self.cluster.current().nodes().is_empty()
+        {
             return Err(Unchanged::impossible(
                 "the cluster must be ACTIVE before you can add another HSM",
             ));
@@ -153,14 +155,14 @@ impl World {
     /// copies the most recently removed HSM. Returns `None` if the cluster is full or there's
     /// nothing to copy.
     fn restore_hsm(&mut self) -> Option<String> {
-        let source = self.cluster.clone_source()?;
-        let nodes = self.cluster.nodes();
+        let source = self.cluster.current().clone_source()?;
+        let nodes = self.cluster.current().nodes();
         if nodes.len() >= HSMS_MAX {
             return None;
         }
 
         let is_taken = |ip: &str| {
-            self.cluster.hsm_at(ip).is_some()
+            self.cluster.current().hsm_at(ip).is_some()
                 || self.account().is_some_and(|account| account.has_hsm_at(ip))
         };
         let (ip, zone) = (nodes.len()..)
@@ -169,7 +171,7 @@ impl World {
 
         // A world doesn't store its seed, so derive the new ID from the time and the cluster ID.
         let id = (nodes.len() as u64..)
-            .map(|number| generate_id(self.clock.micros(), self.cluster.id(), number))
+            .map(|number| generate_id(self.clock.micros(), self.cluster.current().id(), number))
             .map(|suffix| format!("hsm-{suffix}"))
             .find(|id| nodes.iter().all(|node| node.hsm().id() != id))?;
         let cards: Vec<_> = nodes.iter().map(|node| node.hsm().card()).collect();
@@ -178,7 +180,7 @@ impl World {
         let hsm = source
             .restored(id, Card::next_free(&cards), self.clock)
             .with_node_id(highest_node_id.map_or(0, |highest| highest + 1));
-        self.cluster.add(Node::new(&ip, zone, hsm));
+        self.cluster.current_mut().add(Node::new(&ip, zone, hsm));
         Some(ip)
     }
 }

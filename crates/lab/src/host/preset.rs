@@ -418,7 +418,7 @@ impl World {
     /// Resets the client software to its freshly installed state, with no HSMs configured, and
     /// moves the trust anchor to the learner's home directory.
     pub fn unconfigure(&mut self) {
-        let anchor = Contents::text(self.cluster.trust_anchor());
+        let anchor = Contents::text(self.cluster.current().trust_anchor());
         let machine = &mut self.instance;
         install::unconfigure(machine);
 
@@ -434,7 +434,7 @@ impl World {
     /// Sets the cluster's trust anchor to the first certificate in `pem`. Also overwrites the
     /// client instance's existing copies of `customerCA.crt` with `pem`.
     pub fn set_trust_anchor(&mut self, pem: &str) {
-        self.cluster.trust(pem);
+        self.cluster.current_mut().trust(pem);
 
         let machine = &mut self.instance;
         let home_copy = machine
@@ -495,13 +495,14 @@ mod tests {
             assert_eq!(Preset::find(preset.id()), Some(preset));
             let world = preset.world(Flavour::Linux, 1);
 
-            let is_active = world.cluster.state() == ClusterState::Active;
+            let is_active = world.cluster.current().state() == ClusterState::Active;
             let expect_active = !matches!(preset, Preset::Activation | Preset::NewClient)
                 && preset.empty_account_era().is_none();
             assert_eq!(is_active, expect_active, "{}", preset.id());
 
             let users: usize = world
                 .cluster
+                .current()
                 .nodes()
                 .iter()
                 .map(|node| node.hsm().users().len())
@@ -518,7 +519,7 @@ mod tests {
                 Preset::Big => (28, 28_672),
             };
             assert_eq!(
-                (world.cluster.nodes().len(), users),
+                (world.cluster.current().nodes().len(), users),
                 expected,
                 "{}",
                 preset.id()
@@ -530,7 +531,7 @@ mod tests {
     fn out_of_sync_hsms_differ_in_one_user_and_one_password() {
         let world = Preset::OutOfSync.world(Flavour::Linux, 1);
         let summary = Preset::OutOfSync.summary();
-        let hsm = |index: usize| world.cluster.nodes()[index].hsm();
+        let hsm = |index: usize| world.cluster.current().nodes()[index].hsm();
         // Returns the user's ID and whether the password matches, or `None` for a missing user.
         let look_up = |index: usize, user_type, name: &str, password: &str| {
             assert!(summary.contains(name), "{summary}");
@@ -565,7 +566,7 @@ mod tests {
     #[test]
     fn old_cluster_has_a_pco_and_allows_20_failed_logins() {
         let world = Preset::OldCluster.world(Flavour::Linux, 1);
-        let hsm = world.cluster.hsm_at("10.0.2.9").unwrap();
+        let hsm = world.cluster.current().hsm_at("10.0.2.9").unwrap();
         let admin = &hsm.users()[0];
         assert_eq!((admin.name(), admin.user_type()), ("admin", UserType::Pco));
         assert!(admin.has_password(&Secret::new(&world.salt, "co12345")));

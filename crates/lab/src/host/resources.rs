@@ -68,7 +68,7 @@ pub(crate) fn is_key_unchanged(world: &World, resource: &Resource, conditions: &
 
 /// Returns each key in the current cluster with each user that it's shared with, once per HSM.
 pub(crate) fn shares(world: &World) -> impl Iterator<Item = (&Key, &str)> {
-    hsms(&world.cluster)
+    hsms(world.cluster.current())
         .flat_map(Hsm::keys)
         .flat_map(|key| key.shared_with.iter().map(|user| (&**key, user.as_str())))
 }

@@ -74,8 +74,11 @@ impl CertificateInfo {
 /// Returns the cluster's trust anchor. Before initialization, returns the CA that signed the
 /// cluster certificate, or else the learner's newest CA.
 pub fn ca_certificate(world: &World) -> Option<CertificateInfo> {
-    if world.cluster.state().is_claimed() {
-        return CertificateInfo::parse(&first_certificate(world.cluster.trust_anchor())?, None);
+    if world.cluster.current().state().is_claimed() {
+        return CertificateInfo::parse(
+            &first_certificate(world.cluster.current().trust_anchor())?,
+            None,
+        );
     }
     let issuer = cluster_certificate(world).map(|certificate| certificate.issuer);
     saved_certificates(world, |_, der| is_customer_ca(der))
@@ -89,7 +92,9 @@ pub(crate) fn ca_chain(world: &World) -> Vec<Option<CertificateInfo>> {
     let path = ca_certificate(world).and_then(|certificate| certificate.path);
     let text = match &path {
         Some(path) => String::from_utf8_lossy(world.instance.read_file(path).unwrap_or_default()),
-        None if world.cluster.state().is_claimed() => world.cluster.trust_anchor().into(),
+        None if world.cluster.current().state().is_claimed() => {
+            world.cluster.current().trust_anchor().into()
+        }
         None => return Vec::new(),
     };
     text.match_indices("-----BEGIN CERTIFICATE-----")
@@ -100,8 +105,11 @@ pub(crate) fn ca_chain(world: &World) -> Vec<Option<CertificateInfo>> {
 /// Returns the certificate that the learner signed for the cluster. A scenario that starts with an
 /// initialized cluster might not have one.
 pub fn cluster_certificate(world: &World) -> Option<CertificateInfo> {
-    if world.cluster.state().is_claimed() {
-        return CertificateInfo::parse(&first_certificate(world.cluster.certificate()?)?, None);
+    if world.cluster.current().state().is_claimed() {
+        return CertificateInfo::parse(
+            &first_certificate(world.cluster.current().certificate()?)?,
+            None,
+        );
     }
     let identity = world
         .account()?

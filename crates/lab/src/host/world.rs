@@ -24,7 +24,7 @@ pub struct World {
     pub salt: Salt,
     /// The current simulated time.
     pub clock: LabTime,
-    /// The clusters and their AWS account. This dereferences to the current cluster.
+    /// The clusters and their AWS account.
     pub cluster: Clusters,
     /// The learner's local computer, where lessons start.
     pub laptop: Machine,
@@ -142,7 +142,13 @@ impl World {
     pub fn unshared_bytes(&self, other: &Self) -> usize {
         let mut bytes = self.laptop.files.unshared_bytes(&other.laptop.files)
             + self.instance.files.unshared_bytes(&other.instance.files);
-        for (node, other_node) in self.cluster.nodes().iter().zip(other.cluster.nodes()) {
+        for (node, other_node) in self
+            .cluster
+            .current()
+            .nodes()
+            .iter()
+            .zip(other.cluster.current().nodes())
+        {
             if !node.shares_hsm(other_node) {
                 bytes += node.hsm().unshared_bytes(other_node.hsm());
             }
@@ -158,6 +164,7 @@ impl World {
     /// Like [`Self::is_user_password`], for a password that's already hashed.
     pub(crate) fn is_user_secret(&self, secret: &Secret) -> bool {
         self.cluster
+            .current()
             .nodes()
             .iter()
             .flat_map(|node| node.hsm().users())
@@ -168,7 +175,7 @@ impl World {
     /// cluster.
     pub fn is_cmu_configured(&self) -> bool {
         let hosts = self.instance.configured_hosts();
-        let nodes = self.cluster.nodes();
+        let nodes = self.cluster.current().nodes();
         hosts.len() == nodes.len() && nodes.iter().all(|node| hosts.contains(&node.eni_ip))
     }
 
@@ -188,7 +195,7 @@ impl World {
                 .iter()
                 .any(|server| server.hostname == node.eni_ip && server.port == SDK_PORT)
         };
-        self.cluster.nodes().iter().any(is_listed) && self.has_trust_anchor(&trust_anchor)
+        self.cluster.current().nodes().iter().any(is_listed) && self.has_trust_anchor(&trust_anchor)
     }
 
     /// Returns `true` if the `customerCA.crt` installed on the client instance is every HSM's trust
@@ -199,14 +206,14 @@ impl World {
 
     /// Returns `true` if the file at `path` on the client instance is every HSM's trust anchor.
     pub fn has_trust_anchor(&self, path: &str) -> bool {
-        let has_owner = !self.cluster.nodes().is_empty()
-            || self.cluster.state() == ClusterState::Active
+        let has_owner = !self.cluster.current().nodes().is_empty()
+            || self.cluster.current().state() == ClusterState::Active
             || self.account().is_none();
         has_owner
             && self
                 .instance
                 .read_file(path)
-                .is_some_and(|file| self.cluster.is_owned_by(file))
+                .is_some_and(|file| self.cluster.current().is_owned_by(file))
     }
 
     /// Writes `text` to a file on machine `id`, or deletes the file if `text` is `None`. File

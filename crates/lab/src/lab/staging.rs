@@ -62,7 +62,7 @@ pub(super) fn clear_step_faults(
             && let WorldChange::SetFault(fault) = &change.action
             && let Some(server) = &change.server
         {
-            world.cluster.clear_fault(server, fault);
+            world.cluster.current_mut().clear_fault(server, fault);
         }
     }
 }
@@ -181,6 +181,7 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
             on_each_hsm(change, world, |address, world| {
                 let is_added = world
                     .cluster
+                    .current_mut()
                     .update_hsm(address, |hsm| keys.iter().all(|key| hsm.put_key(key)));
                 if is_added == Some(true) {
                     Ok(())
@@ -193,9 +194,12 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
             let faults =
                 Fault::parse_list(text).ok_or_else(|| StagingError::InvalidFault(text.clone()))?;
             on_each_hsm(change, world, |address, world| {
-                let is_set = faults
-                    .iter()
-                    .all(|fault| world.cluster.set_fault(address, fault.clone()));
+                let is_set = faults.iter().all(|fault| {
+                    world
+                        .cluster
+                        .current_mut()
+                        .set_fault(address, fault.clone())
+                });
                 if is_set {
                     Ok(())
                 } else {
@@ -211,7 +215,7 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
             let user_type = parse_user_type(user_type)
                 .ok_or_else(|| StagingError::InvalidUserType(user_type.clone()))?;
             on_each_hsm(change, world, |address, world| {
-                let result = world.cluster.update_hsm(address, |hsm| {
+                let result = world.cluster.current_mut().update_hsm(address, |hsm| {
                     change_user(hsm, user_type, name, state, &world.salt, world.clock)
                 });
                 result.unwrap_or_else(|| Err(StagingError::NoHsmAt(address.to_owned())))
@@ -221,6 +225,7 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
             let later = world.clock.plus_micros(TOKEN_LIFETIME_SECONDS * 1_000_000);
             world
                 .cluster
+                .current_mut()
                 .update_hsm(address, |hsm| hsm.purge_tokens(later));
             Ok(())
         })?,
@@ -242,6 +247,7 @@ fn on_each_hsm(
 ) -> Result<(), StagingError> {
     let addresses: Vec<_> = world
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.eni_ip.clone())
@@ -335,7 +341,7 @@ mod tests {
                 &mut world,
             );
 
-            let faults = world.cluster.faults("10.0.1.12").unwrap();
+            let faults = world.cluster.current().faults("10.0.1.12").unwrap();
             assert_eq!(faults.contains_any(fault), !retry_completed);
         }
     }

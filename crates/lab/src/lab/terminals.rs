@@ -371,6 +371,7 @@ impl Lab {
 fn has_token(session: &Session, world: &World) -> bool {
     world
         .cluster
+        .current()
         .nodes()
         .iter()
         .any(|node| node.hsm().tokens_of(session.client()).next().is_some())

@@ -38,7 +38,8 @@ pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
             "A call that wasn't simulated might have changed a security group"
         }
         ReviewCheck::CaKey
-            if world.real_time.is_some() && world.cluster.custom_trust_anchor().is_some() =>
+            if world.real_time.is_some()
+                && world.cluster.current().custom_trust_anchor().is_some() =>
         {
             "The CA key isn't on the simulated machines, but your real files weren't searched"
         }

@@ -35,7 +35,7 @@ pub(super) fn ca_lifetime(world: &World) -> Finding {
     });
     match findings.min_by_key(|finding| finding.status) {
         Some(finding) => finding,
-        None if world.cluster.state().is_claimed() => unreadable("CA certificate"),
+        None if world.cluster.current().state().is_claimed() => unreadable("CA certificate"),
         None => Finding::not_applicable("There's no CA certificate to check"),
     }
 }
@@ -45,7 +45,9 @@ pub(super) fn certificate_lifetime(world: &World) -> Finding {
         initialize the cluster.";
     match trust::cluster_certificate(world) {
         Some(certificate) => lifetime(world, "cluster certificate", &certificate, fix),
-        None if world.cluster.certificate().is_some() => unreadable("cluster certificate"),
+        None if world.cluster.current().certificate().is_some() => {
+            unreadable("cluster certificate")
+        }
         None => Finding::not_applicable("You haven't signed a cluster certificate in this lab"),
     }
 }
@@ -54,7 +56,7 @@ pub(super) fn certificate_lifetime(world: &World) -> Finding {
 /// clock or by the lab's, so this uses whichever is later.
 fn now(world: &World) -> LabTime {
     match world.real_time {
-        Some(seconds) if world.cluster.custom_trust_anchor().is_some() => {
+        Some(seconds) if world.cluster.current().custom_trust_anchor().is_some() => {
             world.clock.max(LabTime::from_unix_seconds(seconds))
         }
         _ => world.clock,
@@ -85,7 +87,7 @@ fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix:
         "A cluster keeps its certificates for life. No AWS CloudHSM operation renews them, and any \
          software that checks expiration dates will stop trusting the cluster.",
     );
-    if world.cluster.state().is_claimed() {
+    if world.cluster.current().state().is_claimed() {
         finding.fix_with_new_cluster(
             "Create a new cluster, and use `-days 3652` for both certificates. Restoring a backup \
              won't help, because a backup contains the same certificates. Non-extractable keys \
@@ -109,7 +111,7 @@ fn key_of(world: &World, certificate: &CertificateInfo) -> Finding {
     const RISK: &str = "The CA's private key is your proof that you own the cluster, and you \
         can't change it after initialization. Anyone who copies it can issue certificates that \
         your clients trust.";
-    let fix = if world.cluster.state().is_claimed() {
+    let fix = if world.cluster.current().state().is_claimed() {
         "Store an encrypted copy offline, and then delete the key from the instance. Clients need \
          only the CA certificate."
     } else {
@@ -134,7 +136,8 @@ fn key_of(world: &World, certificate: &CertificateInfo) -> Finding {
     }
 
     // A scenario's built-in CA has no private key, so any encrypted key is for something else.
-    if !on_instance.encrypted.is_empty() && world.cluster.custom_trust_anchor().is_some() {
+    if !on_instance.encrypted.is_empty() && world.cluster.current().custom_trust_anchor().is_some()
+    {
         let files = list_names(&on_instance.encrypted);
         return Finding::warning("Your CA's private key may still be on the client instance")
             .risk(format!(
@@ -143,7 +146,7 @@ fn key_of(world: &World, certificate: &CertificateInfo) -> Finding {
             ))
             .fix(fix);
     }
-    if world.cluster.state().is_claimed() {
+    if world.cluster.current().state().is_claimed() {
         Finding::passed("Your CA's private key wasn't found on the client instance")
     } else {
         Finding::not_applicable("You need the CA key until the cluster is initialized")

@@ -95,5 +95,5 @@ fn is_for_another_cluster(entry: &Value, servers: &[Server], world: &World) -> b
     if ids.is_empty() {
         ids.extend(entry["cluster_id"].as_str());
     }
-    !ids.is_empty() && !ids.contains(&world.cluster.id())
+    !ids.is_empty() && !ids.contains(&world.cluster.current().id())
 }

@@ -118,7 +118,7 @@ impl Review {
         Self {
             findings,
             has_blind_spot,
-            state: world.cluster.state(),
+            state: world.cluster.current().state(),
             subject: network::live_record(&world.effective_account()).map(|record| {
                 format!(
                     "{} ({}, {} mode)",
@@ -236,21 +236,21 @@ fn examine(check: ReviewCheck, world: &World) -> Finding {
         ReviewCheck::CertificateLifetime => certificates::certificate_lifetime(world),
         ReviewCheck::CaKey => certificates::ca_key(world),
         ReviewCheck::Passwords => users::passwords(world),
-        ReviewCheck::SecondAdmin => users::second_admin(&world.cluster),
-        ReviewCheck::Approvers => users::approvers(&world.cluster),
-        ReviewCheck::UsersInSync => users::in_sync(&world.cluster),
-        ReviewCheck::KeysInSync => keys::in_sync(&world.cluster),
+        ReviewCheck::SecondAdmin => users::second_admin(world.cluster.current()),
+        ReviewCheck::Approvers => users::approvers(world.cluster.current()),
+        ReviewCheck::UsersInSync => users::in_sync(world.cluster.current()),
+        ReviewCheck::KeysInSync => keys::in_sync(world.cluster.current()),
         ReviewCheck::KeyAvailability => keys::availability(world),
         ReviewCheck::BackupRetention => keys::backup_retention(&world.effective_account()),
-        ReviewCheck::DistinctPasswords => hardening::distinct_passwords(&world.cluster),
-        ReviewCheck::AdminQuorum => hardening::admin_quorum(&world.cluster),
+        ReviewCheck::DistinctPasswords => hardening::distinct_passwords(world.cluster.current()),
+        ReviewCheck::AdminQuorum => hardening::admin_quorum(world.cluster.current()),
         ReviewCheck::SurvivesFailure => resilience::survives_failure(world),
         ReviewCheck::MutualTls => hardening::mutual_tls(&world.effective_account()),
     }
 }
 
 fn activated(world: &World) -> Finding {
-    match world.cluster.state() {
+    match world.cluster.current().state() {
         ClusterState::Active => Finding::passed("The cluster is ACTIVE"),
         ClusterState::Deleted | ClusterState::DeleteInProgress => {
             Finding::must_fix("There's no cluster")

@@ -27,7 +27,7 @@ struct Outage<'a> {
 }
 
 pub(super) fn survives_failure(world: &World) -> Finding {
-    let cluster = &world.cluster;
+    let cluster = world.cluster.current();
     if active_nodes(cluster).is_empty() {
         return Finding::not_applicable("There are no active HSMs to take offline yet");
     }
@@ -68,7 +68,7 @@ pub(super) fn survives_failure(world: &World) -> Finding {
 /// Returns what the test had to assume, as the title for a skipped finding.
 pub(super) fn assumption(world: &World) -> Option<&'static str> {
     let clients = Clients::of(world);
-    let mut nodes = world.cluster.nodes().iter();
+    let mut nodes = world.cluster.current().nodes().iter();
     if nodes.clone().any(|node| node.faults().has_scheduled()) {
         Some(
             "There are enough HSMs to survive a failure, but an HSM's scheduled fault wasn't tested",
@@ -174,7 +174,7 @@ fn describe(client: &str, outage: &Outage, error: ProbeError) -> Finding {
 }
 
 fn fix_cluster(finding: Finding, world: &World) -> Finding {
-    let cluster = &world.cluster;
+    let cluster = world.cluster.current();
     if !cluster.allows_port(SDK_PORT) {
         return finding.fix("Attach the cluster's security group to the client instance.");
     }
@@ -237,7 +237,7 @@ fn fix_client(
                     format!(r#""C:\Program Files\Amazon\CloudHSM\bin\{configure}.exe""#)
                 }
             };
-            let nodes = world.cluster.nodes().iter();
+            let nodes = world.cluster.current().nodes().iter();
             let addresses: Vec<_> = nodes.map(|node| node.eni_ip.as_str()).collect();
             finding
                 .fix(format!(

@@ -47,7 +47,7 @@ pub(super) fn active_nodes(cluster: &Cluster) -> &[Node] {
 }
 
 pub(super) fn passwords(world: &World) -> Finding {
-    let nodes = active_nodes(&world.cluster);
+    let nodes = active_nodes(world.cluster.current());
     if nodes.is_empty() {
         return Finding::not_applicable("There are no passwords to check yet");
     }

@@ -98,7 +98,7 @@ pub fn audit<'a>(
     filter: &AuditFilter,
     limit: usize,
 ) -> (Vec<AuditRow<'a>>, usize) {
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     let query = filter.query.trim().to_ascii_lowercase();
     let logs: Vec<_> = nodes.iter().map(|node| node.hsm().audit_log()).collect();
 
@@ -140,7 +140,7 @@ pub fn audit<'a>(
 /// Formats records as they appear in CloudWatch Logs, for copying or downloading. If the cluster
 /// has more than one HSM, each record is preceded by its HSM's ID.
 pub fn raw_audit_log(world: &World, rows: &[AuditRow]) -> String {
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     let mut text = String::new();
     for row in rows {
         if nodes.len() > 1 {

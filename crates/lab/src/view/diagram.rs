@@ -127,8 +127,9 @@ pub fn diagram(lab: &Lab) -> Diagram {
         milestones: Vec::new(),
     };
 
-    let is_created = has_cluster && world.cluster.state() != ClusterState::CreateInProgress;
-    if is_created && !world.cluster.allows_port(SDK_PORT) {
+    let is_created =
+        has_cluster && world.cluster.current().state() != ClusterState::CreateInProgress;
+    if is_created && !world.cluster.current().allows_port(SDK_PORT) {
         diagram.link = Link::Blocked;
     } else if diagram.hsms().any(|hsm| hsm.is_connected) {
         diagram.link = Link::Connected;
@@ -175,7 +176,7 @@ fn machine_card(lab: &Lab, machine: MachineId) -> MachineCard {
 }
 
 fn cluster_card(lab: &Lab, record: Option<&ClusterRecord>) -> ClusterCard {
-    let cluster = &lab.world().cluster;
+    let cluster = lab.world().cluster.current();
     let pending = record.map_or(&[][..], |record| &record.pending_hsms);
     let is_detailed = cluster.nodes().len() + pending.len() <= DETAILED_HSMS_MAX;
     let mut key_summaries = if is_detailed && cluster.has_keys() {
@@ -246,7 +247,7 @@ fn milestones(
     record: Option<&ClusterRecord>,
     is_created: bool,
 ) -> Vec<(&'static str, bool)> {
-    let state = world.cluster.state();
+    let state = world.cluster.current().state();
     let is_claimed = state.is_claimed();
     let has_first_hsm = record.is_some_and(|record| record.identity().is_some());
     let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);

@@ -157,7 +157,7 @@ impl HsmCard {
 
     pub(super) fn add_details(&mut self, lab: &Lab, node: &Node, key_summary: Option<String>) {
         let hsm = node.hsm();
-        let is_only_hsm = lab.world().cluster.nodes().len() == 1;
+        let is_only_hsm = lab.world().cluster.current().nodes().len() == 1;
         self.users = important_users(hsm, LISTED_USERS_MAX)
             .into_iter()
             .filter(|user| is_only_hsm || is_highlighted(hsm, user))

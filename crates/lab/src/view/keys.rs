@@ -47,7 +47,7 @@ pub struct KeyRow<'a> {
 ///
 /// The query can be part of a label or username, or a complete handle. Case is ignored.
 pub fn keys<'a>(world: &'a World, query: &str, limit: usize) -> (Vec<KeyRow<'a>>, usize) {
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     let query = query.trim().to_ascii_lowercase();
 
     let mut keys = group_by_handle(nodes.iter().flat_map(|node| node.hsm().keys()));

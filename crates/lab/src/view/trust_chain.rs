@@ -65,7 +65,7 @@ fn ca(world: &World) -> TrustLink {
 }
 
 fn csr(world: &World) -> TrustLink {
-    let (state, status) = if world.cluster.state().is_claimed() {
+    let (state, status) = if world.cluster.current().state().is_claimed() {
         ready("Signed. You don't need it anymore.")
     } else if has_reached(world, Milestone::RequestSaved) {
         ready("Saved on the client instance.")
@@ -88,7 +88,7 @@ fn csr(world: &World) -> TrustLink {
 fn cluster_certificate(world: &World) -> TrustLink {
     let (state, status) = match trust::cluster_certificate(world) {
         Some(certificate) => describe(world, &certificate, ReviewCheck::CertificateLifetime),
-        None if world.cluster.state().is_claimed() => ready("Installed on the cluster."),
+        None if world.cluster.current().state().is_claimed() => ready("Installed on the cluster."),
         None => missing("Sign the CSR with your CA."),
     };
     TrustLink {
@@ -106,7 +106,7 @@ fn cluster_certificate(world: &World) -> TrustLink {
 fn trust_anchor(world: &World) -> TrustLink {
     let configuration = world.instance.cli_configuration();
     let is_configured = configuration.is_some_and(|(_, path)| world.has_trust_anchor(&path));
-    let (state, status) = if !world.cluster.state().is_claimed() {
+    let (state, status) = if !world.cluster.current().state().is_claimed() {
         missing("Initialize the cluster, and then give the client your CA certificate.")
     } else if world.has_correct_certificate() || is_configured {
         ready("Installed on the client instance, and it matches the cluster.")

@@ -153,7 +153,7 @@ fn list_hsms(addresses: &[&str]) -> String {
 /// Users with the same name but different types get separate rows. Officers with the same name
 /// share a row, because activation turns the precrypto officer (PRECO) into a crypto officer (CO).
 pub fn users<'a>(world: &'a World, query: &str) -> Vec<UserRow<'a>> {
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     let query = query.trim().to_ascii_lowercase();
 
     let mut rows: Vec<UserRow> = Vec::new();

@@ -77,7 +77,7 @@ impl LastSave {
 
     /// Puts the log chunks back into the world that was parsed from `world_line`.
     pub fn attach(&self, world: &mut World) -> Result<(), Error> {
-        let hsms: Vec<_> = world.cluster.hsms_mut().collect();
+        let hsms: Vec<_> = world.cluster.current_mut().hsms_mut().collect();
         if hsms.len() != self.footer.sealed.len() {
             return Err(Error::Corrupted);
         }

@@ -488,12 +488,16 @@ mod tests {
         let mut fixture = Fixture::new();
         fixture
             .cluster
+            .current_mut()
             .set_fault("10.0.0.2", Fault::fails(1, HsmError::InvalidInput));
         fixture.collect_up_to_the_servers();
         fixture.line("yes");
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Retry));
 
-        fixture.cluster.set_fault("10.0.0.2", Fault::Slow);
+        fixture
+            .cluster
+            .current_mut()
+            .set_fault("10.0.0.2", Fault::Slow);
         fixture.line("R");
         assert!(matches!(fixture.cmu.waiting(), Waiting::Time(_)));
         fixture.handle(Event::Time);
@@ -507,7 +511,10 @@ mod tests {
     fn server_response_is_cached_across_a_prompt() {
         let mut fixture = Fixture::new();
         fixture.collect_up_to_the_servers();
-        fixture.cluster.set_fault("10.0.0.1", Fault::Unreachable);
+        fixture
+            .cluster
+            .current_mut()
+            .set_fault("10.0.0.1", Fault::Unreachable);
         fixture.line("yes");
         assert!(
             fixture.is_at(Prompt::answer("Take hsm-2?")),
@@ -574,7 +581,10 @@ mod tests {
         fixture.handle(Event::EndOfInput);
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
 
-        fixture.cluster.set_fault("10.0.0.1", Fault::Unreachable);
+        fixture
+            .cluster
+            .current_mut()
+            .set_fault("10.0.0.1", Fault::Unreachable);
         fixture.collect_up_to_the_servers();
         fixture.handle(Event::Time);
         fixture.line("A");

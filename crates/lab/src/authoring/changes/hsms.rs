@@ -67,7 +67,7 @@ pub(super) fn in_other_clusters(start: &World, solved: &World) -> Vec<Change> {
         .cluster
         .all()
         .filter(|cluster| {
-            cluster.id() != solved.cluster.id() || !has_comparable_hsms(start, solved)
+            cluster.id() != solved.cluster.current().id() || !has_comparable_hsms(start, solved)
         })
         .filter(|cluster| !cluster.nodes().is_empty() && has_changed(cluster))
         .map(|cluster| {

@@ -17,7 +17,10 @@ use crate::{
 };
 
 pub(super) fn changes(start: &World, solved: &World, handles: &BTreeSet<u32>) -> Vec<Change> {
-    let (before, after) = (token_keys(&start.cluster), token_keys(&solved.cluster));
+    let (before, after) = (
+        token_keys(start.cluster.current()),
+        token_keys(solved.cluster.current()),
+    );
     // The goal refers to the original key, so giving it another label doesn't count.
     let mut changes: Vec<_> = originals::deletions(start, solved)
         .iter()
@@ -36,7 +39,13 @@ pub(super) fn changes(start: &World, solved: &World, handles: &BTreeSet<u32>) ->
         if before.get(key.handle).is_empty() {
             changes.extend(new_key(solved, key, is_half_of_pair(key, &changed)));
         }
-        for hsm in start.cluster.nodes().iter().map(|node| node.hsm()) {
+        for hsm in start
+            .cluster
+            .current()
+            .nodes()
+            .iter()
+            .map(|node| node.hsm())
+        {
             let Some(original) = hsm.key(key.handle).filter(|original| original.is_token()) else {
                 continue;
             };
@@ -74,7 +83,7 @@ fn original_key(solved: &World, name: &str, before: &Key, after: &Key) -> Vec<Ch
     }
     for user in &before.shared_with {
         // Deleting a user unshares their keys, and has its own goal.
-        if !after.is_shared_with(user) && solved.cluster.has_user(user) {
+        if !after.is_shared_with(user) && solved.cluster.current().has_user(user) {
             changes.push(
                 Change::new(format!("Unshared the key {name} from {user}"))
                     .goal("original-key-unshared", &[name, user]),
@@ -124,6 +133,7 @@ fn with_count(solved: &World, conditions: String) -> String {
     let list = keys::split_conditions(&conditions);
     let counts = solved
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| keys::matching_keys(node.hsm(), &list).len());

@@ -64,8 +64,9 @@ impl Change {
 pub(super) fn list(start: &World, solved: &World) -> Result<Vec<Change>, String> {
     let mut changes = Vec::new();
     if has_comparable_hsms(start, solved) {
-        let names = users(&start.cluster).changed_in(&users(&solved.cluster));
-        let handles = token_keys(&start.cluster).changed_in(&token_keys(&solved.cluster));
+        let names = users(start.cluster.current()).changed_in(&users(solved.cluster.current()));
+        let handles =
+            token_keys(start.cluster.current()).changed_in(&token_keys(solved.cluster.current()));
         let count = names.len() + handles.len();
         if count > MAX_CHANGES {
             return Err(format!(
@@ -74,7 +75,10 @@ pub(super) fn list(start: &World, solved: &World) -> Result<Vec<Change>, String>
             ));
         }
         changes.extend(users::changes(start, solved, &names));
-        changes.extend(hsms::changes(&start.cluster, &solved.cluster));
+        changes.extend(hsms::changes(
+            start.cluster.current(),
+            solved.cluster.current(),
+        ));
         changes.extend(keys::changes(start, solved, &handles));
     }
     changes.extend(hsms::in_other_clusters(start, solved));
@@ -89,7 +93,8 @@ pub(super) fn list(start: &World, solved: &World) -> Result<Vec<Change>, String>
 /// Conditions on users and keys look at the current cluster. They say nothing useful if the
 /// instructor emptied it or switched to another cluster that was there all along.
 fn has_comparable_hsms(start: &World, solved: &World) -> bool {
-    let id = solved.cluster.id();
-    !solved.cluster.nodes().is_empty()
-        && (start.cluster.id() == id || start.cluster.all().all(|cluster| cluster.id() != id))
+    let id = solved.cluster.current().id();
+    !solved.cluster.current().nodes().is_empty()
+        && (start.cluster.current().id() == id
+            || start.cluster.all().all(|cluster| cluster.id() != id))
 }

@@ -12,7 +12,10 @@ use super::{Change, copies::users};
 use crate::host::World;
 
 pub(super) fn changes(start: &World, solved: &World, names: &BTreeSet<&str>) -> Vec<Change> {
-    let (originals, current) = (users(&start.cluster), users(&solved.cluster));
+    let (originals, current) = (
+        users(start.cluster.current()),
+        users(solved.cluster.current()),
+    );
     let mut changes = Vec::new();
     for &name in names {
         let (before, after) = (originals.get(name), current.get(name));
@@ -102,7 +105,12 @@ fn differ<'a, T: PartialEq>(
 
 /// Returns whether the user is locked out on any HSM, and whether they are on all of them.
 fn lock_states(world: &World, name: &str) -> (bool, bool) {
-    let hsms = world.cluster.nodes().iter().map(|node| node.hsm());
+    let hsms = world
+        .cluster
+        .current()
+        .nodes()
+        .iter()
+        .map(|node| node.hsm());
     let count = hsms
         .filter(|hsm| {
             hsm.users()
@@ -110,7 +118,10 @@ fn lock_states(world: &World, name: &str) -> (bool, bool) {
                 .any(|user| user.name() == name && hsm.is_locked(user))
         })
         .count();
-    (count > 0, count > 0 && count == world.cluster.nodes().len())
+    (
+        count > 0,
+        count > 0 && count == world.cluster.current().nodes().len(),
+    )
 }
 
 /// AWS KMS sets its user's password whenever it connects.

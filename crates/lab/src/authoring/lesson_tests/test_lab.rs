@@ -340,7 +340,7 @@ impl TestLab {
 
         // If the example put the placeholder's angle brackets in a password, the recovery has to
         // type them too.
-        let nodes = self.lab.world().cluster.nodes();
+        let nodes = self.lab.world().cluster.current().nodes();
         let kept_brackets = nodes
             .iter()
             .flat_map(|node| node.hsm().users())

@@ -41,7 +41,7 @@ impl dojo_lesson::FactSource for Scene<'_> {
     #[expect(clippy::too_many_lines, reason = "a flat match with one arm per fact")]
     fn is_true(&self, fact: &Fact) -> bool {
         let world = self.world;
-        let cluster = &world.cluster;
+        let cluster = world.cluster.current();
         let files = &world.instance.files;
 
         match fact {
@@ -256,7 +256,7 @@ impl Scene<'_> {
             return name;
         };
 
-        let nodes = self.world.cluster.nodes();
+        let nodes = self.world.cluster.current().nodes();
         let mut officers = nodes
             .iter()
             .flat_map(|node| node.hsm().users())
@@ -277,7 +277,7 @@ impl Scene<'_> {
             .session
             .map_or_else(Vec::new, |session| session.logins(self.world));
         let configured = self.world.instance.configured_hosts();
-        let nodes = self.world.cluster.nodes();
+        let nodes = self.world.cluster.current().nodes();
 
         logins
             .iter()
@@ -292,7 +292,7 @@ impl Scene<'_> {
 
     /// Tests `predicate` on each HSM. `on` says which HSMs must pass, such as all or at least one.
     fn check_hsms(&self, on: &Quantifier, predicate: &dyn Fn(&Hsm) -> bool) -> bool {
-        let nodes = self.world.cluster.nodes();
+        let nodes = self.world.cluster.current().nodes();
         let results: Vec<_> = nodes
             .iter()
             .map(|node| (node.eni_ip.as_str(), predicate(node.hsm())))
@@ -334,7 +334,7 @@ impl Scene<'_> {
     fn is_connected(&self, session: &Session, on: &Quantifier) -> bool {
         let servers = session.logins(self.world);
         let mut results = Vec::new();
-        for node in self.world.cluster.nodes() {
+        for node in self.world.cluster.current().nodes() {
             let address = node.eni_ip.as_str();
             let connected = servers.iter().any(|(server, _)| *server == address);
             results.push((address, connected));

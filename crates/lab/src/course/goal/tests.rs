@@ -262,7 +262,10 @@ fn checks_files_registered_keys_and_quorum_minimums() {
     put("a.pub", "public\n");
     let register =
         |hsm: &mut Hsm| hsm.register_quorum_key(UserType::Co, "officer1", PublicKey::new("public"));
-    assert_eq!(world.cluster.update_hsm("10.0.1.4", register), Some(true));
+    assert_eq!(
+        world.cluster.current_mut().update_hsm("10.0.1.4", register),
+        Some(true)
+    );
 
     let has_file = |name: Option<&str>, text: &str, newer: Option<&str>| {
         let fact = Fact::FileWith {
@@ -310,7 +313,12 @@ fn checks_files_registered_keys_and_quorum_minimums() {
 fn a_cluster_with_one_fault_is_not_healthy() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
     assert!(is_true(&Fact::AllHealthy, &world));
-    assert!(world.cluster.set_fault("10.0.3.11", Fault::Slow));
+    assert!(
+        world
+            .cluster
+            .current_mut()
+            .set_fault("10.0.3.11", Fault::Slow)
+    );
     assert!(!is_true(&Fact::AllHealthy, &world));
 }
 
@@ -382,7 +390,7 @@ fn planned_fault_matches_regardless_of_its_count() {
     let faults = "slow; fails createUser payments 1 invalid-input; \
                   fails deleteUser payments 1 invalid-input";
     for fault in Fault::parse_list(faults).unwrap() {
-        assert!(world.cluster.set_fault("10.0.3.11", fault));
+        assert!(world.cluster.current_mut().set_fault("10.0.3.11", fault));
     }
 
     let planned = |world: &World, fault: &str, at: &str| {
@@ -399,17 +407,23 @@ fn planned_fault_matches_regardless_of_its_count() {
     assert!(!planned(&world, create_fault, "10.0.2.9"));
     assert!(!planned(&world, "drops", "10.0.3.11"));
 
-    world.cluster.clear_fault("10.0.3.11", create_fault);
+    world
+        .cluster
+        .current_mut()
+        .clear_fault("10.0.3.11", create_fault);
     assert!(!planned(&world, create_fault, "10.0.3.11"));
     assert!(planned(&world, delete_fault, "10.0.3.11"));
 
-    world.cluster.clear_fault("10.0.3.11", "unreachable");
+    world
+        .cluster
+        .current_mut()
+        .clear_fault("10.0.3.11", "unreachable");
     assert!(
         planned(&world, "slow", "10.0.3.11"),
         "clearing one fault shouldn't clear a different one"
     );
 
-    world.cluster.clear_fault(
+    world.cluster.current_mut().clear_fault(
         "10.0.3.11",
         "slow; fails deleteUser payments 1 invalid-input",
     );

@@ -20,7 +20,7 @@ use crate::host::{ClientPaths, MachineId, World, client::install::PKCS11_LIBRARY
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
 /// again, such as when the learner deletes a file.
 pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
-    let cluster = &world.cluster;
+    let cluster = world.cluster.current();
     let record = world.cluster_record();
     let identity = record.and_then(ClusterRecord::identity);
     let key_store = world.newest_key_store();
@@ -140,7 +140,7 @@ fn subnets(world: &World) -> impl Iterator<Item = &Subnet> {
 }
 
 fn has_hsm_in_every_zone(world: &World) -> bool {
-    let cluster = &world.cluster;
+    let cluster = world.cluster.current();
     let has_hsm = |subnet: &Subnet| {
         cluster
             .nodes()
@@ -177,6 +177,7 @@ fn lists_every_hsm(world: &World) -> bool {
     let hosts = configured_hosts(&String::from_utf8_lossy(file.unwrap_or_default()));
     world
         .cluster
+        .current()
         .nodes()
         .iter()
         .all(|node| hosts.contains(&node.eni_ip))
@@ -189,7 +190,7 @@ fn is_ca_copied(world: &World) -> bool {
         Some(original) => bytes == original && contains_bytes(bytes, b"PRIVATE KEY"),
         None => contains_bytes(bytes, b"ENCRYPTED PRIVATE KEY"),
     };
-    let anchor = first_certificate(world.cluster.trust_anchor());
+    let anchor = first_certificate(world.cluster.current().trust_anchor());
     let is_anchor = |bytes: &[u8]| first_certificate(&String::from_utf8_lossy(bytes)) == anchor;
 
     let files = &world.machine(MachineId::Laptop).files;

@@ -71,7 +71,7 @@ impl World {
 
     /// Creates the account for a cluster that doesn't have one yet.
     pub(super) fn implied_account(&self) -> Account {
-        let cluster = Cluster::clone(&self.cluster);
+        let cluster = Cluster::clone(self.cluster.current());
         let mut account = Account::with_cluster(cluster, &self.instance.address, &self.salt);
         account.has_role = self.cluster.has_role();
         account
@@ -96,7 +96,7 @@ impl World {
     /// Returns the world with `id` as its current cluster, as long as that cluster has HSMs.
     pub(crate) fn focused_on(&self, id: &str) -> Cow<'_, Self> {
         let mut world = Cow::Borrowed(self);
-        if self.cluster.id() != id
+        if self.cluster.current().id() != id
             && self
                 .cluster
                 .all()

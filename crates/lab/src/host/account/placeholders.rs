@@ -20,6 +20,7 @@ pub(crate) fn placeholder_value(world: &World, name: &str) -> Option<String> {
     if let Some(conditions) = name.strip_prefix("spare:") {
         let check_value = world
             .cluster
+            .current()
             .nodes()
             .iter()
             .find_map(|node| keys::duplicate_check_value(node.hsm(), conditions));
@@ -66,7 +67,7 @@ fn cluster_value(world: Option<&World>, name: &str) -> Option<String> {
 
 /// Returns the IP address of the first HSM, even if that HSM isn't in service yet.
 fn first_hsm_address(world: &World) -> Option<&str> {
-    match world.cluster.nodes().first() {
+    match world.cluster.current().nodes().first() {
         Some(node) => Some(&node.eni_ip),
         None => Some(&world.cluster_record()?.pending_hsms.first()?.address),
     }

@@ -16,12 +16,12 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
     // Require an AWS account up front, since stages that only write files never check for one.
     world.account()?;
 
-    let id = world.cluster.id().to_owned();
+    let id = world.cluster.current().id().to_owned();
     match stage {
         Stage::Cluster => create_cluster(world, 2),
         Stage::ThreeZoneCluster => create_cluster(world, 3),
         Stage::ThirdHsm => create_hsm(world, ZONES[2]),
-        Stage::AllConfigured => configure_client(world, world.cluster.nodes().len()),
+        Stage::AllConfigured => configure_client(world, world.cluster.current().nodes().len()),
         Stage::Hsm => create_hsm(world, ZONES[0]),
         Stage::FailedHsm => {
             create_hsm(world, ZONES[0])?;
@@ -97,7 +97,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             Some(())
         }
         Stage::OneHsm => {
-            let address = world.cluster.nodes().get(1)?.eni_ip.clone();
+            let address = world.cluster.current().nodes().get(1)?.eni_ip.clone();
             delete_hsm(world, &address)?;
             configure_client(world, 1)
         }
@@ -122,18 +122,18 @@ fn create_cluster(world: &mut World, zones: usize) -> Option<()> {
 }
 
 fn create_hsm(world: &mut World, zone: &str) -> Option<()> {
-    let request = json!({ "ClusterId": world.cluster.id(), "AvailabilityZone": zone });
+    let request = json!({ "ClusterId": world.cluster.current().id(), "AvailabilityZone": zone });
     call(world, Service::CloudHsm, "CreateHsm", &request)
 }
 
 fn delete_hsm(world: &mut World, address: &str) -> Option<()> {
-    let request = json!({ "ClusterId": world.cluster.id(), "EniIp": address });
+    let request = json!({ "ClusterId": world.cluster.current().id(), "EniIp": address });
     call(world, Service::CloudHsm, "DeleteHsm", &request)
 }
 
 /// Rewrites the CMU and CloudHSM CLI configuration files to list the cluster's first `count` HSMs.
 fn configure_client(world: &mut World, count: usize) -> Option<()> {
-    let nodes = world.cluster.nodes().get(..count)?;
+    let nodes = world.cluster.current().nodes().get(..count)?;
     let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
     for (path, text) in world.instance.configurations_for(&addresses) {
         write_file(world, path, &text)?;
@@ -144,8 +144,8 @@ fn configure_client(world: &mut World, count: usize) -> Option<()> {
 fn create_key_store(world: &mut World) -> Option<()> {
     let request = json!({
         "CustomKeyStoreName": "payments",
-        "CloudHsmClusterId": world.cluster.id(),
-        "TrustAnchorCertificate": world.cluster.trust_anchor(),
+        "CloudHsmClusterId": world.cluster.current().id(),
+        "TrustAnchorCertificate": world.cluster.current().trust_anchor(),
         "KeyStorePassword": "password1",
     });
     call(world, Service::Kms, "CreateCustomKeyStore", &request)
@@ -153,9 +153,10 @@ fn create_key_store(world: &mut World) -> Option<()> {
 
 fn set_up_pkcs11(world: &mut World) -> Option<()> {
     install::install_pkcs11(&mut world.instance, world.clock)?;
-    let text = world
-        .instance
-        .pkcs11_config_for(&[&world.cluster.nodes().first()?.eni_ip]);
+    let text =
+        world
+            .instance
+            .pkcs11_config_for(&[&world.cluster.current().nodes().first()?.eni_ip]);
     write_file(world, dojo_pkcs11::config::PATH, &text)
 }
 

@@ -34,6 +34,7 @@ pub(in crate::host) fn finish_preset(world: &mut World, preset: Preset) {
 fn add_keys(world: &mut World) {
     let addresses: Vec<_> = world
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.eni_ip.clone())
@@ -41,7 +42,10 @@ fn add_keys(world: &mut World) {
     for description in KEYS {
         for key in from_description(description, world).expect("the preset's keys are valid") {
             for address in &addresses {
-                world.cluster.update_hsm(address, |hsm| hsm.put_key(&key));
+                world
+                    .cluster
+                    .current_mut()
+                    .update_hsm(address, |hsm| hsm.put_key(&key));
             }
         }
     }
@@ -57,6 +61,7 @@ pub(crate) fn upgrade_to_2026(world: &mut World) {
 
     let addresses: Vec<_> = world
         .cluster
+        .current()
         .nodes()
         .iter()
         .map(|node| node.eni_ip.as_str())
@@ -73,12 +78,12 @@ pub(crate) fn upgrade_to_2026(world: &mut World) {
     }
     world.set_start_time(era.start_time());
 
-    for hsm in world.cluster.hsms_mut() {
+    for hsm in world.cluster.current_mut().hsms_mut() {
         *hsm = hsm.clone().with_type(HsmType::Hsm2m);
     }
 
     let mut account = Account::with_cluster(
-        Cluster::clone(&world.cluster),
+        Cluster::clone(world.cluster.current()),
         &world.instance.address,
         &world.salt,
     );

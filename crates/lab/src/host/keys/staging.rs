@@ -22,7 +22,7 @@ pub fn sample_material(name: &str) -> Option<KeyMaterial> {
 /// `MATERIAL LABEL OWNER [NAME=VALUE]...`. Returns `None` if `description` is invalid.
 pub(crate) fn from_description(description: &str, world: &World) -> Option<Vec<Rc<Key>>> {
     let mut keys = parse_description(description, world)?;
-    assign_key_handles(&mut keys, &world.cluster);
+    assign_key_handles(&mut keys, world.cluster.current());
     Some(keys.into_iter().map(Rc::new).collect())
 }
 

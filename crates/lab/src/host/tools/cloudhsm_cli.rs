@@ -77,7 +77,7 @@ impl Interactive for Cli {
     }
 
     fn password_ranges(&self, line: &str, view: View) -> Vec<Range<usize>> {
-        let cluster = &lab_world(view.world).cluster;
+        let cluster = lab_world(view.world).cluster.current();
         let passwords = cli::line::password_ranges(line);
         // Learners sometimes type CMU commands here by mistake, so mask passwords in those too.
         if passwords.is_empty() && !cli::line::is_command(line) {

@@ -52,7 +52,7 @@ impl Interactive for CloudhsmMgmtUtil {
     }
 
     fn password_ranges(&self, line: &str, view: View) -> Vec<Range<usize>> {
-        let cluster = &lab_world(view.world).cluster;
+        let cluster = lab_world(view.world).cluster.current();
         let passwords = cmu::passwords(line, cluster);
         // Learners sometimes type CloudHSM CLI commands here by mistake, so mask those passwords
         // too. `login` needs a special case because CMU treats it as short for `loginHSM`.

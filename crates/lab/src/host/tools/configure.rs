@@ -101,11 +101,11 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
     world.cluster.select_by_address([address].into_iter());
     world.clock = world
         .clock
-        .plus_micros(world.cluster.connect_delay(address, CMU_PORT));
+        .plus_micros(world.cluster.current().connect_delay(address, CMU_PORT));
 
-    let nodes = world.cluster.nodes();
+    let nodes = world.cluster.current().nodes();
     let can_connect =
-        world.cluster.can_connect(address, CMU_PORT) && world.has_correct_certificate();
+        world.cluster.current().can_connect(address, CMU_PORT) && world.has_correct_certificate();
     let first = match nodes.iter().position(|node| node.eni_ip == address) {
         Some(index) if can_connect => index,
         _ => {

@@ -55,7 +55,7 @@ fn values(option: &Opt, placeholder: &str, world: &World) -> Completions {
             Some(account) => {
                 Completions::words(account.clusters.iter().map(|record| record.cluster.id()))
             }
-            None => Completions::words([world.cluster.id()]),
+            None => Completions::words([world.cluster.current().id()]),
         },
         "region" => Completions::words([REGION]),
         _ if placeholder.to_ascii_lowercase().contains("file") => Completions::FILES,

@@ -213,13 +213,14 @@ impl Component {
         world.cluster.select_id(id);
         let mut addresses: Vec<_> = world
             .cluster
+            .current()
             .nodes()
             .iter()
             .map(|node| node.eni_ip.clone())
             .collect();
 
         if world.account().is_none()
-            && let Some(notice) = unknown_cluster_notice(id, &world.cluster)
+            && let Some(notice) = unknown_cluster_notice(id, world.cluster.current())
         {
             return Err(self.reject_unsupported(notice + " Nothing was changed.", context));
         }
@@ -238,7 +239,7 @@ impl Component {
             .map_or(REGION, |record| &record.placement.region)
             .to_owned();
         let wrong_region = region.filter(|region| *region != actual);
-        let exists = world.cluster.id() == id;
+        let exists = world.cluster.current().id() == id;
         if !exists || wrong_region.is_some() || addresses.is_empty() {
             context.print_error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
             if exists && let Some(region) = wrong_region {

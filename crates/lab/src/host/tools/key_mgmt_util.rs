@@ -85,7 +85,7 @@ impl Interactive for KeyMgmtUtil {
         } else if line.contains(" -") {
             Vec::new()
         } else {
-            cmu::passwords(line, &lab_world(view.world).cluster)
+            cmu::passwords(line, lab_world(view.world).cluster.current())
         }
     }
 

@@ -37,7 +37,7 @@ pub fn tool_name(program: &str) -> &str {
 pub fn installed_tools(world: &World) -> Vec<&'static str> {
     HSM_TOOLS
         .into_iter()
-        .filter(|program| *program != kmu::PROGRAM || world.cluster.has_keys())
+        .filter(|program| *program != kmu::PROGRAM || world.cluster.current().has_keys())
         .filter(|program| world.instance.files.has_program(program))
         .collect()
 }
