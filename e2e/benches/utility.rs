@@ -293,7 +293,7 @@ fn many_keys(criterion: &mut Criterion) {
         bencher.iter(|| view::diagram(&lab));
     });
     group.bench_function("tab", |bencher| {
-        bencher.iter(|| view::keys(lab.world(), "key-30", 50).1);
+        bencher.iter(|| view::keys(lab.world().cluster.current(), "key-30", 50).1);
     });
 
     for mut lab in [lab_with_keys(330), lab] {

@@ -95,7 +95,11 @@ fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
         failed_only: state.audit_failed_only,
     };
     let limit = PAGE_SIZE.saturating_mul(state.extra_pages + 1);
-    view::audit(handle.model().lab().world(), &filter, limit)
+    view::audit(
+        handle.model().lab().world().cluster.current(),
+        &filter,
+        limit,
+    )
 }
 
 /// Returns the index of the HSM to filter by, or `None` to show every HSM's records. Also returns
@@ -135,7 +139,7 @@ fn on_export(handle: &LabHandle, export: Export) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
         let (rows, _) = visible_records(&handle);
-        let raw = view::raw_audit_log(handle.model().lab().world(), &rows);
+        let raw = view::raw_audit_log(handle.model().lab().world().cluster.current(), &rows);
         match export {
             Export::Copy => {
                 let message = format!("Copied {}.", view::pluralize(rows.len(), "record"));

@@ -23,7 +23,7 @@ const SEARCH_THRESHOLD: usize = 8;
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let query = search_text(handle);
     let limit = PAGE_SIZE.saturating_mul(handle.model().panel().extra_pages + 1);
-    let (rows, total) = view::keys(handle.model().lab().world(), query, limit);
+    let (rows, total) = view::keys(handle.model().lab().world().cluster.current(), query, limit);
     if total == 0 && query.is_empty() {
         return vec![html! {
             <EmptyState icon={Icon::Key} title="No keys yet">

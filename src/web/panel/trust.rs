@@ -13,7 +13,8 @@ use crate::{
 
 /// Renders the contents of the Trust tab.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
-    let links = view::trust_chain(handle.model().lab().world());
+    let world = handle.model().lab().world();
+    let links = view::trust_chain(world, world.cluster.current());
     let cards = links.iter().map(card).collect();
     vec![list("ol", "trust-chain", "Chain of trust", cards)]
 }

@@ -32,7 +32,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
     let nodes = lab.world().cluster.current().nodes();
     let query = search_text(handle);
-    let users = view::users(lab.world(), query);
+    let users = view::users(lab.world().cluster.current(), query);
 
     let page_size = (CELLS_PER_PAGE / nodes.len().max(1)).clamp(MIN_PAGE_SIZE, MAX_PAGE_SIZE);
     let limit = page_size.saturating_mul(handle.model().panel().extra_pages + 1);

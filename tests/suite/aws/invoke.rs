@@ -1,9 +1,12 @@
 //! Calls `service::invoke` directly, the way an SDK would, without going through the AWS CLI.
 
 use dojo_base::replay::Need;
+use dojo_lesson::{Fact, Milestone};
 use hsm_dojo::{
     cloud::ClusterState,
+    course::Scene,
     host::{Preset, World},
+    review::Review,
     service::{
         self, ApiError, Call, Clusters, Service, Stop,
         network::{REGION, SUBNETS},
@@ -97,4 +100,32 @@ fn selecting_a_cluster_modifies_nothing_and_survives_saving() {
 
     world.cluster.select_id("cluster-unknown");
     assert_eq!(world.cluster.current().id(), ids[1]);
+}
+
+#[test]
+fn verdicts_on_a_named_cluster_ignore_which_one_is_current() {
+    let (mut world, ids) = two_clusters();
+    let facts = [
+        Fact::ClusterState("ACTIVE".into()),
+        Fact::CliConfigured,
+        Fact::CertificateInstalled,
+        Fact::Milestone(Milestone::HsmReady),
+    ];
+    for (named, is_active) in ids.iter().zip([true, false]) {
+        let reviews = ids.each_ref().map(|current| {
+            world.cluster.select_id(current);
+            let cluster = &world.cluster[world.cluster.index_of(named).unwrap()];
+            let scene = Scene {
+                world: &world,
+                cluster,
+                session: None,
+            };
+            for fact in &facts {
+                assert_eq!(fact.is_true(&scene), is_active, "{fact:?}");
+            }
+            Review::of_cluster(&world, cluster)
+        });
+        assert_eq!(reviews[0], reviews[1]);
+        assert!(reviews[0].subject().unwrap().starts_with(named));
+    }
 }

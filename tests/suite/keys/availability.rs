@@ -119,7 +119,7 @@ fn partial_share_or_attribute_change_is_inconsistent_until_repeated() {
         assert_eq!(key["key-info"]["shared-users"][0]["key-coverage"], coverage);
         assert_eq!(key["attributes"]["decrypt"], decrypt);
 
-        let (rows, _) = view::keys(shell.0.lab.world(), "card", 9);
+        let (rows, _) = view::keys(shell.0.lab.world().cluster.current(), "card", 9);
         assert_eq!(rows[0].is_out_of_sync, coverage == "inconsistent");
     }
 }

@@ -100,10 +100,10 @@ fn full_hsm_lists_its_keys_and_saves_incrementally() {
         count(&mut shell, "--filter attr.sign=false attr.key-type=aes"),
         1
     );
-    let (rows, total) = view::keys(shell.0.lab.world(), "", 50);
+    let (rows, total) = view::keys(shell.0.lab.world().cluster.current(), "", 50);
     assert_eq!(rows.len(), 50);
     assert_eq!(total, 3_300);
-    let (_, matching) = view::keys(shell.0.lab.world(), "KEY-100", 50);
+    let (_, matching) = view::keys(shell.0.lab.world().cluster.current(), "KEY-100", 50);
     assert_eq!(matching, 11);
 }
 

@@ -10,7 +10,7 @@ fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
     shell.inject_faults(HSM_ADDRESSES[1], "unreachable");
     shell.run("genSymKey -t 31 -s 16 -l half");
 
-    let (rows, _) = view::keys(shell.0.lab.world(), "", 99);
+    let (rows, _) = view::keys(shell.0.lab.world().cluster.current(), "", 99);
     let summary = |label: &str| {
         let row = rows.iter().find(|row| row.key.label == label).unwrap();
         format!(

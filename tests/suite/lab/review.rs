@@ -437,7 +437,8 @@ fn short_backup_retention_is_a_warning() {
 #[test]
 fn trust_chain_grows_one_link_at_a_time() {
     let ready_links = |terminal: &Terminal| -> Vec<_> {
-        let links = view::trust_chain(terminal.lab.world()).into_iter();
+        let links = view::trust_chain(terminal.lab.world(), terminal.lab.world().cluster.current())
+            .into_iter();
         let ready = links.filter(|link| link.state == LinkState::Ready);
         ready.map(|link| link.title).collect()
     };
@@ -466,7 +467,10 @@ fn trust_chain_grows_one_link_at_a_time() {
     );
 
     let dangerous = build(&ClusterPlan::DANGEROUS.until_signed());
-    let [ca, ..] = view::trust_chain(dangerous.lab.world());
+    let [ca, ..] = view::trust_chain(
+        dangerous.lab.world(),
+        dangerous.lab.world().cluster.current(),
+    );
     assert_eq!(ca.state, LinkState::AtRisk);
     assert_eq!(ca.status, "`customerCA.crt` expires in 30 days.");
 }

@@ -116,7 +116,7 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
 /// state.
 fn assert_user_table_matches(lab: &Lab) {
     let nodes = lab.world().cluster.current().nodes();
-    let rows = view::users(lab.world(), "");
+    let rows = view::users(lab.world().cluster.current(), "");
     for (index, node) in nodes.iter().enumerate() {
         let hsm = node.hsm();
         let mut cells: Vec<_> = rows
@@ -145,7 +145,11 @@ fn assert_user_table_matches(lab: &Lab) {
 /// Asserts that the audit view lists each HSM's records exactly once, in chronological order.
 fn assert_audit_view_matches(lab: &Lab) {
     let nodes = lab.world().cluster.current().nodes();
-    let (rows, total) = view::audit(lab.world(), &AuditFilter::default(), usize::MAX);
+    let (rows, total) = view::audit(
+        lab.world().cluster.current(),
+        &AuditFilter::default(),
+        usize::MAX,
+    );
     let recorded: usize = nodes.iter().map(|node| node.hsm().audit_log().len()).sum();
     assert_eq!(rows.len(), recorded);
     assert_eq!(total, rows.len());
@@ -200,7 +204,7 @@ fn important_users_are_shown_and_all_users_are_counted() {
     assert_eq!(important.len(), 3);
     assert!(important[0].user_type().is_officer());
 
-    let rows = view::users(lab.world(), "");
+    let rows = view::users(lab.world().cluster.current(), "");
     assert_eq!(rows.len(), hsm.users().len());
     for row in &rows {
         assert!(row.cells.iter().all(Option::is_some));
@@ -209,7 +213,7 @@ fn important_users_are_shown_and_all_users_are_counted() {
 
     let name = hsm.users()[9].name();
     assert!(
-        view::users(lab.world(), &name.to_uppercase())
+        view::users(lab.world().cluster.current(), &name.to_uppercase())
             .iter()
             .any(|row| row.name == name)
     );
@@ -273,7 +277,8 @@ fn audit_events_start_pulses_and_undo_clears_them() {
 #[test]
 fn differences_between_hsms_are_described() {
     let addresses = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
-    let admin = |lab: &Lab| view::users(lab.world(), "ADMIN")[0].differences(&addresses);
+    let admin =
+        |lab: &Lab| view::users(lab.world().cluster.current(), "ADMIN")[0].differences(&addresses);
     assert_eq!(admin(&WorldBuilder::preset(Preset::ThreeHsms).lab()), "");
 
     // The second HSM was never activated, so its admin is still a PRECO.
@@ -286,7 +291,7 @@ fn differences_between_hsms_are_described() {
         .lab();
     assert_eq!(admin(&lab), "different type on 10.0.3.11");
 
-    let rows = view::users(lab.world(), "admin");
+    let rows = view::users(lab.world().cluster.current(), "admin");
     assert_eq!(rows[0].types(user_type_name), "CO, PRECO");
     assert_eq!(rows[0].types(role_name), "admin, unactivated-admin");
     assert!(rows[0].is_out_of_sync(&rows[0].cells[1]));
@@ -299,7 +304,7 @@ fn missing_quorum_and_2fa_keys_are_described() {
     for (second_factor, differences) in [(false, "no quorum key"), (true, "no quorum key; no 2FA")]
     {
         let lab = with_keys_on_one_hsm(second_factor).lab;
-        let rows = view::users(lab.world(), "officer1");
+        let rows = view::users(lab.world().cluster.current(), "officer1");
         let described = rows[0].differences(&["10.0.2.14", "10.0.1.4"]);
         assert_eq!(described.replace(" on 10.0.1.4", ""), differences);
     }
@@ -317,7 +322,7 @@ fn co_and_pco_with_the_same_name_get_separate_rows() {
         builder = builder.users(address, &officers);
     }
     let lab = builder.lab();
-    assert_eq!(view::users(lab.world(), "").len(), 2);
+    assert_eq!(view::users(lab.world().cluster.current(), "").len(), 2);
     assert_user_table_matches(&lab);
 }
 
@@ -326,7 +331,7 @@ fn audit_log_can_be_filtered() {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
     terminal.play(&["loginHSM CO admin wrong", "loginHSM CO admin co12345"]);
     let world = terminal.lab.world();
-    let query = |filter: AuditFilter| view::audit(world, &filter, 2);
+    let query = |filter: AuditFilter| view::audit(world.cluster.current(), &filter, 2);
     let all = AuditFilter::default();
 
     let (_, total) = query(AuditFilter {
@@ -365,7 +370,7 @@ fn audit_log_can_be_filtered() {
         hsm: Some(2),
         ..all
     });
-    let raw = view::raw_audit_log(world, &rows);
+    let raw = view::raw_audit_log(world.cluster.current(), &rows);
     assert_eq!(raw.matches("Sequence No\t\t: ").count(), 2);
     assert!(
         raw.starts_with(world.cluster.current().nodes()[2].hsm().id()),

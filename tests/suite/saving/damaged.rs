@@ -296,7 +296,11 @@ fn modified_keys_are_rejected_or_usable() {
             return;
         };
         let mut terminal = Terminal::from_lab(lab);
-        drop(hsm_dojo::view::keys(terminal.lab.world(), "", 99));
+        drop(hsm_dojo::view::keys(
+            terminal.lab.world().cluster.current(),
+            "",
+            99,
+        ));
         terminal.play(&[
             "key list --verbose",
             "key wrap aes-zero-pad --payload-filter attr.label=statements \

@@ -54,8 +54,8 @@ fn terminal_at(place: &str) -> Terminal {
 fn all_saved_data(terminal: &Terminal) -> String {
     let world = terminal.lab.world();
     let log = view::raw_audit_log(
-        world,
-        &view::audit(world, &AuditFilter::default(), usize::MAX).0,
+        world.cluster.current(),
+        &view::audit(world.cluster.current(), &AuditFilter::default(), usize::MAX).0,
     );
     let screen = saved::write(&terminal.stored_screen.masked_tail(usize::MAX));
     let labels: Vec<&str> = terminal.lab.undo_labels().collect();

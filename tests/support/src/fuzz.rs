@@ -537,13 +537,13 @@ fn apply_everything(lab: &mut Lab) {
 /// Computes the diagram, user table, summary, and audit log, to check that none of them panics.
 fn view_everything(lab: &Lab) {
     view::diagram(lab);
-    view::users(lab.world(), "");
+    view::users(lab.world().cluster.current(), "");
     view::summary(lab);
     let filter = view::AuditFilter {
         hsm: None,
         query: "",
         failed_only: false,
     };
-    let (rows, _) = view::audit(lab.world(), &filter, 100);
-    view::raw_audit_log(lab.world(), &rows);
+    let (rows, _) = view::audit(lab.world().cluster.current(), &filter, 100);
+    view::raw_audit_log(lab.world().cluster.current(), &rows);
 }

@@ -25,10 +25,7 @@ pub fn solution(id: &str) -> Vec<SolutionLine> {
 
     let mut typed = Vec::new();
     for template in lesson.steps.iter().flat_map(|step| &step.solution) {
-        let scene = Scene {
-            world: lab.world(),
-            session: lab.session(FIRST_TERMINAL),
-        };
+        let scene = Scene::new(lab.world(), lab.session(FIRST_TERMINAL));
         let expanded = course::expand_placeholders(template, &scene);
         let (terminal, line) = lab.route_line(FIRST_TERMINAL, &expanded).unwrap();
         let prompt_before = lab.prompt(terminal).unwrap().text;

@@ -3,11 +3,11 @@
 
 use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{
+    cloud::Cluster,
     hsm::{AuditEvent, SessionHandle},
     hsm_text,
 };
 use dojo_lab::{
-    host::World,
     view,
     view::{AuditFilter, AuditRow},
 };
@@ -47,35 +47,39 @@ struct Record {
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
     let target = Target::new(Subcommand::Audit, command_args)?;
-    let world = target.world_with_cluster()?;
-    let rows = select_rows(&world, target.address()?)?;
+    let world = target.world()?;
+    let cluster = target.cluster(&world)?;
+    let rows = select_rows(cluster, target.address()?)?;
 
     let output = if json {
-        format_json(&world, &rows)
+        format_json(cluster, &rows)
     } else {
-        format_text(&world, &rows)
+        format_text(cluster, &rows)
     };
     Screen::new().print(&output).map(|()| 0)
 }
 
 /// Returns audit records in chronological order. If `address` is given, only that HSM's records are
 /// included.
-fn select_rows<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditRow<'a>>, Failure> {
+fn select_rows<'a>(
+    cluster: &'a Cluster,
+    address: Option<&str>,
+) -> Result<Vec<AuditRow<'a>>, Failure> {
     let hsm = address
-        .map(|address| lookup::hsm_index(world, address))
+        .map(|address| lookup::hsm_index(cluster, address))
         .transpose()?;
     let filter = AuditFilter {
         hsm,
         ..AuditFilter::default()
     };
-    let (rows, _) = view::audit(world, &filter, usize::MAX);
+    let (rows, _) = view::audit(cluster, &filter, usize::MAX);
     Ok(rows)
 }
 
 /// Formats records as they appear in CloudWatch Logs. A username can contain control characters, so
 /// those are escaped, except for the tabs that align the fields.
-fn format_text(world: &World, rows: &[AuditRow]) -> String {
-    view::raw_audit_log(world, rows)
+fn format_text(cluster: &Cluster, rows: &[AuditRow]) -> String {
+    view::raw_audit_log(cluster, rows)
         .trim_end()
         .lines()
         .map(|line| {
@@ -88,7 +92,7 @@ fn format_text(world: &World, rows: &[AuditRow]) -> String {
         .collect()
 }
 
-fn format_json(world: &World, rows: &[AuditRow]) -> String {
+fn format_json(cluster: &Cluster, rows: &[AuditRow]) -> String {
     let mut text = String::new();
     for AuditRow { hsm, event } in rows {
         let AuditEvent {
@@ -102,7 +106,7 @@ fn format_json(world: &World, rows: &[AuditRow]) -> String {
             keys,
         } = event;
         let record = Record {
-            hsm: world.cluster.current().nodes()[*hsm].hsm().id().to_owned(),
+            hsm: cluster.nodes()[*hsm].hsm().id().to_owned(),
             usecs: at.unix_micros(),
             sequence: *sequence,
             reboot_counter: *reboot_counter,

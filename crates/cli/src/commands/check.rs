@@ -6,7 +6,7 @@
 mod words;
 
 use dojo_base::text::escape_control;
-use dojo_cluster::hsm::is_valid_user_name;
+use dojo_cluster::{cloud::Cluster, hsm::is_valid_user_name};
 use dojo_lab::{
     course::{Fact, Scene},
     host::{UnsupportedCalls, World, keys},
@@ -179,23 +179,24 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         return Err(Subcommand::Check.usage_error("missing a condition to check"));
     }
 
-    let world = target.world_with_cluster()?;
+    let world = target.world()?;
+    let cluster = target.cluster(&world)?;
     screen::print_notice(&describe_unsupported(&world.unsupported));
 
     let mut report = String::new();
     for text in &target.operands {
-        let condition = Condition::parse(text, &world)
+        let condition = Condition::parse(text, cluster)
             .map_err(|reason| Failure::Usage(format!("{text:?}: {reason}")))?;
-        if let Some(name) = condition.unknown_user(&world) {
+        if let Some(name) = condition.unknown_user(cluster) {
             report += &format!(
                 "check failed: {} (no HSM has a user named {name})\n",
                 escape_control(text)
             );
-        } else if !condition.is_met(&world) {
+        } else if !condition.is_met(&world, cluster) {
             report += &format!(
                 "check failed: {}{}\n",
                 escape_control(text),
-                condition.describe_failing_hsms(&world)
+                condition.describe_failing_hsms(&world, cluster)
             );
         }
     }
@@ -236,21 +237,21 @@ impl Condition {
     /// Passwords and labels can contain quotes, so quotes are first treated as literal. They're
     /// treated as delimiters if that parse fails or produces a `key` condition that doesn't name an
     /// existing label.
-    fn parse(text: &str, world: &World) -> Result<Self, String> {
-        let unquoted = words::unquoted(text).and_then(|words| Self::from_words(&words, world));
-        let Ok(literal) = Self::from_words(&words::literal(text), world) else {
+    fn parse(text: &str, cluster: &Cluster) -> Result<Self, String> {
+        let unquoted = words::unquoted(text).and_then(|words| Self::from_words(&words, cluster));
+        let Ok(literal) = Self::from_words(&words::literal(text), cluster) else {
             return unquoted;
         };
 
-        if literal.key_conditions.is_empty() || literal.names_existing_label(world) {
+        if literal.key_conditions.is_empty() || literal.names_existing_label(cluster) {
             Ok(literal)
         } else {
             Ok(unquoted.unwrap_or(literal))
         }
     }
 
-    fn names_existing_label(&self, world: &World) -> bool {
-        let nodes = world.cluster.current().nodes();
+    fn names_existing_label(&self, cluster: &Cluster) -> bool {
+        let nodes = cluster.nodes();
         self.key_conditions
             .iter()
             .filter(|condition| condition.starts_with("label="))
@@ -262,7 +263,7 @@ impl Condition {
     }
 
     /// Parses words of the form `[not] NAME [VALUE] [FIELD VALUE]...`.
-    fn from_words(words: &[Word], world: &World) -> Result<Self, String> {
+    fn from_words(words: &[Word], cluster: &Cluster) -> Result<Self, String> {
         let owned_texts: Vec<_> = words.iter().map(Word::text).collect();
         let texts = as_strs(&owned_texts);
         let (is_negated, texts) = match texts.as_slice() {
@@ -289,7 +290,7 @@ impl Condition {
                 ("on", "all" | "everywhere") => *value = "everywhere".into(),
                 ("on", "any" | "somewhere") => *value = "somewhere".into(),
                 ("on", address) => {
-                    lookup::hsm_index(world, address).map_err(|failure| failure.message())?;
+                    lookup::hsm_index(cluster, address).map_err(|failure| failure.message())?;
                 }
                 ("is", state) if kind.name == "cluster-state" && !STATES.contains(&state) => {
                     return Err(lookup::unknown_message("state", state, &STATES));
@@ -308,23 +309,22 @@ impl Condition {
         })
     }
 
-    fn is_met(&self, world: &World) -> bool {
-        self.is_met_on(None, world)
+    fn is_met(&self, world: &World, cluster: &Cluster) -> bool {
+        self.is_met_on(None, world, cluster)
     }
 
     /// Returns `true` if the condition is met. `hsms`, if provided, overrides the condition's `on`
     /// clause, which selects the HSMs to check.
-    fn is_met_on(&self, hsms: Option<&Quantifier>, world: &World) -> bool {
+    fn is_met_on(&self, hsms: Option<&Quantifier>, world: &World, cluster: &Cluster) -> bool {
         let scene = Scene {
             world,
+            cluster,
             session: None,
         };
         let is_true = |fact: &Fact| match (fact, hsms) {
             (Fact::KeyWith { on, .. }, _) => {
                 let conditions = as_strs(&self.key_conditions);
-                let results: Vec<_> = world
-                    .cluster
-                    .current()
+                let results: Vec<_> = cluster
                     .nodes()
                     .iter()
                     .map(|node| {
@@ -342,7 +342,7 @@ impl Condition {
 
     /// Returns the username if the condition refers to a user who should exist (as in `locked bob`)
     /// but isn't on any HSM. The name is probably a typo, so the check fails even when negated.
-    fn unknown_user(&self, world: &World) -> Option<&str> {
+    fn unknown_user(&self, cluster: &Cluster) -> Option<&str> {
         let (Fact::PasswordIs { name, .. }
         | Fact::LockedOut { name, .. }
         | Fact::Failures { name, .. }
@@ -354,23 +354,20 @@ impl Condition {
             return None;
         };
 
-        let mut users = world
-            .cluster
-            .current()
-            .nodes()
-            .iter()
-            .flat_map(|node| node.hsm().users());
+        let mut users = cluster.nodes().iter().flat_map(|node| node.hsm().users());
         (!users.any(|user| user.name().eq_ignore_ascii_case(name))).then_some(name)
     }
 
     /// Lists the HSMs where the condition isn't met, formatted as a suffix for the failure message.
     /// Returns an empty string if the condition fails on every HSM or targets one specific HSM.
-    fn describe_failing_hsms(&self, world: &World) -> String {
-        let nodes = world.cluster.current().nodes();
+    fn describe_failing_hsms(&self, world: &World, cluster: &Cluster) -> String {
+        let nodes = cluster.nodes();
         let failing: Vec<_> = nodes
             .iter()
             .map(|node| node.eni_ip.as_str())
-            .filter(|&address| !self.is_met_on(Some(&Quantifier::At(address.to_owned())), world))
+            .filter(|&address| {
+                !self.is_met_on(Some(&Quantifier::At(address.to_owned())), world, cluster)
+            })
             .collect();
 
         let on = self.facts.first().and_then(Fact::on);

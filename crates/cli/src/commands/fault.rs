@@ -2,10 +2,11 @@
 
 use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{
-    cloud::{COMMANDS, Fault, Node},
+    cloud::{COMMANDS, Cluster, Fault, Node},
     hsm::{HsmError, UserType},
     hsm_text,
     hsm_text::user_type_name,
+    service::ClusterIndex,
 };
 use dojo_lab::{
     host::{Flavour, Unchanged, World},
@@ -55,7 +56,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     // Join and re-split the arguments, since the user may have quoted a change as one argument.
     let line = target.operands.join(" ");
     let input = parse(&line.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
-    let world = target.world_with_cluster()?;
+    let world = target.world()?;
+    let cluster = target.cluster(&world)?;
 
     match input {
         Some(_) if json => {
@@ -66,8 +68,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             let message = apply_and_save(target.settings, cluster_id.as_deref(), input)?;
             screen::print_notice(&format!("{message}."));
         }
-        None if json => Screen::new().print(&list_json(&world))?,
-        None => Screen::new().print(&(list(&world).join("\n") + "\n"))?,
+        None if json => Screen::new().print(&list_json(cluster))?,
+        None => Screen::new().print(&(list(cluster).join("\n") + "\n"))?,
     }
     Ok(0)
 }
@@ -81,13 +83,8 @@ fn apply_and_save(
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
     handle.update(&mut lab, |lab| {
         let mut world = lab.world().clone();
-        let current = world.cluster.current().id().to_owned();
-        if let Some(id) = cluster_id {
-            lookup::select_cluster(&mut world, id)?;
-        }
-        let message = apply(&mut world, input)?;
-        // The option applies only to this command.
-        world.cluster.select_id(&current);
+        let index = lookup::cluster(&world, cluster_id)?;
+        let message = apply(&mut world, index, input)?;
         lab.set_world(world);
         Ok(message)
     })
@@ -95,13 +92,13 @@ fn apply_and_save(
 
 /// Adds or changes an HSM and returns a message that describes the result. It isn't an error if the
 /// HSM is already in the requested state.
-fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
+fn apply(world: &mut World, index: ClusterIndex, input: Input) -> Result<String, Failure> {
     let outcome = match input {
         Input::Fault { address, change } => {
-            lookup::hsm_index(world, &address)?;
-            world.change_hsm(&address, change)
+            lookup::hsm_index(&world.cluster[index], &address)?;
+            world.change_hsm_in(index, &address, change)
         }
-        _ => world.add_hsm(),
+        _ => world.add_hsm_to(index),
     };
     match outcome {
         Ok(message)
@@ -144,9 +141,9 @@ fn conditions(node: &Node) -> Vec<String> {
     }
 }
 
-fn list_json(world: &World) -> String {
+fn list_json(cluster: &Cluster) -> String {
     let mut output = String::new();
-    for node in world.cluster.current().nodes() {
+    for node in cluster.nodes() {
         let row = Row {
             address: &node.eni_ip,
             hsm: node.hsm().id(),
@@ -164,8 +161,8 @@ fn list_json(world: &World) -> String {
 
 /// Returns one line per HSM, showing its faults and any user logged in from another simulated
 /// session.
-pub(crate) fn list(world: &World) -> Vec<String> {
-    let nodes = world.cluster.current().nodes();
+pub(crate) fn list(cluster: &Cluster) -> Vec<String> {
+    let nodes = cluster.nodes();
     let Some(width) = nodes.iter().map(|node| node.eni_ip.len()).max() else {
         return vec!["This cluster has no HSMs.".to_owned()];
     };
@@ -278,7 +275,7 @@ fn parse_user_type(word: &str) -> Result<UserType, String> {
 pub(crate) fn shell_input(lab: &Lab, arguments: &str) -> Result<Input, Vec<String>> {
     match parse(&arguments.split_whitespace().collect::<Vec<_>>()) {
         Ok(Some(input)) => Ok(input),
-        Ok(None) => Err(list(lab.world())),
+        Ok(None) => Err(list(lab.world().cluster.current())),
         Err(message) => Err(vec![message]),
     }
 }
@@ -414,7 +411,7 @@ mod tests {
             world.change_hsm(&address, change).unwrap();
         }
         assert_eq!(
-            list(&world),
+            list(world.cluster.current()),
             [
                 "10.0.2.9   healthy",
                 "10.0.3.11  will drop the connection after performing its next operation",
@@ -425,6 +422,6 @@ mod tests {
         for address in ["10.0.2.9", "10.0.3.11", "10.0.1.12"] {
             world.change_hsm(address, NodeChange::Remove).unwrap();
         }
-        assert_eq!(list(&world), ["This cluster has no HSMs."]);
+        assert_eq!(list(world.cluster.current()), ["This cluster has no HSMs."]);
     }
 }

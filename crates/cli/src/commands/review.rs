@@ -42,9 +42,10 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     if let Some(extra) = target.operands.first() {
         return Err(Subcommand::Review.usage_error(&format!("unexpected argument {extra:?}")));
     }
-    let world = target.world_with_cluster()?;
+    let world = target.world()?;
+    let cluster = target.cluster(&world)?;
     print_notice(&describe_unsupported(&world.unsupported));
-    let review = Review::of(&world);
+    let review = Review::of_cluster(&world, cluster);
     target.ensure_intact()?;
 
     let mut screen = Screen::new();

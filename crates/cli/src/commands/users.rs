@@ -2,11 +2,10 @@
 
 use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{
-    cloud::Node,
+    cloud::{Cluster, Node},
     hsm::{Client, User},
     hsm_text::user_type_name,
 };
-use dojo_lab::host::World;
 use serde::Serialize;
 
 use crate::{
@@ -91,21 +90,22 @@ impl<'a> Row<'a> {
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
     let target = Target::new(Subcommand::Users, command_args)?;
-    let world = target.world_with_cluster()?;
+    let world = target.world()?;
+    let cluster = target.cluster(&world)?;
     let hsm = target
         .address()?
-        .map(|address| lookup::hsm_index(&world, address))
+        .map(|address| lookup::hsm_index(cluster, address))
         .transpose()?;
     Screen::new()
-        .print(&format_users(&world, hsm, json))
+        .print(&format_users(cluster, hsm, json))
         .map(|()| 0)
 }
 
 /// Lists each HSM's users, one per line. If `only_hsm` is set, only the HSM at that index is
 /// included.
-fn format_users(world: &World, only_hsm: Option<usize>, json: bool) -> String {
+fn format_users(cluster: &Cluster, only_hsm: Option<usize>, json: bool) -> String {
     let mut output = String::new();
-    for (index, node) in world.cluster.current().nodes().iter().enumerate() {
+    for (index, node) in cluster.nodes().iter().enumerate() {
         if only_hsm.is_some_and(|only_hsm| only_hsm != index) {
             continue;
         }
@@ -137,14 +137,19 @@ mod tests {
         };
         world.change_hsm("10.0.3.11", login).unwrap();
 
-        assert_eq!(format_users(&world, None, false).lines().count(), 6);
         assert_eq!(
-            format_users(&world, Some(1), false),
+            format_users(world.cluster.current(), None, false)
+                .lines()
+                .count(),
+            6
+        );
+        assert_eq!(
+            format_users(world.cluster.current(), Some(1), false),
             "10.0.3.11            1  CO     admin, logged in elsewhere\n10.0.3.11            2  \
              AU     app_user\n"
         );
 
-        let json = format_users(&world, Some(1), true);
+        let json = format_users(world.cluster.current(), Some(1), true);
         let first: serde_json::Value = serde_json::from_str(json.lines().next().unwrap()).unwrap();
         assert_eq!(first["type"], "CO");
         assert_eq!(first["name"], "admin");

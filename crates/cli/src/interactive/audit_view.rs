@@ -1,8 +1,8 @@
 //! The shell's `:audit` command, which prints audit records as one-line summaries or in full.
 
 use dojo_base::text::escape_control;
+use dojo_cluster::cloud::Cluster;
 use dojo_lab::{
-    host::World,
     view,
     view::{AuditColumns, AuditFilter, AuditRow},
 };
@@ -14,7 +14,7 @@ const FULL: &str = "full";
 ///
 /// `arguments` has the form `[full] [TEXT]`. `TEXT` filters the records by opcode, response, or
 /// username.
-pub(crate) fn format_records(world: &World, arguments: &str) -> Vec<String> {
+pub(crate) fn format_records(cluster: &Cluster, arguments: &str) -> Vec<String> {
     let arguments = arguments.trim();
     let (full, query) = match arguments.split_once(' ').unwrap_or((arguments, "")) {
         (FULL, query) => (true, query),
@@ -24,24 +24,24 @@ pub(crate) fn format_records(world: &World, arguments: &str) -> Vec<String> {
         query,
         ..AuditFilter::default()
     };
-    let (rows, _total) = view::audit(world, &filter, usize::MAX);
+    let (rows, _total) = view::audit(cluster, &filter, usize::MAX);
 
     match rows.as_slice() {
         [] => vec!["No matching audit records.".to_owned()],
         // Remove the raw log's alignment tabs, or `escape_control` would show them as `^I`.
-        rows if full => view::raw_audit_log(world, rows)
+        rows if full => view::raw_audit_log(cluster, rows)
             .lines()
             .map(|line| escape_control(&line.replace('\t', "")).into_owned())
             .collect(),
         rows => rows
             .iter()
-            .map(|row| escape_control(&summary_line(world, row)).into_owned())
+            .map(|row| escape_control(&summary_line(cluster, row)).into_owned())
             .collect(),
     }
 }
 
-fn summary_line(world: &World, row: &AuditRow) -> String {
-    let address = &world.cluster.current().nodes()[row.hsm].eni_ip;
+fn summary_line(cluster: &Cluster, row: &AuditRow) -> String {
+    let address = &cluster.nodes()[row.hsm].eni_ip;
     let AuditColumns {
         time,
         sequence,
@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn lists_matching_records_one_per_line() {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let search = |arguments: &str| format_records(&world, arguments);
+        let search = |arguments: &str| format_records(world.cluster.current(), arguments);
         assert_eq!(search("").len(), 12);
         assert_eq!(
             search(" appliance")[0],
@@ -79,7 +79,7 @@ mod tests {
     #[test]
     fn full_records_start_with_the_hsm_id() {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let text = format_records(&world, " full init_done").join("\n");
+        let text = format_records(world.cluster.current(), " full init_done").join("\n");
         for node in world.cluster.current().nodes() {
             assert!(
                 text.contains(&format!(

@@ -438,7 +438,8 @@ impl<'a> Shell<'a> {
                 return Ok(self.print_and_resume(vec![view::CONCEALED_MESSAGE.to_owned()]));
             }
             ":audit" => {
-                let lines = audit_view::format_records(self.lab().world(), arguments);
+                let lines =
+                    audit_view::format_records(self.lab().world().cluster.current(), arguments);
                 return Ok(self.print_and_resume(lines));
             }
             ":fault" => return self.fault(arguments),

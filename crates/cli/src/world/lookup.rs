@@ -1,8 +1,11 @@
 //! Looks up presets, lessons, operating systems, and HSMs by the names that users type. Each error
 //! lists the valid values.
 
-use dojo_cluster::cloud::{Cluster, ClusterState};
-use dojo_cluster::kmu::Wording;
+use dojo_cluster::{
+    cloud::{Cluster, ClusterState},
+    kmu::Wording,
+    service::ClusterIndex,
+};
 use dojo_lab::{
     course,
     course::{Exercise, drill::Level},
@@ -61,10 +64,8 @@ pub(crate) fn flavour_ids() -> Vec<&'static str> {
 }
 
 /// Finds the HSM at the IP address `address` and returns its index in the cluster.
-pub(crate) fn hsm_index(world: &World, address: &str) -> Result<usize, Failure> {
-    let addresses: Vec<_> = world
-        .cluster
-        .current()
+pub(crate) fn hsm_index(cluster: &Cluster, address: &str) -> Result<usize, Failure> {
+    let addresses: Vec<_> = cluster
         .nodes()
         .iter()
         .map(|node| node.eni_ip.as_str())
@@ -125,19 +126,21 @@ pub(crate) fn cluster_ids(world: &World) -> Vec<&str> {
         .collect()
 }
 
-/// Makes `id` the current cluster, or fails with the IDs that exist.
-pub(crate) fn select_cluster(world: &mut World, id: &str) -> Result<(), Failure> {
+/// Finds the cluster that `--cluster-id` names, or the current cluster if `id` is `None`.
+pub(crate) fn cluster(world: &World, id: Option<&str>) -> Result<ClusterIndex, Failure> {
+    let Some(id) = id else {
+        return Ok(world.cluster.current_index());
+    };
     let ids = cluster_ids(world);
-    if !ids.contains(&id) {
+    let index = world.cluster.index_of(id).filter(|_| ids.contains(&id));
+    index.ok_or_else(|| {
         let known = if ids.is_empty() {
             "none".to_owned()
         } else {
             ids.join(", ")
         };
-        return Err(Failure::Usage(format!(
+        Failure::Usage(format!(
             "--cluster-id: there's no cluster with the ID {id:?}. Clusters: {known}."
-        )));
-    }
-    world.cluster.select_id(id);
-    Ok(())
+        ))
+    })
 }

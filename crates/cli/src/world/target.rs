@@ -1,5 +1,6 @@
 //! Read-only access to the state file that a subcommand such as `audit` or `check` inspects.
 
+use dojo_cluster::cloud::Cluster;
 use dojo_lab::host::{Flavour, World};
 use dojo_store::{State, StateError, StateFile};
 
@@ -74,14 +75,11 @@ impl Target {
         Ok(self.file.ensure_intact()?)
     }
 
-    /// Like [`Target::world`], with the cluster from `--cluster-id` selected. If there's a choice of
-    /// clusters, this names the selected one on standard error.
-    pub fn world_with_cluster(&self) -> Result<World, Failure> {
-        let mut world = self.world()?;
-        if let Some(id) = &self.cluster_id {
-            lookup::select_cluster(&mut world, id)?;
-        }
-        let count = lookup::cluster_ids(&world).len();
+    /// Returns the cluster that `--cluster-id` names, or else the current one. If there's a choice
+    /// of clusters, this names the chosen one on standard error.
+    pub fn cluster<'w>(&self, world: &'w World) -> Result<&'w Cluster, Failure> {
+        let cluster = &world.cluster[lookup::cluster(world, self.cluster_id.as_deref())?];
+        let count = lookup::cluster_ids(world).len();
         if count > 1 {
             let advice = if self.cluster_id.is_none() {
                 " To choose another, add --cluster-id."
@@ -90,10 +88,10 @@ impl Target {
             };
             screen::print_notice(&format!(
                 "Using {}, one of {count} clusters.{advice}",
-                world.cluster.current().id()
+                cluster.id()
             ));
         }
-        Ok(world)
+        Ok(cluster)
     }
 
     /// Reads the world. If nothing is saved yet and `--preset` or `--seed` was specified, returns a

@@ -655,10 +655,7 @@ impl TaskCriterion {
     /// Returns `true` if the condition is valid and is met in `world`, for a task whose starting
     /// state is `start`.
     pub fn is_met(&self, start: &World, world: &World) -> bool {
-        let scene = Scene {
-            world,
-            session: None,
-        };
+        let scene = Scene::new(world, None);
         self.goal(start)
             .is_ok_and(|goal| goal.is_met(&scene, &|_| false))
     }

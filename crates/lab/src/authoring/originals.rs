@@ -1,7 +1,10 @@
 //! Builds the goal conditions that refer to the users, keys, and clusters in a task's starting
 //! state, so that deleting one and creating a replacement doesn't meet the goal.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use dojo_cluster::hsm::{Hsm, Key, is_valid_user_name};
 use dojo_lesson::{Comparison, Resource, ResourceKind};
@@ -10,6 +13,17 @@ use crate::{
     course::{Fact, Goal},
     host::{World, resources},
 };
+
+/// Returns a snapshot of `later` that has the same current cluster as `start`, so that the two can
+/// be compared. If that cluster no longer has HSMs, this returns `later` as it is.
+pub(super) fn with_starting_cluster<'a>(start: &World, later: &'a World) -> Cow<'a, World> {
+    let id = start.cluster.current().id();
+    let mut snapshot = Cow::Borrowed(later);
+    if later.cluster.current().id() != id && later.cluster_with_hsms(id).is_some() {
+        snapshot.to_mut().cluster.select_id(id);
+    }
+    snapshot
+}
 
 /// Requires the user called `name` to be the original. If the starting state has no such user, the
 /// goal is always met.
@@ -168,7 +182,7 @@ pub(super) fn no_other_shares(start: &World, exceptions: &str) -> Result<Goal, S
 /// [`no_other_shares`].
 pub(super) fn new_shares(start: &World, solved: &World) -> Vec<String> {
     let originals = original_shares(start);
-    let added: BTreeSet<_> = resources::shares(solved)
+    let added: BTreeSet<_> = resources::shares(solved.cluster.current())
         .filter(|(key, user)| !originals.contains(&(key.handle, (*user).to_owned())))
         .map(|(key, user)| format!("{} with {user}", key.label))
         .collect();
@@ -176,7 +190,7 @@ pub(super) fn new_shares(start: &World, solved: &World) -> Vec<String> {
 }
 
 fn original_shares(start: &World) -> BTreeSet<(u32, String)> {
-    resources::shares(start)
+    resources::shares(start.cluster.current())
         .map(|(key, user)| (key.handle, user.to_owned()))
         .collect()
 }

@@ -95,7 +95,7 @@ pub(crate) fn side_effects(lab: &Lab) -> Vec<String> {
         return Vec::new();
     };
     let start = scene.world;
-    let end = &*lab.world().focused_on(start.cluster.current().id());
+    let end = &*super::originals::with_starting_cluster(start, lab.world());
     let facts = facts_in(goal);
 
     let mut admins = lockouts(start, end);
@@ -178,10 +178,7 @@ fn locked_out(name: &str) -> Fact {
 }
 
 fn is_locked_out(world: &World, name: &str) -> bool {
-    locked_out(name).is_true(&Scene {
-        world,
-        session: None,
-    })
+    locked_out(name).is_true(&Scene::new(world, None))
 }
 
 pub(super) fn unlocked_admins(world: &World) -> BTreeSet<String> {

@@ -81,10 +81,7 @@ pub fn expand_line(lab: &Lab, line: &str) -> String {
 
 /// Returns a view of the lab's world and first terminal, for evaluating facts and placeholders.
 pub fn scene(lab: &Lab) -> Scene<'_> {
-    Scene {
-        world: lab.world(),
-        session: lab.session(FIRST_TERMINAL),
-    }
+    Scene::new(lab.world(), lab.session(FIRST_TERMINAL))
 }
 
 /// Runs one script, expanding its shortcuts and enforcing the limits on length and nesting.

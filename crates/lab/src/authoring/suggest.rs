@@ -21,7 +21,7 @@ use crate::host::World;
 /// # Errors
 /// Returns a message for the instructor if too many users and keys changed.
 pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriterion>, String> {
-    let solved = &*solved.focused_on(start.cluster.current().id());
+    let solved = &*originals::with_starting_cluster(start, solved);
     let changes = changes::list(start, solved)?;
     // These outcomes can come from several changes together. HSMs that have the same passwords also
     // have the same users, so only the first of those two applies.
@@ -62,7 +62,7 @@ pub fn suggest_criteria(start: &World, solved: &World) -> Result<Vec<TaskCriteri
 
 /// Describes each change between `start` and `solved` that none of `criteria` gives a point for.
 pub fn ungraded_changes(start: &World, solved: &World, criteria: &[TaskCriterion]) -> Vec<String> {
-    let solved = &*solved.focused_on(start.cluster.current().id());
+    let solved = &*originals::with_starting_cluster(start, solved);
     let Ok(changes) = changes::list(start, solved) else {
         return vec!["Changed too many users and keys to list".to_owned()];
     };
@@ -156,7 +156,7 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
 /// Names the users who were created or given a new password between `start` and `solved`.
 /// The passwords themselves aren't captured, because a task often lets learners choose them.
 pub fn new_passwords(start: &World, solved: &World) -> BTreeSet<String> {
-    let solved = &*solved.focused_on(start.cluster.current().id());
+    let solved = &*originals::with_starting_cluster(start, solved);
     let (before, after) = (
         users(start.cluster.current()),
         users(solved.cluster.current()),

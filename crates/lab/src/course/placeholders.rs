@@ -66,7 +66,7 @@ fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
     match words[..] {
         ["server", address] => Some(scene.server_number(address)?.to_string()),
         ["id", name, address] => {
-            let hsm = scene.world.cluster.current().hsm_at(address)?;
+            let hsm = scene.cluster.hsm_at(address)?;
             let user = hsm
                 .users()
                 .iter()
@@ -79,7 +79,7 @@ fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
         [name] if name.starts_with('@') => Some(scene.resolve_username(name).to_owned()),
         ["refused"] => last_failed_login(scene).map(|(name, _)| name.clone()),
         ["tries"] => Some(tries_left(scene)?.to_string()),
-        [name] => account::placeholder_value(scene.world, name),
+        [name] => account::placeholder_value(scene.world, scene.cluster, name),
         [origin, name] => account::placeholder_value_of(scene.world, origin.parse().ok()?, name),
         _ => None,
     }
@@ -90,7 +90,7 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
     let is_failed_login = |event: &&AuditEvent| {
         event.opcode == Opcode::Login && Some(event.response.code) == HsmError::LoginFailure.code()
     };
-    let nodes = scene.world.cluster.current().nodes();
+    let nodes = scene.cluster.nodes();
     let event = nodes
         .iter()
         .filter_map(|node| node.hsm().audit_log().since(0).rfind(is_failed_login))
@@ -103,23 +103,17 @@ fn last_failed_login<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
 /// everywhere.
 fn tries_left(scene: &Scene) -> Option<u32> {
     let (name, user_type) = last_failed_login(scene)?;
-    let per_hsm = scene
-        .world
-        .cluster
-        .current()
-        .nodes()
-        .iter()
-        .filter_map(|node| {
-            let hsm = node.hsm();
-            let user = hsm.users().iter().find(|user| {
-                user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name)
-            })?;
-            let tolerated = hsm
-                .policy()
-                .login_failures_max
-                .checked_sub(user.login_failures())?;
-            Some(tolerated.saturating_add(1))
-        });
+    let per_hsm = scene.cluster.nodes().iter().filter_map(|node| {
+        let hsm = node.hsm();
+        let user = hsm.users().iter().find(|user| {
+            user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name)
+        })?;
+        let tolerated = hsm
+            .policy()
+            .login_failures_max
+            .checked_sub(user.login_failures())?;
+        Some(tolerated.saturating_add(1))
+    });
     Some(per_hsm.min().unwrap_or(0))
 }
 
@@ -127,7 +121,7 @@ fn tries_left(scene: &Scene) -> Option<u32> {
 /// exists. Returns [`PASSWORD_PLACEHOLDER`] if none matches, or the first candidate if the user
 /// doesn't exist yet.
 fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'a str {
-    let nodes = scene.world.cluster.current().nodes();
+    let nodes = scene.cluster.nodes();
     candidates
         .iter()
         .copied()
@@ -189,20 +183,14 @@ mod tests {
 
     fn expand(text: &str, world: &World) -> String {
         let session = Session::shell(Client(1), MachineId::Instance, world);
-        let scene = Scene {
-            world,
-            session: Some(&session),
-        };
+        let scene = Scene::new(world, Some(&session));
         expand_placeholders(text, &scene).into_owned()
     }
 
     #[test]
     fn expands_placeholders() {
         let world = &Preset::OutOfSync.world(Flavour::Linux, 1);
-        let scene = Scene {
-            world,
-            session: None,
-        };
+        let scene = Scene::new(world, None);
         for (text, expected) in [
             ("server {server 10.0.3.11}", "server 1"),
             (

@@ -345,7 +345,12 @@ impl Progress {
         }
         let statuses: Vec<_> = watched
             .into_iter()
-            .map(|check| (check, registry::review_status(check, scene.world)))
+            .map(|check| {
+                (
+                    check,
+                    registry::review_status(check, scene.world, scene.cluster),
+                )
+            })
             .collect();
         let changed_to = |wanted, tracked: &mut Option<BTreeSet<ReviewCheck>>| -> Vec<String> {
             let now: BTreeSet<_> = statuses
@@ -373,7 +378,7 @@ impl Progress {
     /// Returns the audit events that were logged since the previous call.
     fn new_audit_events(&mut self, scene: &Scene) -> Vec<MatchableEvent> {
         let mut events = Vec::new();
-        for node in scene.world.cluster.current().nodes() {
+        for node in scene.cluster.nodes() {
             let log = node.hsm().audit_log();
             let position = self
                 .audit_positions
@@ -411,10 +416,7 @@ mod tests {
     fn events_matched_by_another_lesson_version_are_discarded() {
         let lesson = course::built_in("several-hsms").unwrap();
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let scene = Scene {
-            world: &world,
-            session: None,
-        };
+        let scene = Scene::new(&world, None);
         let step = lesson
             .steps
             .iter()

@@ -6,6 +6,7 @@ use dojo_cluster::{
     cloud::{ClusterState, Fault, HSMS_MAX, Node},
     hsm::{Card, HsmError, UserType},
     hsm_text::user_type_name,
+    service::ClusterIndex,
 };
 use serde::{Deserialize, Serialize};
 
@@ -52,15 +53,30 @@ impl Unchanged {
 }
 
 impl World {
+    /// Like [`Self::change_hsm_in`], for the current cluster.
+    pub fn change_hsm(&mut self, address: &str, change: NodeChange) -> Result<String, Unchanged> {
+        self.change_hsm_in(self.cluster.current_index(), address, change)
+    }
+
+    /// Like [`Self::add_hsm_to`], for the current cluster.
+    pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
+        self.add_hsm_to(self.cluster.current_index())
+    }
+
     /// Applies `change` to the HSM at `address`. Returns a description of the HSM's new state,
     /// without a final period.
     ///
     /// # Errors
     /// Fails if there's no such HSM, if `change` logs in a user that the HSM rejects, or if the HSM
     /// is already in the requested state.
-    pub fn change_hsm(&mut self, address: &str, change: NodeChange) -> Result<String, Unchanged> {
+    pub fn change_hsm_in(
+        &mut self,
+        index: ClusterIndex,
+        address: &str,
+        change: NodeChange,
+    ) -> Result<String, Unchanged> {
         let now = self.clock;
-        let cluster = self.cluster.current_mut();
+        let cluster = &mut self.cluster[index];
         let Some(old_faults) = cluster.faults(address).cloned() else {
             return Err(Unchanged::impossible(format!(
                 "there is no HSM at {address}"
@@ -128,23 +144,22 @@ impl World {
     /// # Errors
     /// Fails if the cluster is full or not yet active, or if the learner is expected to add HSMs
     /// with the AWS CLI.
-    pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
+    pub fn add_hsm_to(&mut self, index: ClusterIndex) -> Result<String, Unchanged> {
         if self.account().is_some_and(|account| account.has_role) {
             return Err(Unchanged::impossible(
                 "in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'",
             ));
         }
+        let cluster = &self.cluster[index];
         // An empty cluster needn't be active, so an HSM removed before activation can be replaced.
-        if self.cluster.current().state() != ClusterState::Active
-            && !self.cluster.current().nodes().is_empty()
-        {
+        if cluster.state() != ClusterState::Active && !cluster.nodes().is_empty() {
             return Err(Unchanged::impossible(
                 "the cluster must be ACTIVE before you can add another HSM",
             ));
         }
 
         let address = self
-            .restore_hsm()
+            .restore_hsm(index)
             .ok_or_else(|| Unchanged::impossible("the cluster has no room for another HSM"))?;
         Ok(format!(
             "{address} was added from a backup, but it isn't in any client configuration file yet"
@@ -154,15 +169,16 @@ impl World {
     /// Adds a copy of the first HSM and returns the copy's IP address. If the cluster is empty,
     /// copies the most recently removed HSM. Returns `None` if the cluster is full or there's
     /// nothing to copy.
-    fn restore_hsm(&mut self) -> Option<String> {
-        let source = self.cluster.current().clone_source()?;
-        let nodes = self.cluster.current().nodes();
+    fn restore_hsm(&mut self, index: ClusterIndex) -> Option<String> {
+        let cluster = &self.cluster[index];
+        let source = cluster.clone_source()?;
+        let nodes = cluster.nodes();
         if nodes.len() >= HSMS_MAX {
             return None;
         }
 
         let is_taken = |ip: &str| {
-            self.cluster.current().hsm_at(ip).is_some()
+            cluster.hsm_at(ip).is_some()
                 || self.account().is_some_and(|account| account.has_hsm_at(ip))
         };
         let (ip, zone) = (nodes.len()..)
@@ -171,7 +187,7 @@ impl World {
 
         // A world doesn't store its seed, so derive the new ID from the time and the cluster ID.
         let id = (nodes.len() as u64..)
-            .map(|number| generate_id(self.clock.micros(), self.cluster.current().id(), number))
+            .map(|number| generate_id(self.clock.micros(), cluster.id(), number))
             .map(|suffix| format!("hsm-{suffix}"))
             .find(|id| nodes.iter().all(|node| node.hsm().id() != id))?;
         let cards: Vec<_> = nodes.iter().map(|node| node.hsm().card()).collect();
@@ -180,7 +196,7 @@ impl World {
         let hsm = source
             .restored(id, Card::next_free(&cards), self.clock)
             .with_node_id(highest_node_id.map_or(0, |highest| highest + 1));
-        self.cluster.current_mut().add(Node::new(&ip, zone, hsm));
+        self.cluster[index].add(Node::new(&ip, zone, hsm));
         Some(ip)
     }
 }

@@ -5,22 +5,27 @@
 //! builds. To prevent that, the web app tries each input on a copy of the lab inside [`if_loaded`].
 //! It keeps the copy only if every program the input needed was available.
 
+use dojo_cluster::cloud::Cluster;
 use dojo_machine::ProgramCode;
 
 pub use self::lookup::{if_loaded, loaded_groups, register, register_review};
 use super::World;
 use crate::review::{ReviewCheck, ReviewStatus};
 
-type ReviewCode = fn(ReviewCheck, &World) -> ReviewStatus;
+type ReviewCode = fn(ReviewCheck, &World, &Cluster) -> ReviewStatus;
 
 /// Runs one check from the readiness review for a goal. Returns `None` if the review's code hasn't
 /// loaded, which [`if_loaded`] treats like a missing program.
-pub(crate) fn review_status(check: ReviewCheck, world: &World) -> Option<ReviewStatus> {
-    lookup::review().map(|run| run(check, world))
+pub(crate) fn review_status(
+    check: ReviewCheck,
+    world: &World,
+    cluster: &Cluster,
+) -> Option<ReviewStatus> {
+    lookup::review().map(|run| run(check, world, cluster))
 }
 
-fn run_review(check: ReviewCheck, world: &World) -> ReviewStatus {
-    crate::review::run(check, world).status
+fn run_review(check: ReviewCheck, world: &World, cluster: &Cluster) -> ReviewStatus {
+    crate::review::run_on(check, world, cluster).status
 }
 
 pub(super) fn code(id: &str) -> Option<&'static ProgramCode> {

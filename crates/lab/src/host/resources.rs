@@ -66,9 +66,9 @@ pub(crate) fn is_key_unchanged(world: &World, resource: &Resource, conditions: &
     key_copies(world, resource).all(|(hsm, key)| keys::meets_conditions(hsm, key, conditions))
 }
 
-/// Returns each key in the current cluster with each user that it's shared with, once per HSM.
-pub(crate) fn shares(world: &World) -> impl Iterator<Item = (&Key, &str)> {
-    hsms(world.cluster.current())
+/// Returns each key in `cluster` with each user that it's shared with, once per HSM.
+pub(crate) fn shares(cluster: &Cluster) -> impl Iterator<Item = (&Key, &str)> {
+    hsms(cluster)
         .flat_map(Hsm::keys)
         .flat_map(|key| key.shared_with.iter().map(|user| (&**key, user.as_str())))
 }

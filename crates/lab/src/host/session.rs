@@ -4,6 +4,7 @@ use std::ops::{Deref, DerefMut};
 
 use dojo_base::console::Console;
 use dojo_cluster::{
+    cloud::Cluster,
     cloudhsm_cli::Environment,
     hsm::{Client, User},
 };
@@ -85,21 +86,20 @@ impl Session {
 
     /// Returns CMU's mode (`global`, `server`, or `limited`), or an empty string if CMU isn't in
     /// the foreground.
-    pub fn mode(&self, world: &World) -> &'static str {
-        self.foreground().map_or("", |CloudhsmMgmtUtil { cmu }| {
-            cmu.mode(world.cluster.current())
-        })
+    pub fn mode(&self, cluster: &Cluster) -> &'static str {
+        self.foreground()
+            .map_or("", |CloudhsmMgmtUtil { cmu }| cmu.mode(cluster))
     }
 
     /// Returns an `(IP address, logged-in user)` pair for each of the foreground tool's servers.
     /// The list is empty if no HSM tool is in the foreground.
-    pub fn logins<'a>(&'a self, world: &'a World) -> Vec<(&'a str, Option<&'a User>)> {
+    pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         if let Some(CloudhsmMgmtUtil { cmu }) = self.foreground() {
-            cmu.logins(world.cluster.current())
+            cmu.logins(cluster)
         } else if let Some(Cli { cli }) = self.foreground() {
-            cli.logins(world.cluster.current())
+            cli.logins(cluster)
         } else if let Some(KeyMgmtUtil { kmu }) = self.foreground() {
-            kmu.logins(world.cluster.current())
+            kmu.logins(cluster)
         } else {
             Vec::new()
         }

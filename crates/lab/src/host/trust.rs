@@ -1,10 +1,10 @@
-//! Finds the certificates and keys that prove who owns the current cluster.
+//! Finds the certificates and keys that prove who owns the cluster.
 //!
 //! An initialized cluster stores its own certificates. Until then, the newest suitable files on the
 //! client instance stand in for them, so that a mistake can be caught while it's still fixable.
 
 use dojo_base::clock::LabTime;
-use dojo_cluster::{hsm::first_certificate, service::ClusterRecord};
+use dojo_cluster::{cloud::Cluster, hsm::first_certificate, service::ClusterRecord};
 use dojo_machine::files::Entry;
 use x509_cert::{Certificate, der::Decode, name::Name};
 
@@ -73,14 +73,11 @@ impl CertificateInfo {
 
 /// Returns the cluster's trust anchor. Before initialization, returns the CA that signed the
 /// cluster certificate, or else the learner's newest CA.
-pub fn ca_certificate(world: &World) -> Option<CertificateInfo> {
-    if world.cluster.current().state().is_claimed() {
-        return CertificateInfo::parse(
-            &first_certificate(world.cluster.current().trust_anchor())?,
-            None,
-        );
+pub fn ca_certificate(world: &World, cluster: &Cluster) -> Option<CertificateInfo> {
+    if cluster.state().is_claimed() {
+        return CertificateInfo::parse(&first_certificate(cluster.trust_anchor())?, None);
     }
-    let issuer = cluster_certificate(world).map(|certificate| certificate.issuer);
+    let issuer = cluster_certificate(world, cluster).map(|certificate| certificate.issuer);
     saved_certificates(world, |_, der| is_customer_ca(der))
         .max_by_key(|(modified, ca)| (Some(&ca.subject) == issuer.as_ref(), *modified))
         .map(|(_, certificate)| certificate)
@@ -88,13 +85,11 @@ pub fn ca_certificate(world: &World) -> Option<CertificateInfo> {
 
 /// Returns every certificate in the same file as [`ca_certificate`], such as an intermediate CA and
 /// its root. An entry is `None` if that certificate can't be read.
-pub(crate) fn ca_chain(world: &World) -> Vec<Option<CertificateInfo>> {
-    let path = ca_certificate(world).and_then(|certificate| certificate.path);
+pub(crate) fn ca_chain(world: &World, cluster: &Cluster) -> Vec<Option<CertificateInfo>> {
+    let path = ca_certificate(world, cluster).and_then(|certificate| certificate.path);
     let text = match &path {
         Some(path) => String::from_utf8_lossy(world.instance.read_file(path).unwrap_or_default()),
-        None if world.cluster.current().state().is_claimed() => {
-            world.cluster.current().trust_anchor().into()
-        }
+        None if cluster.state().is_claimed() => cluster.trust_anchor().into(),
         None => return Vec::new(),
     };
     text.match_indices("-----BEGIN CERTIFICATE-----")
@@ -104,16 +99,13 @@ pub(crate) fn ca_chain(world: &World) -> Vec<Option<CertificateInfo>> {
 
 /// Returns the certificate that the learner signed for the cluster. A scenario that starts with an
 /// initialized cluster might not have one.
-pub fn cluster_certificate(world: &World) -> Option<CertificateInfo> {
-    if world.cluster.current().state().is_claimed() {
-        return CertificateInfo::parse(
-            &first_certificate(world.cluster.current().certificate()?)?,
-            None,
-        );
+pub fn cluster_certificate(world: &World, cluster: &Cluster) -> Option<CertificateInfo> {
+    if cluster.state().is_claimed() {
+        return CertificateInfo::parse(&first_certificate(cluster.certificate()?)?, None);
     }
     let identity = world
         .account()?
-        .selected_record()
+        .record_of(cluster)
         .and_then(ClusterRecord::identity)?;
     saved_certificates(world, move |file, _| certifies_hsm_key(file, identity))
         .max_by_key(|(modified, _)| *modified)

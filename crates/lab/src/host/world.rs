@@ -5,8 +5,7 @@ use std::rc::Rc;
 use dojo_base::{clock::LabTime, saved};
 use dojo_cluster::{
     assets::{self, Certificates},
-    client::SDK_PORT,
-    cloud::{Cluster, ClusterState, Node},
+    cloud::Cluster,
     kmu::Wording,
     secret::{Salt, Secret},
     service::{Account, Clusters},
@@ -14,7 +13,7 @@ use dojo_cluster::{
 use dojo_machine::{Machine, MachineId, files::FileError};
 use serde::{Deserialize, Serialize};
 
-use super::{ClientFiles, ClientPaths, UnsupportedCalls, client::config};
+use super::UnsupportedCalls;
 
 /// A lab's simulated environment: two machines, the AWS account with its clusters, and a clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +38,7 @@ pub struct World {
     pub kmu_wording: Wording,
     /// The HSMs' certificates. This field is set only while programs run, and it isn't saved.
     pub certificates: Option<Rc<Certificates>>,
-    /// The real Unix time in seconds, from [`Lab::set_real_time`](crate::lab::Lab::set_real_time).
+    /// The real Unix time in seconds, from `Lab::set_real_time`.
     /// It's set only while programs or the review run with access to real files, and isn't saved.
     pub real_time: Option<u64>,
 }
@@ -169,51 +168,6 @@ impl World {
             .iter()
             .flat_map(|node| node.hsm().users())
             .any(|user| user.has_password(secret))
-    }
-
-    /// Returns `true` if CMU's configuration on the client instance lists exactly the HSMs in the
-    /// cluster.
-    pub fn is_cmu_configured(&self) -> bool {
-        let hosts = self.instance.configured_hosts();
-        let nodes = self.cluster.current().nodes();
-        hosts.len() == nodes.len() && nodes.iter().all(|node| hosts.contains(&node.eni_ip))
-    }
-
-    /// Returns `true` if CloudHSM CLI's configuration on the client instance lists at least one of
-    /// the cluster's HSMs and points to the cluster's trust anchor.
-    pub fn is_cli_configured(&self) -> bool {
-        self.is_sdk_5_configured(self.instance.flavour.cli_config())
-    }
-
-    /// Like [`Self::is_cli_configured`], but for the Client SDK 5 configuration file at `path`.
-    pub(crate) fn is_sdk_5_configured(&self, path: &str) -> bool {
-        let Some((servers, trust_anchor)) = config::read_sdk_5(&self.instance, path) else {
-            return false;
-        };
-        let is_listed = |node: &Node| {
-            servers
-                .iter()
-                .any(|server| server.hostname == node.eni_ip && server.port == SDK_PORT)
-        };
-        self.cluster.current().nodes().iter().any(is_listed) && self.has_trust_anchor(&trust_anchor)
-    }
-
-    /// Returns `true` if the `customerCA.crt` installed on the client instance is every HSM's trust
-    /// anchor.
-    pub fn has_correct_certificate(&self) -> bool {
-        self.has_trust_anchor(self.instance.flavour.customer_ca())
-    }
-
-    /// Returns `true` if the file at `path` on the client instance is every HSM's trust anchor.
-    pub fn has_trust_anchor(&self, path: &str) -> bool {
-        let has_owner = !self.cluster.current().nodes().is_empty()
-            || self.cluster.current().state() == ClusterState::Active
-            || self.account().is_none();
-        has_owner
-            && self
-                .instance
-                .read_file(path)
-                .is_some_and(|file| self.cluster.current().is_owned_by(file))
     }
 
     /// Writes `text` to a file on machine `id`, or deletes the file if `text` is `None`. File

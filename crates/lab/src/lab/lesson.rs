@@ -350,7 +350,9 @@ impl Lab {
             return;
         }
         for &check in ReviewCheck::VARIANTS {
-            if let Some(status) = registry::review_status(check, self.world()) {
+            if let Some(status) =
+                registry::review_status(check, self.world(), self.world().cluster.current())
+            {
                 self.count(Counter::Review(check, status), 1);
             }
         }
@@ -395,7 +397,7 @@ impl Lab {
         }
         let observation = progress.observe(
             lesson,
-            &Scene { world, session },
+            &Scene::new(world, session),
             &console.take_events(),
             cause,
         );
@@ -409,7 +411,7 @@ impl Lab {
                 |step| progress.done().contains(step),
                 world,
             );
-            progress.mark_audit_read(&Scene { world, session });
+            progress.mark_audit_read(&Scene::new(world, session));
         }
         Some(observation)
     }

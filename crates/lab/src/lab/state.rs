@@ -104,10 +104,7 @@ impl Start {
             MachineId::Instance
         };
         let session = Session::shell(Client(FIRST_TERMINAL), machine, &world);
-        let scene = Scene {
-            world: &world,
-            session: Some(&session),
-        };
+        let scene = Scene::new(&world, Some(&session));
         let progress = lesson.map(|lesson| Progress::start(&scene).at_revision_of(lesson));
         let sessions = BTreeMap::from([(FIRST_TERMINAL, session)]);
         State {
@@ -135,19 +132,13 @@ impl State {
     pub fn set_world(&mut self, world: World) {
         self.world = world;
         if let Some(progress) = &mut self.progress {
-            progress.mark_audit_read(&Scene {
-                world: &self.world,
-                session: None,
-            });
+            progress.mark_audit_read(&Scene::new(&self.world, None));
         }
     }
 
     /// Returns the context for evaluating lesson goals: the world and the session in terminal `id`.
     pub fn scene(&self, id: TerminalId) -> Scene<'_> {
-        Scene {
-            world: &self.world,
-            session: self.sessions.get(&id),
-        }
+        Scene::new(&self.world, self.sessions.get(&id))
     }
 
     /// Returns the effect that tells the front end what a terminal is waiting for, such as a line

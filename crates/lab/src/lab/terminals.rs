@@ -213,7 +213,7 @@ impl Lab {
 
     fn runs_tool(&self, terminal: TerminalId) -> bool {
         self.session(terminal)
-            .is_some_and(|session| !session.logins(self.world()).is_empty())
+            .is_some_and(|session| !session.logins(self.world().cluster.current()).is_empty())
     }
 
     /// Returns `true` if the current step starts with a shell command, but an HSM tool occupies the

@@ -25,8 +25,8 @@ pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> V
         return Vec::new();
     }
 
-    let is_at_tool =
-        !session.logins(world).is_empty() && session.input_kind() == Some(InputKind::Command);
+    let is_at_tool = !session.logins(world.cluster.current()).is_empty()
+        && session.input_kind() == Some(InputKind::Command);
     let has_password_option = words
         .iter()
         .any(|word| word.split('=').next() == Some("--password"));

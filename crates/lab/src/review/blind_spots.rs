@@ -1,5 +1,7 @@
 //! Says why a check that found nothing wrong still can't be reported as passed.
 
+use dojo_cluster::cloud::Cluster;
+
 use super::{ReviewCheck, network::live_record, resilience};
 use crate::host::World;
 
@@ -10,13 +12,15 @@ const ROUTING_CALLS: [&str; 3] = ["route", "internet-gateway", "subnet"];
 const FIREWALL_CALLS: [&str; 3] = ["--ip-permissions", "security-group", "network-interface"];
 
 /// Returns what `check` couldn't see, as the title for a skipped finding.
-pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
+pub(super) fn find(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<&'static str> {
     let is_guessed = || {
-        live_record(&world.effective_account())
+        live_record(&world.effective_account(), cluster)
             .is_some_and(|record| record.placement.is_placeholder(&world.salt))
     };
-    let is_external =
-        || live_record(&world.effective_account()).is_some_and(|record| record.has_external_client);
+    let is_external = || {
+        live_record(&world.effective_account(), cluster)
+            .is_some_and(|record| record.has_external_client)
+    };
     Some(match check {
         ReviewCheck::PrivateSubnets if is_guessed() => {
             "The subnets are known only by ID, so they might be public"
@@ -24,8 +28,8 @@ pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
         ReviewCheck::TwoZones | ReviewCheck::SurvivesFailure if is_guessed() => {
             "The subnets are known only by ID, so their Availability Zones are guesses"
         }
-        ReviewCheck::SurvivesFailure => resilience::assumption(world)?,
-        ReviewCheck::PrivateSubnets if has_imported_subnet(world) => {
+        ReviewCheck::SurvivesFailure => resilience::assumption(world, cluster)?,
+        ReviewCheck::PrivateSubnets if has_imported_subnet(world, cluster) => {
             "No subnet assigns public IP addresses, but their route tables weren't imported"
         }
         ReviewCheck::PrivateSubnets if missed_change(world, &ROUTING_CALLS) => {
@@ -38,8 +42,7 @@ pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
             "A call that wasn't simulated might have changed a security group"
         }
         ReviewCheck::CaKey
-            if world.real_time.is_some()
-                && world.cluster.current().custom_trust_anchor().is_some() =>
+            if world.real_time.is_some() && cluster.custom_trust_anchor().is_some() =>
         {
             "The CA key isn't on the simulated machines, but your real files weren't searched"
         }
@@ -47,9 +50,9 @@ pub(super) fn find(check: ReviewCheck, world: &World) -> Option<&'static str> {
     })
 }
 
-fn has_imported_subnet(world: &World) -> bool {
+fn has_imported_subnet(world: &World, cluster: &Cluster) -> bool {
     let account = world.effective_account();
-    live_record(&account).is_some_and(|record| {
+    live_record(&account, cluster).is_some_and(|record| {
         account
             .network
             .subnets_of(record)

@@ -1,6 +1,7 @@
 //! Checks how long the certificates last and where the CA's private key is kept.
 
 use dojo_base::clock::LabTime;
+use dojo_cluster::cloud::Cluster;
 
 use super::{Finding, list_names};
 use crate::host::{
@@ -14,49 +15,48 @@ const MUST_FIX_DAYS: u64 = 366;
 /// A certificate that expires within this many days, about five years, gets a warning.
 const WARNING_DAYS: u64 = 1_825;
 
-pub(super) fn ca_lifetime(world: &World) -> Finding {
+pub(super) fn ca_lifetime(world: &World, cluster: &Cluster) -> Finding {
     let fix = "Create the CA certificate again with `-days 3652`, and use the new one to sign the \
         CSR. You can't change it after you initialize the cluster.";
-    let mut chain = trust::ca_chain(world);
+    let mut chain = trust::ca_chain(world, cluster);
     chain.sort_by_key(|certificate| {
         certificate
             .as_ref()
-            .map(|certificate| certificate.days_left(now(world)))
+            .map(|certificate| certificate.days_left(now(world, cluster)))
     });
     let findings = chain.iter().map(|certificate| match certificate {
         Some(certificate) if chain.len() > 1 => lifetime(
             world,
+            cluster,
             &format!("CA certificate for {}", certificate.name),
             certificate,
             fix,
         ),
-        Some(certificate) => lifetime(world, "CA certificate", certificate, fix),
+        Some(certificate) => lifetime(world, cluster, "CA certificate", certificate, fix),
         None => unreadable("CA certificate"),
     });
     match findings.min_by_key(|finding| finding.status) {
         Some(finding) => finding,
-        None if world.cluster.current().state().is_claimed() => unreadable("CA certificate"),
+        None if cluster.state().is_claimed() => unreadable("CA certificate"),
         None => Finding::not_applicable("There's no CA certificate to check"),
     }
 }
 
-pub(super) fn certificate_lifetime(world: &World) -> Finding {
+pub(super) fn certificate_lifetime(world: &World, cluster: &Cluster) -> Finding {
     let fix = "Sign the CSR again with `-days 3652`. You can't change the certificate after you \
         initialize the cluster.";
-    match trust::cluster_certificate(world) {
-        Some(certificate) => lifetime(world, "cluster certificate", &certificate, fix),
-        None if world.cluster.current().certificate().is_some() => {
-            unreadable("cluster certificate")
-        }
+    match trust::cluster_certificate(world, cluster) {
+        Some(certificate) => lifetime(world, cluster, "cluster certificate", &certificate, fix),
+        None if cluster.certificate().is_some() => unreadable("cluster certificate"),
         None => Finding::not_applicable("You haven't signed a cluster certificate in this lab"),
     }
 }
 
 /// Returns the time to judge certificates by. A user's own certificates may be dated by the real
 /// clock or by the lab's, so this uses whichever is later.
-fn now(world: &World) -> LabTime {
+fn now(world: &World, cluster: &Cluster) -> LabTime {
     match world.real_time {
-        Some(seconds) if world.cluster.current().custom_trust_anchor().is_some() => {
+        Some(seconds) if cluster.custom_trust_anchor().is_some() => {
             world.clock.max(LabTime::from_unix_seconds(seconds))
         }
         _ => world.clock,
@@ -70,9 +70,15 @@ fn unreadable(name: &str) -> Finding {
 }
 
 /// Checks when a certificate expires. `early_fix` applies until the cluster is initialized.
-fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix: &str) -> Finding {
-    let days = certificate.days_left(now(world));
-    let expiration = certificate.expiration(now(world));
+fn lifetime(
+    world: &World,
+    cluster: &Cluster,
+    name: &str,
+    certificate: &CertificateInfo,
+    early_fix: &str,
+) -> Finding {
+    let days = certificate.days_left(now(world, cluster));
+    let expiration = certificate.expiration(now(world, cluster));
     let title = match &certificate.path {
         Some(path) => format!("The {name} in `{path}` {expiration}"),
         None => format!("The {name} {expiration}"),
@@ -87,7 +93,7 @@ fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix:
         "A cluster keeps its certificates for life. No AWS CloudHSM operation renews them, and any \
          software that checks expiration dates will stop trusting the cluster.",
     );
-    if world.cluster.current().state().is_claimed() {
+    if cluster.state().is_claimed() {
         finding.fix_with_new_cluster(
             "Create a new cluster, and use `-days 3652` for both certificates. Restoring a backup \
              won't help, because a backup contains the same certificates. Non-extractable keys \
@@ -98,20 +104,20 @@ fn lifetime(world: &World, name: &str, certificate: &CertificateInfo, early_fix:
     }
 }
 
-pub(super) fn ca_key(world: &World) -> Finding {
-    trust::ca_chain(world)
+pub(super) fn ca_key(world: &World, cluster: &Cluster) -> Finding {
+    trust::ca_chain(world, cluster)
         .iter()
         .flatten()
-        .map(|certificate| key_of(world, certificate))
+        .map(|certificate| key_of(world, cluster, certificate))
         .min_by_key(|finding| finding.status)
         .unwrap_or_else(|| Finding::not_applicable("There's no CA key to check"))
 }
 
-fn key_of(world: &World, certificate: &CertificateInfo) -> Finding {
+fn key_of(world: &World, cluster: &Cluster, certificate: &CertificateInfo) -> Finding {
     const RISK: &str = "The CA's private key is your proof that you own the cluster, and you \
         can't change it after initialization. Anyone who copies it can issue certificates that \
         your clients trust.";
-    let fix = if world.cluster.current().state().is_claimed() {
+    let fix = if cluster.state().is_claimed() {
         "Store an encrypted copy offline, and then delete the key from the instance. Clients need \
          only the CA certificate."
     } else {
@@ -136,8 +142,7 @@ fn key_of(world: &World, certificate: &CertificateInfo) -> Finding {
     }
 
     // A scenario's built-in CA has no private key, so any encrypted key is for something else.
-    if !on_instance.encrypted.is_empty() && world.cluster.current().custom_trust_anchor().is_some()
-    {
+    if !on_instance.encrypted.is_empty() && cluster.custom_trust_anchor().is_some() {
         let files = list_names(&on_instance.encrypted);
         return Finding::warning("Your CA's private key may still be on the client instance")
             .risk(format!(
@@ -146,7 +151,7 @@ fn key_of(world: &World, certificate: &CertificateInfo) -> Finding {
             ))
             .fix(fix);
     }
-    if world.cluster.current().state().is_claimed() {
+    if cluster.state().is_claimed() {
         Finding::passed("Your CA's private key wasn't found on the client instance")
     } else {
         Finding::not_applicable("You need the CA key until the cluster is initialized")

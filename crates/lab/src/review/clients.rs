@@ -31,7 +31,7 @@ pub(super) struct Clients {
 }
 
 impl Clients {
-    pub fn of(world: &World) -> Self {
+    pub fn of(world: &World, cluster: &Cluster) -> Self {
         let components = [
             (
                 "CloudHSM CLI",
@@ -56,21 +56,18 @@ impl Clients {
             };
             let mut server_lists = config.all_servers().unwrap_or_default().into_iter();
             for entry in json["clusters"].as_array().into_iter().flatten() {
-                let cluster = &entry["cluster"];
+                let entry = &entry["cluster"];
                 let servers = server_lists.next().unwrap_or_default();
-                if is_for_another_cluster(cluster, &servers, world) {
+                if is_for_another_cluster(entry, &servers, world, cluster) {
                     continue;
                 }
                 clients.settings.push(ClientSettings {
                     name,
                     configure,
                     servers,
-                    trust_anchor_path: cluster["hsm_ca_file"]
-                        .as_str()
-                        .unwrap_or_default()
-                        .to_owned(),
-                    has_certificate: CLIENT_FILE_KEYS.iter().all(|key| cluster[key].is_string()),
-                    skips_availability_check: cluster["options"][SKIP_AVAILABILITY_CHECK] == true,
+                    trust_anchor_path: entry["hsm_ca_file"].as_str().unwrap_or_default().to_owned(),
+                    has_certificate: CLIENT_FILE_KEYS.iter().all(|key| entry[key].is_string()),
+                    skips_availability_check: entry["options"][SKIP_AVAILABILITY_CHECK] == true,
                 });
             }
         }
@@ -86,7 +83,12 @@ impl Clients {
 }
 
 /// Decides by the HSMs that an entry lists, or by its cluster ID if none of them exists anymore.
-fn is_for_another_cluster(entry: &Value, servers: &[Server], world: &World) -> bool {
+fn is_for_another_cluster(
+    entry: &Value,
+    servers: &[Server],
+    world: &World,
+    cluster: &Cluster,
+) -> bool {
     let mut ids: Vec<_> = servers
         .iter()
         .filter_map(|server| world.cluster.with_hsm_at(&server.hostname))
@@ -95,5 +97,5 @@ fn is_for_another_cluster(entry: &Value, servers: &[Server], world: &World) -> b
     if ids.is_empty() {
         ids.extend(entry["cluster_id"].as_str());
     }
-    !ids.is_empty() && !ids.contains(&world.cluster.current().id())
+    !ids.is_empty() && !ids.contains(&cluster.id())
 }

@@ -68,9 +68,9 @@ pub(super) fn admin_quorum(cluster: &Cluster) -> Finding {
     }
 }
 
-pub(super) fn mutual_tls(account: &Account) -> Finding {
+pub(super) fn mutual_tls(account: &Account, cluster: &Cluster) -> Finding {
     let Some(record) =
-        live_record(account).filter(|record| !active_nodes(&record.cluster).is_empty())
+        live_record(account, cluster).filter(|record| !active_nodes(&record.cluster).is_empty())
     else {
         return Finding::not_applicable("You can set up mutual TLS after activation");
     };

@@ -72,11 +72,11 @@ fn attributes_in_sync(keys: &[Vec<&Rc<Key>>]) -> Finding {
         .fix("Repeat the last change to each key while every HSM is reachable.")
 }
 
-pub(super) fn availability(world: &World) -> Finding {
+pub(super) fn availability(world: &World, cluster: &Cluster) -> Finding {
     let Clients {
         settings,
         unreadable,
-    } = Clients::of(world);
+    } = Clients::of(world, cluster);
     if let Some(client) = settings
         .iter()
         .find(|client| client.skips_availability_check)
@@ -99,8 +99,8 @@ pub(super) fn availability(world: &World) -> Finding {
     }
 }
 
-pub(super) fn backup_retention(account: &Account) -> Finding {
-    let Some(record) = live_record(account) else {
+pub(super) fn backup_retention(account: &Account, cluster: &Cluster) -> Finding {
+    let Some(record) = live_record(account, cluster) else {
         return Finding::not_applicable("There's no backup retention policy to check yet");
     };
     let days = record.retention_days();

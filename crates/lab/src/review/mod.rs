@@ -1,4 +1,4 @@
-//! The production readiness review, which checks the current cluster against AWS's best practices.
+//! The production readiness review, which checks the cluster against AWS's best practices.
 //!
 //! `docs/reference/best-practices.md` has the source and threshold for each check. The review reads
 //! only the [`World`], so it gives the same answer however the cluster got into its state.
@@ -12,7 +12,7 @@ mod network;
 mod resilience;
 mod users;
 
-use dojo_cluster::cloud::ClusterState;
+use dojo_cluster::cloud::{Cluster, ClusterState};
 pub use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
 
@@ -106,20 +106,25 @@ pub struct Review {
 impl Review {
     /// Reviews the current cluster in `world`.
     pub fn of(world: &World) -> Self {
+        Self::of_cluster(world, world.cluster.current())
+    }
+
+    /// Reviews `cluster`, which must be one of the clusters in `world`.
+    pub fn of_cluster(world: &World, cluster: &Cluster) -> Self {
         let mut findings: Vec<_> = <ReviewCheck as VariantArray>::VARIANTS
             .iter()
-            .map(|&check| (check, run(check, world)))
+            .map(|&check| (check, run_on(check, world, cluster)))
             .collect();
         findings.sort_by_key(|(_, finding)| finding.status);
         let has_blind_spot = findings.iter().any(|(check, finding)| {
             finding.status == ReviewStatus::NotApplicable
-                && examine(*check, world).status == ReviewStatus::Passed
+                && examine(*check, world, cluster).status == ReviewStatus::Passed
         });
         Self {
             findings,
             has_blind_spot,
-            state: world.cluster.current().state(),
-            subject: network::live_record(&world.effective_account()).map(|record| {
+            state: cluster.state(),
+            subject: network::live_record(&world.effective_account(), cluster).map(|record| {
                 format!(
                     "{} ({}, {} mode)",
                     record.cluster.id(),
@@ -217,40 +222,49 @@ pub const fn check_label(check: ReviewCheck) -> &'static str {
 
 /// Runs one check on the current cluster in `world`.
 pub fn run(check: ReviewCheck, world: &World) -> Finding {
-    let finding = examine(check, world);
+    run_on(check, world, world.cluster.current())
+}
+
+/// Runs one check on `cluster`, which must be one of the clusters in `world`.
+pub fn run_on(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
+    let finding = examine(check, world, cluster);
     if finding.status == ReviewStatus::Passed
-        && let Some(reason) = blind_spots::find(check, world)
+        && let Some(reason) = blind_spots::find(check, world, cluster)
     {
         return Finding::not_applicable(reason);
     }
     finding
 }
 
-fn examine(check: ReviewCheck, world: &World) -> Finding {
+fn examine(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
     match check {
-        ReviewCheck::Activated => activated(world),
-        ReviewCheck::PrivateSubnets => network::private_subnets(&world.effective_account()),
-        ReviewCheck::TwoZones => network::two_zones(&world.effective_account()),
-        ReviewCheck::SecurityGroups => network::security_groups(&world.effective_account()),
-        ReviewCheck::CaLifetime => certificates::ca_lifetime(world),
-        ReviewCheck::CertificateLifetime => certificates::certificate_lifetime(world),
-        ReviewCheck::CaKey => certificates::ca_key(world),
-        ReviewCheck::Passwords => users::passwords(world),
-        ReviewCheck::SecondAdmin => users::second_admin(world.cluster.current()),
-        ReviewCheck::Approvers => users::approvers(world.cluster.current()),
-        ReviewCheck::UsersInSync => users::in_sync(world.cluster.current()),
-        ReviewCheck::KeysInSync => keys::in_sync(world.cluster.current()),
-        ReviewCheck::KeyAvailability => keys::availability(world),
-        ReviewCheck::BackupRetention => keys::backup_retention(&world.effective_account()),
-        ReviewCheck::DistinctPasswords => hardening::distinct_passwords(world.cluster.current()),
-        ReviewCheck::AdminQuorum => hardening::admin_quorum(world.cluster.current()),
-        ReviewCheck::SurvivesFailure => resilience::survives_failure(world),
-        ReviewCheck::MutualTls => hardening::mutual_tls(&world.effective_account()),
+        ReviewCheck::Activated => activated(cluster),
+        ReviewCheck::PrivateSubnets => {
+            network::private_subnets(&world.effective_account(), cluster)
+        }
+        ReviewCheck::TwoZones => network::two_zones(&world.effective_account(), cluster),
+        ReviewCheck::SecurityGroups => {
+            network::security_groups(&world.effective_account(), cluster)
+        }
+        ReviewCheck::CaLifetime => certificates::ca_lifetime(world, cluster),
+        ReviewCheck::CertificateLifetime => certificates::certificate_lifetime(world, cluster),
+        ReviewCheck::CaKey => certificates::ca_key(world, cluster),
+        ReviewCheck::Passwords => users::passwords(world, cluster),
+        ReviewCheck::SecondAdmin => users::second_admin(cluster),
+        ReviewCheck::Approvers => users::approvers(cluster),
+        ReviewCheck::UsersInSync => users::in_sync(cluster),
+        ReviewCheck::KeysInSync => keys::in_sync(cluster),
+        ReviewCheck::KeyAvailability => keys::availability(world, cluster),
+        ReviewCheck::BackupRetention => keys::backup_retention(&world.effective_account(), cluster),
+        ReviewCheck::DistinctPasswords => hardening::distinct_passwords(cluster),
+        ReviewCheck::AdminQuorum => hardening::admin_quorum(cluster),
+        ReviewCheck::SurvivesFailure => resilience::survives_failure(world, cluster),
+        ReviewCheck::MutualTls => hardening::mutual_tls(&world.effective_account(), cluster),
     }
 }
 
-fn activated(world: &World) -> Finding {
-    match world.cluster.current().state() {
+fn activated(cluster: &Cluster) -> Finding {
+    match cluster.state() {
         ClusterState::Active => Finding::passed("The cluster is ACTIVE"),
         ClusterState::Deleted | ClusterState::DeleteInProgress => {
             Finding::must_fix("There's no cluster")

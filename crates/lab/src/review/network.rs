@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use dojo_cluster::{
-    cloud::ClusterState,
+    cloud::{Cluster, ClusterState},
     service::{
         Account, ClusterRecord,
         network::{HSM_PORTS, RDP_PORT, REGION, Rule, SSH_PORT},
@@ -18,9 +18,12 @@ const ANYWHERE: &str = "0.0.0.0/0";
 const ZEROIZE_RISK: &str = "Anyone who can reach an HSM can lock out its users by guessing \
     passwords, and can erase it without logging in.";
 
-/// Returns the current cluster's record, unless that cluster is being deleted.
-pub(super) fn live_record(account: &Account) -> Option<&ClusterRecord> {
-    account.selected_record().filter(|record| {
+/// Returns the cluster's record, unless that cluster is being deleted.
+pub(super) fn live_record<'a>(
+    account: &'a Account,
+    cluster: &Cluster,
+) -> Option<&'a ClusterRecord> {
+    account.record_of(cluster).filter(|record| {
         !matches!(
             record.cluster.state(),
             ClusterState::Deleted | ClusterState::DeleteInProgress
@@ -47,8 +50,8 @@ fn replace_subnets(record: &ClusterRecord) -> &'static str {
     }
 }
 
-pub(super) fn private_subnets(account: &Account) -> Finding {
-    let Some(record) = live_record(account) else {
+pub(super) fn private_subnets(account: &Account, cluster: &Cluster) -> Finding {
+    let Some(record) = live_record(account, cluster) else {
         return Finding::not_applicable("There are no subnets to check yet");
     };
     let has_hsm_in = |zone: &String| {
@@ -107,11 +110,11 @@ pub(super) fn private_subnets(account: &Account) -> Finding {
     }
 }
 
-pub(super) fn two_zones(account: &Account) -> Finding {
+pub(super) fn two_zones(account: &Account, cluster: &Cluster) -> Finding {
     const RISK: &str = "If one HSM or its Availability Zone fails, your applications can't use \
         their keys, and any key created since the last backup may be lost.";
 
-    let Some(record) = live_record(account) else {
+    let Some(record) = live_record(account, cluster) else {
         return Finding::not_applicable("There are no HSMs to count yet");
     };
     let nodes = record.cluster.nodes();
@@ -179,8 +182,8 @@ pub(super) fn create_hsm_command(account: &Account, record: &ClusterRecord) -> O
     ))
 }
 
-pub(super) fn security_groups(account: &Account) -> Finding {
-    let Some(record) = live_record(account) else {
+pub(super) fn security_groups(account: &Account, cluster: &Cluster) -> Finding {
+    let Some(record) = live_record(account, cluster) else {
         return Finding::not_applicable("There's no cluster security group to check yet");
     };
     let (first_port, last_port) = HSM_PORTS;

@@ -26,8 +26,7 @@ struct Outage<'a> {
     addresses: Vec<&'a str>,
 }
 
-pub(super) fn survives_failure(world: &World) -> Finding {
-    let cluster = world.cluster.current();
+pub(super) fn survives_failure(world: &World, cluster: &Cluster) -> Finding {
     if active_nodes(cluster).is_empty() {
         return Finding::not_applicable("There are no active HSMs to take offline yet");
     }
@@ -40,7 +39,7 @@ pub(super) fn survives_failure(world: &World) -> Finding {
     };
 
     // Start with a client that lists every HSM, because reconfiguring can't fix what stops it.
-    let clients = Clients::of(world);
+    let clients = Clients::of(world, cluster);
     let mut configured = clients.configured().peekable();
     let skip_availability_check =
         configured.peek().is_some() && configured.all(|client| client.skips_availability_check);
@@ -54,21 +53,31 @@ pub(super) fn survives_failure(world: &World) -> Finding {
         },
     };
     if let Some((outage, error)) = first_failure(&best_case) {
-        return fix_cluster(describe("a Client SDK 5 application", outage, error), world);
+        return fix_cluster(
+            describe("a Client SDK 5 application", outage, error),
+            world,
+            cluster,
+        );
     }
 
     for client in clients.configured() {
         if let Some((outage, error)) = first_failure(&probe_for(client, &best_case, world)) {
-            return fix_client(describe(client.name, outage, error), client, error, world);
+            return fix_client(
+                describe(client.name, outage, error),
+                client,
+                error,
+                world,
+                cluster,
+            );
         }
     }
     Finding::passed("A new client can still use keys if any one HSM or Availability Zone fails")
 }
 
 /// Returns what the test had to assume, as the title for a skipped finding.
-pub(super) fn assumption(world: &World) -> Option<&'static str> {
-    let clients = Clients::of(world);
-    let mut nodes = world.cluster.current().nodes().iter();
+pub(super) fn assumption(world: &World, cluster: &Cluster) -> Option<&'static str> {
+    let clients = Clients::of(world, cluster);
+    let mut nodes = cluster.nodes().iter();
     if nodes.clone().any(|node| node.faults().has_scheduled()) {
         Some(
             "There are enough HSMs to survive a failure, but an HSM's scheduled fault wasn't tested",
@@ -173,8 +182,7 @@ fn describe(client: &str, outage: &Outage, error: ProbeError) -> Finding {
     ))
 }
 
-fn fix_cluster(finding: Finding, world: &World) -> Finding {
-    let cluster = world.cluster.current();
+fn fix_cluster(finding: Finding, world: &World, cluster: &Cluster) -> Finding {
     if !cluster.allows_port(SDK_PORT) {
         return finding.fix("Attach the cluster's security group to the client instance.");
     }
@@ -190,7 +198,7 @@ fn fix_cluster(finding: Finding, world: &World) -> Finding {
     }
 
     let account = world.effective_account();
-    let Some(record) = live_record(&account) else {
+    let Some(record) = live_record(&account, cluster) else {
         return finding;
     };
     let subnets = account.network.subnets_of(record);
@@ -220,6 +228,7 @@ fn fix_client(
     client: &ClientSettings,
     error: ProbeError,
     world: &World,
+    cluster: &Cluster,
 ) -> Finding {
     let configure = client.configure;
     match error {
@@ -237,7 +246,7 @@ fn fix_client(
                     format!(r#""C:\Program Files\Amazon\CloudHSM\bin\{configure}.exe""#)
                 }
             };
-            let nodes = world.cluster.current().nodes().iter();
+            let nodes = cluster.nodes().iter();
             let addresses: Vec<_> = nodes.map(|node| node.eni_ip.as_str()).collect();
             finding
                 .fix(format!(

@@ -46,8 +46,8 @@ pub(super) fn active_nodes(cluster: &Cluster) -> &[Node] {
     }
 }
 
-pub(super) fn passwords(world: &World) -> Finding {
-    let nodes = active_nodes(world.cluster.current());
+pub(super) fn passwords(world: &World, cluster: &Cluster) -> Finding {
+    let nodes = active_nodes(cluster);
     if nodes.is_empty() {
         return Finding::not_applicable("There are no passwords to check yet");
     }

@@ -1,11 +1,10 @@
 //! Merges the audit logs of all HSMs into one chronological list that can be filtered.
 
 use dojo_cluster::{
+    cloud::Cluster,
     hsm::AuditEvent,
     hsm_text::{RawRecord, response_text, user_type_name},
 };
-
-use crate::host::World;
 
 /// Selects audit records. The default filter matches all of them.
 #[derive(Clone, Copy, Debug, Default)]
@@ -94,11 +93,11 @@ impl AuditFilter<'_> {
 /// Returns the most recent `limit` records that match `filter`, oldest first, along with the total
 /// number of matches.
 pub fn audit<'a>(
-    world: &'a World,
+    cluster: &'a Cluster,
     filter: &AuditFilter,
     limit: usize,
 ) -> (Vec<AuditRow<'a>>, usize) {
-    let nodes = world.cluster.current().nodes();
+    let nodes = cluster.nodes();
     let query = filter.query.trim().to_ascii_lowercase();
     let logs: Vec<_> = nodes.iter().map(|node| node.hsm().audit_log()).collect();
 
@@ -139,8 +138,8 @@ pub fn audit<'a>(
 
 /// Formats records as they appear in CloudWatch Logs, for copying or downloading. If the cluster
 /// has more than one HSM, each record is preceded by its HSM's ID.
-pub fn raw_audit_log(world: &World, rows: &[AuditRow]) -> String {
-    let nodes = world.cluster.current().nodes();
+pub fn raw_audit_log(cluster: &Cluster, rows: &[AuditRow]) -> String {
+    let nodes = cluster.nodes();
     let mut text = String::new();
     for row in rows {
         if nodes.len() > 1 {

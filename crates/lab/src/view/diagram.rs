@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use dojo_base::clock::LabTime;
 use dojo_cluster::{
     client::SDK_PORT,
-    cloud::ClusterState,
+    cloud::{Cluster, ClusterState},
     service::{
         Account, ClusterRecord,
         network::{Network, Placement, VPC, VPC_CIDR},
@@ -104,7 +104,8 @@ impl Diagram {
 /// Builds the diagram of a lab's current cluster.
 pub fn diagram(lab: &Lab) -> Diagram {
     let world = lab.world();
-    let record = world.account().and_then(Account::selected_record);
+    let cluster = world.cluster.current();
+    let record = world.record_of(cluster);
     let has_cluster = world.account().is_none() || record.is_some();
 
     let mut diagram = Diagram {
@@ -117,7 +118,7 @@ pub fn diagram(lab: &Lab) -> Diagram {
             _ => format!("VPC {VPC_CIDR}"),
         },
         link: Link::Idle,
-        cluster: has_cluster.then(|| cluster_card(lab, record)),
+        cluster: has_cluster.then(|| cluster_card(lab, cluster, record)),
         other_clusters: world
             .account()
             .into_iter()
@@ -127,9 +128,8 @@ pub fn diagram(lab: &Lab) -> Diagram {
         milestones: Vec::new(),
     };
 
-    let is_created =
-        has_cluster && world.cluster.current().state() != ClusterState::CreateInProgress;
-    if is_created && !world.cluster.current().allows_port(SDK_PORT) {
+    let is_created = has_cluster && cluster.state() != ClusterState::CreateInProgress;
+    if is_created && !cluster.allows_port(SDK_PORT) {
         diagram.link = Link::Blocked;
     } else if diagram.hsms().any(|hsm| hsm.is_connected) {
         diagram.link = Link::Connected;
@@ -137,7 +137,7 @@ pub fn diagram(lab: &Lab) -> Diagram {
 
     // With several clusters, it wouldn't be clear which one the milestones describe.
     if lab.start().preset.needs_setup() && diagram.other_clusters.is_empty() {
-        diagram.milestones = milestones(world, record, is_created);
+        diagram.milestones = milestones(world, cluster, record, is_created);
     }
     diagram
 }
@@ -175,8 +175,7 @@ fn machine_card(lab: &Lab, machine: MachineId) -> MachineCard {
     }
 }
 
-fn cluster_card(lab: &Lab, record: Option<&ClusterRecord>) -> ClusterCard {
-    let cluster = lab.world().cluster.current();
+fn cluster_card(lab: &Lab, cluster: &Cluster, record: Option<&ClusterRecord>) -> ClusterCard {
     let pending = record.map_or(&[][..], |record| &record.pending_hsms);
     let is_detailed = cluster.nodes().len() + pending.len() <= DETAILED_HSMS_MAX;
     let mut key_summaries = if is_detailed && cluster.has_keys() {
@@ -244,10 +243,11 @@ fn subnet_name(
 
 fn milestones(
     world: &World,
+    cluster: &Cluster,
     record: Option<&ClusterRecord>,
     is_created: bool,
 ) -> Vec<(&'static str, bool)> {
-    let state = world.cluster.current().state();
+    let state = cluster.state();
     let is_claimed = state.is_claimed();
     let has_first_hsm = record.is_some_and(|record| record.identity().is_some());
     let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);
@@ -256,7 +256,11 @@ fn milestones(
     vec![
         milestone("Create a cluster", "Cluster created", is_created),
         milestone("Add an HSM", "HSM added", is_claimed || has_first_hsm),
-        milestone("Sign the CSR", "CSR signed", is_claimed || is_signed(world)),
+        milestone(
+            "Sign the CSR",
+            "CSR signed",
+            is_claimed || is_signed(world, cluster),
+        ),
         milestone("Initialize", "Initialized", is_initialized),
         milestone("Activate", "Activated", state == ClusterState::Active),
     ]

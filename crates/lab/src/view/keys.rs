@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use dojo_base::crypto::keys::Algorithm;
 use dojo_cluster::{
-    cloud::{Node, group_by_handle},
+    cloud::{Cluster, Node, group_by_handle},
     cloudhsm_cli::attributes::{attribute_json, format_key_reference},
     hsm::{Attribute, Class, Flag, HsmType, Key},
 };
 
-use crate::host::{World, keys::is_extractable};
+use crate::host::keys::is_extractable;
 
 /// The usage attributes shown in the key table, as `(flag, label)` pairs.
 const USAGES: [(Flag, &str); 7] = [
@@ -46,8 +46,8 @@ pub struct KeyRow<'a> {
 /// Returns the first `limit` keys that match `query`, along with the total number of matches.
 ///
 /// The query can be part of a label or username, or a complete handle. Case is ignored.
-pub fn keys<'a>(world: &'a World, query: &str, limit: usize) -> (Vec<KeyRow<'a>>, usize) {
-    let nodes = world.cluster.current().nodes();
+pub fn keys<'a>(cluster: &'a Cluster, query: &str, limit: usize) -> (Vec<KeyRow<'a>>, usize) {
+    let nodes = cluster.nodes();
     let query = query.trim().to_ascii_lowercase();
 
     let mut keys = group_by_handle(nodes.iter().flat_map(|node| node.hsm().keys()));

@@ -1,5 +1,6 @@
 //! Describes the chain of trust from the learner's CA to the client, as far as they've built it.
 
+use dojo_cluster::cloud::Cluster;
 use dojo_lesson::Milestone;
 
 use crate::{
@@ -38,18 +39,18 @@ pub enum LinkState {
 }
 
 /// Returns the CA, the CSR, the cluster certificate, and the client's trust anchor, in that order.
-pub fn trust_chain(world: &World) -> [TrustLink; 4] {
+pub fn trust_chain(world: &World, cluster: &Cluster) -> [TrustLink; 4] {
     [
-        ca(world),
-        csr(world),
-        cluster_certificate(world),
-        trust_anchor(world),
+        ca(world, cluster),
+        csr(world, cluster),
+        cluster_certificate(world, cluster),
+        trust_anchor(world, cluster),
     ]
 }
 
-fn ca(world: &World) -> TrustLink {
-    let (state, status) = match trust::ca_certificate(world) {
-        Some(certificate) => describe(world, &certificate, ReviewCheck::CaLifetime),
+fn ca(world: &World, cluster: &Cluster) -> TrustLink {
+    let (state, status) = match trust::ca_certificate(world, cluster) {
+        Some(certificate) => describe(world, cluster, &certificate, ReviewCheck::CaLifetime),
         None => missing("Create a private key and a self-signed certificate."),
     };
     TrustLink {
@@ -64,12 +65,12 @@ fn ca(world: &World) -> TrustLink {
     }
 }
 
-fn csr(world: &World) -> TrustLink {
-    let (state, status) = if world.cluster.current().state().is_claimed() {
+fn csr(world: &World, cluster: &Cluster) -> TrustLink {
+    let (state, status) = if cluster.state().is_claimed() {
         ready("Signed. You don't need it anymore.")
-    } else if has_reached(world, Milestone::RequestSaved) {
+    } else if has_reached(world, cluster, Milestone::RequestSaved) {
         ready("Saved on the client instance.")
-    } else if has_reached(world, Milestone::HsmReady) {
+    } else if has_reached(world, cluster, Milestone::HsmReady) {
         missing("The HSM has generated it. Download it with `describe-clusters`.")
     } else {
         missing("Create the first HSM, which generates it.")
@@ -85,10 +86,15 @@ fn csr(world: &World) -> TrustLink {
     }
 }
 
-fn cluster_certificate(world: &World) -> TrustLink {
-    let (state, status) = match trust::cluster_certificate(world) {
-        Some(certificate) => describe(world, &certificate, ReviewCheck::CertificateLifetime),
-        None if world.cluster.current().state().is_claimed() => ready("Installed on the cluster."),
+fn cluster_certificate(world: &World, cluster: &Cluster) -> TrustLink {
+    let (state, status) = match trust::cluster_certificate(world, cluster) {
+        Some(certificate) => describe(
+            world,
+            cluster,
+            &certificate,
+            ReviewCheck::CertificateLifetime,
+        ),
+        None if cluster.state().is_claimed() => ready("Installed on the cluster."),
         None => missing("Sign the CSR with your CA."),
     };
     TrustLink {
@@ -103,12 +109,13 @@ fn cluster_certificate(world: &World) -> TrustLink {
     }
 }
 
-fn trust_anchor(world: &World) -> TrustLink {
+fn trust_anchor(world: &World, cluster: &Cluster) -> TrustLink {
     let configuration = world.instance.cli_configuration();
-    let is_configured = configuration.is_some_and(|(_, path)| world.has_trust_anchor(&path));
-    let (state, status) = if !world.cluster.current().state().is_claimed() {
+    let is_configured =
+        configuration.is_some_and(|(_, path)| world.has_trust_anchor_for(cluster, &path));
+    let (state, status) = if !cluster.state().is_claimed() {
         missing("Initialize the cluster, and then give the client your CA certificate.")
-    } else if world.has_correct_certificate() || is_configured {
+    } else if world.has_correct_certificate_for(cluster) || is_configured {
         ready("Installed on the client instance, and it matches the cluster.")
     } else {
         missing(
@@ -136,10 +143,11 @@ fn ready(status: &str) -> (LinkState, String) {
 
 fn describe(
     world: &World,
+    cluster: &Cluster,
     certificate: &CertificateInfo,
     check: ReviewCheck,
 ) -> (LinkState, String) {
-    let state = if review::run(check, world).is_problem() {
+    let state = if review::run_on(check, world, cluster).is_problem() {
         LinkState::AtRisk
     } else {
         LinkState::Ready

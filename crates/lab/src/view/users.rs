@@ -1,9 +1,11 @@
 //! The table of users, which has a row per user and a column per HSM so that differences stand out.
 
-use dojo_cluster::hsm::{Hsm, User, UserType};
+use dojo_cluster::{
+    cloud::Cluster,
+    hsm::{Hsm, User, UserType},
+};
 
 use super::hsm::is_logged_in;
-use crate::host::World;
 
 /// The maximum number of HSMs to list by IP address when describing an out-of-sync user. If more
 /// HSMs differ, the description gives only a count.
@@ -152,8 +154,8 @@ fn list_hsms(addresses: &[&str]) -> String {
 ///
 /// Users with the same name but different types get separate rows. Officers with the same name
 /// share a row, because activation turns the precrypto officer (PRECO) into a crypto officer (CO).
-pub fn users<'a>(world: &'a World, query: &str) -> Vec<UserRow<'a>> {
-    let nodes = world.cluster.current().nodes();
+pub fn users<'a>(cluster: &'a Cluster, query: &str) -> Vec<UserRow<'a>> {
+    let nodes = cluster.nodes();
     let query = query.trim().to_ascii_lowercase();
 
     let mut rows: Vec<UserRow> = Vec::new();

@@ -359,7 +359,7 @@ fn compaction_keeps_newest_records_of_very_long_log() {
     );
 
     let (rows, _) = dojo_lab::view::audit(
-        &reopened,
+        reopened.cluster.current(),
         &dojo_lab::view::AuditFilter::default(),
         usize::MAX,
     );

@@ -40,7 +40,11 @@ pub(super) fn changes(start: &World, solved: &World) -> Vec<Change> {
 }
 
 fn checks_availability(world: &World) -> bool {
-    account::has_reached(world, Milestone::AvailabilityChecked)
+    account::has_reached(
+        world,
+        world.cluster.current(),
+        Milestone::AvailabilityChecked,
+    )
 }
 
 fn changed_files(before: &Machine, after: &Machine) -> Vec<Path> {

@@ -4,23 +4,30 @@ use std::collections::BTreeSet;
 
 use dojo_cluster::service::{
     Account, Backup, ClusterRecord,
-    network::{Rule, SecurityGroup, cidr_contains},
+    network::{Rule, cidr_contains},
 };
 use dojo_lesson::{AwsFact, BackupState, KeyStoreState, Traffic};
 
-pub(super) fn is_true(fact: &AwsFact, account: &Account) -> bool {
+/// A fact that doesn't name a cluster or security group refers to the cluster `default_id`.
+pub(super) fn is_true(fact: &AwsFact, account: &Account, default_id: &str) -> bool {
+    let find_cluster = |id: Option<&str>| account.live_record(id.unwrap_or(default_id));
+    let find_group = |id: Option<&str>| {
+        let id = id.or_else(|| Some(&find_cluster(None)?.security_group))?;
+        account.groups.iter().find(|group| group.id == id)
+    };
+
     match fact {
         AwsFact::Hsms {
             cluster,
             zone,
             count,
-        } => find_cluster(account, cluster.as_deref()).is_some_and(|record| {
+        } => find_cluster(cluster.as_deref()).is_some_and(|record| {
             let hsms = record
                 .active_hsms()
                 .filter(|(_, other)| zone.as_ref().is_none_or(|zone| zone == other));
             count.contains(hsms.count())
         }),
-        AwsFact::Zones(count) => find_cluster(account, None).is_some_and(|record| {
+        AwsFact::Zones(count) => find_cluster(None).is_some_and(|record| {
             let zones: BTreeSet<_> = record.active_hsms().map(|(_, zone)| zone).collect();
             count.contains(zones.len())
         }),
@@ -37,22 +44,20 @@ pub(super) fn is_true(fact: &AwsFact, account: &Account) -> bool {
             .filter(|record| record.active_hsms().next().is_some())
             .filter_map(ClusterRecord::source_backup)
             .any(|source| id.as_ref().is_none_or(|id| id == source)),
-        AwsFact::Ingress(traffic) => {
-            find_group(account, traffic.group.as_deref()).is_some_and(|group| {
-                let (first, last) = traffic.ports;
-                (first..=last).all(|port| {
-                    group
-                        .rules
-                        .iter()
-                        .any(|rule| rule.covers(port) && rule.source == traffic.source)
-                })
+        AwsFact::Ingress(traffic) => find_group(traffic.group.as_deref()).is_some_and(|group| {
+            let (first, last) = traffic.ports;
+            (first..=last).all(|port| {
+                group
+                    .rules
+                    .iter()
+                    .any(|rule| rule.covers(port) && rule.source == traffic.source)
             })
-        }
-        AwsFact::NoIngress(traffic) => find_group(account, traffic.group.as_deref())
+        }),
+        AwsFact::NoIngress(traffic) => find_group(traffic.group.as_deref())
             .is_some_and(|group| !group.rules.iter().any(|rule| admits_any(rule, traffic))),
-        AwsFact::GroupAttached(id) => find_group(account, id.as_deref())
+        AwsFact::GroupAttached(id) => find_group(id.as_deref())
             .is_some_and(|group| account.instance_groups.contains(&group.id)),
-        AwsFact::Retention { cluster, days } => find_cluster(account, cluster.as_deref())
+        AwsFact::Retention { cluster, days } => find_cluster(cluster.as_deref())
             .is_some_and(|record| days.contains(record.retention_days().into())),
         AwsFact::Backups {
             id,
@@ -79,15 +84,6 @@ pub(super) fn is_true(fact: &AwsFact, account: &Account) -> bool {
                 })
         }),
     }
-}
-
-fn find_cluster<'a>(account: &'a Account, id: Option<&str>) -> Option<&'a ClusterRecord> {
-    account.live_record(id.or_else(|| Some(account.selected_record()?.cluster.id()))?)
-}
-
-fn find_group<'a>(account: &'a Account, id: Option<&str>) -> Option<&'a SecurityGroup> {
-    let id = id.or_else(|| Some(&find_cluster(account, None)?.security_group))?;
-    account.groups.iter().find(|group| group.id == id)
 }
 
 fn admits_any(rule: &Rule, traffic: &Traffic) -> bool {

@@ -11,6 +11,7 @@ use std::rc::Rc;
 
 use dojo_base::program::InputKind;
 use dojo_cluster::{
+    cloud::Cluster,
     hsm::{Hsm, Service, User, UserType},
     secret::Secret,
 };
@@ -30,18 +31,31 @@ const GROUP_AND_OTHER_BITS: u16 = 0o077;
 /// A read-only view of the simulated environment and one terminal. It's used to evaluate a lesson's
 /// facts (conditions on the current state) and expand its placeholders.
 pub struct Scene<'a> {
-    /// The simulated cluster, AWS account, and machines.
+    /// The simulated clusters, AWS account, and machines.
     pub world: &'a World,
+    /// The cluster that a fact or placeholder refers to, unless it names another.
+    pub cluster: &'a Cluster,
     /// The terminal session used to evaluate facts about prompts and logins. Those facts are false
     /// if there's no session, such as right after the terminal closes.
     pub session: Option<&'a Session>,
+}
+
+impl<'a> Scene<'a> {
+    /// Creates a scene for the current cluster.
+    pub fn new(world: &'a World, session: Option<&'a Session>) -> Self {
+        Self {
+            world,
+            cluster: world.cluster.current(),
+            session,
+        }
+    }
 }
 
 impl dojo_lesson::FactSource for Scene<'_> {
     #[expect(clippy::too_many_lines, reason = "a flat match with one arm per fact")]
     fn is_true(&self, fact: &Fact) -> bool {
         let world = self.world;
-        let cluster = world.cluster.current();
+        let cluster = self.cluster;
         let files = &world.instance.files;
 
         match fact {
@@ -86,16 +100,16 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::HsmsInSync { comparison, name } => cluster.nodes().windows(2).all(|pair| {
                 users_agree(pair[0].hsm(), pair[1].hsm(), *comparison, name.as_deref())
             }),
-            Fact::Milestone(milestone) => account::has_reached(world, *milestone),
-            Fact::MilestoneOf(origin, milestone) => account::with_cluster(world, *origin)
-                .is_some_and(|world| account::has_reached(&world, *milestone)),
+            Fact::Milestone(milestone) => account::has_reached(world, cluster, *milestone),
+            Fact::MilestoneOf(origin, milestone) => account::find_cluster(world, *origin)
+                .is_some_and(|cluster| account::has_reached(world, cluster, *milestone)),
             // These two facts check every HSM, so without this guard they could be vacuously true
             // for an uninitialized cluster.
             Fact::Configured | Fact::AllHealthy if !cluster.state().is_claimed() => false,
-            Fact::Configured => world.is_cmu_configured(),
-            Fact::CliConfigured => world.is_cli_configured(),
-            Fact::CertificateInstalled => world.has_correct_certificate(),
-            Fact::TrustAnchor(path) => world.has_trust_anchor(path),
+            Fact::Configured => world.is_cmu_configured_for(cluster),
+            Fact::CliConfigured => world.is_cli_configured_for(cluster),
+            Fact::CertificateInstalled => world.has_correct_certificate_for(cluster),
+            Fact::TrustAnchor(path) => world.has_trust_anchor_for(cluster, path),
             Fact::Copied { path, directory } => files.has_copy(path, directory),
             Fact::LinesSaved(text) => files.has_lines_with(text),
             Fact::FileWith {
@@ -118,10 +132,10 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 self.check_hsms(on, &|hsm| keys::has_key(hsm, attributes))
             }
             Fact::InCluster(id, fact) => fact.is_true(&Scene {
-                world: &world.focused_on(id),
-                session: self.session,
+                cluster: world.cluster_with_hsms(id).unwrap_or(cluster),
+                ..*self
             }),
-            Fact::Aws(fact) => aws::is_true(fact, &world.effective_account()),
+            Fact::Aws(fact) => aws::is_true(fact, &world.effective_account(), cluster.id()),
             Fact::KeyUnchanged { key, attributes } => {
                 resources::is_key_unchanged(world, key, attributes)
             }
@@ -137,7 +151,7 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 })
             }
             Fact::NoOtherShares { originals, allowed } => {
-                resources::shares(world).all(|(key, user)| {
+                resources::shares(cluster).all(|(key, user)| {
                     let is_user = |name: &String| name.eq_ignore_ascii_case(user);
                     originals
                         .iter()
@@ -159,11 +173,11 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::ProductionReady => ReviewCheck::VARIANTS.iter().all(|&check| {
                 // The slowest check only warns, so it can't change the result.
                 check == ReviewCheck::SurvivesFailure
-                    || registry::review_status(check, world)
+                    || registry::review_status(check, world, cluster)
                         .is_some_and(|status| status != ReviewStatus::MustFix)
             }),
             Fact::Review { check, status } => {
-                registry::review_status(*check, world) == Some(*status)
+                registry::review_status(*check, world, cluster) == Some(*status)
             }
             Fact::BinaryFile(name) => world
                 .home_file(name)
@@ -197,7 +211,7 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 .is_some_and(|actual| actual.to_string() == *number),
             Fact::CanRestoreUser => self.check_session(Session::can_restore),
             Fact::Mode(mode) => {
-                self.check_session(|session| session.mode(world) == mode.to_string())
+                self.check_session(|session| session.mode(cluster) == mode.to_string())
             }
             Fact::TopProgram(program) if program == "powershell" => {
                 self.check_session(|session| session.is_at_powershell())
@@ -256,7 +270,7 @@ impl Scene<'_> {
             return name;
         };
 
-        let nodes = self.world.cluster.current().nodes();
+        let nodes = self.cluster.nodes();
         let mut officers = nodes
             .iter()
             .flat_map(|node| node.hsm().users())
@@ -275,9 +289,9 @@ impl Scene<'_> {
     pub fn server_number(&self, address: &str) -> Option<usize> {
         let logins = self
             .session
-            .map_or_else(Vec::new, |session| session.logins(self.world));
+            .map_or_else(Vec::new, |session| session.logins(self.cluster));
         let configured = self.world.instance.configured_hosts();
-        let nodes = self.world.cluster.current().nodes();
+        let nodes = self.cluster.nodes();
 
         logins
             .iter()
@@ -292,7 +306,7 @@ impl Scene<'_> {
 
     /// Tests `predicate` on each HSM. `on` says which HSMs must pass, such as all or at least one.
     fn check_hsms(&self, on: &Quantifier, predicate: &dyn Fn(&Hsm) -> bool) -> bool {
-        let nodes = self.world.cluster.current().nodes();
+        let nodes = self.cluster.nodes();
         let results: Vec<_> = nodes
             .iter()
             .map(|node| (node.eni_ip.as_str(), predicate(node.hsm())))
@@ -321,7 +335,7 @@ impl Scene<'_> {
     fn check_logins(&self, on: &Quantifier, predicate: &dyn Fn(&User) -> bool) -> bool {
         self.check_session(|session| {
             let results: Vec<_> = session
-                .logins(self.world)
+                .logins(self.cluster)
                 .into_iter()
                 .map(|(address, user)| (address, user.is_some_and(predicate)))
                 .collect();
@@ -332,9 +346,9 @@ impl Scene<'_> {
     /// Returns `true` if the tool in `session` is connected to the required HSMs. `on` says which
     /// HSMs are required, such as all or at least one.
     fn is_connected(&self, session: &Session, on: &Quantifier) -> bool {
-        let servers = session.logins(self.world);
+        let servers = session.logins(self.cluster);
         let mut results = Vec::new();
-        for node in self.world.cluster.current().nodes() {
+        for node in self.cluster.nodes() {
             let address = node.eni_ip.as_str();
             let connected = servers.iter().any(|(server, _)| *server == address);
             results.push((address, connected));

@@ -34,10 +34,7 @@ fn pattern(name: &str, fields: &[(&str, &str)]) -> EventPattern {
 fn facts_reflect_the_world_and_terminal() {
     let world = &Preset::Activation.world(Flavour::Linux, 1);
     let session = Session::shell(Client(1), MachineId::Laptop, world);
-    let scene = Scene {
-        world,
-        session: Some(&session),
-    };
+    let scene = Scene::new(world, Some(&session));
     let admin = || "admin".to_owned();
     let user = |user_type: &str, on| Fact::UserExists {
         name: admin(),
@@ -156,10 +153,7 @@ fn login(password: &Secret) -> Operation<'_> {
 }
 
 fn is_true(fact: &Fact, world: &World) -> bool {
-    fact.is_true(&Scene {
-        world,
-        session: None,
-    })
+    fact.is_true(&Scene::new(world, None))
 }
 
 #[test]
@@ -496,10 +490,7 @@ fn terminal_facts_track_mode_and_logins_per_server() {
         ]
     };
     let connected = |world: &World, session: &Session| {
-        let scene = Scene {
-            world,
-            session: Some(session),
-        };
+        let scene = Scene::new(world, Some(session));
         quantifiers().map(|on| Fact::Connected(on).is_true(&scene))
     };
     assert_eq!(connected(&world, &session), [true; 4]);
@@ -508,10 +499,7 @@ fn terminal_facts_track_mode_and_logins_per_server() {
         address: "10.0.3.11".to_owned(),
         number: number.to_owned(),
     };
-    let scene = Scene {
-        world: &world,
-        session: Some(&session),
-    };
+    let scene = Scene::new(&world, Some(&session));
     assert!(number("1").is_true(&scene));
     assert!(!number("0").is_true(&scene));
 
@@ -531,10 +519,7 @@ fn terminal_facts_track_mode_and_logins_per_server() {
         ("loginHSM CO admin co12345", "global", true, [true; 4]),
     ] {
         session.line(line, &mut world, &mut console);
-        let scene = Scene {
-            world: &world,
-            session: Some(&session),
-        };
+        let scene = Scene::new(&world, Some(&session));
         assert!(Fact::Mode(mode.parse().unwrap()).is_true(&scene), "{line}");
         assert_eq!(Fact::LoggedIn.is_true(&scene), everywhere, "{line}");
         assert_eq!(
@@ -561,10 +546,7 @@ fn terminal_facts_track_mode_and_logins_per_server() {
     };
     let second_terminal = Session::shell(Client(2), MachineId::Instance, &world);
     for (session, expected) in [(&session, false), (&second_terminal, true)] {
-        let scene = Scene {
-            world: &world,
-            session: Some(session),
-        };
+        let scene = Scene::new(&world, Some(session));
         assert_eq!(elsewhere.is_true(&scene), expected);
     }
 }
@@ -574,20 +556,15 @@ fn event_indexes_account_for_nested_goals() {
     let event = || Goal::Event(pattern("a", &[]));
     let either = Goal::AnyOf(vec![Goal::AllOf(vec![event(), event()]), event()]);
     let world = &Preset::Activation.world(Flavour::Linux, 1);
-    let scene = Scene {
-        world,
-        session: None,
-    };
+    let scene = Scene::new(world, None);
     assert!(either.is_met(&scene, &|index| index == 2));
     assert!(!either.is_met(&scene, &|index| index == 1));
 }
 
 #[test]
 fn event_matches_only_if_every_specified_field_does() {
-    let scene = &Scene {
-        world: &Preset::Single.world(Flavour::Linux, 1),
-        session: None,
-    };
+    let world = Preset::Single.world(Flavour::Linux, 1);
+    let scene = &Scene::new(&world, None);
     let rejection = ToolEvent::CommandRejected(Rejection {
         user: None,
         program: "cloudhsm_mgmt_util",
@@ -637,10 +614,8 @@ fn lesson_event_table_matches_the_events_that_programs_report() {
 
 #[test]
 fn printed_lines_match_by_whole_words() {
-    let scene = &Scene {
-        world: &Preset::Single.world(Flavour::Linux, 1),
-        session: None,
-    };
+    let world = Preset::Single.world(Flavour::Linux, 1);
+    let scene = &Scene::new(&world, None);
     let matches = |key: &str, value: &str, printed: &str| {
         MatchableEvent::from(&ToolEvent::Printed {
             text: printed.to_owned(),

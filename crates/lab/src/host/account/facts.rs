@@ -1,9 +1,9 @@
-//! Checks which setup [`Milestone`]s the current cluster has reached.
+//! Checks which setup [`Milestone`]s the cluster has reached.
 
 use dojo_base::saved;
 use dojo_cluster::{
     client::SDK_PORT,
-    cloud::ClusterState,
+    cloud::{Cluster, ClusterState},
     cloudhsm_cli::configured_hosts,
     hsm::first_certificate,
     service::{
@@ -19,9 +19,8 @@ use crate::host::{ClientPaths, MachineId, World, client::install::PKCS11_LIBRARY
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
 /// again, such as when the learner deletes a file.
-pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
-    let cluster = world.cluster.current();
-    let record = world.cluster_record();
+pub(crate) fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bool {
+    let record = world.record_of(cluster);
     let identity = record.and_then(ClusterRecord::identity);
     let key_store = world.newest_key_store();
 
@@ -51,10 +50,17 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
             .windows(2)
             .any(|pair| pair[0].availability_zone != pair[1].availability_zone),
         Milestone::Fips => record.is_some_and(|record| record.mode() == "FIPS"),
-        Milestone::ThreeSubnets => subnets(world).filter(|subnet| !subnet.is_public()).count() >= 3,
-        Milestone::EveryZone => has_hsm_in_every_zone(world),
-        Milestone::AllConfigured => world.is_cli_configured() && lists_every_hsm(world),
-        Milestone::CaCopied => is_ca_copied(world),
+        Milestone::ThreeSubnets => {
+            subnets(world, cluster)
+                .filter(|subnet| !subnet.is_public())
+                .count()
+                >= 3
+        }
+        Milestone::EveryZone => has_hsm_in_every_zone(world, cluster),
+        Milestone::AllConfigured => {
+            world.is_cli_configured_for(cluster) && lists_every_hsm(world, cluster)
+        }
+        Milestone::CaCopied => is_ca_copied(world, cluster),
         Milestone::TestBackup => world.test_backups().next().is_some(),
         Milestone::SeveralTestBackups => world.test_backups().count() > 1,
         Milestone::CaCertificateCopied => world.laptop.files.has_text(".crt", "CERTIFICATE"),
@@ -78,7 +84,7 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
             ca_certificate.and_then(certificate_der).is_some()
                 && is_up_to_date(ca_certificate, ca_key)
         }
-        Milestone::Signed => is_signed(world),
+        Milestone::Signed => is_signed(world, cluster),
         Milestone::SignedInPlace => {
             let signed = cluster_file("CustomerHsmCertificate.crt");
             identity
@@ -103,7 +109,7 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
             nodes.any(|node| store.knows_password(node.hsm()))
         }),
         Milestone::RemoteAccess => world.account().is_none_or(Account::allows_remote_access),
-        Milestone::Configured => world.is_cli_configured(),
+        Milestone::Configured => world.is_cli_configured_for(cluster),
         Milestone::BackupReady => world.ready_backups().next().is_some(),
         Milestone::BackupKept => world
             .ready_backups()
@@ -115,39 +121,40 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
         Milestone::Pkcs11Installed => [PKCS11_LIBRARY, "pkcs11-tool"]
             .iter()
             .all(|name| world.instance.files.has_program(name)),
-        Milestone::Pkcs11Configured => world.is_sdk_5_configured(dojo_pkcs11::config::PATH),
+        Milestone::Pkcs11Configured => {
+            world.is_sdk_5_configured(cluster, dojo_pkcs11::config::PATH)
+        }
         Milestone::Pkcs11AvailabilityChecked => {
             checks_availability(world, dojo_pkcs11::config::PATH)
         }
     }
 }
 
-/// Returns `true` if the learner has signed the current cluster's CSR and saved the certificate
+/// Returns `true` if the learner has signed the cluster's CSR and saved the certificate
 /// somewhere in the home directory on the client instance.
-pub fn is_signed(world: &World) -> bool {
+pub fn is_signed(world: &World, cluster: &Cluster) -> bool {
     world
-        .cluster_record()
+        .record_of(cluster)
         .and_then(ClusterRecord::identity)
         .is_some_and(|identity| home_files(world).any(|file| certifies_hsm_key(file, identity)))
 }
 
-fn subnets(world: &World) -> impl Iterator<Item = &Subnet> {
+fn subnets<'a>(world: &'a World, cluster: &Cluster) -> impl Iterator<Item = &'a Subnet> {
     world
         .account()
-        .zip(world.cluster_record())
+        .zip(world.record_of(cluster))
         .into_iter()
         .flat_map(|(account, record)| account.network.subnets_of(record))
 }
 
-fn has_hsm_in_every_zone(world: &World) -> bool {
-    let cluster = world.cluster.current();
+fn has_hsm_in_every_zone(world: &World, cluster: &Cluster) -> bool {
     let has_hsm = |subnet: &Subnet| {
         cluster
             .nodes()
             .iter()
             .any(|node| node.availability_zone == subnet.zone)
     };
-    !cluster.nodes().is_empty() && subnets(world).all(has_hsm)
+    !cluster.nodes().is_empty() && subnets(world, cluster).all(has_hsm)
 }
 
 fn is_original_backup_deleted(world: &World) -> bool {
@@ -170,27 +177,25 @@ fn is_ca_copy_in_place(world: &World) -> bool {
         .all(|name| laptop.files.find(&laptop.home.join(name), "root").is_ok())
 }
 
-fn lists_every_hsm(world: &World) -> bool {
+fn lists_every_hsm(world: &World, cluster: &Cluster) -> bool {
     let file = world
         .instance
         .read_file(world.instance.flavour.cli_config());
     let hosts = configured_hosts(&String::from_utf8_lossy(file.unwrap_or_default()));
-    world
-        .cluster
-        .current()
+    cluster
         .nodes()
         .iter()
         .all(|node| hosts.contains(&node.eni_ip))
 }
 
 /// An encrypted key can't be identified, so the copy is compared with the original if that exists.
-fn is_ca_copied(world: &World) -> bool {
+fn is_ca_copied(world: &World, cluster: &Cluster) -> bool {
     let original = home_file(world, "customerCA.key").map(|file| file.contents.bytes());
     let is_key = |bytes: &[u8]| match original {
         Some(original) => bytes == original && contains_bytes(bytes, b"PRIVATE KEY"),
         None => contains_bytes(bytes, b"ENCRYPTED PRIVATE KEY"),
     };
-    let anchor = first_certificate(world.cluster.current().trust_anchor());
+    let anchor = first_certificate(cluster.trust_anchor());
     let is_anchor = |bytes: &[u8]| first_certificate(&String::from_utf8_lossy(bytes)) == anchor;
 
     let files = &world.machine(MachineId::Laptop).files;

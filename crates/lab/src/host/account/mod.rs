@@ -40,9 +40,8 @@ pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
     Some(identity::pem(name))
 }
 
-/// Returns a copy of `world` in which the cluster with the given `origin` is the current cluster,
-/// or `None` if the account has no such cluster.
-pub(crate) fn with_cluster(world: &World, origin: ClusterOrigin) -> Option<World> {
+/// Returns the cluster with the given `origin`, or `None` if the account has no such cluster.
+pub(crate) fn find_cluster(world: &World, origin: ClusterOrigin) -> Option<&Cluster> {
     let clusters = &world.account()?.clusters;
     let record = if origin == ClusterOrigin::Newest {
         clusters.last()?
@@ -52,9 +51,7 @@ pub(crate) fn with_cluster(world: &World, origin: ClusterOrigin) -> Option<World
             .filter(|record| record.is_restored() == (origin == ClusterOrigin::Restored))
             .min_by_key(|record| record.cluster.state() == ClusterState::DeleteInProgress)?
     };
-    let mut world = world.clone();
-    world.cluster.select_id(record.cluster.id());
-    Some(world)
+    Some(&record.cluster)
 }
 
 impl World {
@@ -93,18 +90,11 @@ impl World {
         account
     }
 
-    /// Returns the world with `id` as its current cluster, as long as that cluster has HSMs.
-    pub(crate) fn focused_on(&self, id: &str) -> Cow<'_, Self> {
-        let mut world = Cow::Borrowed(self);
-        if self.cluster.current().id() != id
-            && self
-                .cluster
-                .all()
-                .any(|cluster| cluster.id() == id && !cluster.nodes().is_empty())
-        {
-            world.to_mut().cluster.select_id(id);
-        }
-        world
+    /// Returns the cluster whose ID is `id`, as long as it has HSMs.
+    pub(crate) fn cluster_with_hsms(&self, id: &str) -> Option<&Cluster> {
+        self.cluster
+            .all()
+            .find(|cluster| cluster.id() == id && !cluster.nodes().is_empty())
     }
 
     /// Puts the cluster in an AWS account, unless it already has one.
@@ -114,8 +104,9 @@ impl World {
         }
     }
 
-    fn cluster_record(&self) -> Option<&ClusterRecord> {
-        self.account()?.selected_record()
+    /// Returns the AWS record for `cluster`, or `None` if there's no account yet.
+    pub(crate) fn record_of(&self, cluster: &Cluster) -> Option<&ClusterRecord> {
+        self.account()?.record_of(cluster)
     }
 
     /// Iterates over the account's backups in every Region, oldest first.

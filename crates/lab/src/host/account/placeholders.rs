@@ -1,8 +1,9 @@
 //! Resolves placeholders in lesson text that refer to the cluster or its AWS account.
 
+use dojo_cluster::cloud::Cluster;
 use dojo_lesson::ClusterOrigin;
 
-use super::with_cluster;
+use super::find_cluster;
 use crate::host::{World, keys};
 
 /// Returns the current value of a placeholder, or `None` if `name` isn't one of these:
@@ -16,11 +17,9 @@ use crate::host::{World, keys};
 /// - `spare:CONDITIONS`: the check value of an unwanted duplicate key
 ///
 /// If the resource doesn't exist yet, the value is a generic label such as `<cluster ID>`.
-pub(crate) fn placeholder_value(world: &World, name: &str) -> Option<String> {
+pub(crate) fn placeholder_value(world: &World, cluster: &Cluster, name: &str) -> Option<String> {
     if let Some(conditions) = name.strip_prefix("spare:") {
-        let check_value = world
-            .cluster
-            .current()
+        let check_value = cluster
             .nodes()
             .iter()
             .find_map(|node| keys::duplicate_check_value(node.hsm(), conditions));
@@ -39,36 +38,38 @@ pub(crate) fn placeholder_value(world: &World, name: &str) -> Option<String> {
             .ready_backups()
             .next_back()
             .map_or("<backup ID>", |backup| &backup.id),
-        _ => return cluster_value(Some(world), name),
+        _ => return cluster_value(world, Some(cluster), name),
     };
     Some(value.to_owned())
 }
 
 /// Like [`placeholder_value`], but for the `cluster`, `group`, or `address` of the original or
-/// restored cluster instead of the current one.
+/// restored cluster.
 pub(crate) fn placeholder_value_of(
     world: &World,
     origin: ClusterOrigin,
     name: &str,
 ) -> Option<String> {
-    cluster_value(with_cluster(world, origin).as_ref(), name)
+    cluster_value(world, find_cluster(world, origin), name)
 }
 
-fn cluster_value(world: Option<&World>, name: &str) -> Option<String> {
-    let record = world.and_then(World::cluster_record);
+fn cluster_value(world: &World, cluster: Option<&Cluster>, name: &str) -> Option<String> {
+    let record = cluster.and_then(|cluster| world.record_of(cluster));
     let value = match name {
         "cluster" => record.map_or("<cluster ID>", |record| record.cluster.id()),
         "group" => record.map_or("<group ID>", |record| &record.security_group),
-        "address" => world.and_then(first_hsm_address).unwrap_or("<address>"),
+        "address" => cluster
+            .and_then(|cluster| first_hsm_address(world, cluster))
+            .unwrap_or("<address>"),
         _ => return None,
     };
     Some(value.to_owned())
 }
 
 /// Returns the IP address of the first HSM, even if that HSM isn't in service yet.
-fn first_hsm_address(world: &World) -> Option<&str> {
-    match world.cluster.current().nodes().first() {
+fn first_hsm_address<'a>(world: &'a World, cluster: &'a Cluster) -> Option<&'a str> {
+    match cluster.nodes().first() {
         Some(node) => Some(&node.eni_ip),
-        None => Some(&world.cluster_record()?.pending_hsms.first()?.address),
+        None => Some(&world.record_of(cluster)?.pending_hsms.first()?.address),
     }
 }

@@ -28,7 +28,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             cluster_record_mut(world)?.degrade_first_hsm()
         }
         Stage::ReplacedHsm => {
-            let slots = &world.cluster_record()?.pending_hsms;
+            let slots = &world.account()?.selected_record()?.pending_hsms;
             let unclaimed = slots
                 .iter()
                 .find(|slot| slot.phase == HsmPhase::Uninitialized)?;
@@ -39,7 +39,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::Request => {
             // There's no CSR until the first HSM is ready. The command in AWS's guide writes an
             // empty file in that case, so do the same.
-            let csr = match world.cluster_record()?.identity() {
+            let csr = match world.account()?.selected_record()?.identity() {
                 Some(identity) => format!("{}\n", identity.csr),
                 None => String::new(),
             };
@@ -71,7 +71,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         }
         Stage::Configured => configure_client(world, 1),
         Stage::Ports => {
-            let group = &world.cluster_record()?.security_group;
+            let group = &world.account()?.selected_record()?.security_group;
             let request = json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group] });
             call(world, Service::Ec2, "ModifyInstanceAttribute", &request)
         }

@@ -6,6 +6,7 @@ pub mod daemon;
 mod files;
 pub mod install;
 mod paths;
+mod readiness;
 mod standalone_daemon;
 
 pub use files::ClientFiles;
