@@ -29,7 +29,7 @@ fn every_path_and_link_resolves() {
         let text = read(&page);
         let is_path = |span: &&str| {
             [
-                "src/", "crates/", "tests/", "e2e/", "static/", "scripts/", "docs/",
+                "src/", "crates/", "tests/", "e2e/", "static/", "scripts/", "docs/", "xtask/",
             ]
             .iter()
             .any(|prefix| span.starts_with(prefix))

@@ -33,7 +33,7 @@ pub fn has_extension(path: &Path, extension: &str) -> bool {
 /// benchmarks.
 pub fn rust_files() -> Vec<PathBuf> {
     let mut files = vec![root().join("build.rs")];
-    for directory in ["src", "crates", "tests", "e2e"] {
+    for directory in ["src", "crates", "tests", "e2e", "xtask"] {
         files.extend(files_under(&root().join(directory)));
     }
     files.retain(|path| has_extension(path, "rs"));

@@ -2,9 +2,8 @@
 //!
 //! In the update tests, version A is the build being tested, and version B is a modified copy.
 
-use std::{fs, process::Command};
+use std::fs;
 
-use dojo_test_support::root;
 use hsm_dojo::course;
 use tempfile::TempDir;
 
@@ -380,7 +379,7 @@ fn assert_version(page: &Page, version: &str) {
 }
 
 /// Creates an updated build, version B, in a temporary directory by copying the current build,
-/// editing three files, and rerunning `scripts/offline` to generate a matching service worker.
+/// editing three files, and generating a matching service worker.
 pub fn build_version_b() -> TempDir {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let write = |name: &str, contents: String| {
@@ -409,12 +408,7 @@ pub fn build_version_b() -> TempDir {
     );
     write("icon.svg", version_b_icon());
 
-    let script = root().join("scripts/offline");
-    let status = Command::new(script)
-        .arg(directory.path())
-        .status()
-        .expect("failed to run scripts/offline");
-    assert!(status.success());
+    xtask::offline::run(directory.path()).expect("failed to generate the service worker");
     directory
 }
 

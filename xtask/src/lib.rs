@@ -1,0 +1,15 @@
+//! Packages the web app for release. `docs/loading.md` describes the result.
+//!
+//! Each task builds its output in memory and writes it only after every step has succeeded. The
+//! output depends only on the input files and the versions of the tools.
+
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_types,
+    reason = "build tools use real files and print warnings, unlike the simulator"
+)]
+
+mod digest;
+mod files;
+pub mod offline;
+mod output;

@@ -1,0 +1,35 @@
+//! The command line for `cargo xtask`.
+
+#![allow(clippy::disallowed_types, reason = "the arguments are real paths")]
+
+use std::path::PathBuf;
+
+use clap::{Arg, Command, value_parser};
+
+fn main() -> anyhow::Result<()> {
+    let matches = command().get_matches();
+    let (task, args) = matches.subcommand().expect("a task is required");
+    let path = |name| args.get_one::<PathBuf>(name).expect("paths are required");
+    match task {
+        "offline" => xtask::offline::run(path("DIST")),
+        _ => unreachable!("clap rejects unknown tasks"),
+    }
+}
+
+fn command() -> Command {
+    Command::new("xtask")
+        .bin_name("cargo xtask")
+        .about(env!("CARGO_PKG_DESCRIPTION"))
+        .subcommand_required(true)
+        .arg_required_else_help(true)
+        .subcommands([Command::new("offline")
+            .about("Generate the service worker for a release build")
+            .arg(path_arg("DIST", "The release build"))])
+}
+
+fn path_arg(name: &'static str, help: &'static str) -> Arg {
+    Arg::new(name)
+        .help(help)
+        .required(true)
+        .value_parser(value_parser!(PathBuf))
+}
