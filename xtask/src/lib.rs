@@ -10,6 +10,9 @@
 )]
 
 mod digest;
+mod document;
 mod files;
 pub mod offline;
 mod output;
+pub mod single;
+mod tools;

@@ -12,6 +12,7 @@ fn main() -> anyhow::Result<()> {
     let path = |name| args.get_one::<PathBuf>(name).expect("paths are required");
     match task {
         "offline" => xtask::offline::run(path("DIST")),
+        "single" => xtask::single::run(path("DIST"), path("PAGE")),
         _ => unreachable!("clap rejects unknown tasks"),
     }
 }
@@ -22,9 +23,15 @@ fn command() -> Command {
         .about(env!("CARGO_PKG_DESCRIPTION"))
         .subcommand_required(true)
         .arg_required_else_help(true)
-        .subcommands([Command::new("offline")
-            .about("Generate the service worker for a release build")
-            .arg(path_arg("DIST", "The release build"))])
+        .subcommands([
+            Command::new("offline")
+                .about("Generate the service worker for a release build")
+                .arg(path_arg("DIST", "The release build")),
+            Command::new("single")
+                .about("Pack a release build into one HTML file")
+                .arg(path_arg("DIST", "The release build"))
+                .arg(path_arg("PAGE", "The file to create or replace")),
+        ])
 }
 
 fn path_arg(name: &'static str, help: &'static str) -> Arg {
