@@ -14,5 +14,6 @@ mod document;
 mod files;
 pub mod offline;
 mod output;
+pub mod seal;
 pub mod single;
 mod tools;

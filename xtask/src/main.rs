@@ -11,6 +11,7 @@ fn main() -> anyhow::Result<()> {
     let (task, args) = matches.subcommand().expect("a task is required");
     let path = |name| args.get_one::<PathBuf>(name).expect("paths are required");
     match task {
+        "seal" => xtask::seal::run(path("TRUNK_DIR"), path("DIST")),
         "offline" => xtask::offline::run(path("DIST")),
         "single" => xtask::single::run(path("DIST"), path("PAGE")),
         _ => unreachable!("clap rejects unknown tasks"),
@@ -24,6 +25,10 @@ fn command() -> Command {
         .subcommand_required(true)
         .arg_required_else_help(true)
         .subcommands([
+            Command::new("seal")
+                .about("Turn Trunk's output into the release build")
+                .arg(path_arg("TRUNK_DIR", "Trunk's output directory"))
+                .arg(path_arg("DIST", "The directory to create or replace")),
             Command::new("offline")
                 .about("Generate the service worker for a release build")
                 .arg(path_arg("DIST", "The release build")),
