@@ -33,6 +33,10 @@ SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 # SLOW=1 or ONLY=NAME includes the journeys that are too slow for CI.
 SELECTED = $(if $(SLOW)$(ONLY),--include-ignored --skip readme_demo::) $(ONLY)
 
+# `cargo xtask` with its own target directory, so that it doesn't wait for the tests' lock on target/debug.
+XTASK_OPTIONS := --locked --package xtask --target-dir target/xtask
+XTASK := cargo run --quiet $(XTASK_OPTIONS) --
+
 # Keeps this machine's paths out of release builds. The separator is character 31, so a path can contain spaces.
 REMAP_PATHS := $(shell printf '%s\037%s' \
 	'--remap-path-prefix=$(or $(CARGO_HOME),$(HOME)/.cargo)/registry/src=' '--remap-path-prefix=$(CURDIR)=')
@@ -41,7 +45,7 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 .PHONY: help setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
-	serve-tools compile-app test-runner test-development
+	serve-tools compile-app compile-release compile-xtask test-runner test-development
 
 help:
 	@awk -F ':.*## ' '/^### / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
@@ -92,12 +96,18 @@ test-development:
 	nice -n 19 $(E2E) --no-run --lib --test programs --test journey
 	@$(MAKE) IN_PARALLEL= test-programs test-plain
 
-needs.build = wasm-bindgen trunk wasm-split wasm-opt esbuild openssl
-build: export CARGO_ENCODED_RUSTFLAGS := $(shell printf '%s\037' --cfg=in_parts '--cfg=sha2_backend_soft="compact"')$(REMAP_PATHS)
+needs.build = wasm-bindgen trunk wasm-split wasm-opt esbuild
 build: setup ## Build the web app for release in dist/
-	@# Trunk can't minify the module that imports the chunk loader. scripts/seal replaces that module anyway.
+	@$(MAKE) $(TOGETHER) compile-release compile-xtask
+	$(XTASK) seal target/page dist
+
+compile-release: export CARGO_ENCODED_RUSTFLAGS := $(shell printf '%s\037' --cfg=in_parts '--cfg=sha2_backend_soft="compact"')$(REMAP_PATHS)
+compile-release:
+	@# Trunk can't minify the module that imports the chunk loader. `cargo xtask seal` replaces that module anyway.
 	trunk --log info,trunk::processing::minify=error build --release --dist target/page
-	scripts/seal target/page dist
+
+compile-xtask:
+	nice -n 19 cargo build $(XTASK_OPTIONS)
 
 # Otherwise, `setup` would inherit these flags from a release target and use them to compile tools.
 setup: export CARGO_ENCODED_RUSTFLAGS :=
@@ -106,8 +116,7 @@ setup: export CARGO_ENCODED_RUSTFLAGS :=
 
 needs.single = $(needs.build)
 single: build ## Build the web app as a single HTML file, packages/hsm-dojo.html
-	@mkdir -p packages
-	@scripts/single dist packages/hsm-dojo.html
+	@$(XTASK) single dist packages/hsm-dojo.html
 	@echo 'Created packages/hsm-dojo.html'
 
 needs.scorm = $(needs.build) python

@@ -1,5 +1,5 @@
-//! Tells the linker to keep relocations in the web app's release build. `scripts/seal` needs them
-//! to split the WebAssembly module into separately downloaded chunks.
+//! Tells the linker to keep relocations in the web app's release build. `cargo xtask seal` needs
+//! them to split the WebAssembly module into separately downloaded chunks.
 
 #![allow(
     clippy::disallowed_macros,

@@ -1,5 +1,5 @@
 // Starts the app in one file. The files of the build are elements of that page: compressed, as base64. The app asks for them with
-// `fetch`, as it asks a host. `scripts/single` puts this script into the page, and the module `program` with it.
+// `fetch`, as it asks a host. `cargo xtask single` puts this script into the page, and the module `program` with it.
 import start from 'program';
 
 // Returns a function in place of `fetch`: it answers with these files, and asks the host for others. The worker gets the text of

@@ -51,7 +51,7 @@
     const WORKER_MIN_BYTES = 1_000_000;
 
     /**
-     * Downloads, verifies, and compiles a module. The chunk loader uses this too (see scripts/seal).
+     * Downloads, verifies, and compiles a module. The chunk loader uses this too (see xtask/src/seal/chunks.rs).
      *
      * The `integrity` option of `fetch` hashes on the main thread, so a large module would briefly freeze the page.
      *

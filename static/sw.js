@@ -1,5 +1,5 @@
-// Keeps one complete version of the app for offline use. scripts/offline writes VERSION and FILES before this text: the digest
-// of the whole build, and each file's address with its type and its digest.
+// Keeps one complete version of the app for offline use. `cargo xtask offline` writes VERSION and FILES before this text:
+// the digest of the whole build, and each file's address with its type and its digest.
 //
 // A version is one cache, which is filled whole or not at all. Only its digest says that a file is the right one: it is compared
 // when the file arrives, and again each time it is used. What is missing or damaged is fetched anew. So this worker answers with the

@@ -3,9 +3,9 @@
 //! Each part is called a chunk. It holds pages, or programs that the lab looks up in the
 //! [`registry`].
 //!
-//! `scripts/seal` finds the code that's reachable only from the `register_` functions and moves it
-//! into separate files. Calling an entry point directly from elsewhere still works, but it pulls
-//! that page's code into the first download.
+//! `cargo xtask seal` finds the code that's reachable only from the `register_` functions and
+//! moves it into separate files. Calling an entry point directly from elsewhere still works, but
+//! it pulls that page's code into the first download.
 
 use std::{cell::Cell, rc::Rc};
 
