@@ -28,6 +28,7 @@ mod native {
     mod broken_scripts;
     mod client_directory;
     mod custom_ca;
+    mod manual;
     mod pipelines;
     mod scripts;
 }
