@@ -4,7 +4,7 @@
 //!
 //! Most builds embed the JSON files. The release build of the web app (`--cfg in_parts`) fetches
 //! all but the default lesson on demand, so for that build this script also copies the files to
-//! `lessons` in the target directory, where `scripts/seal` picks them up.
+//! `lessons` in the target directory, where `cargo xtask seal` picks them up.
 
 #![allow(
     clippy::disallowed_macros,
@@ -237,7 +237,7 @@ fn catalog_entry(lesson: &Lesson, file: &str, digest: [u8; 32]) -> String {
     )
 }
 
-/// Copies the compiled lessons to the directory where `scripts/seal` looks for them.
+/// Copies the compiled lessons to the directory where `cargo xtask seal` looks for them.
 fn copy_lessons(lessons_dir: &Path, profile_dir: &Path) -> Result<(), Box<dyn Error>> {
     let destination = profile_dir.join("lessons");
     recreate_dir(&destination)?;

@@ -231,6 +231,11 @@ pub fn find_placeholder(line: &str) -> Option<Range<usize>> {
     Some(start..start + length + 1)
 }
 
+/// Formats a count and a noun, adding `s` unless the count is 1: `1 hint`, `2 hints`.
+pub fn pluralize(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

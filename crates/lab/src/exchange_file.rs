@@ -3,8 +3,7 @@
 
 use dojo_base::saved::{self, Error, Value};
 
-/// The value of the `program` field that identifies a JSON file as an HSM Dojo file.
-pub const PROGRAM: &str = "hsm-dojo";
+pub use dojo_base::saved::PROGRAM;
 
 /// The size limit for a result, task, or lesson file, in bytes.
 pub const BYTES_MAX: usize = 12_000_000;

@@ -48,3 +48,16 @@ pub enum Inline {
     /// Italic text, written as `*text*` in Markdown.
     Emphasis(String),
 }
+
+/// Converts a sentence to plain text, dropping its formatting.
+pub fn plain_sentence(sentence: &[Inline]) -> String {
+    sentence
+        .iter()
+        .map(|inline| match inline {
+            Inline::Text(text)
+            | Inline::Code(text)
+            | Inline::Strong(text)
+            | Inline::Emphasis(text) => text.as_str(),
+        })
+        .collect()
+}

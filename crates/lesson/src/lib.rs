@@ -26,7 +26,7 @@ mod spelling;
 mod values;
 
 pub use aws_facts::{AwsFact, BackupState, Count, KeyStoreState, Traffic};
-pub use document::{Block, Document, Inline};
+pub use document::{Block, Document, Inline, plain_sentence};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
 pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};
 pub use goal::Goal;

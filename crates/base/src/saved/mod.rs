@@ -26,6 +26,9 @@ use serde_path_to_error::Segment;
 
 pub use self::lazy::Lazy;
 
+/// The value of the `program` field that identifies a JSON file as an HSM Dojo file.
+pub const PROGRAM: &str = "hsm-dojo";
+
 /// The maximum size of a JSON document, in bytes. It's large enough for a saved lab whose audit
 /// logs have recorded many thousands of operations.
 pub const BYTES_MAX: usize = 32 << 20;

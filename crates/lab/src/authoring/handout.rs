@@ -3,14 +3,13 @@
 use std::{ops::RangeInclusive, rc::Rc};
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD as BASE64};
-use dojo_base::{saved, text::escape_control};
+use dojo_base::{
+    saved::{self, PROGRAM},
+    text::escape_control,
+};
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    exchange_file::{self, PROGRAM},
-    lab::CustomLesson,
-    platform::packing,
-};
+use crate::{exchange_file, lab::CustomLesson, platform::packing};
 
 /// The valid range for an exam's time limit, in minutes.
 pub const EXAM_MINUTES: RangeInclusive<u32> = 1..=600;

@@ -3,7 +3,7 @@
 //! An initialized cluster stores its own certificates. Until then, the newest suitable files on the
 //! client instance stand in for them, so that a mistake can be caught while it's still fixable.
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, text::pluralize};
 use dojo_cluster::{cloud::Cluster, hsm::first_certificate, service::ClusterRecord};
 use dojo_machine::files::Entry;
 use x509_cert::{Certificate, der::Decode, name::Name};
@@ -12,7 +12,6 @@ use super::{
     Machine, World,
     account::{certifies_hsm_key, is_customer_ca},
 };
-use crate::view::pluralize;
 
 const SECONDS_PER_DAY: u64 = 86_400;
 const MICROS_PER_SECOND: u64 = 1_000_000;

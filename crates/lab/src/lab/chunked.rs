@@ -9,7 +9,7 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use dojo_base::saved::{self, Value};
+use dojo_base::saved::{self, PROGRAM, Value};
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{PAGE_SIZE, key_pages},
@@ -27,7 +27,7 @@ use super::{
     state::State,
     undo::UndoHistory,
 };
-use crate::{course::Tally, exchange_file::PROGRAM, host::World};
+use crate::{course::Tally, host::World};
 
 /// A saved lab's main document (its head), which holds everything that isn't stored in chunks.
 ///

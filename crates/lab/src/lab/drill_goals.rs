@@ -1,12 +1,9 @@
 //! Scores each of a repair drill's problems separately, for partial credit.
 
-use dojo_lesson::FactSource;
+use dojo_lesson::{FactSource, plain_sentence};
 
 use super::{FIRST_TERMINAL, GoalResult, Lab};
-use crate::{
-    course::{Fact, Goal, Scene},
-    view,
-};
+use crate::course::{Fact, Goal, Scene};
 
 const NO_USER_DELETED: &str = "Don't delete a listed user from every HSM.";
 const NO_NEW_PROBLEMS: &str = "Don't cause new problems.";
@@ -35,7 +32,7 @@ impl Lab {
                 let met = self.meets(repair);
                 // A learner can open their result while they're still practicing.
                 let text = if met || self.is_exam() {
-                    format!("Fix problem {number}: {}", view::plain_sentence(finding))
+                    format!("Fix problem {number}: {}", plain_sentence(finding))
                 } else {
                     format!("Fix problem {number}.")
                 };
@@ -74,7 +71,7 @@ impl Lab {
             let scene = IgnoringPrompts(self.state.scene(terminal));
             let messages = goal.unmet_messages(&scene, &|_| false);
             let first = messages.first()?;
-            problem.get_or_insert_with(|| view::plain_sentence(first));
+            problem.get_or_insert_with(|| plain_sentence(first));
         }
         problem
     }

@@ -3,7 +3,7 @@
 use std::{fmt, rc::Rc};
 
 use dojo_base::{
-    saved,
+    saved::{self, PROGRAM},
     text::{MASK, has_mask},
 };
 use dojo_cluster::hsm::Client;
@@ -16,7 +16,6 @@ use super::{
 };
 use crate::{
     course::{Exercise, Lesson, Tally},
-    exchange_file::PROGRAM,
     host::World,
 };
 

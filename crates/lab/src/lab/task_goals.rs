@@ -1,12 +1,10 @@
 //! Scores each of a task's goal conditions separately, for partial credit.
 
+use dojo_lesson::plain_sentence;
 use serde::{Deserialize, Serialize};
 
 use super::{FIRST_TERMINAL, Lab};
-use crate::{
-    course::{Fact, Goal, Inline, Scene},
-    view,
-};
+use crate::course::{Fact, Goal, Inline, Scene};
 
 /// The text before each condition's description in a task's messages for unmet goals.
 pub(crate) const UNMET_PREFIX: &str = "Goal not met: ";
@@ -115,7 +113,7 @@ fn required_facts(goal: &Goal) -> Vec<&Fact> {
 }
 
 fn description(message: &[Inline]) -> String {
-    let message = view::plain_sentence(message);
+    let message = plain_sentence(message);
     [UNMET_PREFIX, FIRST_RELEASE_PREFIX]
         .iter()
         .find_map(|prefix| message.strip_prefix(prefix))

@@ -2,13 +2,16 @@
 
 use std::rc::Rc;
 
-use dojo_base::{saved, text::escape_control};
+use dojo_base::{
+    saved::{self, PROGRAM},
+    text::escape_control,
+};
 use serde::{Deserialize, Serialize};
 
 use super::{Claim, checksum};
 use crate::{
     course::Lesson,
-    exchange_file::{self, PROGRAM},
+    exchange_file,
     lab::{Attempt, CustomLesson, RecordedInput, RecordingEntry, Start},
 };
 

@@ -12,11 +12,12 @@ mod network;
 mod resilience;
 mod users;
 
+use dojo_base::text::pluralize;
 use dojo_cluster::cloud::{Cluster, ClusterState};
 pub use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
 
-use crate::{host::World, view::pluralize};
+use crate::host::World;
 
 /// How many names a finding lists before it only counts the rest.
 const LISTED_NAMES_MAX: usize = 5;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use dojo_base::text::pluralize;
 use dojo_cluster::{
     cloud::{Cluster, ClusterState, Node},
     hsm::{Hsm, Service, User, UserType},
@@ -9,7 +10,7 @@ use dojo_cluster::{
 };
 
 use super::{Finding, ReviewStatus, list_names};
-use crate::{host::World, view::pluralize};
+use crate::host::World;
 
 /// The HSM's default password, the examples in AWS's guide and HSM Dojo's scenarios, and a few
 /// common choices. Passwords are stored as digests, so the review can only compare them with a

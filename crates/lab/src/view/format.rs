@@ -1,9 +1,4 @@
-//! Formats counts and durations for display.
-
-/// Formats a count and a noun, adding `s` unless the count is 1: `1 hint`, `2 hints`.
-pub fn pluralize(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
+//! Formats durations for display.
 
 /// Formats a duration as minutes and seconds, such as `4:05`.
 pub fn format_stopwatch(seconds: usize) -> String {

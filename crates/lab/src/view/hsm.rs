@@ -2,15 +2,13 @@
 
 use std::rc::Rc;
 
+use dojo_base::text::pluralize;
 use dojo_cluster::{
     cloud::Node,
     hsm::{Client, Hsm, Service, User, UserType},
 };
 
-use crate::{
-    lab::Lab,
-    view::{pluralize, pulse},
-};
+use crate::{lab::Lab, view::pulse};
 
 /// The suffix for a login that doesn't come from one of the lab's terminals.
 const ELSEWHERE: &str = " elsewhere";

@@ -1,7 +1,7 @@
 //! Headings and other lesson text that the web app and the `hsm-dojo` command share.
 
 use crate::{
-    course::{Block, Document, Inline, Step, StepState},
+    course::{Block, Document, Step, StepState},
     lab::Lab,
 };
 
@@ -71,17 +71,4 @@ pub fn split_at_command(Document(mut lead): Document) -> (Document, Document) {
         .position(|block| matches!(block, Block::Code(_)));
     let rest = lead.split_off(command.unwrap_or(lead.len().min(1)));
     (Document(lead), Document(rest))
-}
-
-/// Converts a sentence to plain text, dropping its formatting.
-pub fn plain_sentence(sentence: &[Inline]) -> String {
-    sentence
-        .iter()
-        .map(|inline| match inline {
-            Inline::Text(text)
-            | Inline::Code(text)
-            | Inline::Strong(text)
-            | Inline::Emphasis(text) => text.as_str(),
-        })
-        .collect()
 }

@@ -34,7 +34,9 @@ pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
 pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
 pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
-pub use format::{format_duration, format_minutes, format_stopwatch, pluralize};
+pub use dojo_base::text::pluralize;
+pub use dojo_lesson::plain_sentence;
+pub use format::{format_duration, format_minutes, format_stopwatch};
 pub use glossary::{GLOSSARY, Term, mark_terms};
 pub use history::History;
 pub use hsm::{hsm_description, important_users};
@@ -43,7 +45,7 @@ pub use keys::{KeyRow, keys};
 pub use lesson::{
     COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, FINDINGS_HEADING, MISSING_HEADING,
     MISTAKES_HEADING, OPTIONAL_STEP_REMAINS, RECAP_HEADING, SITUATION_HEADING, completion_heading,
-    last_completed_step, plain_sentence, split_at_command, step_position,
+    last_completed_step, split_at_command, step_position,
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};

@@ -19,6 +19,10 @@ use crate::host::{ClientPaths, MachineId, World, client::install::PKCS11_LIBRARY
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
 /// again, such as when the learner deletes a file.
+#[expect(
+    clippy::too_many_lines,
+    reason = "a flat match with one arm per milestone"
+)]
 pub(crate) fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bool {
     let record = world.record_of(cluster);
     let identity = record.and_then(ClusterRecord::identity);

@@ -1,7 +1,8 @@
 //! The basic keys of `nano`.
 
+use dojo_base::text::pluralize;
+
 use super::{EditorKey, EditorKeys, KeyResponse, OpenFile, TextBuffer};
-use crate::view::pluralize;
 
 /// The state of `nano`'s status line and cut buffer.
 #[derive(Clone, Debug, Default)]
