@@ -38,18 +38,17 @@
 //! rest of the code.
 
 pub use dojo_base::{arguments, bytes, clock, console, crypto, event, program, saved, text};
+pub use dojo_classroom::{authoring, exchange_file, platform, results};
 pub use dojo_cluster::{
     assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret,
     service,
 };
-pub use dojo_lab::{
-    authoring, course, exchange_file, host, lab, platform, results, review, runbook, view,
-};
+pub use dojo_lab::{course, host, lab, review, runbook, view};
 pub use dojo_machine::files;
 
 #[doc(hidden)]
 #[expect(deprecated, reason = "this keeps the old path working")]
-pub use dojo_lab::handed;
+pub use dojo_classroom::handed;
 
 #[cfg(not(target_arch = "wasm32"))]
 pub use dojo_cli as tty;

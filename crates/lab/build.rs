@@ -13,8 +13,6 @@
     reason = "the ban on I/O applies to the simulator, not to its build script"
 )]
 
-mod source_digest;
-
 use std::{
     env,
     error::Error,
@@ -101,14 +99,7 @@ const SHARED_FILE: &str = "static/courses/shared.toml";
 fn main() -> Result<(), Box<dyn Error>> {
     // All paths in this script are relative to the workspace root.
     env::set_current_dir("../..")?;
-    let sources = source_digest::files(Path::new(""))?;
-    // Watching the directories would also watch the tests in them. A new file is still noticed,
-    // because it has no effect until an existing file refers to it.
-    for file in &sources {
-        println!("cargo::rerun-if-changed=../../{}", file.display());
-    }
-    let digest = source_digest::digest(&sources)?;
-    println!("cargo::rustc-env=HSM_DOJO_BUILD={digest}");
+    println!("cargo::rerun-if-changed=../../static/courses");
 
     let out_dir = PathBuf::from(env::var("OUT_DIR")?);
     let lessons_dir = out_dir.join("lessons");
@@ -149,7 +140,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
 
-    compile_runbooks(&sources, &out_dir)?;
+    compile_runbooks(&out_dir)?;
 
     if is_split {
         // `OUT_DIR` has the form `<profile>/build/<package>/out`.
@@ -181,14 +172,22 @@ fn load_lesson(id: &str) -> Result<Lesson, Box<dyn Error>> {
     Ok(lesson.ok_or_else(|| format!("{file}: id: no version of this lesson has the ID {id}"))?)
 }
 
-/// Merges the runbook files among `sources` into one JSON document, and lists the runbooks' names.
-fn compile_runbooks(sources: &[PathBuf], out_dir: &Path) -> Result<(), Box<dyn Error>> {
+/// Merges the runbook files into one JSON document, and lists the runbooks' names.
+fn compile_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
+    println!("cargo::rerun-if-changed=../../static/runbooks");
+    let mut files = Vec::new();
+    for entry in fs::read_dir("static/runbooks")? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if name.ends_with(".toml") && !name.starts_with('.') {
+            files.push(entry.path());
+        }
+    }
+    files.sort();
+
     let mut library = toml::Table::new();
     let mut steps = toml::Table::new();
-    for file in sources
-        .iter()
-        .filter(|file| file.starts_with("static/runbooks"))
-    {
+    for file in &files {
         let mut table: toml::Table = fs::read_to_string(file)?
             .parse()
             .map_err(|error| format!("{}: {error}", file.display()))?;

@@ -8,7 +8,7 @@ use regex_lite::Regex;
 use super::helpers::{has_extension, read, root};
 
 // This module is part of a build script, so there's no library to import it from.
-#[path = "../../../crates/lab/source_digest.rs"]
+#[path = "../../../crates/classroom/source_digest.rs"]
 mod source_digest;
 
 #[test]

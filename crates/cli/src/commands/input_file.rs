@@ -2,7 +2,7 @@
 
 use std::{fs::File, io::Read, path::Path};
 
-use dojo_lab::exchange_file;
+use dojo_classroom::exchange_file;
 
 /// Reads a text file, giving up as soon as its size exceeds `exchange_file::BYTES_MAX`.
 ///

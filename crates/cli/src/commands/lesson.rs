@@ -4,18 +4,15 @@
 use std::{path::Path, rc::Rc};
 
 use dojo_base::text::{escape_bidi, escape_control};
+use dojo_classroom::authoring::{self, CheckedFile, LessonTests};
 use dojo_cluster::assets::Certificates;
-use dojo_lab::{
-    authoring,
-    authoring::{CheckedFile, LessonTests},
-    course, view,
-};
+use dojo_lab::{course, view};
 
 use super::input_file;
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
-    terminal::{screen, screen::Screen},
+    terminal::screen::{self, Screen},
     world::lookup,
 };
 

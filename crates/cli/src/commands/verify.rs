@@ -7,18 +7,15 @@ use dojo_base::{
     saved,
     text::{escape_bidi, escape_control},
 };
-use dojo_lab::{
-    results,
-    results::{CheckedResult, ClassReport, ExamEnd, Grade, ResultFile},
-    view,
-};
+use dojo_classroom::results::{self, CheckedResult, ClassReport, ExamEnd, Grade, ResultFile};
+use dojo_lab::view;
 use serde_json::{Value, json};
 
 use super::input_file;
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
-    terminal::{screen, screen::Screen},
+    terminal::screen::{self, Screen},
 };
 
 /// Exit status if any file is unreadable, was edited, or failed verification.

@@ -15,7 +15,7 @@ pub mod extension;
 pub mod keys;
 mod preset;
 pub mod registry;
-pub(crate) mod resources;
+pub mod resources;
 mod session;
 mod software;
 mod tools;

@@ -11,7 +11,7 @@ use dojo_lesson::{Resource, ResourceKind};
 use super::{World, keys};
 
 /// Lists every cluster, along with its token keys and its users other than the appliance user.
-pub(crate) fn list(world: &World) -> Vec<Resource> {
+pub fn list(world: &World) -> Vec<Resource> {
     clusters(world)
         .flat_map(|cluster| {
             let kinds = [ResourceKind::Cluster]
@@ -28,7 +28,7 @@ pub(crate) fn list(world: &World) -> Vec<Resource> {
 
 /// Returns `true` if `resource` hasn't been deleted. A user or key needs to be on only one HSM,
 /// because it can be copied from there to the others.
-pub(crate) fn exists(world: &World, resource: &Resource) -> bool {
+pub fn exists(world: &World, resource: &Resource) -> bool {
     let Some(cluster) = cluster_of(world, resource) else {
         return false;
     };
@@ -51,7 +51,7 @@ pub(crate) fn has_key_everywhere(world: &World, resource: &Resource, conditions:
 }
 
 /// Iterates over the HSMs that have the key `resource`, along with each one's copy.
-pub(crate) fn key_copies<'a>(
+pub fn key_copies<'a>(
     world: &'a World,
     resource: &Resource,
 ) -> impl Iterator<Item = (&'a Hsm, &'a Key)> {
@@ -67,7 +67,7 @@ pub(crate) fn is_key_unchanged(world: &World, resource: &Resource, conditions: &
 }
 
 /// Returns each key in `cluster` with each user that it's shared with, once per HSM.
-pub(crate) fn shares(cluster: &Cluster) -> impl Iterator<Item = (&Key, &str)> {
+pub fn shares(cluster: &Cluster) -> impl Iterator<Item = (&Key, &str)> {
     hsms(cluster)
         .flat_map(Hsm::keys)
         .flat_map(|key| key.shared_with.iter().map(|user| (&**key, user.as_str())))

@@ -45,7 +45,7 @@ pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
 pub use task_goals::GoalResult;
-pub(crate) use task_goals::UNMET_PREFIX;
+pub use task_goals::UNMET_PREFIX;
 
 use self::{state::State, undo::UndoHistory};
 pub use crate::host::NodeChange;

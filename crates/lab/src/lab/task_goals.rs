@@ -7,7 +7,7 @@ use super::{FIRST_TERMINAL, Lab};
 use crate::course::{Fact, Goal, Inline, Scene};
 
 /// The text before each condition's description in a task's messages for unmet goals.
-pub(crate) const UNMET_PREFIX: &str = "Goal not met: ";
+pub const UNMET_PREFIX: &str = "Goal not met: ";
 
 /// The same text in tasks from the 2026-12-26 release.
 const FIRST_RELEASE_PREFIX: &str = "The goal asks: ";
@@ -89,12 +89,14 @@ impl Lab {
         self.task_start().is_some()
     }
 
-    pub(crate) fn task_start(&self) -> Option<Scene<'_>> {
+    #[doc(hidden)]
+    pub fn task_start(&self) -> Option<Scene<'_>> {
         let state = self.custom_lesson.as_ref()?.state.as_ref()?;
         Some(state.scene(FIRST_TERMINAL))
     }
 
-    pub(crate) fn task_goal(&self) -> Option<&Goal> {
+    #[doc(hidden)]
+    pub fn task_goal(&self) -> Option<&Goal> {
         match self.lesson()?.steps.as_slice() {
             [step] if self.is_task() => Some(&step.goal),
             _ => None,

@@ -23,7 +23,7 @@ use crate::host::{ClientPaths, MachineId, World, client::install::PKCS11_LIBRARY
     clippy::too_many_lines,
     reason = "a flat match with one arm per milestone"
 )]
-pub(crate) fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bool {
+pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bool {
     let record = world.record_of(cluster);
     let identity = record.and_then(ClusterRecord::identity);
     let key_store = world.newest_key_store();
@@ -259,7 +259,7 @@ fn contains_bytes(haystack: &[u8], needle: &[u8]) -> bool {
 ///
 /// Milestones are evaluated after every input, so this function only searches for byte patterns.
 /// Parsing and signature checks are left to `initialize-cluster`.
-pub(crate) fn is_customer_ca(der: &[u8]) -> bool {
+pub fn is_customer_ca(der: &[u8]) -> bool {
     // A DER-encoded basic constraints value with `CA:TRUE` starts with one of these sequences.
     const CA: [u8; 5] = [0x30, 0x03, 0x01, 0x01, 0xff];
     const CA_WITH_PATH_LENGTH: [u8; 5] = [0x30, 0x06, 0x01, 0x01, 0xff];
@@ -270,7 +270,7 @@ pub(crate) fn is_customer_ca(der: &[u8]) -> bool {
 
 /// Returns `true` if `file` is a certificate for the HSM's public key, as produced by signing the
 /// cluster's CSR. The AWS-provided HSM certificate doesn't count, even though it has the same key.
-pub(crate) fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
+pub fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
     // The DER header and leading zero byte that precede a 2,048-bit RSA modulus.
     const MODULUS_PREFIX: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];
     const MODULUS_BYTES: usize = 256;

@@ -17,7 +17,7 @@ use dojo_cluster::{
 use dojo_lesson::ClusterOrigin;
 
 pub use self::facts::is_signed;
-pub(crate) use self::{
+pub use self::{
     facts::{certifies_hsm_key, has_reached, is_customer_ca},
     placeholders::{placeholder_value, placeholder_value_of},
     staging::complete_stage,
@@ -75,7 +75,8 @@ impl World {
     }
 
     /// Returns the account as an `aws` command would find it now.
-    pub(crate) fn effective_account(&self) -> Cow<'_, Account> {
+    #[doc(hidden)]
+    pub fn effective_account(&self) -> Cow<'_, Account> {
         let mut account = self
             .account()
             .map_or_else(|| Cow::Owned(self.implied_account()), Cow::Borrowed);
@@ -91,7 +92,8 @@ impl World {
     }
 
     /// Returns the cluster whose ID is `id`, as long as it has HSMs.
-    pub(crate) fn cluster_with_hsms(&self, id: &str) -> Option<&Cluster> {
+    #[doc(hidden)]
+    pub fn cluster_with_hsms(&self, id: &str) -> Option<&Cluster> {
         self.cluster
             .all()
             .find(|cluster| cluster.id() == id && !cluster.nodes().is_empty())

@@ -17,7 +17,7 @@ use crate::host::{World, keys};
 /// - `spare:CONDITIONS`: the check value of an unwanted duplicate key
 ///
 /// If the resource doesn't exist yet, the value is a generic label such as `<cluster ID>`.
-pub(crate) fn placeholder_value(world: &World, cluster: &Cluster, name: &str) -> Option<String> {
+pub fn placeholder_value(world: &World, cluster: &Cluster, name: &str) -> Option<String> {
     if let Some(conditions) = name.strip_prefix("spare:") {
         let check_value = cluster
             .nodes()
@@ -45,11 +45,7 @@ pub(crate) fn placeholder_value(world: &World, cluster: &Cluster, name: &str) ->
 
 /// Like [`placeholder_value`], but for the `cluster`, `group`, or `address` of the original or
 /// restored cluster.
-pub(crate) fn placeholder_value_of(
-    world: &World,
-    origin: ClusterOrigin,
-    name: &str,
-) -> Option<String> {
+pub fn placeholder_value_of(world: &World, origin: ClusterOrigin, name: &str) -> Option<String> {
     cluster_value(world, find_cluster(world, origin), name)
 }
 

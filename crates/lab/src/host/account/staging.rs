@@ -12,7 +12,7 @@ use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 
 /// Performs one stage of cluster setup and waits for it to finish. Returns `None` if a prerequisite
 /// is missing.
-pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
+pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
     // Require an AWS account up front, since stages that only write files never check for one.
     world.account()?;
 

@@ -13,10 +13,8 @@ use dojo_cluster::{
 
 pub(super) use self::presets::finish_preset;
 pub use self::staging::sample_material;
-pub(crate) use self::syntax::split_conditions;
-pub(crate) use self::{
-    presets::upgrade_to_2026, staging::from_description, syntax::format_condition,
-};
+pub use self::syntax::split_conditions;
+pub use self::{presets::upgrade_to_2026, staging::from_description, syntax::format_condition};
 
 /// Returns `true` if `hsm` has a key that meets all `conditions`, a space- or comma-separated list.
 ///
@@ -36,7 +34,7 @@ pub fn has_key_with(hsm: &Hsm, conditions: &[impl AsRef<str>]) -> bool {
 }
 
 /// Returns `true` if `key`, which is on `hsm`, meets all `conditions`. See [`has_key`].
-pub(crate) fn meets_conditions(hsm: &Hsm, key: &Key, conditions: &str) -> bool {
+pub fn meets_conditions(hsm: &Hsm, key: &Key, conditions: &str) -> bool {
     parse_conditions(&split_conditions(conditions), hsm.policy().hsm_type)
         .is_ok_and(|predicates| predicates.iter().all(|predicate| predicate(key)))
 }
@@ -53,7 +51,7 @@ pub(crate) fn has_private_key_for(hsm: &Hsm, label: &str, pem_file: &[u8]) -> bo
 }
 
 /// Returns the keys that meet all of the conditions. No key matches if a condition is invalid.
-pub(crate) fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[impl AsRef<str>]) -> Vec<&'h Key> {
+pub fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[impl AsRef<str>]) -> Vec<&'h Key> {
     let Ok(predicates) = parse_conditions(conditions, hsm.policy().hsm_type) else {
         return Vec::new();
     };

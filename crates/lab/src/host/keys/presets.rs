@@ -53,7 +53,7 @@ fn add_keys(world: &mut World) {
 
 /// Converts the machines, HSMs, and account to their 2026 versions, with CloudHSM CLI installed and
 /// configured.
-pub(crate) fn upgrade_to_2026(world: &mut World) {
+pub fn upgrade_to_2026(world: &mut World) {
     let flavour = world.instance.flavour;
     let era = Era::Y2026;
     world.laptop = install::laptop(flavour).with_era(era);

@@ -20,7 +20,7 @@ pub fn sample_material(name: &str) -> Option<KeyMaterial> {
 
 /// Builds a key or key pair, using the cluster's next free handles. `description` has the form
 /// `MATERIAL LABEL OWNER [NAME=VALUE]...`. Returns `None` if `description` is invalid.
-pub(crate) fn from_description(description: &str, world: &World) -> Option<Vec<Rc<Key>>> {
+pub fn from_description(description: &str, world: &World) -> Option<Vec<Rc<Key>>> {
     let mut keys = parse_description(description, world)?;
     assign_key_handles(&mut keys, world.cluster.current());
     Some(keys.into_iter().map(Rc::new).collect())

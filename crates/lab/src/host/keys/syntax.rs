@@ -6,7 +6,7 @@
 const SEPARATORS: [char; 2] = [' ', ','];
 
 /// Formats a `NAME=VALUE` condition, quoting the value if necessary.
-pub(crate) fn format_condition(name: &str, value: &str) -> String {
+pub fn format_condition(name: &str, value: &str) -> String {
     let needs_quotes = |c: char| c == ',' || c == '"' || c.is_whitespace() || c.is_control();
     if value.contains(needs_quotes) {
         format!("{name}={}", serde_json::Value::from(value))
@@ -16,7 +16,7 @@ pub(crate) fn format_condition(name: &str, value: &str) -> String {
 }
 
 /// Splits a list into `NAME=VALUE` conditions, and removes the quotes around values.
-pub(crate) fn split_conditions(list: &str) -> Vec<String> {
+pub fn split_conditions(list: &str) -> Vec<String> {
     let mut conditions = Vec::new();
     let mut remaining = Some(list);
     while let Some(text) = remaining {

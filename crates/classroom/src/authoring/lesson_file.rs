@@ -1,0 +1,198 @@
+//! Loads and validates custom lessons, which use the same TOML format as the built-in ones.
+
+use std::rc::Rc;
+
+use dojo_base::text::escape_control;
+use dojo_lab::{
+    course::{self, Exercise},
+    host::{Preset, Software},
+    lab::CustomLesson,
+};
+use dojo_lesson::{
+    did_you_mean,
+    loader::{self, LessonError, LoadedLesson, Problems},
+};
+
+use super::validate;
+
+/// A short example lesson for CMU that authors can use as a starting point.
+pub const TEMPLATE: &str = include_str!("../../../../static/lesson-template.toml");
+
+/// The counterpart of [`TEMPLATE`] for CloudHSM CLI.
+pub const CLI_TEMPLATE: &str = include_str!("../../../../static/lesson-template-cloudhsm-cli.toml");
+
+/// The JSON Schema for lesson files.
+pub const SCHEMA: &str = loader::SCHEMA;
+
+/// The name and contents of `shared.toml`, which defines coach notes and situations that any lesson
+/// can refer to by ID.
+const SHARED: (&str, &str) = (
+    "shared.toml",
+    include_str!("../../../../static/courses/shared.toml"),
+);
+
+/// The size limit for a lesson file, set to several times the size of the largest built-in lesson.
+const MAX_FILE_BYTES: usize = 500_000;
+
+/// The most errors or warnings to list for one file. Any others are counted.
+const MAX_PROBLEMS: usize = 100;
+
+/// A custom lesson that has been parsed and validated.
+#[derive(Clone, Debug)]
+pub struct LessonFile {
+    /// The runnable lesson, ready to start in a lab.
+    pub custom_lesson: Rc<CustomLesson>,
+    /// The lesson with its test cases and source line numbers.
+    pub authored: LoadedLesson,
+}
+
+/// The outcome of [`check`]. Problems are in the order that they appear in the file.
+#[derive(Clone, Debug, Default)]
+pub struct CheckedFile {
+    /// A version of the lesson for each supported host, starting with the one in the `host` field.
+    /// It's empty if there are errors.
+    pub versions: Vec<LessonFile>,
+    /// The problems that stop the lesson from loading.
+    pub errors: Vec<LessonError>,
+    /// Likely mistakes that don't stop the lesson from loading.
+    pub warnings: Vec<LessonError>,
+}
+
+/// Loads a lesson file and returns the version for its default host (`linux` or `windows`, as set
+/// by the `host` field). Use [`load_all`] to get every version.
+///
+/// # Errors
+/// Fails if any version of the lesson is invalid, even one for another host.
+pub fn load(file: &str, text: &str) -> Result<LessonFile, LessonError> {
+    load_all(file, text).map(|mut versions| versions.remove(0))
+}
+
+/// Loads a lesson file and returns a version of the lesson for each supported host.
+///
+/// # Errors
+/// Returns the first error that [`check`] finds.
+pub fn load_all(file: &str, text: &str) -> Result<Vec<LessonFile>, LessonError> {
+    let checked = check(file, text);
+    match checked.errors.into_iter().next() {
+        Some(error) => Err(error),
+        None => Ok(checked.versions),
+    }
+}
+
+/// Loads a lesson file, checks that every version of it can start, and lists all of its problems.
+/// `file` is used only in messages.
+pub fn check(file: &str, text: &str) -> CheckedFile {
+    let error_at = |line, message| LessonError {
+        file: file.to_owned(),
+        line,
+        message,
+    };
+    let mut report = if text.len() > MAX_FILE_BYTES {
+        let limit = MAX_FILE_BYTES / 1_000;
+        let message = format!("the file is larger than the {limit} KB limit");
+        let mut report = loader::Report::default();
+        report.errors.add(error_at(1, message), None);
+        report
+    } else {
+        loader::check(file, text, SHARED)
+    };
+
+    let is_complete = report.errors.is_empty();
+    let mut versions = Vec::new();
+    for (index, authored) in report.versions.into_iter().enumerate() {
+        let other_host = (index > 0).then(|| authored.lesson.host.clone());
+        let mut on_error = |line, message| {
+            report
+                .errors
+                .add(error_at(line, message), other_host.as_deref());
+        };
+        versions.extend(validate_version(authored, is_complete, &mut on_error));
+    }
+
+    if !report.errors.is_empty() {
+        versions.clear();
+    }
+    CheckedFile {
+        versions,
+        errors: list(report.errors),
+        warnings: list(report.warnings),
+    }
+}
+
+/// Prepares problems for display by escaping them and limiting their number.
+fn list(problems: Problems) -> Vec<LessonError> {
+    let mut problems = problems.into_vec();
+    let unlisted = problems.len().saturating_sub(MAX_PROBLEMS);
+    if unlisted > 1 {
+        problems.truncate(MAX_PROBLEMS + 1);
+        problems[MAX_PROBLEMS].message = format!(
+            "there are {unlisted} more problems from this line on; fix the others to see them"
+        );
+    }
+    for problem in &mut problems {
+        problem.file = escape_control(&problem.file).into_owned();
+        problem.message = escape_control(&problem.message).into_owned();
+    }
+    problems
+}
+
+/// Validates one version of a lesson. Builds its starting world, applies its initial changes, and
+/// checks that its goals refer to valid addresses, faults, and names. `is_complete` is `false` if
+/// the loader found errors. `on_error` receives the line number and message of each new error.
+fn validate_version(
+    authored: LoadedLesson,
+    is_complete: bool,
+    on_error: &mut dyn FnMut(usize, String),
+) -> Option<LessonFile> {
+    let LoadedLesson { lesson, lines, .. } = &authored;
+    if let Some(next) = &lesson.next
+        && Exercise::find(next).is_none()
+    {
+        let suggestion = did_you_mean(next, course::catalog().iter().map(|entry| entry.id));
+        let message =
+            format!("next: there's no built-in lesson with the ID \"{next}\"{suggestion}");
+        on_error(lines.next.unwrap_or(1), message);
+    }
+
+    let custom = match CustomLesson::from_lesson(lesson.clone()) {
+        Ok(custom) => custom,
+        // The message starts with the invalid field's name.
+        Err(message) => {
+            if message.starts_with("world") {
+                let suggestion = did_you_mean(&lesson.world, Preset::ALL.map(Preset::id));
+                on_error(lines.world, message + &suggestion);
+            } else if is_complete {
+                let line = if message.starts_with("changes") {
+                    lines.changes.first()
+                } else {
+                    lines.steps.first()
+                };
+                on_error(line.copied().unwrap_or(lines.world), message);
+            }
+            return None;
+        }
+    };
+
+    let start = custom.start(0);
+    let software = Software::find(&lesson.client).unwrap_or_default();
+    let mut world = start.preset.world_with(software, start.flavour, 0);
+    for (change, line) in lesson.changes.iter().zip(&lines.changes) {
+        // A change that's scheduled `after` a step may depend on the learner's earlier work, so it
+        // can't be applied to the starting world. The lesson tests check it instead.
+        if change.after.is_none()
+            && let Err(reason) = validate::apply_change(change, &mut world)
+        {
+            on_error(*line, format!("changes: {reason}"));
+        }
+    }
+    for condition in &authored.conditions {
+        if let Err(reason) = validate::check_goal(&condition.goal, &world) {
+            on_error(condition.line, format!("{}: {reason}", condition.field));
+        }
+    }
+
+    Some(LessonFile {
+        custom_lesson: Rc::new(custom),
+        authored,
+    })
+}

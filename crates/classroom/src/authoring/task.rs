@@ -1,0 +1,286 @@
+//! Builds tasks. A task is a one-step lesson whose starting state is a lab prepared by an
+//! instructor.
+
+use dojo_base::{saved::Value, text::escape_control};
+use dojo_lab::{
+    course::{Block, Document, Goal, Lesson, Step, drill::parse_inline},
+    host::World,
+    lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
+};
+use dojo_lesson::{
+    DrillScoring,
+    loader::markdown::{self, Parsed},
+};
+use serde::{Deserialize, Serialize};
+
+use super::{TaskCriterion, plain_text};
+
+/// The UI elements that a task can hide from learners, as `(ID, label)` pairs.
+pub const HIDEABLE: [(&str, &str); 5] = [
+    ("history", "Terminal history"),
+    ("faults", "Faults tab"),
+    ("users", "Users tab"),
+    ("audit", "Audit log tab"),
+    ("picture", "Cluster diagram"),
+];
+
+/// The number of leading [`HIDEABLE`] entries that a new draft hides. A task controls these entries
+/// through [`TaskOptions`], and the remaining entries through its step's `hidden_views`.
+const HIDDEN_BY_DEFAULT: usize = 2;
+
+const OVERVIEW: &str = "This lab was set up for you and doesn't affect your other work.";
+
+const MAX_TITLE_CHARS: usize = 100;
+const MAX_TEXT_CHARS: usize = 10_000;
+
+/// The contents of the task editor, which may be incomplete or invalid.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "SavedDraft", into = "SavedDraft")]
+pub struct Draft {
+    /// The title that learners will see, limited to 100 characters.
+    pub title: String,
+    /// The instructions, in the same Markdown that lessons use.
+    pub text: String,
+    /// The UI elements that the instructor chose to hide, as IDs from [`HIDEABLE`].
+    pub hidden: Vec<String>,
+    /// The conditions that must all be met to complete the task.
+    pub criteria: Vec<TaskCriterion>,
+    /// The exam time limit in minutes, as typed by the instructor. It might not be a valid number.
+    pub minutes: String,
+}
+
+#[derive(Serialize, Deserialize)]
+struct SavedDraft {
+    title: String,
+    text: String,
+    /// This is missing from drafts that were saved as plain text.
+    #[serde(default)]
+    markdown: bool,
+    hidden: Vec<String>,
+    #[serde(rename = "aims")]
+    criteria: Vec<TaskCriterion>,
+    #[serde(default)]
+    minutes: String,
+}
+
+impl From<SavedDraft> for Draft {
+    fn from(saved: SavedDraft) -> Self {
+        Self {
+            title: saved.title,
+            text: if saved.markdown {
+                saved.text
+            } else {
+                plain_text::to_markdown(&saved.text)
+            },
+            hidden: saved.hidden,
+            criteria: saved.criteria,
+            minutes: saved.minutes,
+        }
+    }
+}
+
+impl From<Draft> for SavedDraft {
+    fn from(draft: Draft) -> Self {
+        Self {
+            title: draft.title,
+            text: draft.text,
+            markdown: true,
+            hidden: draft.hidden,
+            criteria: draft.criteria,
+            minutes: draft.minutes,
+        }
+    }
+}
+
+impl Default for Draft {
+    fn default() -> Self {
+        let hidden = HIDEABLE[..HIDDEN_BY_DEFAULT]
+            .iter()
+            .map(|(id, _)| (*id).to_owned())
+            .collect();
+        Self {
+            title: String::new(),
+            text: String::new(),
+            hidden,
+            criteria: Vec::new(),
+            minutes: String::new(),
+        }
+    }
+}
+
+impl Draft {
+    /// Returns `true` if the task hides the UI element `id`, which is an ID from [`HIDEABLE`].
+    pub fn hides(&self, id: &str) -> bool {
+        self.hidden.iter().any(|hidden| hidden == id)
+    }
+
+    /// Builds a task that starts from a snapshot of the lab `start`. The task includes `screens`,
+    /// the saved terminal contents, unless the draft hides the terminal history.
+    ///
+    /// # Errors
+    /// Returns a message for the instructor if the draft is incomplete or invalid.
+    pub fn build_task(&self, start: &Lab, screens: Option<Value>) -> Result<CustomLesson, String> {
+        self.check_instructions()?;
+        self.check_goals(start)?;
+
+        let preparation = TaskOptions {
+            screens: if self.hides("history") { None } else { screens },
+            allows_faults: !self.hides("faults"),
+        };
+        self.lesson(start)
+            .and_then(|lesson| CustomLesson::new_task(lesson, start, preparation))
+            .map_err(|reason| format!("Couldn't create the task: {reason}."))
+    }
+
+    /// Parses the instructions, with any tabs and control characters replaced by visible text.
+    pub fn instructions(&self) -> Parsed {
+        let lines: Vec<_> = self
+            .text
+            .lines()
+            .map(|line| escape_control(&line.replace('\t', "    ")).into_owned())
+            .collect();
+        markdown::parse(&lines.join("\n"))
+    }
+
+    /// Validates the title and instructions.
+    ///
+    /// # Errors
+    /// Returns a message for the instructor about the first problem.
+    pub fn check_instructions(&self) -> Result<(), String> {
+        if self.title.trim().is_empty() {
+            return Err("Enter a title for the task.".to_owned());
+        }
+        if self.title.chars().count() > MAX_TITLE_CHARS {
+            return Err(format!(
+                "The title can't be longer than {MAX_TITLE_CHARS} characters."
+            ));
+        }
+        if self.text.trim().is_empty() {
+            return Err("Enter instructions for the task.".to_owned());
+        }
+        if self.text.chars().count() > MAX_TEXT_CHARS {
+            return Err(format!(
+                "The instructions can't be longer than {MAX_TEXT_CHARS} characters."
+            ));
+        }
+        match self.instructions().errors.first() {
+            Some(error) => Err(format!(
+                "Fix line {} of the instructions: {}.",
+                error.line, error.message
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Adds goal conditions. Requiring a specific password replaces the goal of giving that user
+    /// any new password, so that one change isn't worth two points.
+    pub fn add_criteria(&mut self, criteria: Vec<TaskCriterion>) {
+        self.criteria.extend(criteria);
+        let replaced: Vec<_> = self
+            .criteria
+            .iter()
+            .filter(|criterion| criterion.kind == "password")
+            .filter_map(|criterion| criterion.values.first())
+            .map(|name| TaskCriterion::new("new-password", &[name]))
+            .collect();
+        self.criteria
+            .retain(|criterion| !replaced.contains(criterion));
+    }
+
+    /// Adds captured conditions. They replace the safeguards of the same kind from an earlier capture
+    /// that `solved` breaks, which would otherwise make the task impossible.
+    pub fn add_captured(&mut self, criteria: Vec<TaskCriterion>, start: &World, solved: &World) {
+        // A safeguard's variant with exceptions has `other-` or `else-` in its ID.
+        let family =
+            |criterion: &TaskCriterion| criterion.kind.replace("other-", "").replace("else-", "");
+        self.criteria.retain(|old| {
+            let is_replaced = criteria
+                .iter()
+                .any(|new| family(new) == family(old) && new.is_met(start, start));
+            !is_replaced || old.is_met(start, solved)
+        });
+        self.add_criteria(criteria);
+    }
+
+    /// Checks that the goal conditions give learners something to do in the lab `start`.
+    ///
+    /// # Errors
+    /// Returns a message for the instructor if they don't.
+    pub fn check_goals(&self, start: &Lab) -> Result<(), String> {
+        if self.criteria.is_empty() {
+            return Err("Add at least one goal condition.".to_owned());
+        }
+        let start = start.world();
+        if self
+            .criteria
+            .iter()
+            .all(|criterion| criterion.is_met(start, start))
+        {
+            return Err(
+                "Every goal condition is already true at the start, so learners would have \
+                 nothing to do."
+                    .to_owned(),
+            );
+        }
+        Ok(())
+    }
+
+    fn lesson(&self, start: &Lab) -> Result<Lesson, String> {
+        let mut goals = Vec::new();
+        for criterion in &self.criteria {
+            let goal = criterion.goal(start.world())?;
+            let message = parse_inline(&format!("{UNMET_PREFIX}{}", criterion.sentence()));
+            goals.push(Goal::WithMessage(Box::new(goal), message));
+        }
+
+        let step = Step {
+            id: "task".to_owned(),
+            title: "Complete the task".to_owned(),
+            optional: false,
+            irreversible: None,
+            text: self.instructions().document,
+            explanation: None,
+            expected_output: None,
+            on_failure: None,
+            stays_open: false,
+            lab_only: false,
+            since: None,
+            asides: Vec::new(),
+            hidden_views: HIDEABLE[HIDDEN_BY_DEFAULT..]
+                .iter()
+                .filter(|(id, _)| self.hides(id))
+                .map(|(id, _)| (*id).to_owned())
+                .collect(),
+            needs_confirmation: true,
+            hints: Vec::new(),
+            solution: Vec::new(),
+            goal: Goal::AllOf(goals),
+        };
+
+        Ok(Lesson {
+            id: "task".to_owned(),
+            title: escape_control(self.title.trim()).into_owned(),
+            summary: String::new(),
+            minutes: 0,
+            audience: String::new(),
+            host: start.start().flavour.id().to_owned(),
+            world: start.start().preset.id().to_owned(),
+            client: "both".to_owned(),
+            chosen_credentials: None,
+            changes: Vec::new(),
+            text: Document(vec![Block::Paragraph(parse_inline(OVERVIEW))]),
+            featured_view: None,
+            findings: Vec::new(),
+            scoring: DrillScoring::default(),
+            recap: Vec::new(),
+            symptom: None,
+            offers_review: false,
+            prerequisites: Vec::new(),
+            next: None,
+            steps: vec![step],
+            goals_digest: String::new(),
+            situations: Vec::new(),
+            coach: Vec::new(),
+        })
+    }
+}

@@ -1,0 +1,301 @@
+//! The outcome that a result file reports for one attempt.
+
+use std::collections::BTreeMap;
+
+use dojo_lab::{
+    course::{Counter, Lesson, Step, Tally},
+    lab::{GoalResult, Outcome},
+    review::{ReviewCheck, ReviewStatus, check_label},
+    view,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use strum::VariantArray;
+
+/// The outcome that a result file reports for one attempt. It's verified by replaying the attempt's
+/// recorded inputs.
+///
+/// The time and counts stop increasing once the lesson is complete.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Claim {
+    /// Whether every required step was completed.
+    pub complete: bool,
+    /// The number of required steps that were completed.
+    pub reached: usize,
+    /// The number of required steps in the lesson.
+    pub steps: usize,
+    /// The title of the first incomplete required step, or `None` if none remain.
+    pub stopped_at: Option<String>,
+    /// Elapsed simulated time, in seconds. It advances only while the lab is open.
+    pub seconds: usize,
+    /// The number of commands that the learner entered.
+    pub commands: usize,
+    /// How many times the learner asked for a hint.
+    pub hints: usize,
+    /// The titles of the steps where the learner used **Show me**, even if they later undid it.
+    pub shown: Vec<String>,
+    /// The number of commands that the learner rolled back with undo.
+    pub undone: usize,
+    /// How many times the learner chose **I'm done** before the step's goal was met.
+    pub checked_early: usize,
+    /// The mistakes that the coach recognized, grouped by their takeaway.
+    pub mistakes: Vec<Mistake>,
+    /// Stable IDs for the steps and coach notes in `stopped_at`, `shown`, and `mistakes`. Results
+    /// from the first release don't have them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ids: Option<ClaimIds>,
+    /// A task's goal conditions, a repair drill's problems, or the required steps of a lesson that
+    /// has more than one. Results from the first release don't have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goals: Vec<GoalResult>,
+    /// The status of each readiness review check at completion, by check ID. Only an exercise that
+    /// requires a passing review has them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub review: BTreeMap<String, ReviewStatus>,
+}
+
+/// The IDs of the steps and coach notes in a [`Claim`]. Unlike titles and takeaways, they stay the
+/// same when a lesson is reworded.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClaimIds {
+    /// The ID of the first incomplete required step, or `None` if they were all completed.
+    pub stopped_at: Option<String>,
+    /// The IDs of the steps where the learner used **Show me**.
+    pub shown: Vec<String>,
+    /// How many times each mistake was made, keyed by coach note ID.
+    pub mistakes: BTreeMap<String, usize>,
+}
+
+/// A mistake that the learner made one or more times during an attempt.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mistake {
+    /// A one-sentence takeaway, from the coach note that flagged the mistake.
+    pub teaches: String,
+    /// How many times the learner triggered a coach note with this takeaway.
+    pub times: usize,
+}
+
+impl Claim {
+    /// Summarizes the outcome of an attempt at `lesson`.
+    pub fn new(lesson: &Lesson, outcome: &Outcome) -> Self {
+        let Outcome {
+            tally,
+            completed_steps,
+            goals,
+            repairs,
+            ..
+        } = outcome;
+        let required: Vec<_> = lesson.steps.iter().filter(|step| !step.optional).collect();
+
+        // An attempt stays complete even if the learner undoes steps afterward, unless it's an exam
+        // that ends with one of its task's goals unmet.
+        let was_completed = tally.get(Counter::Completed) > 0;
+        let is_done = |step: &Step| {
+            (was_completed || completed_steps.contains(&step.id))
+                && goals.iter().all(|goal| goal.met)
+        };
+        let incomplete: Vec<_> = required.iter().filter(|step| !is_done(step)).collect();
+        let goals = if lesson.is_repair_drill() {
+            let repair_goal = |goal: &GoalResult| GoalResult {
+                met: goal.met || was_completed,
+                ..goal.clone()
+            };
+            repairs.iter().map(repair_goal).collect()
+        } else if required.len() > 1 {
+            let step_goal = |step: &&Step| GoalResult {
+                text: step.title.clone(),
+                met: is_done(step),
+                safeguard: false,
+            };
+            required.iter().map(step_goal).collect()
+        } else {
+            goals.clone()
+        };
+        let demonstrated: Vec<_> = lesson
+            .steps
+            .iter()
+            .filter(|step| tally.get(Counter::ShowMeLines(&step.id)) > 0)
+            .collect();
+
+        let mistakes = view::mistakes(lesson, tally)
+            .into_iter()
+            .map(|(teaches, times)| Mistake { teaches, times })
+            .collect();
+        let mistake_ids = lesson
+            .coach
+            .iter()
+            .filter(|note| note.takeaway.is_some())
+            .map(|note| (note.id.clone(), tally.get(Counter::Note(&note.id))))
+            .filter(|(_, times)| *times > 0)
+            .collect();
+
+        Self {
+            complete: incomplete.is_empty(),
+            reached: required.len() - incomplete.len(),
+            steps: required.len(),
+            stopped_at: incomplete.first().map(|step| step.title.clone()),
+            seconds: tally.get(Counter::Millis) / 1_000,
+            commands: tally.get(Counter::Commands),
+            hints: tally.get(Counter::Hints),
+            shown: demonstrated.iter().map(|step| step.title.clone()).collect(),
+            undone: tally.get(Counter::Undone),
+            checked_early: tally.get(Counter::FailedChecks),
+            mistakes,
+            ids: Some(ClaimIds {
+                stopped_at: incomplete.first().map(|step| step.id.clone()),
+                shown: demonstrated.iter().map(|step| step.id.clone()).collect(),
+                mistakes: mistake_ids,
+            }),
+            goals,
+            review: recorded_review(tally),
+        }
+    }
+
+    /// Summarizes the readiness review, as in `15 passed, 2 skipped, 1 warning (Mutual TLS)`.
+    pub fn review_summary(&self) -> Option<String> {
+        let totals: Vec<_> = [
+            ReviewStatus::Passed,
+            ReviewStatus::NotApplicable,
+            ReviewStatus::Warning,
+            ReviewStatus::MustFix,
+        ]
+        .into_iter()
+        .filter_map(|wanted| {
+            let labels: Vec<_> = self
+                .review
+                .iter()
+                .filter(|(_, status)| **status == wanted)
+                .map(|(id, _)| id.parse().map_or("Unknown check", check_label))
+                .collect();
+            let count = labels.len();
+            let labels = labels.join(", ");
+            (count > 0).then(|| match wanted {
+                ReviewStatus::Passed => format!("{count} passed"),
+                ReviewStatus::NotApplicable => format!("{count} skipped"),
+                ReviewStatus::Warning => {
+                    format!("{} ({labels})", view::pluralize(count, "warning"))
+                }
+                ReviewStatus::MustFix => format!("{count} to fix ({labels})"),
+            })
+        })
+        .collect();
+        (!totals.is_empty()).then(|| totals.join(", "))
+    }
+
+    /// Describes the first difference between this claim and `replayed`, or returns `None` if they
+    /// agree.
+    ///
+    /// Wording is never compared, because a lesson may have been reworded since the result was
+    /// saved. A claim without IDs is compared on completion and counts alone.
+    pub(super) fn contradiction(&self, replayed: &Self) -> Option<String> {
+        let replayed: BTreeMap<_, _> = replayed.comparable().into_iter().collect();
+        self.comparable().into_iter().find_map(|(name, claimed)| {
+            let found = replayed.get(name).unwrap_or(&Value::Null);
+            (claimed != *found).then(|| {
+                format!("{name}: the file says {claimed}, but the replay produces {found}")
+            })
+        })
+    }
+
+    /// Returns the name and value of each field that doesn't depend on the lesson's wording.
+    fn comparable(&self) -> Vec<(&'static str, Value)> {
+        let mut fields = vec![
+            ("complete", json!(self.complete)),
+            ("reached", json!(self.reached)),
+            ("steps", json!(self.steps)),
+            ("seconds", json!(self.seconds)),
+            ("commands", json!(self.commands)),
+            ("hints", json!(self.hints)),
+            ("shown", json!(self.shown.len())),
+            ("undone", json!(self.undone)),
+            ("checked_early", json!(self.checked_early)),
+            ("mistakes", json!(self.mistake_count())),
+        ];
+        fields.extend(self.ids.as_ref().map(|ids| ("ids", json!(ids))));
+        if !self.review.is_empty() {
+            fields.push(("review", json!(self.review)));
+        }
+        if !self.goals.is_empty() {
+            let goals = self
+                .goals
+                .iter()
+                .map(|goal| json!({ "met": goal.met, "safeguard": goal.safeguard }));
+            fields.push(("goals", goals.collect()));
+        }
+        fields
+    }
+
+    /// Returns how many goals were met and how many there are, not counting safeguards. An exercise
+    /// that doesn't list its goals is scored by its steps.
+    pub fn score(&self) -> (usize, usize) {
+        if self.goals.is_empty() {
+            return (self.reached, self.steps);
+        }
+        let scored = self.goals.iter().filter(|goal| !goal.safeguard);
+        (
+            scored.clone().filter(|goal| goal.met).count(),
+            scored.count(),
+        )
+    }
+
+    /// Returns one point for each goal that was met, but less than the total if a safeguard was
+    /// broken.
+    pub fn points(&self) -> usize {
+        let (met, total) = self.score();
+        if self.broken_safeguards() == 0 {
+            met
+        } else {
+            met.min(total.saturating_sub(1))
+        }
+    }
+
+    /// Returns the number of safeguards that the learner broke.
+    pub fn broken_safeguards(&self) -> usize {
+        GoalResult::count_broken(&self.goals)
+    }
+
+    /// Returns a short status, such as `Complete` or `3 of 5 steps`.
+    pub fn status(&self) -> String {
+        match (self.complete, self.steps) {
+            (true, _) if !self.shown.is_empty() => "Complete (used \"Show me\")".to_owned(),
+            (true, _) => "Complete".to_owned(),
+            (false, 1) => "Incomplete".to_owned(),
+            (false, steps) => format!("{} of {steps} steps", self.reached),
+        }
+    }
+
+    /// Returns the total number of mistakes, including repeats.
+    pub fn mistake_count(&self) -> usize {
+        self.mistakes
+            .iter()
+            .fold(0, |count, mistake| count.saturating_add(mistake.times))
+    }
+
+    /// Formats the time and counts, as in `4 min 5 s, 12 commands, 1 hint, 0 mistakes`.
+    pub fn stats(&self) -> String {
+        let counts = [
+            view::pluralize(self.commands, "command"),
+            view::pluralize(self.hints, "hint"),
+            view::pluralize(self.mistake_count(), "mistake"),
+        ]
+        .join(", ");
+        let undone = if self.undone > 0 {
+            format!(", {} undone", self.undone)
+        } else {
+            String::new()
+        };
+        format!("{}, {counts}{undone}", view::format_duration(self.seconds))
+    }
+}
+
+fn recorded_review(tally: &Tally) -> BTreeMap<String, ReviewStatus> {
+    let mut statuses = BTreeMap::new();
+    for &check in ReviewCheck::VARIANTS {
+        for &status in ReviewStatus::VARIANTS {
+            if tally.get(Counter::Review(check, status)) > 0 {
+                statuses.insert(check.to_string(), status);
+            }
+        }
+    }
+    statuses
+}

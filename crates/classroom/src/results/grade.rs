@@ -1,0 +1,288 @@
+//! Grades each learner's result. The class page, the CSV export, and `hsm-dojo verify` all report
+//! these grades, so that they can't disagree.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use dojo_lab::lab::GoalResult;
+
+use super::{
+    AttemptEntry, CheckedResult, ClassReport, ExamEnd, GradeOverride, Warning, WarningKind,
+    remarks::warnings_in,
+};
+
+/// One learner's grade for one exercise. Only a verified result that isn't a copy has a score, a
+/// time, and goals.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Grade {
+    /// The result's index in the slice that was passed to [`grades`].
+    pub index: usize,
+    /// The overall result.
+    pub outcome: GradeOutcome,
+    /// The number of goals met and the total. See [`Claim::score`](super::Claim::score).
+    pub score: Option<(usize, usize)>,
+    /// The learner's points, out of the total in `score`. Each goal is worth one, but an attempt
+    /// that broke a safeguard can't get them all. A copy has none.
+    pub points: Option<usize>,
+    /// The status of each goal in the graded attempt.
+    pub goals: Vec<GoalResult>,
+    /// How long the graded attempt took. See [`AttemptEntry::elapsed_seconds`].
+    pub seconds: Option<usize>,
+    /// How the exam ended, if the graded attempt is an exam and this was recorded.
+    pub exam_end: Option<ExamEnd>,
+    /// The reasons to take a closer look, most serious first.
+    pub warnings: Vec<Warning>,
+    /// The instructor's own grade. It doesn't affect the other fields.
+    pub grade_override: Option<GradeOverride>,
+}
+
+/// The overall result of an exercise, ordered from best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum GradeOutcome {
+    /// The learner met every goal, even if time ran out before they submitted the exam.
+    Complete,
+    /// The exam's time ran out before the learner met every goal.
+    TimedOut,
+    /// The learner stopped without meeting every goal.
+    Incomplete,
+    /// This version of HSM Dojo couldn't replay the result.
+    NotVerified,
+    /// The same attempt was submitted under another name, and a file can't prove who did the work.
+    Copy,
+    /// The file was edited or failed verification.
+    NotAccepted,
+}
+
+impl GradeOutcome {
+    /// Returns the outcome that an attempt reports, without verifying it.
+    pub fn of(attempt: &AttemptEntry) -> Self {
+        if attempt.claim.complete {
+            Self::Complete
+        } else if attempt.timed_out() {
+            Self::TimedOut
+        } else {
+            Self::Incomplete
+        }
+    }
+
+    /// Returns the name in JSON and CSV output. Scripts depend on these, so don't change them.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Complete => "complete",
+            Self::TimedOut => "timed-out",
+            Self::Incomplete => "incomplete",
+            Self::NotVerified => "not-verified",
+            Self::Copy => "copy",
+            Self::NotAccepted => "not-accepted",
+        }
+    }
+
+    /// Returns a word or two for display.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Complete => "Complete",
+            Self::TimedOut => "Timed out",
+            Self::Incomplete => "Incomplete",
+            Self::NotVerified => "Not verified",
+            Self::Copy => "On hold",
+            Self::NotAccepted => "Not accepted",
+        }
+    }
+}
+
+impl Grade {
+    /// Returns the instructor's points if they overrode the grade, and otherwise the computed ones.
+    pub fn final_points(&self) -> Option<usize> {
+        self.grade_override
+            .as_ref()
+            .map(|it| it.points)
+            .or(self.points)
+    }
+
+    /// Returns the number of safeguards that were broken in the graded attempt.
+    pub fn broken_safeguards(&self) -> usize {
+        GoalResult::count_broken(&self.goals)
+    }
+
+    /// Returns the kinds of warnings that the grade has, without duplicates.
+    pub fn warning_kinds(&self) -> Vec<WarningKind> {
+        let mut kinds: Vec<_> = self.warnings.iter().map(|warning| warning.kind).collect();
+        kinds.dedup();
+        kinds
+    }
+}
+
+/// Grades a class's results, sorted by learner. A file that [`ClassReport`] skips as a duplicate
+/// gets no grade.
+pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
+    let included: Vec<_> = ClassReport::new(results).included_results().collect();
+    included
+        .iter()
+        .map(|&index| {
+            let classmates: Vec<_> = included
+                .iter()
+                .filter(|&&other| other != index)
+                .map(|&other| &results[other])
+                .filter(|other| other.result.exercise == results[index].result.exercise)
+                .collect();
+            grade(index, &results[index], &classmates)
+        })
+        .collect()
+}
+
+fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -> Grade {
+    let is_copy = classmates.iter().any(|other| is_same_work(checked, other));
+    let attempt = checked
+        .result
+        .graded()
+        .filter(|_| checked.is_verified() && !is_copy);
+    let outcome = if checked.verdict.is_invalid() {
+        GradeOutcome::NotAccepted
+    } else if !checked.is_verified() {
+        GradeOutcome::NotVerified
+    } else if is_copy {
+        GradeOutcome::Copy
+    } else {
+        attempt.map_or(GradeOutcome::Incomplete, GradeOutcome::of)
+    };
+
+    let mut warnings = warnings_in(&checked.result);
+    if !checked.is_verified() {
+        let message = checked.verdict.to_string();
+        warnings.push(Warning::new(WarningKind::NotVerified, &message));
+    }
+    if !checked.deleted.is_empty() {
+        let message = format!("Deleted the original {}.", checked.deleted.join(", "));
+        warnings.push(Warning::new(WarningKind::Deleted, &message));
+    }
+    if let Some(attempt) = attempt {
+        let is_reported =
+            |goal: &GoalResult| !checked.deleted.is_empty() && goal.forbids_deletion();
+        let broken = attempt
+            .claim
+            .goals
+            .iter()
+            .filter(|goal| goal.is_broken_safeguard() && !is_reported(goal));
+        warnings.extend(broken.map(|goal| {
+            Warning::new(
+                WarningKind::Safeguard,
+                &format!("Safeguard broken: {}", goal.text),
+            )
+        }));
+    }
+    warnings.extend(
+        checked
+            .side_effects
+            .iter()
+            .map(|message| Warning::new(WarningKind::SideEffect, message)),
+    );
+    warnings.extend(extra_time(checked, classmates));
+    warnings.extend(compare(checked, classmates, outcome));
+    warnings.sort_by_key(|warning| warning.kind);
+
+    Grade {
+        index,
+        outcome,
+        score: attempt.map(|attempt| attempt.claim.score()),
+        points: attempt.map(|attempt| attempt.claim.points()),
+        goals: attempt.map_or_else(Vec::new, |attempt| attempt.claim.goals.clone()),
+        seconds: attempt.map(AttemptEntry::elapsed_seconds),
+        exam_end: attempt.and_then(|attempt| attempt.exam_end),
+        warnings,
+        grade_override: checked.grade_override.clone(),
+    }
+}
+
+/// Returns `true` if `other` is someone else's verified result for the same graded attempt.
+fn is_same_work(checked: &CheckedResult, other: &CheckedResult) -> bool {
+    let attempts = checked.result.graded().zip(other.result.graded());
+    other.is_verified()
+        && !other.is_from(&checked.result.name)
+        && attempts.is_some_and(|(ours, theirs)| ours.is_same_attempt(theirs))
+}
+
+/// Warns if the exam's time limit is longer than the class's most common one. The limit is part of
+/// the exam's link, so a learner can change it.
+fn extra_time(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Option<Warning> {
+    let time_limit = |checked: &CheckedResult| checked.result.graded()?.start.exam;
+    let minutes = time_limit(checked)?;
+
+    let mut counts = BTreeMap::from([(minutes, 1_usize)]);
+    let verified = classmates.iter().filter(|other| other.is_verified());
+    for limit in verified.filter_map(|other| time_limit(other)) {
+        *counts.entry(limit).or_default() += 1;
+    }
+    // A tie goes to the shorter limit.
+    let (usual, _) = counts
+        .into_iter()
+        .min_by_key(|(_, count)| Reverse(*count))?;
+
+    (minutes > usual).then(|| {
+        let message = format!(
+            "This exam had a {minutes}-minute time limit, but other learners had a {usual}-minute \
+             limit."
+        );
+        Warning::new(WarningKind::ExtraTime, &message)
+    })
+}
+
+/// Returns the warnings that come from comparing a result with others for the same exercise.
+fn compare(
+    checked: &CheckedResult,
+    classmates: &[&CheckedResult],
+    outcome: GradeOutcome,
+) -> Vec<Warning> {
+    let (namesakes, others): (Vec<&CheckedResult>, Vec<_>) = classmates
+        .iter()
+        .partition(|other| other.is_from(&checked.result.name));
+    let mut warnings = Vec::new();
+
+    let same_browser: Vec<_> = others
+        .iter()
+        .copied()
+        .filter(|other| other.shares_lab(checked))
+        .collect();
+    if !same_browser.is_empty() {
+        let names: Vec<_> = same_browser
+            .iter()
+            .map(|other| other.result.name.as_str())
+            .collect();
+        let mut message = format!(
+            "Attempts from the same browser were also submitted by {}.",
+            names.join(", ")
+        );
+        // ISO 8601 timestamps in UTC sort chronologically as strings.
+        let is_later_copy = |other: &&CheckedResult| {
+            other.verdict.is_invalid() || other.result.date > checked.result.date
+        };
+        if checked.is_verified() && same_browser.iter().all(is_later_copy) {
+            message += " This is the earliest verified file.";
+        }
+        if outcome == GradeOutcome::Copy {
+            message += " To grade this work, find out who did it and remove the other files.";
+        }
+        warnings.push(Warning::new(WarningKind::Copy, &message));
+    }
+
+    if let Some(namesake) = namesakes.first() {
+        let message = format!(
+            "Another result for this exercise has the same name ({}).",
+            namesake.file
+        );
+        warnings.push(Warning::new(WarningKind::SameName, &message));
+    }
+
+    let took_exam = |other: &CheckedResult| {
+        let attempts = &other.result.attempts;
+        attempts.iter().any(|attempt| attempt.start.exam.is_some())
+    };
+    let is_exam = classmates
+        .iter()
+        .any(|other| other.is_verified() && took_exam(other));
+    if is_exam && !took_exam(checked) {
+        warnings.push(Warning::new(
+            WarningKind::NotAnExam,
+            "This is a practice result, but other learners took the exercise as an exam.",
+        ));
+    }
+    warnings
+}
