@@ -23,6 +23,7 @@ const SOURCES: &[&str] = &[
     "crates/machine",
     "crates/pkcs11",
     "crates/classroom",
+    "crates/view",
     "static/assets.pem",
     "static/courses",
     "static/lesson-template-cloudhsm-cli.toml",

@@ -1,6 +1,5 @@
 //! Compiles the built-in lessons, so that the web app needs neither a TOML nor a Markdown parser to
-//! run them. The output is a catalog in Rust source form and one JSON file per lesson. The runbooks
-//! become one more JSON file.
+//! run them. The output is a catalog in Rust source form and one JSON file per lesson.
 //!
 //! Most builds embed the JSON files. The release build of the web app (`--cfg in_parts`) fetches
 //! all but the default lesson on demand, so for that build this script also copies the files to
@@ -140,8 +139,6 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
 
-    compile_runbooks(&out_dir)?;
-
     if is_split {
         // `OUT_DIR` has the form `<profile>/build/<package>/out`.
         let profile_dir = out_dir
@@ -170,47 +167,6 @@ fn load_lesson(id: &str) -> Result<Lesson, Box<dyn Error>> {
         .map(|version| version.lesson)
         .find(|lesson| lesson.id == id);
     Ok(lesson.ok_or_else(|| format!("{file}: id: no version of this lesson has the ID {id}"))?)
-}
-
-/// Merges the runbook files into one JSON document, and lists the runbooks' names.
-fn compile_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
-    println!("cargo::rerun-if-changed=../../static/runbooks");
-    let mut files = Vec::new();
-    for entry in fs::read_dir("static/runbooks")? {
-        let entry = entry?;
-        let name = entry.file_name().to_string_lossy().into_owned();
-        if name.ends_with(".toml") && !name.starts_with('.') {
-            files.push(entry.path());
-        }
-    }
-    files.sort();
-
-    let mut library = toml::Table::new();
-    let mut steps = toml::Table::new();
-    for file in &files {
-        let mut table: toml::Table = fs::read_to_string(file)?
-            .parse()
-            .map_err(|error| format!("{}: {error}", file.display()))?;
-        if let Some(toml::Value::Table(own_steps)) = table.remove("steps") {
-            for (id, step) in own_steps {
-                if steps.insert(id.clone(), step).is_some() {
-                    return Err(
-                        format!("{}: another file has a step named {id}", file.display()).into(),
-                    );
-                }
-            }
-        }
-        library.extend(table);
-    }
-    library.insert("steps".to_owned(), steps.into());
-
-    let runbooks = library.get("runbooks").and_then(toml::Value::as_table);
-    let names: Vec<_> = runbooks.ok_or("there are no runbooks")?.keys().collect();
-    fs::write(out_dir.join("runbook_names.rs"), format!("&{names:?}\n"))?;
-    Ok(fs::write(
-        out_dir.join("runbooks.json"),
-        serde_json::to_string(&library)?,
-    )?)
 }
 
 /// Formats a lesson's catalog entry as a Rust expression.

@@ -55,20 +55,6 @@ pub mod lab_chunks {
     pub type DeviceChunks = crate::lab::chunks::HsmChunks;
 }
 
-pub mod view {
-    #[deprecated = "merged into `Diagram`"]
-    pub type AccountView = crate::view::Diagram;
-
-    #[deprecated = "renamed to `HsmCard`"]
-    pub type Card = crate::view::HsmCard;
-
-    #[deprecated = "renamed to `HsmIcon`"]
-    pub type Gate = crate::view::HsmIcon;
-
-    #[deprecated = "renamed to `Diagram`"]
-    pub type Picture = crate::view::Diagram;
-}
-
 #[doc(hidden)]
 impl Lab {
     #[deprecated = "renamed to `from_custom_lesson`"]

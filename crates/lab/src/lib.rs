@@ -10,5 +10,3 @@ mod deprecated;
 pub mod host;
 pub mod lab;
 pub mod review;
-pub mod runbook;
-pub mod view;

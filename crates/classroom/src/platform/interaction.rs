@@ -3,8 +3,8 @@
 use dojo_lab::{
     course::{Counter, Lesson},
     lab::Lab,
-    view,
 };
+use dojo_view::view;
 
 use crate::results::Claim;
 

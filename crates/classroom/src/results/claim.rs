@@ -6,8 +6,8 @@ use dojo_lab::{
     course::{Counter, Lesson, Step, Tally},
     lab::{GoalResult, Outcome},
     review::{ReviewCheck, ReviewStatus, check_label},
-    view,
 };
+use dojo_view::view;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use strum::VariantArray;

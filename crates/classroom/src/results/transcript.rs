@@ -8,8 +8,8 @@ use dojo_cluster::secret;
 use dojo_lab::{
     course::Lesson,
     lab::{Effect, FIRST_TERMINAL, Prompt, PromptKind, RecordedInput, TerminalId},
-    view,
 };
+use dojo_view::view;
 
 use super::{
     AttemptEntry, ReplayRunner, ResultFile,

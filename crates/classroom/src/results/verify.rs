@@ -11,8 +11,8 @@ use dojo_cluster::assets::Certificates;
 use dojo_lab::{
     course::{Exercise, Lesson},
     lab::{Attempt, Effect, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, Start},
-    view,
 };
+use dojo_view::view;
 
 use super::{AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION};
 use crate::authoring::side_effects;

@@ -7,10 +7,7 @@ use dojo_cluster::{
     hsm::{AuditEvent, SessionHandle},
     hsm_text,
 };
-use dojo_lab::{
-    view,
-    view::{AuditFilter, AuditRow},
-};
+use dojo_view::view::{self, AuditFilter, AuditRow};
 use serde::Serialize;
 
 use crate::{

@@ -8,7 +8,7 @@ use dojo_base::{
     text::{escape_bidi, escape_control},
 };
 use dojo_classroom::results::{self, CheckedResult, ClassReport, ExamEnd, Grade, ResultFile};
-use dojo_lab::view;
+use dojo_view::view;
 use serde_json::{Value, json};
 
 use super::input_file;

@@ -2,10 +2,7 @@
 
 use dojo_base::text::escape_control;
 use dojo_cluster::cloud::Cluster;
-use dojo_lab::{
-    view,
-    view::{AuditColumns, AuditFilter, AuditRow},
-};
+use dojo_view::view::{self, AuditColumns, AuditFilter, AuditRow};
 
 /// The `:audit` argument that selects complete records instead of one-line summaries.
 const FULL: &str = "full";

@@ -9,8 +9,8 @@ use dojo_lab::{
     course::{Document, Hint, HintLadder, Hints, Inline, Lesson, Step, StepState},
     lab::{Lab, PromptKind, TerminalId},
     review::Review,
-    view,
 };
+use dojo_view::view;
 
 use crate::{commands, terminal::prose};
 

@@ -11,15 +11,18 @@ use std::{
 use dojo_base::{clock::LabTime, program::FileFailure, text::escape_control};
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
-    course,
-    course::{Exercise, Lesson, drill::DrillId},
+    course::{self, Exercise, Lesson, drill::DrillId},
     host::Flavour,
     lab::{EditRequest, Effect, FIRST_TERMINAL, Input, Lab, Prompt, PromptKind, Start, TerminalId},
-    view,
 };
 use dojo_store::{FileLock, State, StateError, StateFile};
+use dojo_view::view;
 
-use super::{audit_view, coach, coach::Coach, file_editor, greeting};
+use super::{
+    audit_view,
+    coach::{self, Coach},
+    file_editor, greeting,
+};
 use crate::{
     args::{environment, options::ShellOptions},
     commands::fault,
@@ -27,8 +30,7 @@ use crate::{
     terminal::{
         editor::LineEditor,
         keyboard::{Keyboard, KeyboardInput},
-        screen,
-        screen::{Screen, Waiting},
+        screen::{self, Screen, Waiting},
     },
     world::{
         handle::WorldHandle,

@@ -5,17 +5,14 @@
 
 use std::{cell::RefCell, fmt::Write, mem, rc::Rc};
 
-use dojo_lab::{
-    lab::{FIRST_TERMINAL, Lab, Prompt, TerminalId},
-    view::{
-        History,
-        editing::{self, Edit, Readline, TextBuffer},
-    },
+use dojo_lab::lab::{FIRST_TERMINAL, Lab, Prompt, TerminalId};
+use dojo_view::view::{
+    History,
+    editing::{self, Edit, Readline, TextBuffer},
 };
 
 use super::{
-    key,
-    key::Key,
+    key::{self, Key},
     keyboard::{Keyboard, KeyboardInput},
     line::{Position, escape, position_after},
     screen::{self, Screen},

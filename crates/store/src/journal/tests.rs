@@ -358,9 +358,9 @@ fn compaction_keeps_newest_records_of_very_long_log() {
             .last()
     );
 
-    let (rows, _) = dojo_lab::view::audit(
+    let (rows, _) = dojo_view::view::audit(
         reopened.cluster.current(),
-        &dojo_lab::view::AuditFilter::default(),
+        &dojo_view::view::AuditFilter::default(),
         usize::MAX,
     );
     assert!(

@@ -11,7 +11,8 @@ use dojo_base::{
     text::escape_control,
 };
 use dojo_cluster::assets::Certificates;
-use dojo_lab::{lab::Lab, view};
+use dojo_lab::lab::Lab;
+use dojo_view::view;
 
 use self::{
     cases::{Case, Cases},

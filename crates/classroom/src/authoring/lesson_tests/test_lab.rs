@@ -11,9 +11,9 @@ use dojo_base::{
 use dojo_lab::{
     course::{self, Change, Goal, Lesson, Situation, Step},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
-    view,
 };
 use dojo_lesson::{did_you_mean, loader::Route};
+use dojo_view::view;
 
 use crate::authoring::{
     script::{self, ScriptDriver},

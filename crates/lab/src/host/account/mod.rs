@@ -107,7 +107,8 @@ impl World {
     }
 
     /// Returns the AWS record for `cluster`, or `None` if there's no account yet.
-    pub(crate) fn record_of(&self, cluster: &Cluster) -> Option<&ClusterRecord> {
+    #[doc(hidden)]
+    pub fn record_of(&self, cluster: &Cluster) -> Option<&ClusterRecord> {
         self.account()?.record_of(cluster)
     }
 

@@ -128,7 +128,7 @@ pub fn is_extractable(key: &Key) -> bool {
 
 /// Returns a short summary of each HSM's keys, such as `7 keys, 2 extractable`. If an HSM is
 /// missing some of the cluster's token keys, its count is a fraction, such as `6/7`.
-pub(crate) fn summaries(cluster: &Cluster) -> Vec<String> {
+pub fn summaries(cluster: &Cluster) -> Vec<String> {
     let hsms = || cluster.nodes().iter().map(|node| node.hsm());
     let cluster_total =
         group_by_handle(hsms().flat_map(Hsm::keys).filter(|key| key.is_token())).len();

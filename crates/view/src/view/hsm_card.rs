@@ -5,13 +5,13 @@ use dojo_cluster::{
     hsm::{Client, Hsm, User, UserType},
     service::{HsmPhase, PendingHsm},
 };
+use dojo_lab::lab::Lab;
 
 use super::{
     RoleNames,
     hsm::{important_users, is_highlighted, is_logged_in, login_origins, quorum_status},
     pulse,
 };
-use crate::lab::Lab;
 
 /// The most users that a card lists by name.
 const LISTED_USERS_MAX: usize = 3;

@@ -1,9 +1,10 @@
 //! The commands, answers, and terminal changes that make up a step.
 
+use dojo_lab::host::Flavour;
 use serde::Deserialize;
 
 use super::{Values, Variable};
-use crate::{host::Flavour, view::break_long_commands};
+use crate::view::break_long_commands;
 
 /// Something to type in a [`RunbookStep`](super::RunbookStep).
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]

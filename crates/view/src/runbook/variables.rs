@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use dojo_base::text::escape_bidi;
+use dojo_lab::host::Flavour;
 use serde::Deserialize;
-
-use crate::host::Flavour;
 
 const VALUE_LENGTH_MAX: usize = 500;
 

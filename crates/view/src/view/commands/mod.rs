@@ -6,12 +6,11 @@ mod pkcs11_tool;
 
 use dojo_base::{arguments::CommandSpec, clock::Era};
 use dojo_cluster::{
-    aws_cli, cloudhsm_cli,
-    cloudhsm_cli::{STARTUP_ONLY_OPTIONS, table},
+    aws_cli,
+    cloudhsm_cli::{self, STARTUP_ONLY_OPTIONS, table},
     cmu, kmu,
 };
-
-use crate::host::{Flavour, World};
+use dojo_lab::host::{Flavour, World};
 
 const OPENSSL: &str = "openssl";
 const PKCS11_TOOL: &str = "pkcs11-tool";

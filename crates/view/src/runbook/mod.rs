@@ -15,7 +15,7 @@ pub use self::{
     secrets::Secret,
     variables::{Values, Variable},
 };
-use crate::{
+use dojo_lab::{
     course::{Course, Exercise, Lesson},
     host::Flavour,
 };

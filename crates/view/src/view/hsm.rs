@@ -7,8 +7,9 @@ use dojo_cluster::{
     cloud::Node,
     hsm::{Client, Hsm, Service, User, UserType},
 };
+use dojo_lab::lab::Lab;
 
-use crate::{lab::Lab, view::pulse};
+use crate::view::pulse;
 
 /// The suffix for a login that doesn't come from one of the lab's terminals.
 const ELSEWHERE: &str = " elsewhere";

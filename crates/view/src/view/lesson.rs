@@ -1,6 +1,6 @@
 //! Headings and other lesson text that the web app and the `hsm-dojo` command share.
 
-use crate::{
+use dojo_lab::{
     course::{Block, Document, Step, StepState},
     lab::Lab,
 };

@@ -14,12 +14,12 @@ use dojo_cluster::{
         network::{Network, Placement, VPC, VPC_CIDR},
     },
 };
-
-use super::{commands::tool_name, hsm_card::HsmCard};
-use crate::{
+use dojo_lab::{
     host::{MachineId, World, account::is_signed, keys},
     lab::Lab,
 };
+
+use super::{commands::tool_name, hsm_card::HsmCard};
 
 /// The most HSMs that the diagram shows in detail. A larger cluster gets compact cards.
 const DETAILED_HSMS_MAX: usize = 3;

@@ -6,9 +6,9 @@ use dojo_cluster::{
     hsm::UserType,
     hsm_text::user_type_name,
 };
+use dojo_lab::host::World;
 
 use super::installed_tools;
-use crate::host::World;
 
 /// Which tool's names to use for user types.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

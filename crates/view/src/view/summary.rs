@@ -1,10 +1,11 @@
 //! Summarizes the learner's attempt once a lesson is complete.
 
-use super::format_minutes;
-use crate::{
+use dojo_lab::{
     course::{Counter, Lesson, StepState, Tally},
     lab::Lab,
 };
+
+use super::format_minutes;
 
 /// The statistics and mistakes from a completed attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,10 +3,10 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use dojo_base::saved;
+use dojo_lab::host::Flavour;
 use serde::Deserialize;
 
 use super::{Entry, Runbook, RunbookPart, RunbookStep, Terminal, Variable, name, secrets};
-use crate::host::Flavour;
 
 const GUIDE_URL: &str = "https://docs.aws.amazon.com/cloudhsm/latest/userguide";
 

@@ -1,7 +1,7 @@
 //! View models: what the front ends display, computed as plain data.
 //!
 //! Nothing here depends on a browser or a terminal, so both front ends can share it and native
-//! tests can cover it. Most items are functions that derive a view from a [`Lab`](crate::lab::Lab)
+//! tests can cover it. Most items are functions that derive a view from a [`Lab`](dojo_lab::lab::Lab)
 //! or its world, such as the cluster diagram ([`Diagram`]) and the [`users()`], [`keys()`], and
 //! [`audit()`] tables.
 //!

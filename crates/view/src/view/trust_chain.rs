@@ -1,9 +1,7 @@
 //! Describes the chain of trust from the learner's CA to the client, as far as they've built it.
 
 use dojo_cluster::cloud::Cluster;
-use dojo_lesson::Milestone;
-
-use crate::{
+use dojo_lab::{
     host::{
         ClientFiles, World,
         account::has_reached,
@@ -11,6 +9,7 @@ use crate::{
     },
     review::{self, ReviewCheck},
 };
+use dojo_lesson::Milestone;
 
 /// One link in the chain of trust. Its text marks code with backticks.
 #[derive(Clone, Debug, PartialEq, Eq)]

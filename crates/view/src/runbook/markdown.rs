@@ -1,7 +1,8 @@
 //! Formats a runbook as a Markdown file.
 
+use dojo_lab::host::Flavour;
+
 use super::{NOTICE, Runbook, RunbookStep, SIGN_OFF, Values};
-use crate::host::Flavour;
 
 const BLANK_LINE: &str = "______________________________";
 

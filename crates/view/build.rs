@@ -1,0 +1,53 @@
+//! Merges the runbook files into one JSON document, so that the web app doesn't need a TOML parser
+//! to show them, and lists the runbooks' names.
+
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "the ban on I/O applies to the simulator, not to its build script"
+)]
+
+use std::{env, error::Error, fs, path::PathBuf};
+
+fn main() -> Result<(), Box<dyn Error>> {
+    env::set_current_dir("../..")?;
+    let out_dir = PathBuf::from(env::var("OUT_DIR")?);
+    println!("cargo::rerun-if-changed=../../static/runbooks");
+    let mut files = Vec::new();
+    for entry in fs::read_dir("static/runbooks")? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if name.ends_with(".toml") && !name.starts_with('.') {
+            files.push(entry.path());
+        }
+    }
+    files.sort();
+
+    let mut library = toml::Table::new();
+    let mut steps = toml::Table::new();
+    for file in &files {
+        let mut table: toml::Table = fs::read_to_string(file)?
+            .parse()
+            .map_err(|error| format!("{}: {error}", file.display()))?;
+        if let Some(toml::Value::Table(own_steps)) = table.remove("steps") {
+            for (id, step) in own_steps {
+                if steps.insert(id.clone(), step).is_some() {
+                    return Err(
+                        format!("{}: another file has a step named {id}", file.display()).into(),
+                    );
+                }
+            }
+        }
+        library.extend(table);
+    }
+    library.insert("steps".to_owned(), steps.into());
+
+    let runbooks = library.get("runbooks").and_then(toml::Value::as_table);
+    let names: Vec<_> = runbooks.ok_or("there are no runbooks")?.keys().collect();
+    fs::write(out_dir.join("runbook_names.rs"), format!("&{names:?}\n"))?;
+    Ok(fs::write(
+        out_dir.join("runbooks.json"),
+        serde_json::to_string(&library)?,
+    )?)
+}
