@@ -43,9 +43,10 @@ pub use dojo_cluster::{
     assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret,
     service,
 };
-pub use dojo_lab::{course, host, lab, review};
+pub use dojo_lab::{course, lab};
 pub use dojo_machine::files;
 pub use dojo_view::{runbook, view};
+pub use dojo_world::{host, review};
 
 #[doc(hidden)]
 #[expect(deprecated, reason = "this keeps the old path working")]

@@ -43,7 +43,7 @@ use std::{
     sync::Arc,
 };
 
-use dojo_lab::host::{Flavour, Tool};
+use dojo_world::host::{Flavour, Tool};
 
 use crate::{
     args::{
@@ -53,7 +53,7 @@ use crate::{
     commands::{audit, certificate, check, fault, init, lesson, list, review, users, verify},
     failure::Failure,
     interactive::{configure, daemon, shell, tool},
-    terminal::{screen, screen::Screen},
+    terminal::screen::{self, Screen},
     world::{handle::WorldHandle, installation::Installation, settings::Settings},
 };
 

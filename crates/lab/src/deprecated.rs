@@ -4,12 +4,10 @@
 
 use std::rc::Rc;
 
-use dojo_base::clock::{Era, LabTime};
-use dojo_cluster::hsm::{Client, Hsm};
+use dojo_cluster::hsm::Client;
 
 use crate::{
     course::{Document, Guide, Inline, Step},
-    host::{Preset, World},
     lab::{
         Attempt, ChunkedSave, CustomLesson, Lab, LoadError, Start, TerminalId,
         chunks::{ChunkReader, ChunkWriter},
@@ -182,55 +180,9 @@ impl Lab {
 }
 
 #[doc(hidden)]
-impl Preset {
-    #[deprecated = "renamed to `empty_account_era`"]
-    pub const fn empty_in(self) -> Option<Era> {
-        self.empty_account_era()
-    }
-
-    #[deprecated = "renamed to `is_for_key_management`"]
-    pub const fn is_furnished(self) -> bool {
-        self.is_for_key_management()
-    }
-}
-
-#[doc(hidden)]
 impl Start {
     #[deprecated = "renamed to `with_real_date`"]
     pub fn on(self, today: u64) -> Self {
         self.with_real_date(today)
-    }
-}
-
-#[doc(hidden)]
-impl World {
-    #[deprecated = "renamed to `hsms_mut`"]
-    pub fn devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
-        self.hsms_mut()
-    }
-
-    #[deprecated = "renamed to `set_start_time`"]
-    pub fn begin_at(&mut self, time: LabTime) {
-        self.set_start_time(time);
-    }
-
-    #[deprecated = "renamed to `set_trust_anchor`"]
-    pub fn trust(&mut self, pem: &str) {
-        self.set_trust_anchor(pem);
-    }
-
-    #[deprecated = "renamed to `unshared_bytes`"]
-    pub fn bytes_apart(&self, other: &Self) -> usize {
-        self.unshared_bytes(other)
-    }
-
-    #[deprecated = "renamed to `is_cmu_configured`"]
-    pub fn is_configured(&self) -> bool {
-        self.is_cmu_configured()
-    }
-
-    #[deprecated = "renamed to `has_correct_certificate`"]
-    pub fn has_right_certificate(&self) -> bool {
-        self.has_correct_certificate()
     }
 }

@@ -7,6 +7,7 @@
 pub mod course;
 #[doc(hidden)]
 mod deprecated;
-pub mod host;
 pub mod lab;
-pub mod review;
+
+#[doc(hidden)]
+pub use dojo_world::{host, review};

@@ -35,7 +35,7 @@ use std::{
 
 use dojo_base::saved;
 use dojo_cluster::hsm::Client;
-use dojo_lab::host::World;
+use dojo_world::host::World;
 use rustix::{
     fs::{Access, access},
     process::geteuid,
@@ -617,7 +617,7 @@ enum Contents {
 
 #[cfg(test)]
 mod tests {
-    use dojo_lab::host::{Flavour, Preset};
+    use dojo_world::host::{Flavour, Preset};
 
     use super::*;
     use crate::Origin;

@@ -4,15 +4,13 @@ use std::num::NonZeroU32;
 
 use dojo_base::text::escape_control;
 use dojo_cluster::hsm::is_valid_user_name;
-use dojo_lab::{
-    course::{Fact, Goal, Quantifier, Scene},
-    host::{World, keys},
-};
+use dojo_lab::course::{Fact, Goal, Quantifier, Scene};
 use dojo_lesson::{
     BackupState, Comparison, KeyPurpose, KeyStoreState,
     Quantifier::{Everywhere, Somewhere},
     UserKind, parse_value,
 };
+use dojo_world::host::{World, keys};
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 

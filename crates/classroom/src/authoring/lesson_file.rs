@@ -5,13 +5,13 @@ use std::rc::Rc;
 use dojo_base::text::escape_control;
 use dojo_lab::{
     course::{self, Exercise},
-    host::{Preset, Software},
     lab::CustomLesson,
 };
 use dojo_lesson::{
     did_you_mean,
     loader::{self, LessonError, LoadedLesson, Problems},
 };
+use dojo_world::host::{Preset, Software};
 
 use super::validate;
 

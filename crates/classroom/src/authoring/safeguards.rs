@@ -8,10 +8,10 @@ use dojo_cluster::{
 };
 use dojo_lab::{
     course::{Fact, Goal, Scene},
-    host::{World, keys, resources},
     lab::Lab,
 };
 use dojo_lesson::{AwsFact, Quantifier, Resource};
+use dojo_world::host::{World, keys, resources};
 
 use super::{
     key_settings::{CHOSEN_FLAGS, setting},

@@ -6,9 +6,9 @@
 
 use dojo_lab::{
     course::{self, Fact, Scene},
-    host::Flavour,
     lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
 };
+use dojo_world::host::Flavour;
 
 #[doc(hidden)]
 pub use crate::deprecated::authoring_script::*;

@@ -4,13 +4,13 @@
 use dojo_base::{saved::Value, text::escape_control};
 use dojo_lab::{
     course::{Block, Document, Goal, Lesson, Step, drill::parse_inline},
-    host::World,
     lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
 };
 use dojo_lesson::{
     DrillScoring,
     loader::markdown::{self, Parsed},
 };
+use dojo_world::host::World;
 use serde::{Deserialize, Serialize};
 
 use super::{TaskCriterion, plain_text};

@@ -9,10 +9,10 @@ use dojo_cluster::{
 };
 use dojo_lab::{
     course::{Change, EventPattern, Fact, Goal, Quantifier, Stream, WorldChange},
-    host::{World, keys},
     lab::staging::{self, StagingError},
 };
 use dojo_lesson::did_you_mean;
+use dojo_world::host::{World, keys};
 
 /// Checks that the IP addresses, faults, and names in `goal` are valid. Doesn't evaluate the goal.
 pub(super) fn check_goal(goal: &Goal, world: &World) -> Result<(), String> {

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use dojo_lab::{
     course::{Counter, Lesson, Step, Tally},
     lab::{GoalResult, Outcome},
-    review::{ReviewCheck, ReviewStatus, check_label},
 };
 use dojo_view::view;
+use dojo_world::review::{ReviewCheck, ReviewStatus, check_label};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use strum::VariantArray;

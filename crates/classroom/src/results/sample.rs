@@ -3,10 +3,8 @@
 
 use std::rc::Rc;
 
-use dojo_lab::{
-    host::{Flavour, Preset},
-    lab::{CustomLesson, Effect, FIRST_TERMINAL, Input, Lab, Start},
-};
+use dojo_lab::lab::{CustomLesson, Effect, FIRST_TERMINAL, Input, Lab, Start};
+use dojo_world::host::{Flavour, Preset};
 
 use super::{DatedAttempt, ExamEnd, ReplayRunner, ResultFile, VERSION};
 use crate::authoring::{Draft, suggest_criteria};

@@ -442,7 +442,7 @@ fn translate_error(error: &clap::Error, args: &[OsString]) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use dojo_lab::host::{Flavour, Preset, Tool};
+    use dojo_world::host::{Flavour, Preset, Tool};
 
     use super::*;
 

@@ -10,7 +10,7 @@ use std::{
 };
 
 use dojo_cluster::{aws_cli, cloudhsm_cli::Environment, secret::Salt};
-use dojo_lab::host::Preset;
+use dojo_world::host::Preset;
 
 use crate::{
     failure::Failure,

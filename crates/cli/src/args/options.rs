@@ -10,10 +10,8 @@ use std::{ffi::OsString, net::IpAddr, path::PathBuf};
 
 use clap_complete::Shell;
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
-use dojo_lab::{
-    course::{Exercise, drill::Level},
-    host::{Flavour, Preset, Tool},
-};
+use dojo_lab::course::{Exercise, drill::Level};
+use dojo_world::host::{Flavour, Preset, Tool};
 
 use crate::{failure::Failure, world::lookup};
 

@@ -7,21 +7,16 @@ mod words;
 
 use dojo_base::text::escape_control;
 use dojo_cluster::{cloud::Cluster, hsm::is_valid_user_name};
-use dojo_lab::{
-    course::{Fact, Scene},
-    host::{UnsupportedCalls, World, keys},
-};
+use dojo_lab::course::{Fact, Scene};
 use dojo_lesson::{FACTS, FactKind, Quantifier, UserKind};
+use dojo_world::host::{UnsupportedCalls, World, keys};
 use strum::VariantNames;
 
 use self::words::Word;
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
-    terminal::{
-        screen,
-        screen::{CODE_INDENT, Screen},
-    },
+    terminal::screen::{self, CODE_INDENT, Screen},
     world::{lookup, target::Target},
 };
 

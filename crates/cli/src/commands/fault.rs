@@ -4,20 +4,17 @@ use dojo_base::{saved, text::escape_control};
 use dojo_cluster::{
     cloud::{COMMANDS, Cluster, Fault, Node},
     hsm::{HsmError, UserType},
-    hsm_text,
-    hsm_text::user_type_name,
+    hsm_text::{self, user_type_name},
     service::ClusterIndex,
 };
-use dojo_lab::{
-    host::{Flavour, Unchanged, World},
-    lab::{Input, Lab, NodeChange},
-};
+use dojo_lab::lab::{Input, Lab, NodeChange};
+use dojo_world::host::{Flavour, Unchanged, World};
 use serde::Serialize;
 
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
-    terminal::{screen, screen::Screen},
+    terminal::screen::{self, Screen},
     world::{handle::WorldHandle, lookup, settings::Settings, target::Target},
 };
 
@@ -282,7 +279,7 @@ pub(crate) fn shell_input(lab: &Lab, arguments: &str) -> Result<Input, Vec<Strin
 
 #[cfg(test)]
 mod tests {
-    use dojo_lab::host::Preset;
+    use dojo_world::host::Preset;
 
     use super::*;
 

@@ -5,8 +5,8 @@
 use std::path::PathBuf;
 
 use dojo_cluster::service::network::SubnetList;
-use dojo_lab::host::Flavour;
 use dojo_store::{Origin, SharedWorld, State, StateError, StateFile, paths::absolute};
+use dojo_world::host::Flavour;
 
 use super::{certificate, input_file};
 use crate::{

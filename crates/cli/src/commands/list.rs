@@ -1,7 +1,8 @@
 //! `hsm-dojo --list`: prints the lessons and presets.
 
 use dojo_base::saved;
-use dojo_lab::{course, host::Preset};
+use dojo_lab::course;
+use dojo_world::host::Preset;
 use serde::Serialize;
 
 const MIN_ID_WIDTH: usize = 12;

@@ -1,7 +1,7 @@
 //! `hsm-dojo review`: prints the production readiness review, as text or JSON.
 
 use dojo_base::{saved, text::escape_control};
-use dojo_lab::review::{Finding, Review, ReviewCheck, ReviewStatus, status_label};
+use dojo_world::review::{Finding, Review, ReviewCheck, ReviewStatus, status_label};
 use serde::Serialize;
 
 use super::check::describe_unsupported;

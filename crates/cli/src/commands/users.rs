@@ -124,7 +124,7 @@ fn format_users(cluster: &Cluster, only_hsm: Option<usize>, json: bool) -> Strin
 
 #[cfg(test)]
 mod tests {
-    use dojo_lab::host::{Flavour, NodeChange, Preset};
+    use dojo_world::host::{Flavour, NodeChange, Preset};
 
     use super::*;
 

@@ -53,7 +53,7 @@ fn summary_line(cluster: &Cluster, row: &AuditRow) -> String {
 
 #[cfg(test)]
 mod tests {
-    use dojo_lab::host::{Flavour, Preset};
+    use dojo_world::host::{Flavour, Preset};
 
     use super::*;
 

@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 use dojo_lab::{
     course::{Document, Hint, HintLadder, Hints, Inline, Lesson, Step, StepState},
     lab::{Lab, PromptKind, TerminalId},
-    review::Review,
 };
 use dojo_view::view;
+use dojo_world::review::Review;
 
 use crate::{commands, terminal::prose};
 

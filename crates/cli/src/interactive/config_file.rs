@@ -8,7 +8,7 @@ use dojo_cluster::{
     client::{CMU_PORT, SDK_PORT},
     cloudhsm_cli, cmu,
 };
-use dojo_lab::host::{ClientFiles, ClientPaths, Tool, World};
+use dojo_world::host::{ClientFiles, ClientPaths, Tool, World};
 
 use super::local_file::{LocalFile, locate};
 use crate::{

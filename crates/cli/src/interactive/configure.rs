@@ -6,21 +6,16 @@
 use std::thread;
 
 use dojo_cluster::cloudhsm_cli::Environment;
-use dojo_lab::{
-    host::{ClientPaths, Flavour, Tool},
-    lab::{Effect, FIRST_TERMINAL},
-};
+use dojo_lab::lab::{Effect, FIRST_TERMINAL};
 use dojo_pkcs11::config as pkcs11_config;
+use dojo_world::host::{ClientPaths, Flavour, Tool};
 
 use super::local_file::locate;
 use crate::{
     commands::certificate,
     failure::Failure,
     library,
-    terminal::{
-        screen,
-        screen::{Screen, Waiting},
-    },
+    terminal::screen::{self, Screen, Waiting},
     world::{
         client_directory::TRUST_ANCHOR,
         handle::WorldHandle,

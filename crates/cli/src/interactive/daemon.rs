@@ -10,10 +10,8 @@ use std::{
     time::Duration,
 };
 
-use dojo_lab::{
-    host::{Flavour, StandaloneDaemon},
-    lab::Lab,
-};
+use dojo_lab::lab::Lab;
+use dojo_world::host::{Flavour, StandaloneDaemon};
 use signal_hook::{
     consts::{SIGINT, SIGTERM},
     iterator::Signals,

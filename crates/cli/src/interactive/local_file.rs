@@ -5,8 +5,8 @@
 
 use std::{
     borrow::Cow,
-    fs, io,
-    io::Read,
+    fs,
+    io::{self, Read},
     path::{Path, PathBuf},
 };
 
@@ -14,14 +14,11 @@ use dojo_base::{
     crypto::{Hasher, keys::Hash},
     program::FileFailure,
 };
-use dojo_lab::host::World;
+use dojo_world::host::World;
 
 use crate::{
     terminal::screen,
-    world::{
-        client_directory,
-        client_directory::{ClientDirectory, ETC},
-    },
+    world::client_directory::{self, ClientDirectory, ETC},
 };
 
 /// The maximum size of a file that's read into memory, in bytes. Larger files are rejected. The

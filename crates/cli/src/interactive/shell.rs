@@ -12,11 +12,11 @@ use dojo_base::{clock::LabTime, program::FileFailure, text::escape_control};
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
     course::{self, Exercise, Lesson, drill::DrillId},
-    host::Flavour,
     lab::{EditRequest, Effect, FIRST_TERMINAL, Input, Lab, Prompt, PromptKind, Start, TerminalId},
 };
 use dojo_store::{FileLock, State, StateError, StateFile};
 use dojo_view::view;
+use dojo_world::host::Flavour;
 
 use super::{
     audit_view,

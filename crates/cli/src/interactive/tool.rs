@@ -7,12 +7,13 @@ use std::{fs::File, rc::Rc, time::Duration};
 
 use dojo_base::{clock::LabTime, crypto::keys::Hash, program::FileFailure};
 use dojo_cluster::{assets::Certificates, aws_cli};
-use dojo_lab::{
-    host::{Flavour, Tool, World},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab},
-};
+use dojo_lab::lab::{Effect, FIRST_TERMINAL, Input, Lab};
+use dojo_world::host::{Flavour, Tool, World};
 
-use super::{config_file::ConfigFile, local_file, local_file::LocalFile};
+use super::{
+    config_file::ConfigFile,
+    local_file::{self, LocalFile},
+};
 use crate::{
     args::environment,
     failure::Failure,
@@ -338,7 +339,7 @@ mod tests {
     use std::{fs, path::PathBuf};
 
     use dojo_cluster::{assets, cloudhsm_cli::Config};
-    use dojo_lab::host::ClientPaths;
+    use dojo_world::host::ClientPaths;
 
     use super::*;
     use crate::args::options::WorldOptions;

@@ -11,15 +11,13 @@ use std::{
 
 use dojo_base::console::Console;
 use dojo_cluster::{client::Network, hsm::Client};
-use dojo_lab::{
-    host::{Flavour, World},
-    lab::Lab,
-};
+use dojo_lab::lab::Lab;
 use dojo_pkcs11::{
     Access, Code, Context, Error, Result, Token,
     config::{self, Config},
 };
 use dojo_store::paths::{absolute, directory_of};
+use dojo_world::host::{Flavour, World};
 
 use super::{config::default_config, file_stamp::FileStamp};
 use crate::{

@@ -4,10 +4,8 @@
 use std::path::PathBuf;
 
 use dojo_cluster::service::{self, Account, Call, Stop};
-use dojo_lab::{
-    host::{Flavour, World},
-    lab::Lab,
-};
+use dojo_lab::lab::Lab;
+use dojo_world::host::{Flavour, World};
 use serde_json::Value;
 
 use super::{error::Error, request::ApiRequest};

@@ -11,16 +11,14 @@ use std::{
 };
 
 use dojo_base::bytes::to_hex;
-use dojo_lab::{
-    host::{Flavour, World},
-    lab::FILE_MAX,
-};
+use dojo_lab::lab::FILE_MAX;
 use dojo_store::{
     State,
     paths::{
         absolute, copy_ownership, directory_of, is_same_file, portable_path, replace_atomically,
     },
 };
+use dojo_world::host::{Flavour, World};
 use sha2::{Digest, Sha256};
 
 use super::installation::{EtcManifest, Installation, path_error};

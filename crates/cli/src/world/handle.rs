@@ -3,13 +3,10 @@
 //! Each update locks the file, loads the world, changes it, saves it, and unlocks the file. The
 //! lock is never held while the process waits for input.
 
-use dojo_cluster::hsm::Client;
-use dojo_cluster::service::Account;
-use dojo_lab::{
-    host::{Flavour, Preset},
-    lab::{FIRST_TERMINAL, Lab, Start},
-};
+use dojo_cluster::{hsm::Client, service::Account};
+use dojo_lab::lab::{FIRST_TERMINAL, Lab, Start};
 use dojo_store::{Origin, ProcessSlot, SharedWorld, State, StateError, StateFile};
+use dojo_world::host::{Flavour, Preset};
 
 use super::{
     client_directory::{ClientDirectory, synced_files},

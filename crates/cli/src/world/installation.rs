@@ -12,8 +12,8 @@ use std::{
 };
 
 use dojo_base::saved;
-use dojo_lab::host::{Flavour, Preset};
 use dojo_store::paths::{absolute, directory_of, portable_path, replace_atomically};
+use dojo_world::host::{Flavour, Preset};
 use serde::{Deserialize, Serialize};
 
 use super::lab_clock::Pace;

@@ -6,11 +6,8 @@ use dojo_cluster::{
     kmu::Wording,
     service::ClusterIndex,
 };
-use dojo_lab::{
-    course,
-    course::{Exercise, drill::Level},
-    host::{Flavour, Preset, World},
-};
+use dojo_lab::course::{self, Exercise, drill::Level};
+use dojo_world::host::{Flavour, Preset, World};
 
 use crate::failure::Failure;
 

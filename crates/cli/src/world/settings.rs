@@ -7,11 +7,9 @@ use std::{
     process,
 };
 
-use dojo_lab::{
-    host::{Flavour, Preset},
-    lab::Start,
-};
+use dojo_lab::lab::Start;
 use dojo_store::{Origin, State, StateError, StateFile};
+use dojo_world::host::{Flavour, Preset};
 
 use super::{
     installation::Installation,

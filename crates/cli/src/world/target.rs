@@ -1,8 +1,8 @@
 //! Read-only access to the state file that a subcommand such as `audit` or `check` inspects.
 
 use dojo_cluster::cloud::Cluster;
-use dojo_lab::host::{Flavour, World};
 use dojo_store::{State, StateError, StateFile};
+use dojo_world::host::{Flavour, World};
 
 use super::{client_directory::ClientDirectory, lab_clock::unix_now, lookup, settings::Settings};
 use crate::{

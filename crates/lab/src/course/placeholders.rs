@@ -26,9 +26,9 @@ use dojo_cluster::{
     hsm::{AuditEvent, HsmError, Opcode, UserType},
     secret::Secret,
 };
+use dojo_world::host::account;
 
 use super::{Block, Document, Inline, Scene};
-use crate::host::account;
 
 /// The text shown in place of a user ID when the user doesn't exist on the HSM.
 const UNKNOWN_ID: &str = "<id>";
@@ -177,9 +177,9 @@ pub fn expand_sentence(sentence: &[Inline], scene: &Scene) -> Vec<Inline> {
 #[cfg(test)]
 mod tests {
     use dojo_cluster::hsm::Client;
+    use dojo_world::host::{ClientFiles, Flavour, MachineId, Preset, Session, World};
 
     use super::*;
-    use crate::host::{ClientFiles, Flavour, MachineId, Preset, Session, World};
 
     fn expand(text: &str, world: &World) -> String {
         let session = Session::shell(Client(1), MachineId::Instance, world);

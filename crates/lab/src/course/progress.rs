@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::event::ToolEvent;
-use serde::{Deserialize, Serialize};
-
-use super::{Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
-use crate::{
+use dojo_world::{
     host::registry,
     review::{ReviewCheck, ReviewStatus},
 };
+use serde::{Deserialize, Serialize};
+
+use super::{Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
 
 /// A learner's progress through one lesson. A completed step stays completed, even if its goal is
 /// no longer met.
@@ -406,11 +406,10 @@ fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use dojo_world::host::{Flavour, Preset};
+
     use super::*;
-    use crate::{
-        course,
-        host::{Flavour, Preset},
-    };
+    use crate::course;
 
     #[test]
     fn events_matched_by_another_lesson_version_are_discarded() {

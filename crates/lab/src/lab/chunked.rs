@@ -15,6 +15,7 @@ use dojo_cluster::{
     hsm::{PAGE_SIZE, key_pages},
     service::Account,
 };
+use dojo_world::host::World;
 use serde::{
     Deserialize, Serialize,
     de::{DeserializeOwned, IgnoredAny},
@@ -27,7 +28,7 @@ use super::{
     state::State,
     undo::UndoHistory,
 };
-use crate::{course::Tally, host::World};
+use crate::course::Tally;
 
 /// A saved lab's main document (its head), which holds everything that isn't stored in chunks.
 ///

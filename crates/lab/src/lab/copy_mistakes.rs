@@ -2,8 +2,7 @@
 
 use dojo_base::{copying::CopyMistake, program::InputKind};
 use dojo_cluster::secret;
-
-use crate::host::{Flavour, Session, World};
+use dojo_world::host::{Flavour, Session, World};
 
 /// The prompts in AWS's examples that don't depend on the user or the directory.
 const FIXED_PROMPTS: [&str; 7] = [

@@ -2,9 +2,9 @@
 
 use dojo_base::console::Console;
 use dojo_machine::files::FileError;
+use dojo_world::host::MachineId;
 
 use super::{Input, Lab};
-use crate::host::MachineId;
 
 /// The size limit, in bytes, for a file written with [`Input::PutFile`]. It's small because the
 /// whole lab has to fit in browser storage.

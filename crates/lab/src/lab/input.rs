@@ -7,11 +7,9 @@ use dojo_base::{
     crypto::{Job, JobOutput},
     program::FileFailure,
 };
+use dojo_world::host::{MachineId, NodeChange, World};
 
-use crate::{
-    course::InputSource,
-    host::{MachineId, NodeChange, World},
-};
+use crate::course::InputSource;
 
 /// The maximum number of characters in a line, as in a Linux terminal. Longer lines are rejected.
 pub const LINE_MAX: usize = 4095;

@@ -5,6 +5,7 @@ use dojo_base::{
     event::{Rejection, ToolEvent},
 };
 use dojo_lesson::ReviewCheck;
+use dojo_world::host::registry;
 use strum::VariantArray;
 
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, staging, state::State};
@@ -12,7 +13,6 @@ use crate::course::{
     self, Counter, Document, Fact, Guide, Hints, Inline, InputSource, Lesson, Note, Observation,
     Progress, Quantifier, Scene, Situation, Step, StepState, Tally,
 };
-use crate::host::registry;
 
 impl Lab {
     /// Returns the current lesson, or `None` in the sandbox.

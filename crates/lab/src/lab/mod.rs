@@ -48,11 +48,10 @@ pub use task_goals::GoalResult;
 pub use task_goals::UNMET_PREFIX;
 
 use self::{state::State, undo::UndoHistory};
-pub use crate::host::NodeChange;
-use crate::{
-    course::{Counter, Lesson, Tally, WorldChange},
-    host::World,
-};
+pub use dojo_world::host::NodeChange;
+use dojo_world::host::World;
+
+use crate::course::{Counter, Lesson, Tally, WorldChange};
 
 #[doc(hidden)]
 pub use crate::deprecated::lab::*;

@@ -14,16 +14,14 @@ use dojo_base::{
     saved::is_default,
 };
 use dojo_cluster::{assets::Certificates, hsm::Client};
+use dojo_world::host::{MachineId, Session};
 use serde::{Deserialize, Serialize};
 
 use super::{
     FIRST_TERMINAL, GoalResult, Input, Lab, NodeChange, Start, TerminalId, terminals::first_line,
     undo::Snapshot,
 };
-use crate::{
-    course::{Counter, Tally},
-    host::{MachineId, Session},
-};
+use crate::course::{Counter, Tally};
 
 /// A recording of one attempt at a lesson, with everything needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -14,11 +14,9 @@ use dojo_cluster::{
     secret::{Salt, Secret},
 };
 use dojo_lesson::{CertificateProblem, Stage};
+use dojo_world::host::{ClientFiles, MachineId, Session, World, account, keys};
 
-use crate::{
-    course::{Change, Lesson, UserState, WorldChange},
-    host::{ClientFiles, MachineId, Session, World, account, keys},
-};
+use crate::course::{Change, Lesson, UserState, WorldChange};
 
 /// Simulated time between scripted commands, in microseconds.
 const TYPING_MICROS: u64 = 20_000_000;
@@ -321,11 +319,10 @@ fn run_script(lines: &[String], world: &mut World) {
 
 #[cfg(test)]
 mod tests {
+    use dojo_world::host::{Flavour, Preset};
+
     use super::*;
-    use crate::{
-        course,
-        host::{Flavour, Preset},
-    };
+    use crate::course;
 
     #[test]
     fn skips_fault_whose_step_is_already_completed() {

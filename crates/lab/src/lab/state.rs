@@ -8,13 +8,11 @@ use dojo_base::{
     program::{FileRequest, Waiting},
 };
 use dojo_cluster::hsm::Client;
+use dojo_world::host::{Flavour, MachineId, Preset, Session, Software, World};
 use serde::{Deserialize, Serialize};
 
 use super::{FIRST_TERMINAL, TerminalId, staging};
-use crate::{
-    course::{Exercise, Lesson, Progress, Scene},
-    host::{Flavour, MachineId, Preset, Session, Software, World},
-};
+use crate::course::{Exercise, Lesson, Progress, Scene};
 
 /// The parameters that determine a lab's starting state. Equal values produce identical labs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,15 +7,13 @@ use dojo_base::{
     text::{self, Meaning, Text},
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
+use dojo_world::host::{MachineId, Session, Tool, World};
 
 use super::{
     FIRST_TERMINAL, Input, Lab, RecordedInput, TerminalId, copy_mistakes::copy_mistake,
     state::State, typing_mistakes::typing_mistakes,
 };
-use crate::{
-    course::InputSource,
-    host::{MachineId, Session, Tool, World},
-};
+use crate::course::InputSource;
 
 /// The maximum length of an undo label, in characters.
 const LABEL_MAX: usize = 80;

@@ -2,8 +2,7 @@
 
 use dojo_base::{event::ToolEvent, program::InputKind, text::find_placeholder};
 use dojo_cluster::{cloudhsm_cli, cmu};
-
-use crate::host::{Session, World};
+use dojo_world::host::{Session, World};
 
 /// Shell commands that learners type into an HSM tool by mistake. No CMU or CloudHSM CLI command
 /// starts with any of them.

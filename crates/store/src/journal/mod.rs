@@ -57,16 +57,14 @@ use std::{
 pub(super) use cache::CorruptionFlag;
 use cache::{ChunkCache, LazySource};
 use dojo_base::saved;
-use dojo_lab::{
-    host::World,
-    lab::{
-        LoadError,
-        chunks::{
-            AccountChunks, ChunkKey, ChunkSource, ChunkWriter, HsmChunks, is_log_chunk, reachable,
-            references,
-        },
+use dojo_lab::lab::{
+    LoadError,
+    chunks::{
+        AccountChunks, ChunkKey, ChunkSource, ChunkWriter, HsmChunks, is_log_chunk, reachable,
+        references,
     },
 };
+use dojo_world::host::World;
 pub(super) use lines::append;
 use lines::{Span, chunk_lines, format_chunk_line, last_line, read_span};
 use serde::{Deserialize, Serialize};

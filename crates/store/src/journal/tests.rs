@@ -5,7 +5,7 @@ mod backups;
 use std::{fs, path::PathBuf};
 
 use dojo_cluster::{hsm::UserType, secret::Secret};
-use dojo_lab::host::{Flavour, MachineId, Preset};
+use dojo_world::host::{Flavour, MachineId, Preset};
 use tempfile::TempDir;
 
 use super::*;

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use dojo_base::saved;
-use dojo_lab::host::Flavour;
+use dojo_world::host::Flavour;
 use serde::Deserialize;
 
 use super::{Entry, Runbook, RunbookPart, RunbookStep, Terminal, Variable, name, secrets};

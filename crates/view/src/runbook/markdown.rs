@@ -1,6 +1,6 @@
 //! Formats a runbook as a Markdown file.
 
-use dojo_lab::host::Flavour;
+use dojo_world::host::Flavour;
 
 use super::{NOTICE, Runbook, RunbookStep, SIGN_OFF, Values};
 

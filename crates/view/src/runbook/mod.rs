@@ -15,10 +15,8 @@ pub use self::{
     secrets::Secret,
     variables::{Values, Variable},
 };
-use dojo_lab::{
-    course::{Course, Exercise, Lesson},
-    host::Flavour,
-};
+use dojo_lab::course::{Course, Exercise, Lesson};
+use dojo_world::host::Flavour;
 
 /// The warning at the top of every runbook.
 pub const NOTICE: &str = "This runbook was tested against a simulator, and HSM Dojo isn't \

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use dojo_base::text::escape_bidi;
-use dojo_lab::host::Flavour;
+use dojo_world::host::Flavour;
 use serde::Deserialize;
 
 const VALUE_LENGTH_MAX: usize = 500;

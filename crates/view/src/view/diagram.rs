@@ -14,10 +14,8 @@ use dojo_cluster::{
         network::{Network, Placement, VPC, VPC_CIDR},
     },
 };
-use dojo_lab::{
-    host::{MachineId, World, account::is_signed, keys},
-    lab::Lab,
-};
+use dojo_lab::lab::Lab;
+use dojo_world::host::{MachineId, World, account::is_signed, keys};
 
 use super::{commands::tool_name, hsm_card::HsmCard};
 

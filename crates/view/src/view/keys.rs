@@ -8,7 +8,7 @@ use dojo_cluster::{
     cloudhsm_cli::attributes::{attribute_json, format_key_reference},
     hsm::{Attribute, Class, Flag, HsmType, Key},
 };
-use dojo_lab::host::keys::is_extractable;
+use dojo_world::host::keys::is_extractable;
 
 /// The usage attributes shown in the key table, as `(flag, label)` pairs.
 const USAGES: [(Flag, &str); 7] = [

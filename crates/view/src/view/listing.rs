@@ -1,7 +1,7 @@
 //! Lists a machine's files for the Files tab, grouped by directory.
 
-use dojo_lab::host::Machine;
 use dojo_machine::files::Entry;
+use dojo_world::host::Machine;
 
 /// A file in the Files tab.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use dojo_cluster::{
     hsm::UserType,
     hsm_text::user_type_name,
 };
-use dojo_lab::host::World;
+use dojo_world::host::World;
 
 use super::installed_tools;
 

@@ -1,6 +1,6 @@
 //! Describes each sandbox scenario: what it's for, and who can log in.
 
-use dojo_lab::host::Preset;
+use dojo_world::host::Preset;
 
 /// A user that the learner can log in as.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,8 @@
 //! Describes the chain of trust from the learner's CA to the client, as far as they've built it.
 
 use dojo_cluster::cloud::Cluster;
-use dojo_lab::{
+use dojo_lesson::Milestone;
+use dojo_world::{
     host::{
         ClientFiles, World,
         account::has_reached,
@@ -9,7 +10,6 @@ use dojo_lab::{
     },
     review::{self, ReviewCheck},
 };
-use dojo_lesson::Milestone;
 
 /// One link in the chain of trust. Its text marks code with backticks.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! Changes to the files and services on the simulated machines.
 
-use dojo_lab::host::{World, account};
 use dojo_lesson::Milestone;
 use dojo_machine::{Machine, files::Path};
+use dojo_world::host::{World, account};
 
 use super::Change;
 

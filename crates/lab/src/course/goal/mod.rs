@@ -16,12 +16,11 @@ use dojo_cluster::{
     secret::Secret,
 };
 use dojo_lesson::{Comparison, Fact, KeyPurpose, Place, PromptName, Quantifier, UserKind};
-use strum::VariantArray;
-
-use crate::{
+use dojo_world::{
     host::{ClientFiles, KEY_FILE, Session, World, account, keys, registry, resources},
     review::{ReviewCheck, ReviewStatus},
 };
+use strum::VariantArray;
 
 pub use event::MatchableEvent;
 

@@ -12,10 +12,10 @@ use dojo_cluster::{
     hsm::{Client, Operation, Policy, PublicKey, UserType},
 };
 use dojo_lesson::{CmuMode, EventPattern, Goal, Place, PromptName, Stream, UserKind};
+use dojo_world::host::{Flavour, MachineId, Preset};
 use strum::IntoEnumIterator;
 
 use super::*;
-use crate::host::{Flavour, MachineId, Preset};
 
 fn pattern(name: &str, fields: &[(&str, &str)]) -> EventPattern {
     let fields = fields

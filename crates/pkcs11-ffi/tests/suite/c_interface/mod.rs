@@ -9,8 +9,8 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-use dojo_lab::host::Preset;
 use dojo_store::{Origin, SharedWorld, State, StateFile};
+use dojo_world::host::Preset;
 use pkcs11_sys::*;
 use tempfile::TempDir;
 

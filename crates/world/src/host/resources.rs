@@ -42,7 +42,7 @@ pub fn exists(world: &World, resource: &Resource) -> bool {
 
 /// Returns `true` if every HSM in the cluster has the key `resource`, and each copy meets
 /// `conditions`. See [`keys::has_key`] for their syntax.
-pub(crate) fn has_key_everywhere(world: &World, resource: &Resource, conditions: &str) -> bool {
+pub fn has_key_everywhere(world: &World, resource: &Resource, conditions: &str) -> bool {
     let has_key = |hsm: &Hsm| {
         find_key(hsm, resource).is_some_and(|key| keys::meets_conditions(hsm, key, conditions))
     };
@@ -62,7 +62,7 @@ pub fn key_copies<'a>(
 }
 
 /// Returns `true` if every remaining copy of the key `resource` meets `conditions`.
-pub(crate) fn is_key_unchanged(world: &World, resource: &Resource, conditions: &str) -> bool {
+pub fn is_key_unchanged(world: &World, resource: &Resource, conditions: &str) -> bool {
     key_copies(world, resource).all(|(hsm, key)| keys::meets_conditions(hsm, key, conditions))
 }
 

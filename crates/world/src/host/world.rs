@@ -156,12 +156,14 @@ impl World {
     }
 
     /// Returns `true` if `text` is the password of any user on any of the current cluster's HSMs.
-    pub(crate) fn is_user_password(&self, text: &str) -> bool {
+    #[doc(hidden)]
+    pub fn is_user_password(&self, text: &str) -> bool {
         self.is_user_secret(&Secret::new(&self.salt, text))
     }
 
     /// Like [`Self::is_user_password`], for a password that's already hashed.
-    pub(crate) fn is_user_secret(&self, secret: &Secret) -> bool {
+    #[doc(hidden)]
+    pub fn is_user_secret(&self, secret: &Secret) -> bool {
         self.cluster
             .current()
             .nodes()
@@ -194,7 +196,8 @@ impl World {
 
     /// Returns the contents of the file `name` in the learner's home directory on the client
     /// instance.
-    pub(crate) fn home_file(&self, name: &str) -> Option<&[u8]> {
+    #[doc(hidden)]
+    pub fn home_file(&self, name: &str) -> Option<&[u8]> {
         let Machine {
             files, home, user, ..
         } = &self.instance;

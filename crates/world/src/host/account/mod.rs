@@ -41,7 +41,7 @@ pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
 }
 
 /// Returns the cluster with the given `origin`, or `None` if the account has no such cluster.
-pub(crate) fn find_cluster(world: &World, origin: ClusterOrigin) -> Option<&Cluster> {
+pub fn find_cluster(world: &World, origin: ClusterOrigin) -> Option<&Cluster> {
     let clusters = &world.account()?.clusters;
     let record = if origin == ClusterOrigin::Newest {
         clusters.last()?

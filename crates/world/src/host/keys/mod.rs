@@ -40,7 +40,7 @@ pub fn meets_conditions(hsm: &Hsm, key: &Key, conditions: &str) -> bool {
 }
 
 /// Returns `true` if `hsm` has a private key labeled `label` whose public half is in `pem_file`.
-pub(crate) fn has_private_key_for(hsm: &Hsm, label: &str, pem_file: &[u8]) -> bool {
+pub fn has_private_key_for(hsm: &Hsm, label: &str, pem_file: &[u8]) -> bool {
     pem::parse(pem_file).is_ok_and(|public| {
         hsm.keys().iter().any(|key| {
             key.class == Class::Private

@@ -16,11 +16,7 @@ type ReviewCode = fn(ReviewCheck, &World, &Cluster) -> ReviewStatus;
 
 /// Runs one check from the readiness review for a goal. Returns `None` if the review's code hasn't
 /// loaded, which [`if_loaded`] treats like a missing program.
-pub(crate) fn review_status(
-    check: ReviewCheck,
-    world: &World,
-    cluster: &Cluster,
-) -> Option<ReviewStatus> {
+pub fn review_status(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<ReviewStatus> {
     lookup::review().map(|run| run(check, world, cluster))
 }
 
