@@ -1,8 +1,8 @@
 //! Errors that end the program, with their messages and exit statuses.
 
-use std::{fmt, io, net::SocketAddr, path::PathBuf};
+use std::{fmt, io, net::SocketAddr};
 
-use dojo_store::{FileError, StateError};
+use dojo_store::{FileError, StateError, StoreError};
 
 /// Exit status for a command that isn't simulated. This is `EX_UNAVAILABLE` from `sysexits.h`. None
 /// of the simulated tools use this status.
@@ -17,12 +17,9 @@ pub(crate) enum Failure {
     Usage(String),
     /// The state file can't be read, locked, or saved, or it doesn't match the options.
     State(FileError),
-    /// A file or link managed by `hsm-dojo install` can't be read or written.
-    Installation {
-        path: PathBuf,
-        /// The explanation to print after the path, without a final period.
-        reason: String,
-    },
+    /// A file or link managed by `hsm-dojo install` can't be read or written. Holds the
+    /// error message.
+    Installation(String),
     /// A command isn't simulated and `--strict` is set, or `hsm-dojo` was invoked through a link
     /// named after an unsupported tool. Holds the error message.
     NotSimulated(String),
@@ -39,9 +36,16 @@ pub(crate) enum Failure {
 
 impl From<FileError> for Failure {
     fn from(error: FileError) -> Self {
-        match error.error {
-            StateError::EmptyPath => Self::Usage(error.error.to_string()),
-            _ => Self::State(error),
+        StoreError::from(error).into()
+    }
+}
+
+impl From<StoreError> for Failure {
+    fn from(error: StoreError) -> Self {
+        match error {
+            StoreError::Setting(message) => Self::Usage(message),
+            StoreError::State(error) => Self::State(error),
+            StoreError::Installation { .. } => Self::Installation(error.to_string()),
         }
     }
 }
@@ -58,7 +62,7 @@ impl Failure {
             }) => 2,
             Self::NotSimulated(_) => NOT_SIMULATED,
             Self::State(_)
-            | Self::Installation { .. }
+            | Self::Installation(_)
             | Self::Input(_)
             | Self::Terminal(_)
             | Self::Listen(..)
@@ -88,8 +92,9 @@ impl fmt::Display for Failure {
                 write!(f, "{message}\nFor more information, run 'hsm-dojo --help'.")
             }
             Self::State(error) => error.fmt(f),
-            Self::Installation { path, reason } => write!(f, "{}: {reason}.", path.display()),
-            Self::NotSimulated(message) | Self::Input(message) => f.write_str(message),
+            Self::Installation(message) | Self::NotSimulated(message) | Self::Input(message) => {
+                f.write_str(message)
+            }
             Self::Terminal(error) => write!(f, "can't use the terminal: {error}."),
             Self::Listen(address, error) => write!(
                 f,

@@ -10,8 +10,6 @@
 //! - [`library`] connects the PKCS #11 library to a state file.
 //! - `serve` is the HTTP endpoint for real AWS clients.
 //! - `terminal` reads input and prints output.
-//! - `world` finds the simulated environment that a command works on and keeps it in sync with its
-//!   state file.
 //!
 //! This crate is only a front end: it passes input to the lab and carries out the effects. The
 //! simulator's rules and the tools' output live in other crates. HSM Dojo's own messages go to
@@ -32,7 +30,6 @@ mod interactive;
 pub mod library;
 mod serve;
 mod terminal;
-mod world;
 
 use std::{
     env,
@@ -43,18 +40,22 @@ use std::{
     sync::Arc,
 };
 
+use dojo_store::{
+    handle::WorldHandle,
+    installation::Installation,
+    settings::{Settings, WorldOptions},
+};
 use dojo_world::host::{Flavour, Tool};
 
 use crate::{
     args::{
         command_line, environment, help,
-        options::{Action, CommandArgs, Subcommand, TOOLS, WorldOptions},
+        options::{Action, CommandArgs, Subcommand, TOOLS},
     },
     commands::{audit, certificate, check, fault, init, lesson, list, review, users, verify},
     failure::Failure,
     interactive::{configure, daemon, shell, tool},
     terminal::screen::{self, Screen},
-    world::{handle::WorldHandle, installation::Installation, settings::Settings},
 };
 
 /// Runs `hsm-dojo` with this process's arguments, prints any error, and returns the exit status.
@@ -114,7 +115,7 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
 /// Loads the settings for a tool that was started through the link at `path`.
 fn link_settings(path: &OsStr) -> Result<Settings, Failure> {
     let installation = Installation::find(Path::new(path))?;
-    Settings::new(WorldOptions::default(), installation)
+    Ok(Settings::new(WorldOptions::default(), installation)?)
 }
 
 /// Records in the state file that an unsupported tool was run through the link at `path`, so that
@@ -122,7 +123,7 @@ fn link_settings(path: &OsStr) -> Result<Settings, Failure> {
 fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
     let settings = link_settings(path)?;
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
-    handle.record_unsupported(&mut lab, &format!("HSM Dojo doesn't simulate {tool}."))
+    Ok(handle.record_unsupported(&mut lab, &format!("HSM Dojo doesn't simulate {tool}."))?)
 }
 
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {

@@ -101,7 +101,10 @@ fn help_and_man_page_cover_commands_options_variables_and_statuses() {
     let commands = accepted
         .split_whitespace()
         .filter(|word| !word.starts_with('-'));
-    let source = include_str!("../../../crates/cli/src/args/environment.rs");
+    let source = concat!(
+        include_str!("../../../crates/cli/src/args/environment.rs"),
+        include_str!("../../../crates/store/src/environment.rs")
+    );
     let variables = source
         .split('"')
         .filter(|word| word.starts_with("HSM_DOJO_") || word.starts_with("AWS_"))

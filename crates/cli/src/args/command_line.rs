@@ -10,16 +10,13 @@ use clap::{
     value_parser,
 };
 use clap_complete::Shell;
+use dojo_store::{environment::parse_seed, settings::WorldOptions};
 
-use super::{
-    environment,
-    options::{
-        Action, CommandArgs, FLAGS, Flag, GENERATE_FORMATS, InitOptions, ServeOptions,
-        ShellOptions, Subcommand, TOOLS, TOPICS, Topic, Value, WorldOptions, generate_format_names,
-        tool_summary,
-    },
+use super::options::{
+    Action, CommandArgs, FLAGS, Flag, GENERATE_FORMATS, InitOptions, ServeOptions, ShellOptions,
+    Subcommand, TOOLS, TOPICS, Topic, Value, generate_format_names, tool_summary,
 };
-use crate::{failure::Failure, world::lookup};
+use crate::{args::lookup, failure::Failure};
 
 const PROGRAM: &str = "hsm-dojo";
 
@@ -354,7 +351,7 @@ fn parse_world_options(
     let preset = parse_value(matches, "preset", lookup::preset)?;
     let sandbox = parse_value(matches, "sandbox", lookup::preset)?;
     let seed = parse_value(matches, "seed", |text| {
-        environment::parse_seed(text).map_err(|reason| Failure::Usage(format!("--seed: {reason}")))
+        parse_seed(text).map_err(|reason| Failure::Usage(format!("--seed: {reason}")))
     })?;
     let flavour = parse_value(matches, "host", lookup::flavour)?;
 

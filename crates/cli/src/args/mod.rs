@@ -7,4 +7,5 @@
 pub(crate) mod command_line;
 pub(crate) mod environment;
 pub(crate) mod help;
+pub(crate) mod lookup;
 pub(crate) mod options;

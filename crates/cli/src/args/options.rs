@@ -11,9 +11,10 @@ use std::{ffi::OsString, net::IpAddr, path::PathBuf};
 use clap_complete::Shell;
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 use dojo_lab::course::{Exercise, drill::Level};
-use dojo_world::host::{Flavour, Preset, Tool};
+use dojo_store::settings::WorldOptions;
+use dojo_world::host::Tool;
 
-use crate::{failure::Failure, world::lookup};
+use crate::{args::lookup, failure::Failure};
 
 /// A parsed command line.
 #[derive(Debug)]
@@ -387,21 +388,6 @@ pub(crate) enum Subcommand {
     Certificate,
     Verify,
     Lesson,
-}
-
-/// The options that select a world (a simulated environment) and control how it runs.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct WorldOptions {
-    /// The state file's path (`--state`).
-    pub state: Option<PathBuf>,
-    pub preset: Option<Preset>,
-    pub seed: Option<u64>,
-    /// The operating system for a new world (`--host`).
-    pub flavour: Option<Flavour>,
-    /// Whether to exit at the first command that isn't simulated.
-    pub strict: bool,
-    /// Whether to wait for simulated delays instead of skipping them.
-    pub real_time: bool,
 }
 
 /// A [`Subcommand`]'s parsed arguments. If the subcommand doesn't accept an option, that option's

@@ -11,10 +11,13 @@ use dojo_view::view::{self, AuditFilter, AuditRow};
 use serde::Serialize;
 
 use crate::{
-    args::options::{CommandArgs, Subcommand},
+    args::{
+        lookup,
+        options::{CommandArgs, Subcommand},
+    },
+    commands::target::Target,
     failure::Failure,
     terminal::screen::Screen,
-    world::{lookup, target::Target},
 };
 
 /// One audit log record, as a line of `--json` output. Fields that don't apply are omitted.

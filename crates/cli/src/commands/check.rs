@@ -14,10 +14,13 @@ use strum::VariantNames;
 
 use self::words::Word;
 use crate::{
-    args::options::{CommandArgs, Subcommand},
+    args::{
+        lookup,
+        options::{CommandArgs, Subcommand},
+    },
+    commands::target::Target,
     failure::Failure,
     terminal::screen::{self, CODE_INDENT, Screen},
-    world::{lookup, target::Target},
 };
 
 /// The syntax and help text for each condition. Conditions that need a terminal session are only

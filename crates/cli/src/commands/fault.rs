@@ -8,14 +8,18 @@ use dojo_cluster::{
     service::ClusterIndex,
 };
 use dojo_lab::lab::{Input, Lab, NodeChange};
+use dojo_store::{handle::WorldHandle, settings::Settings};
 use dojo_world::host::{Flavour, Unchanged, World};
 use serde::Serialize;
 
 use crate::{
-    args::options::{CommandArgs, Subcommand},
+    args::{
+        lookup,
+        options::{CommandArgs, Subcommand},
+    },
+    commands::target::Target,
     failure::Failure,
     terminal::screen::{self, Screen},
-    world::{handle::WorldHandle, lookup, settings::Settings, target::Target},
 };
 
 /// The syntax and help text for each `CHANGE` in `hsm-dojo fault ADDRESS CHANGE`.
@@ -78,7 +82,7 @@ fn apply_and_save(
     input: Input,
 ) -> Result<String, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
-    handle.update(&mut lab, |lab| {
+    handle.try_update(&mut lab, |lab| {
         let mut world = lab.world().clone();
         let index = lookup::cluster(&world, cluster_id)?;
         let message = apply(&mut world, index, input)?;

@@ -5,7 +5,13 @@
 use std::path::PathBuf;
 
 use dojo_cluster::service::network::SubnetList;
-use dojo_store::{Origin, SharedWorld, State, StateError, StateFile, paths::absolute};
+use dojo_store::{
+    Origin, SharedWorld, State, StateError, StateFile,
+    client_directory::{ClientDirectory, TRUST_ANCHOR, etc_files},
+    installation::Installation,
+    paths::absolute,
+    settings::{Settings, describe_state},
+};
 use dojo_world::host::Flavour;
 
 use super::{certificate, input_file};
@@ -15,11 +21,6 @@ use crate::{
     interactive::daemon,
     library,
     terminal::screen,
-    world::{
-        client_directory::{ClientDirectory, TRUST_ANCHOR, etc_files},
-        installation::Installation,
-        settings::{Settings, describe_state},
-    },
 };
 
 /// Runs `hsm-dojo init`. An existing state file is only overwritten with `--force`.

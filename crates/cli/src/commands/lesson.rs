@@ -11,10 +11,12 @@ use dojo_view::view;
 
 use super::input_file;
 use crate::{
-    args::options::{CommandArgs, Subcommand},
+    args::{
+        lookup,
+        options::{CommandArgs, Subcommand},
+    },
     failure::Failure,
     terminal::screen::{self, Screen},
-    world::lookup,
 };
 
 /// The subcommands of `hsm-dojo lesson` and their descriptions, for the help.

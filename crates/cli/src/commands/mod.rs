@@ -13,5 +13,6 @@ pub(crate) mod input_file;
 pub(crate) mod lesson;
 pub(crate) mod list;
 pub(crate) mod review;
+pub(crate) mod target;
 pub(crate) mod users;
 pub(crate) mod verify;

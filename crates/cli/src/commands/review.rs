@@ -7,12 +7,12 @@ use serde::Serialize;
 use super::check::describe_unsupported;
 use crate::{
     args::options::{CommandArgs, Subcommand},
+    commands::target::Target,
     failure::Failure,
     terminal::{
         prose,
         screen::{Screen, print_notice},
     },
-    world::target::Target,
 };
 
 /// Exit status if anything must be fixed.

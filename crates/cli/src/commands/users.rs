@@ -9,10 +9,13 @@ use dojo_cluster::{
 use serde::Serialize;
 
 use crate::{
-    args::options::{CommandArgs, Subcommand},
+    args::{
+        lookup,
+        options::{CommandArgs, Subcommand},
+    },
+    commands::target::Target,
     failure::Failure,
     terminal::screen::Screen,
-    world::{lookup, target::Target},
 };
 
 /// A user on one HSM, as one line of output. The field names are the JSON keys.

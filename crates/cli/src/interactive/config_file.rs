@@ -8,16 +8,13 @@ use dojo_cluster::{
     client::{CMU_PORT, SDK_PORT},
     cloudhsm_cli, cmu,
 };
+use dojo_store::{
+    client_directory::{ClientDirectory, ETC},
+    local_file::{LocalFile, locate},
+};
 use dojo_world::host::{ClientFiles, ClientPaths, Tool, World};
 
-use super::local_file::{LocalFile, locate};
-use crate::{
-    commands::certificate,
-    world::{
-        client_directory::{ClientDirectory, ETC},
-        lookup,
-    },
-};
+use crate::{args::lookup, commands::certificate};
 
 /// The configuration file for CMU or CloudHSM CLI, which is read before the tool starts.
 #[derive(Debug)]

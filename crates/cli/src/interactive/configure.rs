@@ -8,21 +8,21 @@ use std::thread;
 use dojo_cluster::cloudhsm_cli::Environment;
 use dojo_lab::lab::{Effect, FIRST_TERMINAL};
 use dojo_pkcs11::config as pkcs11_config;
+use dojo_store::{
+    client_directory::TRUST_ANCHOR,
+    handle::WorldHandle,
+    installation::path_error,
+    lab_clock::{Pace, micros_elapsed, run_until_idle},
+    local_file::locate,
+    settings::Settings,
+};
 use dojo_world::host::{ClientPaths, Flavour, Tool};
 
-use super::local_file::locate;
 use crate::{
     commands::certificate,
     failure::Failure,
     library,
     terminal::screen::{self, Screen, Waiting},
-    world::{
-        client_directory::TRUST_ANCHOR,
-        handle::WorldHandle,
-        installation::path_error,
-        lab_clock::{Pace, micros_elapsed, run_until_idle},
-        settings::Settings,
-    },
 };
 
 const SHADOWED_BY_REAL_FILE: &str = "can't update this configuration file because HSM Dojo didn't \
@@ -55,7 +55,7 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         .iter()
         .any(|arg| ["-h", "--help", "help", "-V", "--version"].contains(&arg.as_str()));
 
-    let (effects, elapsed) = handle.update(&mut lab, |lab| {
+    let (effects, elapsed) = handle.try_update(&mut lab, |lab| {
         if tool == Tool::ConfigurePkcs11 && !is_help_or_version {
             library::config::add_if_missing(lab, origin.as_ref());
         }

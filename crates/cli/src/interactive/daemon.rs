@@ -11,17 +11,20 @@ use std::{
 };
 
 use dojo_lab::lab::Lab;
+use dojo_store::{
+    handle::WorldHandle,
+    local_file::{LocalFile, locate},
+    settings::Settings,
+};
 use dojo_world::host::{Flavour, StandaloneDaemon};
 use signal_hook::{
     consts::{SIGINT, SIGTERM},
     iterator::Signals,
 };
 
-use super::local_file::{LocalFile, locate};
 use crate::{
     failure::Failure,
     terminal::screen::{self, Screen},
-    world::{handle::WorldHandle, settings::Settings},
 };
 
 pub(crate) const PROGRAM: &str = "cloudhsm_client";
@@ -81,7 +84,7 @@ fn read_config(
     if let LocalFile::Unreadable(error) = &file {
         return Err(failure(error.to_string()));
     }
-    let bytes = handle.update(lab, |lab| {
+    let bytes = handle.try_update(lab, |lab| {
         file.bytes_or_emulated(lab.world(), path)
             .map_err(|_| failure("it doesn't exist".to_owned()))
     })?;
@@ -98,7 +101,7 @@ fn connect(
     // Read only regular files, because a pipe could block and keep the daemon from stopping.
     let real_path = locate(&path, handle.directory()).filter(|path| path.is_file());
     let file = LocalFile::read(real_path.as_deref());
-    handle.update(lab, |lab| {
+    handle.try_update(lab, |lab| {
         let mut world = lab.world().clone();
         let is_connected = file
             .bytes_or_emulated(&world, &path)

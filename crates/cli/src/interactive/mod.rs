@@ -4,7 +4,7 @@
 //! Everything in the shell uses the simulated file system.
 //!
 //! [`tool`] and [`configure`] run a single tool without a shell, so that scripts can call it like
-//! the real program. A standalone tool works with the user's real files through [`local_file`].
+//! the real program. A standalone tool works with the user's real files.
 //! [`daemon`] stands in for the client daemon that those scripts start.
 
 pub(crate) mod audit_view;
@@ -14,6 +14,5 @@ pub(crate) mod configure;
 pub(crate) mod daemon;
 pub(crate) mod file_editor;
 mod greeting;
-pub(crate) mod local_file;
 pub(crate) mod shell;
 pub(crate) mod tool;

@@ -14,7 +14,12 @@ use dojo_lab::{
     course::{self, Exercise, Lesson, drill::DrillId},
     lab::{EditRequest, Effect, FIRST_TERMINAL, Input, Lab, Prompt, PromptKind, Start, TerminalId},
 };
-use dojo_store::{FileLock, State, StateError, StateFile};
+use dojo_store::{
+    FileLock, State, StateError, StateFile,
+    handle::WorldHandle,
+    lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
+    settings::{Settings, describe_state},
+};
 use dojo_view::view;
 use dojo_world::host::Flavour;
 
@@ -24,19 +29,13 @@ use super::{
     file_editor, greeting,
 };
 use crate::{
-    args::{environment, options::ShellOptions},
+    args::{environment, lookup, options::ShellOptions},
     commands::fault,
     failure::Failure,
     terminal::{
         editor::LineEditor,
         keyboard::{Keyboard, KeyboardInput},
         screen::{self, Screen, Waiting},
-    },
-    world::{
-        handle::WorldHandle,
-        lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
-        lookup,
-        settings::{Settings, describe_state},
     },
 };
 
@@ -237,7 +236,6 @@ impl<'a> Shell<'a> {
                 let client = handle.client();
                 handle.update(&mut lab, |lab| {
                     lab.open_shell_as(FIRST_TERMINAL, client);
-                    Ok(())
                 })?;
                 (handle.has_fixed_clock(), handle.is_strict())
             }
@@ -628,7 +626,7 @@ impl<'a> Shell<'a> {
         };
 
         let (effects, elapsed) = match &mut self.storage {
-            Storage::World(handle) => handle.update(&mut lab, |lab| Ok(run(lab)))?,
+            Storage::World(handle) => handle.update(&mut lab, run)?,
             Storage::Lab { lock, .. } => {
                 let outcome = run(&mut lab);
                 if let Some(lock) = lock {

@@ -8,24 +8,22 @@ use std::{fs::File, rc::Rc, time::Duration};
 use dojo_base::{clock::LabTime, crypto::keys::Hash, program::FileFailure};
 use dojo_cluster::{assets::Certificates, aws_cli};
 use dojo_lab::lab::{Effect, FIRST_TERMINAL, Input, Lab};
+use dojo_store::{
+    client_directory::ClientDirectory,
+    handle::WorldHandle,
+    lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
+    local_file::{self, LocalFile},
+    settings::Settings,
+};
 use dojo_world::host::{Flavour, Tool, World};
 
-use super::{
-    config_file::ConfigFile,
-    local_file::{self, LocalFile},
-};
+use super::config_file::ConfigFile;
 use crate::{
     args::environment,
     failure::Failure,
     terminal::{
         keyboard::{Keyboard, KeyboardInput, SignalFlag},
         screen::{Screen, Waiting},
-    },
-    world::{
-        client_directory::ClientDirectory,
-        handle::WorldHandle,
-        lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
-        settings::Settings,
     },
 };
 
@@ -172,7 +170,7 @@ impl Process {
         let effects = self.handle.update(&mut self.lab, |lab| {
             let variables = environment::tool_variables(&lab.world().salt);
             let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, variables);
-            Ok(run_in_lab(lab, effects, config, directory.as_ref(), pace))
+            run_in_lab(lab, effects, config, directory.as_ref(), pace)
         })?;
         let mut effects = self.serve_file_requests(effects, config)?;
 
@@ -213,7 +211,7 @@ impl Process {
             let before = lab.world().clock.max(now);
             let effects = lab.apply(now, FIRST_TERMINAL, input);
             let effects = run_in_lab(lab, effects, None, directory.as_ref(), pace);
-            Ok((effects, micros_elapsed(lab, before)))
+            (effects, micros_elapsed(lab, before))
         })?;
         self.elapsed_micros += elapsed;
         Ok(effects)
@@ -339,10 +337,10 @@ mod tests {
     use std::{fs, path::PathBuf};
 
     use dojo_cluster::{assets, cloudhsm_cli::Config};
+    use dojo_store::settings::WorldOptions;
     use dojo_world::host::ClientPaths;
 
     use super::*;
-    use crate::args::options::WorldOptions;
 
     /// Runs CloudHSM CLI's `user list` in a new world, with `file` as the real configuration file.
     /// Returns the output (including notices) and the `Process`.

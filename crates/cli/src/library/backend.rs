@@ -16,18 +16,18 @@ use dojo_pkcs11::{
     Access, Code, Context, Error, Result, Token,
     config::{self, Config},
 };
-use dojo_store::paths::{absolute, directory_of};
+use dojo_store::{
+    StoreError,
+    handle::WorldHandle,
+    installation::Installation,
+    lab_clock::LabClock,
+    local_file::{LocalFile, locate},
+    paths::{absolute, directory_of},
+    settings::{Settings, WorldOptions},
+};
 use dojo_world::host::{Flavour, World};
 
 use super::{config::default_config, file_stamp::FileStamp};
-use crate::{
-    args::options::WorldOptions,
-    failure::Failure,
-    interactive::local_file::{LocalFile, locate},
-    world::{
-        handle::WorldHandle, installation::Installation, lab_clock::LabClock, settings::Settings,
-    },
-};
 
 const NO_STATE_FILE: &str = "The PKCS #11 library doesn't know which state file to use. Set \
     HSM_DOJO_STATE, or load the library from the lib directory that 'hsm-dojo install' creates.";
@@ -49,7 +49,7 @@ pub struct Backend {
 
 impl Backend {
     pub(super) fn open(library_path: Option<&Path>) -> Result<Self> {
-        let unusable = |failure: Failure| Code::GENERAL_ERROR.because(failure.message());
+        let unusable = |error: StoreError| Code::GENERAL_ERROR.because(error.to_string());
         let installation = library_path
             .map(Installation::of_library)
             .transpose()
@@ -77,7 +77,7 @@ impl Backend {
 
         let (mut handle, mut lab) =
             WorldHandle::open(settings, Flavour::default()).map_err(unusable)?;
-        handle.update(&mut lab, |_| Ok(())).map_err(unusable)?;
+        handle.update(&mut lab, |_| ()).map_err(unusable)?;
         let world = lab.world().clone();
         Ok(Self {
             token: Token::default(),
@@ -159,7 +159,7 @@ impl Backend {
                     action(&mut self.token, context)
                 });
                 lab.set_world(world);
-                Ok(outcome)
+                outcome
             });
             self.clock.set(self.lab.world().clock);
             update.map_err(device_error)?
@@ -180,7 +180,7 @@ impl Backend {
         let stamp = FileStamp::new(&self.path);
         self.stamp = None;
         self.handle
-            .update(&mut self.lab, |_| Ok(()))
+            .update(&mut self.lab, |_| ())
             .map_err(device_error)?;
         self.world = self.lab.world().clone();
         // Another process may have skipped ahead in simulated time.
@@ -211,6 +211,6 @@ fn run_in<T>(world: &mut World, client: Client, action: impl FnOnce(Context) -> 
     (result, world.clock.micros() - start.micros())
 }
 
-fn device_error(failure: Failure) -> Error {
-    Code::DEVICE_ERROR.because(failure.message())
+fn device_error(error: StoreError) -> Error {
+    Code::DEVICE_ERROR.because(error.to_string())
 }

@@ -6,19 +6,19 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use dojo_store::paths::{absolute, directory_of, replace_atomically};
+use dojo_store::{
+    StoreError,
+    installation::{Installation, path_error},
+    paths::{absolute, directory_of, replace_atomically},
+};
 
 use super::FILE_NAME;
-use crate::{
-    failure::Failure,
-    world::installation::{Installation, path_error},
-};
 
 /// Links the library into the installation's `lib` directory and returns the link's path. Returns
 /// `None` if this copy of `hsm-dojo` didn't come with the library.
 ///
 /// As with the tools, using a link means that upgrading HSM Dojo upgrades every installation.
-pub(crate) fn create(installation: &Installation) -> Result<Option<PathBuf>, Failure> {
+pub(crate) fn create(installation: &Installation) -> Result<Option<PathBuf>, StoreError> {
     let Some(library) = find_library() else {
         return Ok(None);
     };

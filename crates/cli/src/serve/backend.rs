@@ -5,18 +5,16 @@ use std::path::PathBuf;
 
 use dojo_cluster::service::{self, Account, Call, Stop};
 use dojo_lab::lab::Lab;
+use dojo_store::{
+    handle::WorldHandle,
+    lab_clock::{Pace, micros_since_change, unix_now},
+    settings::Settings,
+};
 use dojo_world::host::{Flavour, World};
 use serde_json::Value;
 
 use super::{error::Error, request::ApiRequest};
-use crate::{
-    failure::Failure,
-    world::{
-        handle::WorldHandle,
-        lab_clock::{Pace, micros_since_change, unix_now},
-        settings::Settings,
-    },
-};
+use crate::failure::Failure;
 
 /// How much faster than real time pending operations run by default. Terraform waits 30 seconds
 /// between polls, and at this speed any operation has finished by the first one.
@@ -41,7 +39,7 @@ impl Backend {
         let path = settings.state.clone().unwrap_or_default();
         let (handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
         let mut handle = handle.with_backup_contents().without_directory();
-        handle.update(&mut lab, |_| Ok(()))?;
+        handle.update(&mut lab, |_| ())?;
         Ok(Self {
             handle,
             lab,
@@ -74,7 +72,7 @@ impl Backend {
                 lab.set_world(world);
                 Ok(response)
             });
-            Ok(results.collect())
+            results.collect()
         });
         results.unwrap_or_else(|failure| vec![Err(failure.into()); requests.len()])
     }

@@ -2,10 +2,8 @@
 
 use dojo_base::SIMULATOR;
 use dojo_cluster::service::ApiError;
-use dojo_store::{FileError, StateError};
+use dojo_store::{FileError, StateError, StoreError};
 use hyper::StatusCode;
-
-use crate::failure::Failure;
 
 const NOT_SIMULATED: &str = "NotSimulated";
 
@@ -74,16 +72,16 @@ impl From<ApiError> for Error {
     }
 }
 
-impl From<Failure> for Error {
-    fn from(failure: Failure) -> Self {
-        match failure {
-            Failure::State(FileError {
+impl From<StoreError> for Error {
+    fn from(error: StoreError) -> Self {
+        match error {
+            StoreError::State(FileError {
                 error: StateError::Removed,
                 ..
             }) => {
                 Self::internal("The state file was deleted. Create it again with 'hsm-dojo init'.")
             }
-            _ => Self::internal(failure.message()),
+            _ => Self::internal(error.to_string()),
         }
     }
 }

@@ -37,9 +37,9 @@ use tokio::{
 use self::{backend::Backend, error::Error, guard::Guard, request::ApiRequest};
 use crate::{
     args::options::{CommandArgs, Subcommand},
+    commands::target::Target,
     failure::Failure,
     terminal::screen::{self, Screen},
-    world::target::Target,
 };
 
 const DEFAULT_PORT: u16 = 4590;

@@ -11,4 +11,3 @@ pub(crate) mod keyboard;
 pub(crate) mod line;
 pub(crate) mod prose;
 pub(crate) mod screen;
-pub(crate) mod wrap;

@@ -7,7 +7,6 @@
 use std::{
     io::{self, IsTerminal, Write},
     mem,
-    os::fd::AsFd,
 };
 
 use dojo_base::{
@@ -15,21 +14,18 @@ use dojo_base::{
     text::{escape_bidi, escape_control},
 };
 use dojo_lab::lab::{Effect, Prompt};
+use dojo_store::notice::{columns, width_after_prefix, wrap};
 
-use super::wrap;
 use crate::failure::Failure;
 
-const NOTICE_PREFIX: &str = "hsm-dojo: ";
-/// The indent that marks a notice line as code. Code isn't wrapped, so it can be copied and pasted.
-pub(crate) const CODE_INDENT: &str = "    ";
+pub(crate) use dojo_store::notice::{CODE_INDENT, print_notice};
+
 /// Moves the cursor home and erases the screen and the scrollback, as `clear` does.
 const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";
 /// The maximum width of lesson text in columns, even on a wider terminal.
 const MAX_WIDTH: usize = 100;
 /// The minimum width of lesson text in columns, not counting the notice prefix.
 const MIN_PROSE_WIDTH: usize = 20;
-/// The width to assume if there's no terminal or its size is unknown.
-const DEFAULT_WIDTH: usize = 80;
 
 /// What a simulated program is waiting for after its output has been printed.
 pub(crate) enum Waiting {
@@ -202,62 +198,7 @@ fn print_stderr(text: &str) {
     let _ = stderr.lock().write_all(text.as_bytes());
 }
 
-/// Prints one of HSM Dojo's own messages to standard error, with a prefix on each line.
-///
-/// Long lines are wrapped on a terminal. An empty message prints nothing, and write errors are
-/// ignored.
-pub(crate) fn print_notice(text: &str) {
-    let stderr = io::stderr();
-    let (text, max_width) = if stderr.is_terminal() {
-        (escape_bidi(text), width_after_prefix(columns(&stderr)))
-    } else {
-        (text.into(), usize::MAX)
-    };
-
-    let mut output = String::new();
-    for line in text.lines() {
-        let width = if line.starts_with(CODE_INDENT) {
-            usize::MAX
-        } else {
-            max_width
-        };
-        for row in wrap::rows(&escape_control(line), width) {
-            output += &with_prefix(&row);
-            output += "\n";
-        }
-    }
-    let _ = stderr.lock().write_all(output.as_bytes());
-}
-
-fn with_prefix(row: &str) -> String {
-    format!("{NOTICE_PREFIX}{row}").trim_end().to_owned()
-}
-
 /// Returns the wrap width for lesson text in columns, leaving room for the notice prefix.
 pub(crate) fn prose_width() -> usize {
     width_after_prefix(columns(io::stderr()).min(MAX_WIDTH)).max(MIN_PROSE_WIDTH)
-}
-
-/// Returns how many columns are available for a notice's text. The last column is left empty,
-/// because some terminals wrap as soon as it's filled.
-fn width_after_prefix(columns: usize) -> usize {
-    columns.saturating_sub(NOTICE_PREFIX.len() + 1)
-}
-
-/// Returns a terminal's width, or [`DEFAULT_WIDTH`] if it's unknown.
-fn columns(terminal: impl AsFd) -> usize {
-    let columns =
-        rustix::termios::tcgetwinsize(terminal).map_or(0, |size| usize::from(size.ws_col));
-    if columns == 0 { DEFAULT_WIDTH } else { columns }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn prefixes_notices_without_trailing_spaces() {
-        assert_eq!(with_prefix("a "), "hsm-dojo: a");
-        assert_eq!(with_prefix(""), "hsm-dojo:");
-    }
 }

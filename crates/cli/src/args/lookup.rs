@@ -11,8 +11,7 @@ use dojo_world::host::{Flavour, Preset, World};
 
 use crate::failure::Failure;
 
-/// The Jaro-Winkler similarity that a valid value must exceed to be suggested in place of a typo.
-const SUGGESTION_THRESHOLD: f64 = 0.85;
+pub(crate) use dojo_store::choices::{suggestion, unknown_message};
 
 pub(crate) fn preset(id: &str) -> Result<Preset, Failure> {
     Preset::find(id).ok_or_else(|| unknown_error("preset", id, preset_ids()))
@@ -87,30 +86,6 @@ pub(crate) fn available_hsms(addresses: &[&str]) -> String {
 
 pub(crate) fn unknown_error(kind: &str, value: &str, valid: Vec<&str>) -> Failure {
     Failure::Usage(unknown_message(kind, value, &valid))
-}
-
-/// Formats the error for a `value` that isn't in `valid`. `kind` is a noun such as "preset".
-pub(crate) fn unknown_message(kind: &str, value: &str, valid: &[&str]) -> String {
-    format!(
-        "unknown {kind} {value:?}.{} Valid values: {}.",
-        suggestion(value, valid),
-        valid.join(", ")
-    )
-}
-
-/// Returns a "Did you mean" sentence with a leading space, or an empty string if no valid value is
-/// close enough to `typo`.
-pub(crate) fn suggestion(typo: &str, valid: &[&str]) -> String {
-    valid
-        .iter()
-        .map(|value| {
-            let similarity = strsim::jaro_winkler(&typo.to_lowercase(), &value.to_lowercase());
-            (similarity, value)
-        })
-        .filter(|(similarity, value)| *similarity > SUGGESTION_THRESHOLD && **value != typo)
-        .max_by(|(a, _), (b, _)| a.total_cmp(b))
-        .map(|(_, value)| format!(" Did you mean {value}?"))
-        .unwrap_or_default()
 }
 
 /// Returns the IDs of the clusters that haven't been deleted.

@@ -12,12 +12,14 @@ use std::{
 };
 
 use dojo_base::saved;
-use dojo_store::paths::{absolute, directory_of, portable_path, replace_atomically};
 use dojo_world::host::{Flavour, Preset};
 use serde::{Deserialize, Serialize};
 
-use super::lab_clock::Pace;
-use crate::{args::environment, failure::Failure};
+use crate::{
+    StoreError, environment,
+    lab_clock::Pace,
+    paths::{absolute, directory_of, portable_path, replace_atomically},
+};
 
 /// The name of an installation's settings file, which is stored next to the tools' symbolic links.
 pub(crate) const SETTINGS_FILE: &str = "hsm-dojo.json";
@@ -35,12 +37,14 @@ const MAX_LINK_DEPTH: usize = 40;
 /// The settings that `hsm-dojo install` saves. A tool reads them when it's started through one of
 /// the installed links.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Installation {
+pub struct Installation {
     /// The state file's path. In the saved JSON, it can be relative to the settings file's
     /// directory.
     pub state: Option<PathBuf>,
+    /// The starting state for a new world.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preset: Option<Preset>,
+    /// The random seed for a new world.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seed: Option<u64>,
     /// The client instance's operating system, used only when creating a new world.
@@ -54,7 +58,7 @@ pub(crate) struct Installation {
     pub speed: Option<String>,
     /// The directory that stands in for `/opt/cloudhsm/etc`, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub etc: Option<EtcManifest>,
+    pub(crate) etc: Option<EtcManifest>,
     /// The settings file's own path.
     #[serde(skip)]
     pub file: PathBuf,
@@ -92,7 +96,7 @@ impl Installation {
 
     /// Finds the installation that launched the program. Looks up `name` (`argv[0]`) in `PATH`,
     /// then follows symbolic links until it finds one with a settings file next to it.
-    pub fn find(name: &Path) -> Result<Option<Self>, Failure> {
+    pub fn find(name: &Path) -> Result<Option<Self>, StoreError> {
         let mut next = environment::find_program(name);
         for _ in 0..MAX_LINK_DEPTH {
             let Some(link) = next else { return Ok(None) };
@@ -108,7 +112,7 @@ impl Installation {
     }
 
     /// Finds the installation whose `lib` directory the PKCS #11 library was loaded from.
-    pub fn of_library(library: &Path) -> Result<Option<Self>, Failure> {
+    pub fn of_library(library: &Path) -> Result<Option<Self>, StoreError> {
         let library = absolute(library);
         let root = directory_of(directory_of(&library));
         [root.join("bin"), root.to_owned()]
@@ -127,7 +131,7 @@ impl Installation {
     }
 
     /// Reads a settings file and resolves its state file path. Fails if the format is too new.
-    pub fn read(path: &Path) -> Result<Self, Failure> {
+    pub fn read(path: &Path) -> Result<Self, StoreError> {
         let text =
             fs::read_to_string(path).map_err(|error| path_error(path, &error.to_string()))?;
         let saved: SettingsFile =
@@ -157,7 +161,7 @@ impl Installation {
         directory: &Path,
         names: &[&str],
         optional: &[&'a str],
-    ) -> Result<(Self, Vec<&'a str>), Failure> {
+    ) -> Result<(Self, Vec<&'a str>), StoreError> {
         self.check_state_path()?;
         let io_error = |path: &Path, error: io::Error| path_error(path, &error.to_string());
         let executable = env::current_exe()
@@ -185,7 +189,7 @@ impl Installation {
     }
 
     /// Atomically writes the settings file.
-    pub fn save(&self) -> Result<(), Failure> {
+    pub fn save(&self) -> Result<(), StoreError> {
         let state = self
             .state
             .as_ref()
@@ -208,12 +212,12 @@ impl Installation {
 
     /// Returns the directory one level above the installed links. Paths under this root are saved
     /// as relative paths, so a copy of the whole project doesn't refer back to the original.
-    pub fn project_root(&self) -> PathBuf {
+    pub(crate) fn project_root(&self) -> PathBuf {
         directory_of(directory_of(&absolute(&self.file))).to_owned()
     }
 
     /// Fails if the state file's path isn't UTF-8, since it couldn't be saved as JSON.
-    fn check_state_path(&self) -> Result<(), Failure> {
+    fn check_state_path(&self) -> Result<(), StoreError> {
         match &self.state {
             Some(state) if state.to_str().is_none() => Err(path_error(state, NOT_UTF_8)),
             _ => Ok(()),
@@ -225,7 +229,11 @@ impl Installation {
 ///
 /// If there's a valid settings file, any symbolic link can be replaced regardless of its target,
 /// because the executable may have had a different name when it was installed.
-fn check_can_overwrite(links: &[PathBuf], file: &Path, executable: &Path) -> Result<(), Failure> {
+fn check_can_overwrite(
+    links: &[PathBuf],
+    file: &Path,
+    executable: &Path,
+) -> Result<(), StoreError> {
     const REASON: &str = "can't overwrite this file because 'hsm-dojo install' didn't create it. \
         Install into a different directory";
 
@@ -256,10 +264,10 @@ fn is_available(path: &Path, tool_links: &[PathBuf], executable: &Path) -> bool 
             .any(|other| other == target)
 }
 
-/// Builds a [`Failure::Installation`] for `path`. `reason` shouldn't end with a period, because one
+/// Builds a [`StoreError::Installation`] for `path`. `reason` shouldn't end with a period, because one
 /// is added when the error is displayed.
-pub(crate) fn path_error(path: &Path, reason: &str) -> Failure {
-    Failure::Installation {
+pub fn path_error(path: &Path, reason: &str) -> StoreError {
+    StoreError::Installation {
         path: path.to_owned(),
         reason: reason.to_owned(),
     }

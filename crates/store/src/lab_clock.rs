@@ -16,7 +16,7 @@ const MAX_SKIPPED_DELAYS: usize = 200;
 
 /// How simulated delays map to real time.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Pace {
+pub enum Pace {
     /// Delays are skipped, so a script never has to wait for the simulated network.
     Skip,
     /// Simulated time runs at this multiple of real time.
@@ -24,7 +24,7 @@ pub(crate) enum Pace {
 }
 
 impl Pace {
-    pub const REAL_TIME: Self = Self::Speed(1.0);
+    pub(crate) const REAL_TIME: Self = Self::Speed(1.0);
 
     /// Parses a speed, which must be a finite number greater than 0.
     pub fn parse(text: &str) -> Option<Self> {
@@ -44,12 +44,13 @@ impl Pace {
     }
 }
 
-pub(crate) fn unix_now() -> u64 {
+/// Returns the real Unix time in seconds.
+pub fn unix_now() -> u64 {
     UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }
 
 /// Returns the real time since `file` was last modified, in microseconds, or 0 if it's unknown.
-pub(crate) fn micros_since_change(file: &Path) -> u64 {
+pub fn micros_since_change(file: &Path) -> u64 {
     let elapsed = file
         .metadata()
         .and_then(|metadata| metadata.modified())
@@ -62,7 +63,7 @@ pub(crate) fn micros_since_change(file: &Path) -> u64 {
 
 /// Supplies the simulated timestamp for each input, based on how much real time has passed.
 #[derive(Debug)]
-pub(crate) struct LabClock {
+pub struct LabClock {
     /// The simulated time when the clock was last set.
     base: LabTime,
     /// The real time when the clock was last set, or `None` for a fixed clock.
@@ -80,10 +81,12 @@ impl LabClock {
         }
     }
 
+    /// Returns how fast simulated delays pass.
     pub fn pace(&self) -> Pace {
         self.pace
     }
 
+    /// Returns the current simulated time.
     pub fn now(&self) -> LabTime {
         let elapsed = self
             .set_at
@@ -107,7 +110,7 @@ impl LabClock {
 /// A timer that's already due means the program is only yielding. That timer is left at the end of
 /// the result so that the caller can check for Ctrl-C before resuming the program. The function
 /// also returns after skipping [`MAX_SKIPPED_DELAYS`] timers.
-pub(crate) fn run_until_idle(
+pub fn run_until_idle(
     lab: &mut Lab,
     terminal: TerminalId,
     mut effects: Vec<Effect>,
@@ -127,7 +130,7 @@ pub(crate) fn run_until_idle(
 }
 
 /// Returns the simulated microseconds from `since` until now, or 0 if `since` is in the future.
-pub(crate) fn micros_elapsed(lab: &Lab, since: LabTime) -> u64 {
+pub fn micros_elapsed(lab: &Lab, since: LabTime) -> u64 {
     lab.world().clock.micros().saturating_sub(since.micros())
 }
 

@@ -5,7 +5,7 @@ const MIN_WIDTH: usize = 20;
 
 /// Splits a line into rows of at most `width` characters. Continuation rows are indented so that
 /// they line up with a table's second column, if there is one.
-pub(crate) fn rows(line: &str, width: usize) -> Vec<String> {
+pub fn rows(line: &str, width: usize) -> Vec<String> {
     let width = width.max(MIN_WIDTH);
     // Limit indentation so that there's always room for text.
     let max_indent = width / 2;

@@ -8,30 +8,45 @@ use std::{
 };
 
 use dojo_lab::lab::Start;
-use dojo_store::{Origin, State, StateError, StateFile};
 use dojo_world::host::{Flavour, Preset};
 
-use super::{
+use crate::{
+    Origin, State, StateError, StateFile, StoreError, environment,
     installation::Installation,
     lab_clock::{Pace, unix_now},
 };
-use crate::{
-    args::{environment, options::WorldOptions},
-    failure::Failure,
-};
+
+/// The options that select a world (a simulated environment) and control how it runs.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WorldOptions {
+    /// The state file's path (`--state`).
+    pub state: Option<PathBuf>,
+    /// The starting state for a new world.
+    pub preset: Option<Preset>,
+    /// The random seed for a new world.
+    pub seed: Option<u64>,
+    /// The operating system for a new world (`--host`).
+    pub flavour: Option<Flavour>,
+    /// Whether to exit at the first command that isn't simulated.
+    pub strict: bool,
+    /// Whether to wait for simulated delays instead of skipping them.
+    pub real_time: bool,
+}
 
 /// The resolved settings for one run: which state file to use, and how to create a world (the
 /// simulated cluster and machines) if there isn't one yet.
 #[derive(Debug)]
-pub(crate) struct Settings {
+pub struct Settings {
     /// The path of the state file, or `None` to keep the world in memory.
     pub state: Option<PathBuf>,
+    /// The starting state for a new world.
     pub preset: Option<Preset>,
     /// The random seed, if the user chose one. With a seed, the simulated clock also stands still
     /// between commands, so output is reproducible.
     pub seed: Option<u64>,
     /// Whether to exit on the first unsimulated command.
     pub strict: bool,
+    /// How fast simulated delays pass.
     pub pace: Pace,
     flavour: Option<Flavour>,
     requested: Requested,
@@ -55,7 +70,10 @@ struct Requested {
 impl Settings {
     /// Combines `options`, the environment variables, and the installation's defaults, in that
     /// order of precedence. Fails if an environment variable is invalid.
-    pub fn new(options: WorldOptions, installation: Option<Installation>) -> Result<Self, Failure> {
+    pub fn new(
+        options: WorldOptions,
+        installation: Option<Installation>,
+    ) -> Result<Self, StoreError> {
         let defaults = installation.clone().unwrap_or_default();
         let requested = Requested {
             preset: options.preset.or(environment::preset()?),
@@ -79,7 +97,7 @@ impl Settings {
 
     /// Resolves the settings for a lesson or drill, which defines its own world. `HSM_DOJO_STATE`
     /// and `HSM_DOJO_PRESET` are ignored.
-    pub fn for_lesson(options: WorldOptions) -> Result<Self, Failure> {
+    pub fn for_lesson(options: WorldOptions) -> Result<Self, StoreError> {
         let seed = options.seed.or(environment::seed()?);
         Ok(Self {
             state: options.state,
@@ -135,7 +153,7 @@ impl Settings {
 
     /// Fails if `state` was created with a different preset, seed, or operating system than the
     /// user requested. The preset and seed are checked only if the file records them.
-    pub fn check(&self, file: &StateFile, state: &State) -> Result<(), Failure> {
+    pub fn check(&self, file: &StateFile, state: &State) -> Result<(), StoreError> {
         let Requested {
             preset,
             seed,
@@ -159,7 +177,7 @@ impl Settings {
 }
 
 /// Describes a state file's contents in a noun phrase, such as "the lesson activate-linux".
-pub(crate) fn describe_state(state: &State) -> String {
+pub fn describe_state(state: &State) -> String {
     let with_origin = |noun: &str, origin: &Origin| {
         format!(
             "{noun} (preset {}, host {}, seed {})",

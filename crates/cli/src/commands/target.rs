@@ -1,12 +1,17 @@
 //! Read-only access to the state file that a subcommand such as `audit` or `check` inspects.
 
 use dojo_cluster::cloud::Cluster;
-use dojo_store::{State, StateError, StateFile};
+use dojo_store::{
+    State, StateError, StateFile, client_directory::ClientDirectory, lab_clock::unix_now,
+    settings::Settings,
+};
 use dojo_world::host::{Flavour, World};
 
-use super::{client_directory::ClientDirectory, lab_clock::unix_now, lookup, settings::Settings};
 use crate::{
-    args::options::{CommandArgs, Subcommand},
+    args::{
+        lookup,
+        options::{CommandArgs, Subcommand},
+    },
     failure::Failure,
     terminal::screen,
 };

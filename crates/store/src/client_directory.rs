@@ -12,34 +12,34 @@ use std::{
 
 use dojo_base::bytes::to_hex;
 use dojo_lab::lab::FILE_MAX;
-use dojo_store::{
-    State,
-    paths::{
-        absolute, copy_ownership, directory_of, is_same_file, portable_path, replace_atomically,
-    },
-};
 use dojo_world::host::{Flavour, World};
 use sha2::{Digest, Sha256};
 
-use super::installation::{EtcManifest, Installation, path_error};
-use crate::{commands::certificate::without_private_keys, failure::Failure};
+use crate::{
+    State, StoreError,
+    installation::{EtcManifest, Installation, path_error},
+    paths::{
+        absolute, copy_ownership, directory_of, is_same_file, portable_path, replace_atomically,
+    },
+    private_keys::without_private_keys,
+};
 
 /// The path of the configuration directory on a client instance, whether real or simulated.
-pub(crate) const ETC: &str = "/opt/cloudhsm/etc/";
+pub const ETC: &str = "/opt/cloudhsm/etc/";
 
 /// The settings file's path when HSM Dojo is installed at the real tools' location, as in the
 /// container image.
 const STANDARD_INSTALLATION: &str = "/opt/cloudhsm/bin/hsm-dojo.json";
 
 /// The name of the CA certificate file, which a setup script normally provides.
-pub(crate) const TRUST_ANCHOR: &str = "customerCA.crt";
+pub const TRUST_ANCHOR: &str = "customerCA.crt";
 
 /// File contents, keyed by file name.
-pub(crate) type Files = BTreeMap<String, Vec<u8>>;
+pub type Files = BTreeMap<String, Vec<u8>>;
 
 /// A real directory that's kept in sync with the simulated instance's `/opt/cloudhsm/etc`.
 #[derive(Clone, Debug)]
-pub(crate) struct ClientDirectory {
+pub struct ClientDirectory {
     installation: Installation,
     manifest: EtcManifest,
 }
@@ -121,7 +121,7 @@ impl ClientDirectory {
 
     /// Creates an installation's configuration directory and writes `files` to it. Files from an
     /// earlier installation are replaced or deleted, but the user's own files are left alone.
-    pub fn populate(mut installation: Installation, files: &Files) -> Result<Self, Failure> {
+    pub fn populate(mut installation: Installation, files: &Files) -> Result<Self, StoreError> {
         let previous = installation.etc.take();
         let manifest = EtcManifest {
             directory: installation.relative_root().join("etc"),
@@ -169,13 +169,13 @@ impl ClientDirectory {
     }
 
     /// Resets the directory to match a replacement `world`, for example after `init --force`.
-    pub fn repopulate(self, world: &World) -> Result<Self, Failure> {
+    pub fn repopulate(self, world: &World) -> Result<Self, StoreError> {
         Self::populate(self.installation, &etc_files(world))
     }
 
     /// Replaces any deleted files that predated `install` with the versions in `world`. The
     /// manifest then lists the replacements as created by `install`.
-    pub fn replace_missing(mut self, world: &World) -> Result<Self, Failure> {
+    pub fn replace_missing(mut self, world: &World) -> Result<Self, StoreError> {
         let on_disk = self.file_names();
         let files = etc_files(world);
         let (remaining, removed) = self
@@ -235,7 +235,7 @@ impl ClientDirectory {
 
     /// Updates the directory for a world that was created after `install` ran. Each file that the
     /// user hasn't touched is replaced with the world's version.
-    pub fn refresh_untouched(&self, world: &World) -> Result<(), Failure> {
+    pub(crate) fn refresh_untouched(&self, world: &World) -> Result<(), StoreError> {
         if world.instance.flavour != Flavour::Linux {
             return Ok(());
         }
@@ -301,7 +301,7 @@ impl ClientDirectory {
     ///
     /// Fails without writing anything if that would overwrite an oversized file or one of the
     /// user's own files.
-    pub fn export(&self, before: &Files, world: &World) -> Result<(), Failure> {
+    pub(crate) fn export(&self, before: &Files, world: &World) -> Result<(), StoreError> {
         let after = synced_files(world);
         let changed: Vec<_> = after
             .keys()
@@ -337,7 +337,7 @@ impl ClientDirectory {
     }
 
     /// Fails if the file `name` is too large for the lab to import.
-    pub fn check_size(&self, name: &str) -> Result<(), Failure> {
+    pub fn check_size(&self, name: &str) -> Result<(), StoreError> {
         let path = self.path().join(name);
         if fs::metadata(&path).is_ok_and(|metadata| metadata.len() > FILE_MAX as u64) {
             let reason = format!(
@@ -376,7 +376,7 @@ impl ClientDirectory {
 
     /// Atomically replaces a file, keeping its owner and permissions. Deletes the file if `bytes`
     /// is `None`.
-    fn write(&self, name: &str, bytes: Option<&Vec<u8>>) -> Result<(), Failure> {
+    fn write(&self, name: &str, bytes: Option<&Vec<u8>>) -> Result<(), StoreError> {
         let path = self.path().join(name);
         let result = match bytes {
             Some(bytes) => replace_atomically(&path, |temporary| {
@@ -394,7 +394,7 @@ impl ClientDirectory {
 }
 
 /// Returns the files in the simulated instance's `/opt/cloudhsm/etc`. A Windows instance has none.
-pub(crate) fn etc_files(world: &World) -> Files {
+pub fn etc_files(world: &World) -> Files {
     let machine = &world.instance;
     if machine.flavour != Flavour::Linux {
         return Files::new();
@@ -422,6 +422,6 @@ fn digest(bytes: &[u8]) -> String {
     to_hex(&Sha256::digest(bytes))
 }
 
-fn write_error(path: &Path, error: &io::Error) -> Failure {
+fn write_error(path: &Path, error: &io::Error) -> StoreError {
     path_error(path, &format!("can't write to this path: {error}"))
 }

@@ -5,20 +5,19 @@
 
 use dojo_cluster::{hsm::Client, service::Account};
 use dojo_lab::lab::{FIRST_TERMINAL, Lab, Start};
-use dojo_store::{Origin, ProcessSlot, SharedWorld, State, StateError, StateFile};
 use dojo_world::host::{Flavour, Preset};
 
-use super::{
+use crate::{
+    FileError, Origin, ProcessSlot, SharedWorld, State, StateError, StateFile, StoreError,
     client_directory::{ClientDirectory, synced_files},
     lab_clock::{Pace, micros_since_change},
     settings::Settings,
 };
-use crate::failure::Failure;
 
 /// Keeps a lab's world (its simulated cluster and machines) in sync with a state file. Without a
 /// state file, updates only affect the lab in memory.
 #[derive(Debug)]
-pub(crate) struct WorldHandle {
+pub struct WorldHandle {
     file: Option<StateFile>,
     settings: Settings,
     /// The world's creation settings, or `None` if the state file doesn't record them.
@@ -38,7 +37,7 @@ impl WorldHandle {
     ///
     /// A new world uses `default_flavour` unless the settings specify an operating system. It isn't
     /// saved until the first [`Self::update`].
-    pub fn open(settings: Settings, default_flavour: Flavour) -> Result<(Self, Lab), Failure> {
+    pub fn open(settings: Settings, default_flavour: Flavour) -> Result<(Self, Lab), StoreError> {
         let file = settings
             .state
             .as_deref()
@@ -145,12 +144,21 @@ impl WorldHandle {
     }
 
     /// Loads the latest world into `lab`, calls `change`, and saves the result, all while holding
-    /// the state file's lock. Nothing is saved if `change` fails.
+    /// the state file's lock.
     pub fn update<T>(
         &mut self,
         lab: &mut Lab,
-        change: impl FnOnce(&mut Lab) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
+        change: impl FnOnce(&mut Lab) -> T,
+    ) -> Result<T, StoreError> {
+        self.try_update(lab, |lab| Ok(change(lab)))
+    }
+
+    /// Like [`Self::update`], for a change that can fail. Nothing is saved if it does.
+    pub fn try_update<T, E: From<StoreError> + From<FileError>>(
+        &mut self,
+        lab: &mut Lab,
+        change: impl FnOnce(&mut Lab) -> Result<T, E>,
+    ) -> Result<T, E> {
         let own_client = self.client();
         let is_first_update = !self.has_updated;
         self.has_updated = true;
@@ -229,18 +237,17 @@ impl WorldHandle {
     }
 
     /// Saves `notice` in the record of unsupported calls, which `hsm-dojo check` reports.
-    pub fn record_unsupported(&mut self, lab: &mut Lab, notice: &str) -> Result<(), Failure> {
+    pub fn record_unsupported(&mut self, lab: &mut Lab, notice: &str) -> Result<(), StoreError> {
         self.update(lab, |lab| {
             let mut world = lab.world().clone();
             world.record_unsupported(notice);
             lab.set_world(world);
-            Ok(())
         })
     }
 
     /// Fails if damaged key data has been found since the last update. Keys are parsed on first
     /// use, so call this after using them outside of an update.
-    pub fn ensure_intact(&self) -> Result<(), Failure> {
+    pub fn ensure_intact(&self) -> Result<(), StoreError> {
         Ok(self
             .file
             .as_ref()
@@ -248,7 +255,7 @@ impl WorldHandle {
     }
 
     /// Closes any HSM sessions that this process still has open. Call this before exiting.
-    pub fn close_sessions(&mut self, lab: &mut Lab) -> Result<(), Failure> {
+    pub fn close_sessions(&mut self, lab: &mut Lab) -> Result<(), StoreError> {
         let own_client = self.client();
         if !lab
             .world()
@@ -261,7 +268,6 @@ impl WorldHandle {
         }
         self.update(lab, |lab| {
             lab.drop_lost_clients(|client| client != own_client);
-            Ok(())
         })
     }
 
@@ -274,6 +280,7 @@ impl WorldHandle {
                 .is_some_and(|origin| origin.fixed_clock)
     }
 
+    /// Returns how fast simulated delays pass.
     pub fn pace(&self) -> Pace {
         self.settings.pace
     }

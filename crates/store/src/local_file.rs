@@ -17,8 +17,8 @@ use dojo_base::{
 use dojo_world::host::World;
 
 use crate::{
-    terminal::screen,
-    world::client_directory::{self, ClientDirectory, ETC},
+    client_directory::{self, ClientDirectory, ETC},
+    notice,
 };
 
 /// The maximum size of a file that's read into memory, in bytes. Larger files are rejected. The
@@ -29,9 +29,12 @@ const BUFFER_BYTES: usize = 64 << 10;
 
 /// The result of reading a real file.
 #[derive(Debug)]
-pub(crate) enum LocalFile {
+pub enum LocalFile {
+    /// The file's contents.
     Bytes(Vec<u8>),
+    /// There's no such file.
     Missing,
+    /// The file couldn't be read for another reason.
     Unreadable(io::Error),
 }
 
@@ -102,7 +105,7 @@ fn read_whole(stream: impl Read) -> io::Result<Vec<u8>> {
 
 /// Hashes a stream in constant memory. Some streams, such as `/dev/zero`, never end, so this calls
 /// `is_canceled` after each read and returns `None` if the user has canceled.
-pub(crate) fn digest(
+pub fn digest(
     mut stream: impl Read,
     hash: Hash,
     is_canceled: impl Fn() -> bool,
@@ -129,7 +132,7 @@ pub(crate) fn digest(
 ///
 /// A path in `/opt/cloudhsm/etc` is looked up in the configuration directory first. This never
 /// opens the file, because opening a named pipe can block.
-pub(crate) fn locate(path: &str, directory: Option<&ClientDirectory>) -> Option<PathBuf> {
+pub fn locate(path: &str, directory: Option<&ClientDirectory>) -> Option<PathBuf> {
     let etc_name = path.strip_prefix(ETC);
     if let Some(directory) = directory
         && let Some(name) = etc_name
@@ -149,7 +152,7 @@ pub(crate) fn locate(path: &str, directory: Option<&ClientDirectory>) -> Option<
 
 /// Returns `true` if `path` should be read from the simulated instance, either because the lab has
 /// a synced copy or because there's no real file.
-pub(crate) fn is_in_lab(path: &str, directory: Option<&ClientDirectory>, world: &World) -> bool {
+pub fn is_in_lab(path: &str, directory: Option<&ClientDirectory>, world: &World) -> bool {
     let is_synced = directory.is_some()
         && path
             .strip_prefix(ETC)
@@ -159,9 +162,9 @@ pub(crate) fn is_in_lab(path: &str, directory: Option<&ClientDirectory>, world: 
 
 /// Writes a real file and prints a notice if that fails. On success, returns an empty `Vec`, which
 /// is how `Input::File` reports a completed write.
-pub(crate) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
+pub fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
     if let Err(error) = fs::write(path, bytes) {
-        screen::print_notice(&format!("Can't write to {path} on this computer: {error}."));
+        notice::print_notice(&format!("Can't write to {path} on this computer: {error}."));
         return Err(FileFailure);
     }
     Ok(Vec::new())
