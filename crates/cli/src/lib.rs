@@ -7,7 +7,6 @@
 //! - `args` parses the command line and the environment variables, and builds the help.
 //! - `commands` has the subcommands that run once and exit.
 //! - `interactive` has the input loops for the shell and the standalone tools.
-//! - [`library`] connects the PKCS #11 library to a state file.
 //! - `serve` is the HTTP endpoint for real AWS clients.
 //! - `terminal` reads input and prints output.
 //!
@@ -27,7 +26,6 @@ mod args;
 mod commands;
 mod failure;
 mod interactive;
-pub mod library;
 mod serve;
 mod terminal;
 
@@ -57,6 +55,9 @@ use crate::{
     interactive::{configure, daemon, shell, tool},
     terminal::screen::{self, Screen},
 };
+
+#[doc(hidden)]
+pub use dojo_pkcs11_host as library;
 
 /// Runs `hsm-dojo` with this process's arguments, prints any error, and returns the exit status.
 pub fn run() -> ExitCode {

@@ -13,8 +13,8 @@ use std::{
     },
 };
 
-use dojo_cli::library::{Backend, BackendLock, Caller, Module};
 use dojo_pkcs11::{Code, Library, Operation, Result, SessionHandle};
+use dojo_pkcs11_host::{Backend, BackendLock, Caller, Module};
 use pkcs11_sys::{CK_RV, CK_SESSION_HANDLE, CKR_OK};
 
 use crate::fork;

@@ -1,7 +1,7 @@
 //! `libcloudhsm_pkcs11.so`, the C interface to HSM Dojo's PKCS #11 token.
 //!
 //! This is the only crate with unsafe code, and all it does is convert between C and Rust values.
-//! The token's behavior is in `dojo-pkcs11`, and `dojo_cli::library` connects it to a state file.
+//! The token's behavior is in `dojo-pkcs11`, and `dojo-pkcs11-host` connects it to a state file.
 //!
 //! # Safety
 //!

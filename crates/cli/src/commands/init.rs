@@ -185,7 +185,7 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
     }
 
     // This isn't fatal, because most scripts don't use the library.
-    match library::link::create(&installation) {
+    match super::library_link::create(&installation) {
         Ok(Some(link)) => {
             screen::print_notice(&format!("The PKCS #11 library is {}.", link.display()));
         }

@@ -11,6 +11,7 @@ pub(crate) mod fault;
 pub(crate) mod init;
 pub(crate) mod input_file;
 pub(crate) mod lesson;
+mod library_link;
 pub(crate) mod list;
 pub(crate) mod review;
 pub(crate) mod target;

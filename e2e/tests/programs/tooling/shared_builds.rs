@@ -70,3 +70,17 @@ fn the_app_and_its_worker_share_artifacts_with_the_browser_tests() {
     assert_shared(target, &tests, &[]);
     assert_shared(&format!("{target} --package=dojo-worker"), &tests, &[]);
 }
+
+#[test]
+fn the_pkcs11_library_leaves_out_the_command_and_its_server() {
+    let library = packages("--package=dojo-pkcs11-ffi --edges=normal");
+    let has = |name| {
+        library
+            .iter()
+            .any(|package| package.split(' ').next() == Some(name))
+    };
+    assert!(has("dojo-store"));
+    for name in ["dojo-cli", "hyper", "tokio", "signal-hook"] {
+        assert!(!has(name), "the library depends on {name}");
+    }
+}

@@ -31,7 +31,7 @@ pub(super) fn default_config(world: &World, origin: Option<&Origin>) -> String {
 }
 
 /// Writes the default configuration to the simulated instance, unless it already has the file.
-pub(crate) fn add_if_missing(lab: &mut Lab, origin: Option<&Origin>) {
+pub fn add_if_missing(lab: &mut Lab, origin: Option<&Origin>) {
     let mut world = lab.world().clone();
     if world.instance.read_file(PATH).is_some() {
         return;

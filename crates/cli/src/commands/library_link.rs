@@ -1,4 +1,4 @@
-//! Adds the library to an installation.
+//! Adds the PKCS #11 library to an installation.
 
 use std::{
     env, fs, io,
@@ -6,13 +6,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use dojo_pkcs11_host::FILE_NAME;
 use dojo_store::{
     StoreError,
     installation::{Installation, path_error},
     paths::{absolute, directory_of, replace_atomically},
 };
-
-use super::FILE_NAME;
 
 /// Links the library into the installation's `lib` directory and returns the link's path. Returns
 /// `None` if this copy of `hsm-dojo` didn't come with the library.

@@ -1,15 +1,22 @@
 //! Runs the PKCS #11 token inside an application, against a state file.
 //!
-//! This is the safe half of `libcloudhsm_pkcs11.so`. It's in this crate so that the library finds,
+//! This is the safe half of `libcloudhsm_pkcs11.so`. Through `dojo-store`, the library finds,
 //! creates, and updates a state file exactly as the standalone tools do.
 //!
 //! One lock guards the token and its copy of the simulated environment. It's held only to look up
 //! and authorize keys, never during cryptography.
 
+#![cfg(not(target_arch = "wasm32"))]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "this crate does I/O"
+)]
+
 mod backend;
-pub(crate) mod config;
+pub mod config;
 mod file_stamp;
-pub(crate) mod link;
 mod log_file;
 
 use std::{
@@ -25,12 +32,11 @@ use dojo_pkcs11::{
     config::Logging,
     log::{Entry, Level},
 };
+use dojo_store::notice;
 use log_file::LogFile;
 
-use crate::terminal::screen;
-
 /// The library's file name, which is the same as the real one's.
-pub(crate) const FILE_NAME: &str = "libcloudhsm_pkcs11.so";
+pub const FILE_NAME: &str = "libcloudhsm_pkcs11.so";
 
 /// Gives one thread at a time access to the [`Backend`], which exists only between `C_Initialize`
 /// and `C_Finalize`.
@@ -78,7 +84,7 @@ impl<L: BackendLock> Module<L> {
         }
         self.start(library_path).inspect_err(|error| {
             self.backend.with(|backend| *backend = None);
-            screen::print_notice(&error.explanation);
+            notice::print_notice(&error.explanation);
         })
     }
 
