@@ -15,7 +15,7 @@ use hsm_dojo::{
     assets::Certificates,
     authoring::script::{self, ScriptDriver},
     course::{self, Exercise},
-    lab::{Effect, Input, Lab, Start, TerminalId},
+    lab::{Driver, Input, Lab, Start, TerminalId},
     results::{DatedAttempt, ResultFile, VERSION},
 };
 
@@ -58,10 +58,7 @@ impl ScriptDriver for Learner {
 
     fn enter(&mut self, terminal: TerminalId, input: Input) {
         let now = self.0.world().clock.plus_micros(TYPING_MICROS);
-        let mut effects = self.0.apply(now, terminal, input);
-        while let Some(Effect::WakeAt(due)) = effects.pop() {
-            effects = self.0.apply(due, terminal, Input::Tick);
-        }
+        Driver::new(now, terminal, input).finish(&mut self.0);
     }
 }
 

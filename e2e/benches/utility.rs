@@ -18,7 +18,7 @@ use hsm_dojo::{
     clock::LabTime,
     host::{ClientPaths, Flavour, Preset, World},
     hsm::Client,
-    lab::{ChunkWriter, Effect, FIRST_TERMINAL, Input, Lab, Start},
+    lab::{ChunkWriter, Driver, Effect, FIRST_TERMINAL, Input, Lab, Start},
     program::FileFailure,
     view,
 };
@@ -40,18 +40,14 @@ fn start_cmu_in(world: World) -> Lab {
             .map(<[u8]>::to_vec)
             .map_err(|_| FileFailure)
     };
-    let mut effects = lab.open_cmu(FIRST_TERMINAL, Client(1), &[path]);
-    loop {
-        let input = match effects.last() {
-            Some(Effect::WakeAt(_)) => Input::Tick,
-            Some(Effect::ReadFile(path)) => Input::File(read(path)),
-            _ => break,
-        };
-        let due = lab
-            .session(FIRST_TERMINAL)
-            .and_then(|session| session.wake_time(lab.world()));
-        let at = due.unwrap_or(lab.world().clock);
-        effects = lab.apply(at, FIRST_TERMINAL, input);
+    let mut driver = Driver::after(
+        FIRST_TERMINAL,
+        lab.open_cmu(FIRST_TERMINAL, Client(1), &[path]),
+    );
+    while let Some(effects) = driver.step(&mut lab) {
+        if let Some(Effect::ReadFile(path)) = effects.last() {
+            driver.send(lab.world().clock, Input::File(read(path)));
+        }
     }
     assert!(
         lab.prompt(FIRST_TERMINAL).is_some(),
@@ -75,15 +71,7 @@ fn enter(lab: &mut Lab, lines: &[&str]) {
 
 /// Enters `line` and ticks through any simulated delays until the command finishes.
 fn run_to_completion(lab: &mut Lab, line: &str) {
-    let mut effects = lab.apply(
-        LabTime::default(),
-        FIRST_TERMINAL,
-        Input::Line(line.to_owned()),
-    );
-    while let Some(Effect::WakeAt(at)) = effects.last() {
-        effects = lab.apply(*at, FIRST_TERMINAL, Input::Tick);
-    }
-    black_box(effects);
+    black_box(Driver::line(lab, FIRST_TERMINAL, line).finish(lab));
 }
 
 fn fastest_nanos<T>(runs: usize, mut operation: impl FnMut() -> T) -> f64 {

@@ -6,7 +6,7 @@ use hsm_dojo::{
     assets::Certificates,
     authoring::script::{self, ScriptDriver},
     course::{self, Exercise},
-    lab::{ChunkWriter, Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
+    lab::{ChunkWriter, Driver, Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
     results::{DatedAttempt, VERSION},
     saved,
     view::Screen,
@@ -42,14 +42,9 @@ impl ScriptDriver for Player {
     }
 
     fn enter(&mut self, terminal: TerminalId, input: Input) {
-        let mut next = Some((self.lab.world().clock.plus_micros(1_000_000), input));
-        while let Some((at, input)) = next.take() {
-            for effect in self.lab.apply(at, terminal, input) {
-                self.screen.apply(&effect);
-                if let Effect::WakeAt(due) = effect {
-                    next = Some((due, Input::Tick));
-                }
-            }
+        let at = self.lab.world().clock.plus_micros(1_000_000);
+        for effect in Driver::new(at, terminal, input).finish(&mut self.lab) {
+            self.screen.apply(&effect);
         }
     }
 }

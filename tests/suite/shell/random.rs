@@ -5,7 +5,7 @@
 
 use hsm_dojo::{
     host::{Flavour, Preset},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, Start},
     program::FileFailure,
 };
 use proptest::prelude::*;
@@ -377,7 +377,7 @@ fn input_lines(
 ///
 /// If an editor is open, `line` replaces its text, and `^D` saves the file.
 fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Vec<Effect> {
-    let mut input = match (line, lab.editing(FIRST_TERMINAL)) {
+    let input = match (line, lab.editing(FIRST_TERMINAL)) {
         ("^C", _) => Input::Interrupt,
         ("^D", None) => Input::EndOfInput,
         ("^D", Some(editing)) => {
@@ -391,20 +391,17 @@ fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Ve
     };
 
     let mut effects = Vec::new();
-    let mut at = lab.world().clock;
+    let mut driver = Driver::new(lab.world().clock, FIRST_TERMINAL, input);
     // The two extra iterations are for the line itself and the interrupt.
     for ticks in 0..MAX_TICKS + 2 {
-        effects.extend(lab.apply(at, FIRST_TERMINAL, input));
+        let Some(more) = driver.step(lab) else { break };
+        effects.extend(more);
         after_input(lab);
-        let Some(Effect::WakeAt(due)) = effects.last() else {
-            break;
-        };
-        at = *due;
-        input = if ticks < MAX_TICKS {
-            Input::Tick
-        } else {
-            Input::Interrupt
-        };
+        if ticks == MAX_TICKS
+            && let Some(due) = driver.due()
+        {
+            driver.send(due, Input::Interrupt);
+        }
     }
     effects
 }

@@ -9,7 +9,7 @@ use std::{collections::BTreeSet, fs};
 
 use hsm_dojo::{
     host::{Flavour, Preset},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
+    lab::{Driver, Effect, FIRST_TERMINAL, Lab, Start},
 };
 
 use crate::support::{
@@ -38,23 +38,18 @@ fn run_in_lab(command: &str, preset: Preset) -> Outcome {
 /// Enters `line` and returns its output. Notices about unsupported features appear in brackets.
 pub fn run_line(lab: &mut Lab, line: &str) -> String {
     let mut output = String::new();
-    let mut effects = lab.apply(
-        lab.world().clock,
-        FIRST_TERMINAL,
-        Input::Line(line.to_owned()),
-    );
-    for _ in 0..MAX_TICKS {
-        let mut due = None;
+    let mut driver = Driver::line(lab, FIRST_TERMINAL, line);
+    for _ in 0..=MAX_TICKS {
+        let Some(effects) = driver.step(lab) else {
+            return output;
+        };
         for effect in effects {
             match effect {
                 Effect::Print(text) => output += &text.plain(),
                 Effect::NotSimulated(text) => output += &format!("[{text}]\n"),
-                Effect::WakeAt(at) => due = Some(at),
                 _ => {}
             }
         }
-        let Some(due) = due else { return output };
-        effects = lab.apply(due, FIRST_TERMINAL, Input::Tick);
     }
     output + "[timed out]\n"
 }

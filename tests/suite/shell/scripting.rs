@@ -3,7 +3,7 @@
 
 use hsm_dojo::{
     host::{Flavour, Preset},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, Start},
 };
 use proptest::{prelude::*, sample::select, test_runner::TestRunner};
 
@@ -126,14 +126,13 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
 /// saved and reopened whenever the command waits.
 pub fn run(preset: Preset, line: &str, reloads: bool) -> String {
     let mut lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
-    let mut next = Some((lab.world().clock, Input::Line(line.to_owned())));
+    let mut driver = Driver::line(&lab, FIRST_TERMINAL, line);
     let mut output = String::new();
-    while let Some((at, input)) = next.take() {
-        for effect in lab.apply(at, FIRST_TERMINAL, input) {
+    while let Some(effects) = driver.step(&mut lab) {
+        for effect in effects {
             match effect {
                 Effect::Print(text) => output += &text.plain(),
                 Effect::NotSimulated(text) | Effect::Notice(text) => output += &format!("[{text}]"),
-                Effect::WakeAt(due) => next = Some((due, Input::Tick)),
                 _ => {}
             }
         }

@@ -4,7 +4,7 @@
 use hsm_dojo::{
     clock::LabTime,
     host::{MachineId, Preset},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab},
 };
 
 use super::helpers::{PROMPT, last_output};
@@ -142,22 +142,23 @@ fn tail_follows_a_file_until_ctrl_c() {
 
 /// Applies `input`, then up to `max_ticks` ticks without advancing the clock. Returns the output
 /// and, if the program is still waiting, its requested wake-up time.
-fn run(lab: &mut Lab, mut input: Input, max_ticks: usize) -> (String, Option<LabTime>) {
+fn run(lab: &mut Lab, input: Input, max_ticks: usize) -> (String, Option<LabTime>) {
     let mut output = String::new();
     let mut due = None;
+    let mut driver = Driver::new(lab.world().clock, FIRST_TERMINAL, input);
     for _ in 0..=max_ticks {
-        due = None;
-        for effect in lab.apply(lab.world().clock, FIRST_TERMINAL, input) {
-            match effect {
-                Effect::Print(text) => output += &text.plain(),
-                Effect::WakeAt(at) => due = Some(at),
-                _ => {}
+        let Some(effects) = driver.step(lab) else {
+            break;
+        };
+        for effect in effects {
+            if let Effect::Print(text) = effect {
+                output += &text.plain();
             }
         }
-        if due.is_none() {
-            break;
+        due = driver.due();
+        if due.is_some() {
+            driver.send(lab.world().clock, Input::Tick);
         }
-        input = Input::Tick;
     }
     (output, due)
 }

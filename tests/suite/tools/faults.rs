@@ -8,7 +8,7 @@ use hsm_dojo::{
     cloud::{Fault, Faults},
     host::Preset,
     hsm::{Client, Hsm, HsmError, Opcode, User, UserType},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
+    lab::{Driver, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
 };
 
 use crate::support::{Terminal, assert_contains, load_lab, native::CMU_CONFIG_PATH};
@@ -44,10 +44,7 @@ fn log_in(user_type: UserType, name: &str) -> NodeChange {
 
 /// Types `line` in `terminal`, then advances the clock until its program needs more input.
 pub fn enter_in_terminal(lab: &mut Lab, terminal: TerminalId, line: &str) {
-    let mut effects = lab.apply(lab.world().clock, terminal, Input::Line(line.to_owned()));
-    while let Some(Effect::WakeAt(at)) = effects.pop() {
-        effects = lab.apply(at, terminal, Input::Tick);
-    }
+    Driver::line(lab, terminal, line).finish(lab);
 }
 
 /// Runs `line` and returns how long it took in simulated milliseconds.

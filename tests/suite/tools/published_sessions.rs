@@ -10,7 +10,7 @@ use hsm_dojo::{
     clock::LabTime,
     host::{Flavour, Preset, World},
     hsm::{Hsm, PublicKey, UserType},
-    lab::{Effect, FIRST_TERMINAL, Input, PromptKind, TerminalId},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, PromptKind, TerminalId},
 };
 
 use crate::{
@@ -52,26 +52,21 @@ impl Session {
     /// those prompts.
     fn run(&mut self, line: &str) -> String {
         let mut printed = String::new();
-        let mut input = Input::Line(line.to_owned());
-        loop {
-            let mut next = None;
-            let now = self.terminal.lab.world().clock;
-            for effect in self.terminal.lab.apply(now, self.shell, input) {
+        let lab = &mut self.terminal.lab;
+        let mut driver = Driver::line(lab, self.shell, line);
+        while let Some(effects) = driver.step(lab) {
+            for effect in effects {
                 match effect {
                     Effect::Print(text) => printed += &text.plain(),
-                    Effect::WakeAt(_) => next = Some(Input::Tick),
                     Effect::Prompt(prompt) if prompt.kind == PromptKind::Hidden => {
                         printed += &prompt.text;
-                        next = Some(Input::Line(PASSPHRASE.to_owned()));
+                        driver.send(lab.world().clock, Input::Line(PASSPHRASE.to_owned()));
                     }
                     _ => {}
                 }
             }
-            match next {
-                Some(next) => input = next,
-                None => return printed,
-            }
         }
+        printed
     }
 
     /// If `line` starts with CMU's current prompt, types the text after the prompt. A bare prompt

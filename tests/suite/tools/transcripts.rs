@@ -7,7 +7,7 @@
 use hsm_dojo::{
     host::{Flavour, Preset},
     hsm::Client,
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
 
 use crate::support::{Terminal, read_instance_file};
@@ -557,22 +557,21 @@ fn run_until_idle<'a>(
     effects: &'a mut Vec<Effect>,
     (name, text): (&str, &str),
 ) -> &'a [Effect] {
-    loop {
-        let more = match effects.last() {
-            Some(Effect::WakeAt(at)) => lab.apply(*at, terminal, Input::Tick),
-            Some(Effect::ReadFile(path)) => {
-                let file = if path == name {
-                    Ok(text.as_bytes().to_vec())
-                } else {
-                    read_instance_file(lab.world(), path)
-                };
-                lab.apply(lab.world().clock, terminal, Input::File(file))
-            }
-            _ => return effects,
-        };
+    let mut driver = Driver::after(terminal, std::mem::take(effects));
+    while let Some(more) = driver.step(lab) {
+        // Drop the request that this step answered.
         effects.pop();
         effects.extend(more);
+        if let Some(Effect::ReadFile(path)) = effects.last() {
+            let file = if path == name {
+                Ok(text.as_bytes().to_vec())
+            } else {
+                read_instance_file(lab.world(), path)
+            };
+            driver.send(lab.world().clock, Input::File(file));
+        }
     }
+    effects
 }
 
 /// Starts a standalone CMU with `config` as its configuration file. Returns its output and, if it

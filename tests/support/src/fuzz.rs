@@ -14,7 +14,7 @@ use hsm_dojo::{
     crypto::{Encryption, Job, JobOutput, KeyFormat, KeyKind},
     host::{ClientFiles, Flavour, NodeChange, Preset, World},
     hsm::{Client, HsmError},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
     program::FileFailure,
     saved, view,
 };
@@ -429,8 +429,12 @@ fn apply_or_interrupt(lab: &mut Lab, terminal: TerminalId, input: Input) -> usiz
 ///
 /// Returns `false` if the program is still busy after [`MAX_STEPS`] steps.
 #[must_use]
-fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>) -> bool {
-    for _ in 0..MAX_STEPS {
+fn run_until_idle(lab: &mut Lab, terminal: TerminalId, effects: Vec<Effect>) -> bool {
+    let mut driver = Driver::after(terminal, effects);
+    for _ in 0..=MAX_STEPS {
+        let Some(effects) = driver.step(lab) else {
+            return true;
+        };
         for effect in &effects {
             let (Effect::Print(text) | Effect::PrintError(text)) = effect else {
                 continue;
@@ -443,17 +447,12 @@ fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>)
         }
 
         let input = match effects.last() {
-            Some(Effect::WakeAt(at)) => {
-                let at = *at;
-                effects = lab.apply(at, terminal, Input::Tick);
-                continue;
-            }
             Some(Effect::ReadFile(path)) => Input::File(read_config_file(lab.world(), path)),
             Some(Effect::DigestFile { .. }) => Input::File(Err(FileFailure)),
             Some(Effect::WriteFile { .. }) => Input::File(Ok(Vec::new())),
-            _ => return true,
+            _ => continue,
         };
-        effects = lab.apply(lab.world().clock, terminal, input);
+        driver.send(lab.world().clock, input);
     }
     false
 }

@@ -8,7 +8,7 @@ use hsm_dojo::{
     course,
     course::Exercise,
     host::MachineId,
-    lab::{Attempt, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
+    lab::{Attempt, Driver, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
     results,
     results::{DatedAttempt, ResultFile, VERSION, Verdict},
     saved,
@@ -50,29 +50,23 @@ impl ScriptDriver for Learner {
         &mut self.lab
     }
 
-    fn enter(&mut self, terminal: TerminalId, mut input: Input) {
-        let mut delay_micros = self.random_below(MAX_PAUSE_MICROS) as u64;
+    fn enter(&mut self, terminal: TerminalId, input: Input) {
+        let pause = self.random_below(MAX_PAUSE_MICROS) as u64;
+        let mut driver = Driver::new(self.lab.world().clock.plus_micros(pause), terminal, input);
         for turn in 0..MAX_TURNS {
-            let at = self.lab.world().clock.plus_micros(delay_micros);
-            let effects = self.lab.apply(at, terminal, input);
-            self.effects.extend(effects.iter().cloned());
-
+            let Some(effects) = driver.step(&mut self.lab) else {
+                return;
+            };
             let now = self.lab.world().clock;
-            match effects.last() {
-                Some(Effect::WakeAt(due)) if turn < INTERRUPT_TURN || *due > now => {
-                    delay_micros = due.micros().saturating_sub(now.micros());
-                    input = Input::Tick;
-                }
-                Some(Effect::WakeAt(_)) => {
-                    delay_micros = INTERRUPT_MICROS;
-                    input = Input::Interrupt;
-                }
-                Some(Effect::RunJob(job)) => {
-                    delay_micros = JOB_MICROS;
-                    input = Input::Job(job.clone(), crate::run_job(job));
-                }
-                _ => return,
+            if let Some(Effect::RunJob(job)) = effects.last() {
+                driver.send(
+                    now.plus_micros(JOB_MICROS),
+                    Input::Job(job.clone(), crate::run_job(job)),
+                );
+            } else if turn >= INTERRUPT_TURN && driver.due().is_some_and(|due| due <= now) {
+                driver.send(now.plus_micros(INTERRUPT_MICROS), Input::Interrupt);
             }
+            self.effects.extend(effects);
         }
     }
 }

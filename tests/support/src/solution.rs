@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use hsm_dojo::{
     course::{self, Exercise, Scene},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
+    lab::{Driver, FIRST_TERMINAL, Lab, Start, TerminalId},
 };
 
 /// One line of a solution, with its placeholders filled in.
@@ -30,10 +30,7 @@ pub fn solution(id: &str) -> Vec<SolutionLine> {
         let (terminal, line) = lab.route_line(FIRST_TERMINAL, &expanded).unwrap();
         let prompt_before = lab.prompt(terminal).unwrap().text;
 
-        let mut effects = lab.apply(lab.world().clock, terminal, Input::Line(line.to_owned()));
-        while let Some(Effect::WakeAt(at)) = effects.pop() {
-            effects = lab.apply(at, terminal, Input::Tick);
-        }
+        Driver::line(&lab, terminal, line).finish(&mut lab);
 
         typed.push(SolutionLine {
             terminal,

@@ -8,8 +8,7 @@ use hsm_dojo::{
     cloud::Cluster,
     course::{self, Exercise, Guide, Scene, Step},
     host::{Flavour, Preset},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, PromptKind, Start, TerminalId},
-    program::Waiting,
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, PromptKind, Start, TerminalId},
     view::Screen,
 };
 
@@ -186,34 +185,18 @@ impl Terminal {
 
     /// Records `effects` and sends ticks until the lab needs input. A program that stays busy, such
     /// as `yes`, is interrupted with Ctrl-C.
-    fn handle_effects(&mut self, mut effects: Vec<Effect>) {
-        let mut busy_turns = 0;
-        for _ in 0..MAX_WAKEUPS {
-            let Some(wake_at) = self.record_effects(effects) else {
+    fn handle_effects(&mut self, effects: Vec<Effect>) {
+        let mut driver = Driver::after(FIRST_TERMINAL, effects).interrupt_after(MAX_BUSY_TURNS);
+        for _ in 0..=MAX_WAKEUPS {
+            let Some(effects) = driver.step(&mut self.lab) else {
                 return;
             };
-
-            // Key generation runs many jobs without advancing the clock. Don't count those turns,
-            // or key generation would look like an endless loop and be interrupted.
-            let session = self.lab.session(FIRST_TERMINAL);
-            let waiting = session.and_then(|session| session.waiting(self.lab.world()));
-            if wake_at <= self.lab.world().clock && !matches!(waiting, Some(Waiting::Job(_))) {
-                busy_turns += 1;
-            }
-
-            let input = if busy_turns < MAX_BUSY_TURNS {
-                Input::Tick
-            } else {
-                Input::Interrupt
-            };
-            effects = self.lab.apply(wake_at, FIRST_TERMINAL, input);
+            self.record_effects(effects);
         }
         panic!("the program never returned to a prompt");
     }
 
-    /// Records `effects` and returns the lab's requested wake-up time, if any.
-    fn record_effects(&mut self, effects: Vec<Effect>) -> Option<LabTime> {
-        let mut wake_at = None;
+    fn record_effects(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             self.stored_screen.apply(&effect);
             match effect {
@@ -225,7 +208,6 @@ impl Terminal {
                 }
                 Effect::Print(text) => self.screen += &text.plain(),
                 Effect::Prompt(prompt) => self.screen += &prompt.text,
-                Effect::WakeAt(at) => wake_at = Some(at),
                 Effect::Notice(text) | Effect::NotSimulated(text) => self.notices.push(text),
                 Effect::Coach(note) => self.notes.push(note),
                 Effect::Exit(status) => self.exit_statuses.push(status),
@@ -233,7 +215,6 @@ impl Terminal {
                 _ => {}
             }
         }
-        wake_at
     }
 
     /// Returns the current prompt, or an empty string if there isn't one.
@@ -277,10 +258,7 @@ impl ScriptDriver for Terminal {
             return self.apply(input);
         }
 
-        let mut effects = self.lab.apply(self.lab.world().clock, terminal, input);
-        while let Some(Effect::WakeAt(at)) = effects.pop() {
-            effects = self.lab.apply(at, terminal, Input::Tick);
-        }
+        Driver::new(self.lab.world().clock, terminal, input).finish(&mut self.lab);
     }
 
     fn jump_before(&mut self, step: &str) -> bool {

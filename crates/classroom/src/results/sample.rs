@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use dojo_lab::lab::{CustomLesson, Effect, FIRST_TERMINAL, Input, Lab, Start};
+use dojo_lab::lab::{CustomLesson, Driver, Effect, FIRST_TERMINAL, Input, Lab, Start};
 use dojo_world::host::{Flavour, Preset};
 
 use super::{DatedAttempt, ExamEnd, ReplayRunner, ResultFile, VERSION};
@@ -192,20 +192,13 @@ async fn play(lab: &mut Lab, script: Script, runner: &mut impl ReplayRunner) -> 
     lab.set_certificates(Rc::clone(runner.certificates()));
     lab.run_jobs_with(None);
     for line in script.concat() {
-        let mut at = lab.world().clock.plus_micros(TYPING_MICROS);
-        let mut input = Input::Line(line.to_owned());
-        loop {
-            input = match lab.apply(at, FIRST_TERMINAL, input).pop() {
-                Some(Effect::WakeAt(due)) => {
-                    at = due;
-                    Input::Tick
-                }
-                Some(Effect::RunJob(job)) => {
-                    let output = runner.run(&job).await?;
-                    Input::Job(job, output)
-                }
-                _ => break,
-            };
+        let at = lab.world().clock.plus_micros(TYPING_MICROS);
+        let mut driver = Driver::new(at, FIRST_TERMINAL, Input::Line(line.to_owned()));
+        while let Some(mut effects) = driver.step(lab) {
+            if let Some(Effect::RunJob(job)) = effects.pop() {
+                let output = runner.run(&job).await?;
+                driver.send(lab.world().clock, Input::Job(job, output));
+            }
         }
         runner.pause().await.then_some(())?;
     }

@@ -14,6 +14,7 @@ pub mod chunks;
 mod copy_mistakes;
 mod custom_lesson;
 mod drill_goals;
+mod driver;
 mod edits;
 mod input;
 mod lesson;
@@ -39,6 +40,7 @@ use dojo_base::{
 };
 use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
+pub use driver::Driver;
 pub use edits::FILE_MAX;
 pub use input::{Input, LINE_MAX, LineError};
 pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};

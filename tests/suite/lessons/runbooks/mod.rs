@@ -6,7 +6,7 @@ mod text;
 use hsm_dojo::{
     cloud::Fault,
     course,
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
     review::{self, Review, ReviewCheck, ReviewStatus},
     runbook::{self, Runbook, RunbookStep},
 };
@@ -29,16 +29,12 @@ struct LabTerminals {
 impl Terminals for LabTerminals {
     fn enter(&mut self, line: &str) -> String {
         let mut output = String::new();
-        let mut next = Some((self.lab.world().clock, Input::Line(line.to_owned())));
-        while let Some((at, input)) = next.take() {
-            for effect in self.lab.apply(at, self.current, input) {
-                match effect {
-                    Effect::Print(text) => output += &text.plain(),
-                    Effect::Prompt(prompt) => output += &prompt.text,
-                    Effect::NotSimulated(notice) => panic!("{line}: {notice}"),
-                    Effect::WakeAt(at) => next = Some((at, Input::Tick)),
-                    _ => {}
-                }
+        for effect in Driver::line(&self.lab, self.current, line).finish(&mut self.lab) {
+            match effect {
+                Effect::Print(text) => output += &text.plain(),
+                Effect::Prompt(prompt) => output += &prompt.text,
+                Effect::NotSimulated(notice) => panic!("{line}: {notice}"),
+                _ => {}
             }
         }
         output

@@ -10,7 +10,7 @@ use dojo_base::{
 };
 use dojo_lab::{
     course::{self, Change, Goal, Lesson, Situation, Step},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
 };
 use dojo_lesson::{did_you_mean, loader::Route};
 use dojo_view::view;
@@ -70,37 +70,25 @@ impl ScriptDriver for TestLab {
         &mut self.lab
     }
 
-    fn enter(&mut self, terminal: TerminalId, mut input: Input) {
+    fn enter(&mut self, terminal: TerminalId, input: Input) {
         if let Some(prompt) = self.lab.prompt(terminal) {
             self.screen += &prompt.text;
         }
 
-        let mut time = LabTime::default();
-        let mut busy_turns = 0;
+        let mut driver = Driver::new(LabTime::default(), terminal, input)
+            .interrupt_after(BUSY_TURNS_BEFORE_INTERRUPT);
         for _ in 0..MAX_TURNS {
-            let effects = self.lab.apply(time, terminal, input);
+            let Some(effects) = driver.step(&mut self.lab) else {
+                return;
+            };
             for effect in &effects {
                 self.record(effect);
             }
             if let Some(Effect::RunJob(job)) = effects.last()
                 && let Some(output) = self.jobs.borrow_mut().output(job)
             {
-                input = Input::Job(job.clone(), output);
-                continue;
+                driver.send(self.lab.world().clock, Input::Job(job.clone(), output));
             }
-            let Some(Effect::WakeAt(wake_at)) = effects.last() else {
-                return;
-            };
-
-            time = *wake_at;
-            if time <= self.lab.world().clock && self.lab.awaited_job(terminal).is_none() {
-                busy_turns += 1;
-            }
-            input = if busy_turns < BUSY_TURNS_BEFORE_INTERRUPT {
-                Input::Tick
-            } else {
-                Input::Interrupt
-            };
         }
     }
 }

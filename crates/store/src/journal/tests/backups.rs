@@ -7,7 +7,7 @@ use dojo_cluster::{
     hsm::{Key, UserType},
     secret::Secret,
 };
-use dojo_lab::lab::{ChunkReader, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start};
+use dojo_lab::lab::{ChunkReader, Driver, Effect, FIRST_TERMINAL, Lab, SavedLab, Start};
 use proptest::{prelude::*, test_runner::RngSeed};
 
 use super::*;
@@ -61,11 +61,7 @@ fn add_keys(world: &mut World, count: u32) {
 
 fn shell(world: &mut World, line: &str) -> String {
     let mut lab = lab_in(world);
-    let mut effects = lab.apply(world.clock, FIRST_TERMINAL, Input::Line(line.to_owned()));
-    while let Some(&Effect::WakeAt(due)) = effects.last() {
-        effects.pop();
-        effects.extend(lab.apply(due, FIRST_TERMINAL, Input::Tick));
-    }
+    let effects = Driver::line(&lab, FIRST_TERMINAL, line).finish(&mut lab);
     *world = lab.world().clone();
     effects
         .iter()
