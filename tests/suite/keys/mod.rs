@@ -11,4 +11,3 @@ mod reference;
 mod restrictions;
 mod scale;
 mod sharing;
-mod views;

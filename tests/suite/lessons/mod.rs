@@ -1,4 +1,4 @@
-//! Tests for built-in lessons, drills, custom lessons, and tasks.
+//! Tests for built-in lessons, drills, and custom lessons.
 //!
 //! Most tests drive a lesson with script lines, which are described in `docs/lesson-format.md`. A
 //! line that starts with `^` is a shortcut: `^log-in` runs the solution of the step `log-in`, and
@@ -17,16 +17,11 @@ mod drills;
 mod hosts;
 mod loader_errors;
 mod lockout;
-mod many_errors;
 mod playing;
 mod presentation;
 mod production_course;
 mod random_input;
-mod runbooks;
 mod show_me;
 mod staging;
 mod tally;
-mod task_capture;
-mod task_identity;
-mod tasks;
 mod texts;

@@ -1,11 +1,9 @@
-//! Tests for result files, result verification, class reports, and integration with learning
-//! platforms (SCORM and cmi5).
+//! Tests for result files, result verification, and class reports.
 
 mod class;
 mod common;
 mod exams;
 mod grading;
-mod platform;
 mod replay;
 mod rewording;
 mod tampering;

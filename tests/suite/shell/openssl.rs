@@ -1,6 +1,5 @@
 //! Tests the output of the emulated `openssl` command (`docs/reference/host.md` §7 and 19).
 
-mod key_search;
 mod passphrases;
 
 use hsm_dojo::{

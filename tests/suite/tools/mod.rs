@@ -5,7 +5,6 @@
 //! management has its own tests in [`crate::keys`].
 
 mod bad_input;
-mod cli_lines;
 mod cloudhsm_cli;
 mod configure;
 mod encryption;

@@ -2,6 +2,7 @@
 //! workspace's `tests/suite`.
 
 mod arguments;
+mod cli_lines;
 mod model_quorum;
 
 use dojo_test_effort as effort;

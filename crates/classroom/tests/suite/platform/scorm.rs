@@ -1,6 +1,6 @@
 //! Tests the data model values that the app reports to an LMS under SCORM 1.2 and SCORM 2004.
 
-use hsm_dojo::platform::{Edition, Standard};
+use dojo_classroom::platform::{Edition, Standard};
 
 use super::{complete_lesson, record_for, report};
 use crate::support::Terminal;

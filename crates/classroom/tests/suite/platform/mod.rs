@@ -4,10 +4,8 @@ mod cmi5;
 mod record;
 mod scorm;
 
-use hsm_dojo::{
-    lab::Input,
-    platform::{Edition, Record, Report, Standard},
-};
+use dojo_classroom::platform::{Edition, Record, Report, Standard};
+use dojo_lab::lab::Input;
 
 use crate::support::Terminal;
 

@@ -1,16 +1,14 @@
 //! Tests how CloudHSM CLI splits, completes, and parses a command line, and checks its help text
 //! and usage errors against the reference.
 
-use std::fs;
-
-use hsm_dojo::{
+use dojo_base::{
     arguments::{BinName, CommandSpec, parse},
-    cloudhsm_cli::{line, table},
     text::Text,
 };
+use dojo_cluster::cloudhsm_cli::{line, table};
 use proptest::prelude::*;
 
-use crate::support::effort;
+use crate::effort;
 
 #[test]
 fn completes_commands_options_and_values() {
@@ -75,11 +73,7 @@ fn subcommands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'stat
 /// trailing whitespace removed. `section` and `next` are prefixes of the headings that bound the
 /// search.
 fn published_usage_blocks(section: &str, next: &str) -> Vec<String> {
-    let path = format!(
-        "{}/docs/reference/cloudhsm-cli.md",
-        env!("CARGO_MANIFEST_DIR")
-    );
-    let reference = fs::read_to_string(path).unwrap();
+    let reference = include_str!("../../../../docs/reference/cloudhsm-cli.md");
     let (_, section) = reference.split_once(&format!("\n## {section}")).unwrap();
     let (section, _) = section.split_once(&format!("\n## {next}")).unwrap();
 
@@ -107,7 +101,7 @@ fn parser_output(line: &str) -> String {
 #[test]
 fn help_matches_the_reference_and_the_command_table() {
     let mut unmatched = published_usage_blocks("6. ", "7. ");
-    let keys_reference = include_str!("../../../docs/reference/cloudhsm-cli-keys.md");
+    let keys_reference = include_str!("../../../../docs/reference/cloudhsm-cli-keys.md");
     for (path, command) in subcommands(&table::ROOT, "") {
         let Some(help) = command.help else { continue };
         if let Some(position) = unmatched.iter().position(|text| text == help) {

@@ -1,6 +1,6 @@
 //! Tests how keys appear in the Keys tab and the cluster diagram.
 
-use hsm_dojo::view;
+use dojo_view::view;
 
 use crate::support::{aws_shell::Shell, key_tools::HSM_ADDRESSES};
 

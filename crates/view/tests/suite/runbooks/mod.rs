@@ -3,13 +3,13 @@
 mod mistakes;
 mod text;
 
-use hsm_dojo::{
-    cloud::Fault,
+use dojo_cluster::cloud::Fault;
+use dojo_lab::{
     course,
     lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
-    review::{self, Review, ReviewCheck, ReviewStatus},
-    runbook::{self, Runbook, RunbookStep},
 };
+use dojo_view::runbook::{self, Runbook, RunbookStep};
+use dojo_world::review::{self, Review, ReviewCheck, ReviewStatus};
 
 use self::mistakes::{MISTAKES, Mistake};
 use crate::support::{

@@ -1,14 +1,13 @@
-//! Tests saving a lab and opening it again. [`crate::saving`] covers the saved formats in depth.
+//! Tests saving a lab and opening it again. `tests/suite/saving` covers the saved formats.
 
 use std::{panic::catch_unwind, rc::Rc};
 
-use hsm_dojo::{
-    clock::LabTime,
+use dojo_base::{clock::LabTime, saved};
+use dojo_lab::{
     course::{self, Exercise},
-    host::{Flavour, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start},
-    saved,
 };
+use dojo_world::host::{Flavour, Preset};
 
 use crate::support::{Terminal, load_lab};
 

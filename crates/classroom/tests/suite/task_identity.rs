@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_classroom::{
     authoring::{Draft, TaskCriterion, suggest_criteria},
-    host::Preset,
-    lab::{Input, Lab, Start},
     results::{Claim, ResultFile, check_blocking, grades},
 };
+use dojo_lab::lab::{Input, Lab, Start};
+use dojo_world::host::Preset;
 
 use crate::support::{Terminal, learner::Learner, run_job};
 

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_classroom::{
     authoring::{Draft, TaskCriterion, suggest_criteria, ungraded_changes},
-    host::Preset,
-    lab::{Lab, Start},
     results::{Grade, ResultFile, WarningKind, check_blocking, grades},
 };
+use dojo_lab::lab::{Lab, Start};
+use dojo_world::host::Preset;
 use proptest::{prelude::*, sample::subsequence};
 
 use crate::support::{Terminal, effort, learner::Learner, run_job};

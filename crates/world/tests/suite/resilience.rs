@@ -1,9 +1,9 @@
 //! Compares the review's `survives-failure` check with what CloudHSM CLI does in the same outage.
 
-use hsm_dojo::{
-    cloud::Fault,
+use dojo_cluster::cloud::Fault;
+use dojo_lab::lab::{Input, NodeChange};
+use dojo_world::{
     host::Preset,
-    lab::{Input, NodeChange},
     review::{self, Finding, Review, ReviewCheck, ReviewStatus},
 };
 

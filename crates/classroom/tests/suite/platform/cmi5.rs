@@ -1,11 +1,9 @@
 //! Tests for cmi5 launch data and the xAPI statements that the app sends to the LMS.
 
-use hsm_dojo::{
-    platform::{
-        self, Edition, Record, Standard,
-        cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch},
-    },
-    saved::{self, Value},
+use dojo_base::saved::{self, Value};
+use dojo_classroom::platform::{
+    self, Edition, Record, Standard,
+    cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch},
 };
 
 use super::{SCORM_2004, complete_lesson, record_for, report};

@@ -1,9 +1,7 @@
 //! Tests undo and redo.
 
-use hsm_dojo::{
-    host::Preset,
-    lab::{Input, PromptKind},
-};
+use dojo_lab::lab::{Input, PromptKind};
+use dojo_world::host::Preset;
 
 use crate::support::Terminal;
 

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
-    host::Flavour,
-    runbook::{Runbook, Values},
-};
+use dojo_view::runbook::{Runbook, Values};
+use dojo_world::host::Flavour;
 
 use super::{BUILD, all_runbooks, new_reader};
 

@@ -1,10 +1,10 @@
 //! Tests for the production readiness review and the chain of trust.
 
-use hsm_dojo::{
-    cloud::Fault,
+use dojo_cluster::cloud::Fault;
+use dojo_view::view::{self, LinkState};
+use dojo_world::{
     host::Preset,
     review::{self, Finding, Review, ReviewCheck, ReviewStatus},
-    view::{self, LinkState},
 };
 
 use crate::support::{Terminal, clusters::ClusterPlan};

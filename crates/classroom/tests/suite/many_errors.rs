@@ -1,6 +1,6 @@
 //! Tests that one check of a lesson file reports all of its errors, and nothing else.
 
-use hsm_dojo::authoring::{self, TEMPLATE};
+use dojo_classroom::authoring::{self, TEMPLATE};
 
 /// Each entry replaces the first string in the template with the second. The error must be on the
 /// line that was edited, and its message must contain the third string.

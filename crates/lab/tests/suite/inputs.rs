@@ -1,11 +1,9 @@
 //! Tests how a lab handles input from a front end: lines, timestamps, file edits, completion, and
 //! multiple terminals.
 
-use hsm_dojo::{
-    clock::LabTime,
-    host::{Flavour, MachineId, Preset},
-    lab::{FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, Start},
-};
+use dojo_base::clock::LabTime;
+use dojo_lab::lab::{FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, Start};
+use dojo_world::host::{Flavour, MachineId, Preset};
 
 use crate::support::{Terminal, assert_contains, assert_not_contains};
 

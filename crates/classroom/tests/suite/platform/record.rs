@@ -1,11 +1,9 @@
 //! Tests for the learner's progress record in the LMS: scoring, size limits, and merging with the
 //! browser's copy.
 
-use hsm_dojo::{
-    course,
-    platform::{self, Record, ResumeFrom, Standard},
-    saved,
-};
+use dojo_base::saved;
+use dojo_classroom::platform::{self, Record, ResumeFrom, Standard};
+use dojo_lab::course;
 
 use super::{SCORM_12, SCORM_2004, STEPS, complete_lesson, record_for, report};
 use crate::support::{self, Terminal};

@@ -3,15 +3,18 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_base::saved;
+use dojo_classroom::{
     authoring::{CRITERION_KINDS, Draft, Handout, TaskCriterion, new_passwords, suggest_criteria},
-    cloud::Fault,
-    course::{Block, Inline},
-    host::{NodeChange, Preset},
-    lab::{ChunkReader, ChunkWriter, CustomLesson, FIRST_TERMINAL, Input, Lab, SavedLab, Start},
     results::{CheckedResult, ClassReport, DatedAttempt, ParsedResult, ResultFile, Verdict},
-    saved, view,
 };
+use dojo_cluster::cloud::Fault;
+use dojo_lab::{
+    course::{Block, Inline},
+    lab::{ChunkReader, ChunkWriter, CustomLesson, FIRST_TERMINAL, Input, Lab, SavedLab, Start},
+};
+use dojo_view::view;
+use dojo_world::host::{NodeChange, Preset};
 use serde_json::json;
 
 use crate::support::{

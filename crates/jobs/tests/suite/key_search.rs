@@ -2,7 +2,7 @@
 //!
 //! The tests inspect and edit the search state in its saved JSON form.
 
-use hsm_dojo::{
+use dojo_base::{
     bytes::Bytes,
     crypto::{Job, JobOutput, RsaKeySearch},
 };

@@ -1,0 +1,17 @@
+//! Tests for tasks, lesson files, and learning platforms.
+
+#![cfg(not(target_arch = "wasm32"))]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "tests may use files, clocks, and environment variables, unlike the simulator"
+)]
+
+mod many_errors;
+mod platform;
+mod task_capture;
+mod task_identity;
+mod tasks;
+
+use dojo_test_support as support;
