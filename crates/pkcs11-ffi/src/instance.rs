@@ -1,4 +1,7 @@
 //! The library's state in the current process, and the boundary that stops panics.
+//!
+//! The state is tagged with the process ID, so a forked child starts with new state and never
+//! touches the parent's locks. A panic becomes `CKR_GENERAL_ERROR`.
 
 use std::{
     ffi::{CStr, OsStr},

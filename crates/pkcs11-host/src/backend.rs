@@ -2,6 +2,9 @@
 //!
 //! Most calls, such as signing, change nothing. They run on the copy in memory, after checking that
 //! the file hasn't changed. The rest lock, load, and save the file, as a standalone tool does.
+//!
+//! A read also takes the slow path while a fault is scheduled or a connection needs to be opened or
+//! closed, since the read can then change the world (`Token::is_steady`).
 
 use std::{
     env,

@@ -1,4 +1,7 @@
 //! Translates POSIX regular expressions into `regex-lite` syntax for `grep`, `sed`, `awk`, and Bash.
+//!
+//! Globs and jq's Oniguruma syntax have their own translators, because the three disagree about
+//! escapes and sets.
 
 use std::{cmp::Reverse, collections::BTreeSet, iter::Peekable, str::Chars};
 

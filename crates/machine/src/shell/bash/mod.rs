@@ -8,6 +8,10 @@
 //! with the rest of the shell's state.
 //!
 //! This file defines the shell's state, handles input, and prints the shell's own error messages.
+//!
+//! `brush-parser` handles arithmetic, patterns, and `test`. Its command grammar isn't used because
+//! it can't represent words such as `file://<(...)`, doesn't parse the commands in `$(...)`, and
+//! hangs or panics on some input.
 
 mod aliases;
 mod arithmetic;
