@@ -26,3 +26,12 @@ fn former_names_refer_to_the_renamed_items() {
     );
     assert_eq!(handed::file_stem("Lab 1"), "Lab-1");
 }
+
+#[cfg(not(clippy))]
+#[test]
+fn clusters_dereference_to_the_current_cluster() {
+    let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
+    assert_eq!(world.cluster.nodes().len(), 3);
+    assert!(world.cluster.remove("10.0.2.9"));
+    assert_eq!(world.cluster.current().nodes().len(), 2);
+}
