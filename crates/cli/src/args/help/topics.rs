@@ -53,8 +53,8 @@ pub(super) fn options() -> Page {
         Block::Heading("General options"),
         option_table(is_general),
         Block::text(
-            "--json works with --list and with the 'audit', 'fault', 'users', and 'verify' \
-             commands.",
+            "--json works with --list and with the 'audit', 'fault', 'review', 'users', and \
+             'verify' commands.",
         ),
         Block::Heading("Simulation options"),
         option_table(Flag::applies_to_tools),
