@@ -6,7 +6,7 @@ use hsm_dojo::{
     assets::Certificates,
     authoring::script::{self, ScriptDriver},
     course::{self, Exercise},
-    lab::{ChunkWriter, Driver, Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
+    lab::{ChunkWriter, Driver, FIRST_TERMINAL, Input, Lab, TerminalId},
     results::{DatedAttempt, VERSION},
     saved,
     view::Screen,

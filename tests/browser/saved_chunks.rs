@@ -434,7 +434,7 @@ async fn backups_share_keys_in_storage_and_survive_export_and_import() {
     let mut world = headless.lab.world().clone();
     let sample = Preset::Keys.world(Flavour::Linux, 1);
     for hsm in world.cluster.current_mut().hsms_mut() {
-        assert!(hsm.put_key(sample.cluster.nodes()[0].hsm().key(6).unwrap()));
+        assert!(hsm.put_key(sample.cluster.current().nodes()[0].hsm().key(6).unwrap()));
     }
 
     let cluster = world.cluster.current().id().to_owned();
