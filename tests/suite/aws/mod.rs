@@ -7,6 +7,7 @@ mod completion;
 mod conditions;
 mod constraints;
 mod ec2;
+mod eras;
 mod initialize_checks;
 mod invoke;
 mod key_store;

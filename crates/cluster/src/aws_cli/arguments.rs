@@ -6,6 +6,8 @@
 //! result, any option can come before the operation, as long as its value can't be mistaken for a
 //! service or operation name.
 
+use dojo_base::clock::Era;
+
 use super::{
     Version,
     failure::{Failure, close_matches},
@@ -152,7 +154,14 @@ pub(super) fn parse(arguments: &[String], version: Version) -> Result<CommandLin
         for option in &line.globals {
             check_global(option)?;
         }
-        line.command = parse_command(words, version)?;
+        line.command = parse_command(words.clone(), version).map_err(|failure| {
+            // AWS no longer accepts this HSM type, so a newer AWS CLI wouldn't help.
+            let retired = Era::Y2023.versions().hsm_type;
+            failure.or_outdated(version, |current| {
+                !words.iter().any(|word| word.ends_with(retired))
+                    && parse_command(words, current).is_ok()
+            })
+        })?;
     }
     Ok(line)
 }

@@ -77,7 +77,11 @@ impl Client {
     ) -> Result<Value, Stop> {
         let operation = self.operation;
         let region = self.region.as_str();
-        validation::check(operation, request, context.version)?;
+        validation::check(operation, request, context.version).map_err(|failure| {
+            failure.or_outdated(context.version, |current| {
+                validation::check(operation, request, current).is_ok()
+            })
+        })?;
         if !self.has_access_key && !context.home.has_role {
             return Err(Failure::NoCredentials.into());
         }

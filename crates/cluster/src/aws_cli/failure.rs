@@ -1,7 +1,7 @@
 //! Errors from `aws` commands, and the message that each AWS CLI version prints for them
 //! (`docs/reference/host.md` §6.1, `docs/reference/cluster-setup.md` §4).
 
-use dojo_base::{SIMULATOR, event::ToolEvent};
+use dojo_base::{SIMULATOR, clock::Era, event::ToolEvent};
 
 use super::{Context, Exit, PROGRAM, Version};
 use crate::service::ApiError;
@@ -40,6 +40,9 @@ To see help text, you can run:
   aws <command> <subcommand> help
 ";
 
+const OUTDATED: &str = "The current AWS CLI accepts this command, but this scenario simulates the \
+    2023 version. For the current version, use the empty-account or active-cluster scenario.";
+
 /// Why an `aws` command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
@@ -69,11 +72,27 @@ pub(super) enum Failure {
     NotSimulatedInQuery(String),
     /// The user asked for a help page. Holds the summary to print instead.
     Help(String),
+    /// An error that a current AWS CLI wouldn't report.
+    Outdated(Box<Self>),
 }
 
 impl Failure {
     pub fn other(text: impl Into<String>) -> Self {
         Self::Other(text.into())
+    }
+
+    /// Marks an error from `version` as [outdated](Self::Outdated) if `succeeds_with` is true for a
+    /// current version.
+    pub fn or_outdated(
+        self,
+        version: Version,
+        succeeds_with: impl FnOnce(Version) -> bool,
+    ) -> Self {
+        if version.era() < Era::Y2026 && succeeds_with(Era::Y2026.versions().linux_aws_cli) {
+            Self::Outdated(Box::new(self))
+        } else {
+            self
+        }
     }
 
     pub fn choice(argument: &str, value: &str, valid: &[&str]) -> Self {
@@ -89,6 +108,11 @@ impl Failure {
     /// `command` is the subcommand to name in the event, such as `create-hsm`.
     pub fn report(self, command: &str, context: &mut Context) -> Exit {
         let (status, reason) = match &self {
+            Self::Outdated(failure) => {
+                let exit = failure.clone().report(command, context);
+                context.console.not_simulated(OUTDATED);
+                return exit;
+            }
             Self::Usage(_) | Self::Choice { .. } => (STATUS_USAGE, "usage"),
             Self::Unknown(_) => (STATUS_USAGE, "unknown-option"),
             Self::Value(_) => (STATUS_USAGE, "value"),
@@ -153,6 +177,7 @@ impl Failure {
         };
 
         match (self, version) {
+            (Self::Outdated(failure), _) => failure.message(version),
             (Self::Usage(reason), Version::V2_11) => format!("{USAGE}\naws: error: {reason}\n"),
             (Self::Usage(reason), Version::V2_33) => format!("aws: [ERROR]: {reason}\n\n{USAGE}"),
             (Self::Usage(reason), Version::V2_36) => {

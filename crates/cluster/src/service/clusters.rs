@@ -35,6 +35,12 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     let retention_days = requested_retention_days(call)?;
     let tags = tags::merge_requested(call, Vec::new())?;
     if call.get_str("HsmType") != Some(call.account.hsm_type()) {
+        let current = Era::Y2026.versions().hsm_type;
+        if call.get_str("HsmType") == Some(current) && mode.is_some() {
+            return Err(not_simulated(format!(
+                "{current} in this scenario, which is set in 2023. Use the empty-account scenario"
+            )));
+        }
         return Err(invalid_request("hsm-type", UNSUPPORTED_TYPE));
     }
     if call.account.era >= Era::Y2026 && mode.is_none() {
