@@ -197,3 +197,37 @@ fn review_does_not_pass_a_network_that_it_never_saw() {
         assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
     }
 }
+
+#[test]
+fn the_simulators_limits_are_not_reported_as_aws_errors() {
+    let dual_stack = r#"{"HsmType":"hsm2m.medium","Mode":"FIPS","SubnetIds":["subnet-00000001"],"NetworkType":"DUALSTACK"}"#;
+    for (preset, body) in [
+        ("empty-account", dual_stack),
+        ("empty-account-2023", CLUSTER),
+    ] {
+        let (native, server) = serve(preset, &["--any-subnet"]);
+        let (_, error) = send(&server.url, &request("CreateCluster", body)).unwrap();
+        assert_eq!(error["__type"], "NotSimulated", "{error}");
+        assert!(!native.world().unsupported.is_empty());
+    }
+}
+
+#[test]
+fn a_guessed_subnet_accepts_any_valid_ip_address() {
+    let (_native, server) = serve("empty-account", &["--any-subnet"]);
+    let cluster =
+        json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": ["subnet-00000001"] });
+    let created = call(&server.url, "CreateCluster", &cluster);
+    for _ in 0..3 {
+        call(&server.url, "DescribeClusters", &json!({}));
+    }
+    for (address, expected) in [("10.20.0.500", 400), ("10.20.0.50", 200)] {
+        let hsm = json!({
+            "ClusterId": created["Cluster"]["ClusterId"],
+            "AvailabilityZone": "us-west-2a",
+            "IpAddress": address,
+        });
+        let (status, body) = send(&server.url, &request("CreateHsm", &hsm.to_string())).unwrap();
+        assert_eq!(status, expected, "{body}");
+    }
+}

@@ -51,6 +51,18 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     }
     let (placement, subnets) = requested_subnets(call)?;
     if network_type == Some("DUALSTACK") {
+        // Only the lab's own subnets are known to have no IPv6 addresses.
+        let is_imported = |id: &String| {
+            call.account
+                .network
+                .subnet(id)
+                .is_some_and(|subnet| subnet.is_imported)
+        };
+        if placement.is_placeholder(call.salt) || subnets.iter().all(is_imported) {
+            return Err(not_simulated(
+                "dual-stack clusters. Use the IPV4 network type",
+            ));
+        }
         return Err(invalid_request("network-type", inferred::API_NO_IPV6));
     }
 

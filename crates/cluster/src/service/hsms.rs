@@ -70,6 +70,12 @@ fn choose_address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
     let requested = call.get_str("IpAddress");
     let is_free = |address: &String| call.account.is_address_free(address);
     let address = match requested {
+        // A placeholder's range is a guess, so it can't rule out an address.
+        Some(address) if subnet.placement.is_placeholder(call.salt) => address
+            .parse::<std::net::Ipv4Addr>()
+            .ok()
+            .map(|address| address.to_string())
+            .filter(is_free),
         Some(address) => subnet
             .can_assign(address)
             .then(|| address.to_owned())
