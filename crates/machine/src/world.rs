@@ -45,6 +45,11 @@ pub trait World: Any {
         None
     }
 
+    /// Returns `true` if a real machine has the PowerShell command `name` from an added module.
+    fn has_module_cmdlet(&self, _name: &str) -> bool {
+        false
+    }
+
     /// Called after one of the extension's services starts.
     fn service_started(&mut self, _machine: MachineId, _service: &Service) {}
 

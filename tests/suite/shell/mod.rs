@@ -12,6 +12,7 @@ mod notices;
 mod openssl;
 mod patterns;
 mod pipes;
+mod procedures;
 mod prompt;
 mod random;
 mod real_shell;

@@ -16,7 +16,10 @@ use crate::{
         run::{Interactive, Run, View},
     },
     support::options::{flag, parse},
-    system::packages::{Package, preinstalled_packages},
+    system::{
+        internet,
+        packages::{Package, preinstalled_packages},
+    },
 };
 
 /// The real program's options that aren't simulated. See [`parse`] for the format.
@@ -193,6 +196,10 @@ impl Dnf {
                 .any(|unsupported| unsupported == name)
         {
             return Err(context.report_unsupported(&format!("dnf install {name}")));
+        }
+
+        if internet::is_unsupported_url(name, context) {
+            return Err(internet::report_unsupported_url(name, context));
         }
 
         let entry = context.files().find(&context.resolve(name), "root").ok();

@@ -7,7 +7,7 @@ use crate::{
     kernel::context::ProgramContext,
     support::{
         filter::{Filter, Wants},
-        options::{Options, flag, parse},
+        options::{Options, flag, parse_before_command},
     },
 };
 
@@ -43,7 +43,8 @@ impl Filter for Tr {
             flag('s', "squeeze-repeats"),
             flag('t', "truncate-set1"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        // Options end at the first set, so the second one can start with a hyphen.
+        let options = parse_before_command(Self::NAME, arguments, &supported, "", context)?;
         if let Err(message) = self.configure(&options) {
             context.print_error_line(&format!("tr: {message}"));
             return Err(1);

@@ -17,7 +17,10 @@ use crate::{
         run::{INTERRUPTED, Interactive, Run, View},
     },
     support::options::{flag, parse},
-    system::packages::{PREINSTALLED_AL2, Package},
+    system::{
+        internet,
+        packages::{PREINSTALLED_AL2, Package},
+    },
 };
 
 /// The `yum` options that aren't simulated. The first word lists the short option letters, and the
@@ -351,6 +354,11 @@ fn package_to_install(name: &str, context: &mut ProgramContext) -> Option<Packag
             }
             None => format!("No package {name} available."),
         });
+        return None;
+    }
+
+    if internet::is_unsupported_url(name, context) {
+        internet::report_unsupported_url(name, context);
         return None;
     }
 

@@ -29,6 +29,11 @@ pub fn find(url: &str, context: &ProgramContext) -> Download {
     }
 }
 
+/// Returns `true` if a package manager's argument is a URL that might work on a real computer.
+pub(crate) fn is_unsupported_url(argument: &str, context: &ProgramContext) -> bool {
+    argument.contains("://") && matches!(find(argument, context), Download::Unsupported)
+}
+
 /// Shows a notice that `url` isn't simulated and lists the supported URLs. Returns the exit status.
 pub fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
     let sources: Vec<_> = context

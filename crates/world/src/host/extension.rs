@@ -41,6 +41,17 @@ impl dojo_machine::World for World {
         self.clock = self.clock.plus_micros(micros);
     }
 
+    /// AWS's Windows images include AWS Tools for PowerShell, whose nouns start with the service.
+    fn has_module_cmdlet(&self, name: &str) -> bool {
+        let name = name.to_ascii_lowercase();
+        name.split_once('-').is_some_and(|(_, noun)| {
+            noun.bytes().all(|byte| byte.is_ascii_alphanumeric())
+                && ["hsm2", "ec2", "kms", "sts"]
+                    .iter()
+                    .any(|service| noun.starts_with(service))
+        })
+    }
+
     fn chance(&self, label: &str) -> [u8; 32] {
         self.salt.random_bytes(label)
     }

@@ -176,7 +176,9 @@ impl Interpreter<'_, '_> {
         } else if let Some(cmdlet) = Cmdlet::find(call.clone()) {
             let program = Program::Other(registry::by_id("cmdlet"), Some(Box::new(cmdlet)));
             self.launch(program, Vec::new());
-        } else if installed::is_missing_cmdlet(command) {
+        } else if installed::is_missing_cmdlet(command)
+            || self.context.world.has_module_cmdlet(command)
+        {
             self.report_unsupported_in_powershell(command);
         } else if let Some(program) = self.find_installed(stem, true) {
             if program.id == "windows-find" {
