@@ -34,6 +34,8 @@ const STANDARD_INSTALLATION: &str = "/opt/cloudhsm/bin/hsm-dojo.json";
 /// The name of the CA certificate file, which a setup script normally provides.
 pub const TRUST_ANCHOR: &str = "customerCA.crt";
 
+const PKCS11_CONFIG: &str = "cloudhsm-pkcs11.cfg";
+
 /// File contents, keyed by file name.
 pub type Files = BTreeMap<String, Vec<u8>>;
 
@@ -50,7 +52,7 @@ pub struct ClientDirectory {
 pub(crate) fn is_synced(name: &str) -> bool {
     const CONFIG_FILES: [&str; 4] = [
         "cloudhsm-cli.cfg",
-        "cloudhsm-pkcs11.cfg",
+        PKCS11_CONFIG,
         "cloudhsm_client.cfg",
         "cloudhsm_mgmt_util.cfg",
     ];
@@ -68,7 +70,8 @@ fn is_replaceable(manifest: &EtcManifest, name: &str, directory: &Path) -> bool 
         }
         // A CA certificate that `install` didn't create was probably left by an earlier script.
         // Keeping it would let a script pass even if it forgot to install its own certificate.
-        None => name == TRUST_ANCHOR && manifest.preexisting.is_empty(),
+        // The library's configuration doesn't exist until `configure-pkcs11` creates it.
+        None => [TRUST_ANCHOR, PKCS11_CONFIG].contains(&name) && manifest.preexisting.is_empty(),
     }
 }
 

@@ -175,6 +175,11 @@ impl fmt::Display for StateError {
                     "{context}: {error}. {STATE_UNCHANGED} Free up disk space, or use a file on \
                      another disk."
                 ),
+                io::ErrorKind::ResourceBusy => write!(
+                    f,
+                    "{context}: {error}. {STATE_UNCHANGED} Saving replaces the file, so if it's \
+                     mounted in a container, mount its directory instead."
+                ),
                 io::ErrorKind::FileTooLarge => write!(
                     f,
                     "{context}: {error}. {STATE_UNCHANGED} Raise the file size limit (ulimit -f)."

@@ -20,6 +20,7 @@ mod kmu_wording;
 mod large_state;
 mod long_logs;
 mod pipe;
+mod pipelines;
 // These tests depend on how Linux's terminal driver echoes control keys and buffers input.
 #[cfg(target_os = "linux")]
 mod pty;

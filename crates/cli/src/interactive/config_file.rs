@@ -172,6 +172,22 @@ impl ConfigFile {
             return None;
         }
         let unknown = hosts.iter().find(|host| !has_hsm(host))?;
+        let mut records = world
+            .account()
+            .into_iter()
+            .flat_map(|account| &account.clusters);
+        if let Some(record) = records.find(|record| {
+            record
+                .pending_hsms
+                .iter()
+                .any(|hsm| hsm.address == *unknown)
+        }) {
+            return Some(format!(
+                "The HSM at {unknown} isn't accepting connections. Its cluster is {}. A client can \
+                 connect only to an ACTIVE HSM in a cluster that has been initialized.",
+                record.cluster.state().word()
+            ));
+        }
         let addresses: Vec<&str> = world
             .cluster
             .current()
