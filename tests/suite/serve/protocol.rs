@@ -231,3 +231,15 @@ fn a_guessed_subnet_accepts_any_valid_ip_address() {
         assert_eq!(status, expected, "{body}");
     }
 }
+
+#[test]
+fn health_reflects_the_state_file() {
+    let (native, server) = serve("single", &[]);
+    let probe = "GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+    let health = || send(&server.url, probe).unwrap();
+    assert_eq!(health(), (200, json!({ "status": "ok" })));
+    native.write_file("world", "damaged");
+    assert_eq!(health().0, 500);
+    fs::remove_file(native.path("world")).unwrap();
+    assert_eq!(health().0, 500);
+}

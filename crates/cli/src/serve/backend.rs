@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use dojo_cluster::service::{self, Account, Call, Stop};
 use dojo_lab::lab::Lab;
 use dojo_store::{
+    StateError, StateFile, StoreError,
     handle::WorldHandle,
     lab_clock::{Pace, micros_since_change, unix_now},
     settings::Settings,
@@ -50,6 +51,19 @@ impl Backend {
 
     pub fn is_strict(&self) -> bool {
         self.handle.is_strict()
+    }
+
+    /// Fails if the state file is missing or unreadable. This never saves, so it doesn't affect how
+    /// fast pending operations finish.
+    pub fn check_health(&self) -> Result<(), Error> {
+        let read = || -> Result<(), StoreError> {
+            let file = StateFile::open(&self.path)?.recent_records_only();
+            file.lock()?
+                .read()?
+                .ok_or_else(|| file.error(StateError::Removed))?;
+            Ok(())
+        };
+        Ok(read()?)
     }
 
     /// Runs `requests` in order and saves the state once. If the save fails, they all fail.

@@ -4,7 +4,7 @@ use std::{convert::Infallible, pin::pin, rc::Rc, time::Duration};
 
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::{
-    Request, Response, StatusCode,
+    Method, Request, Response, StatusCode,
     body::{Body, Bytes, Incoming},
     header::{CONNECTION, HeaderValue},
     http::request::Parts,
@@ -12,6 +12,7 @@ use hyper::{
     service::service_fn,
 };
 use hyper_util::rt::TokioIo;
+use serde_json::json;
 use tokio::{
     io::{self, AsyncWriteExt},
     net::TcpStream,
@@ -99,6 +100,12 @@ async fn respond(request: Request<Incoming>, server: &Server) -> Response<Full<B
             return response;
         }
     };
+
+    // Health checks aren't logged, since a container runtime sends one every few seconds.
+    if head.uri.path() == "/health" && matches!(head.method, Method::GET | Method::HEAD) {
+        let health = server.backend.borrow().check_health();
+        return reply::encode(Protocol::Json, health.map(|()| json!({ "status": "ok" })));
+    }
 
     let destination = Destination::of(&head, &body);
     let result = match destination.decode(&head, &body) {
