@@ -605,6 +605,9 @@ messages! {
     /// The KMS error for canceling the deletion of a key that isn't scheduled for deletion
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_NOT_PENDING = "{id} is not pending deletion.";
+    /// The KMS error for a policy name other than `default`
+    /// (`docs/reference/cluster-setup.md` §13).
+    KMS_NO_POLICY = "No such policy exists";
     /// The KMS error when the waiting period before a key's deletion is out of range
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_WAITING_PERIOD = "PendingWindowInDays must be between 7 and 30.";

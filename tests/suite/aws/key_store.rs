@@ -333,3 +333,14 @@ fn keys_can_be_deleted_from_a_state_file_without_a_key_list() {
         ));
     }
 }
+
+#[test]
+fn a_key_has_the_default_policy() {
+    let mut shell = with_key();
+    let command = "aws kms get-key-policy --key-id $key --policy-name";
+    let principal = shell.ok(&format!(
+        "{command} default --output text --query Policy | jq -r '.Statement[].Principal.AWS'"
+    ));
+    assert_eq!(principal, "arn:aws:iam::111122223333:root\n");
+    assert_rejected(&mut shell, &format!("{command} other"), "NotFoundException");
+}

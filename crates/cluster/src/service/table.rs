@@ -597,6 +597,11 @@ pub static OPERATIONS: &[Operation] = &[
         kms::stores::disconnect,
     ),
     kms("EnableKey", &[KEY_ID], kms::keys::enable),
+    kms(
+        "GetKeyPolicy",
+        &[KEY_ID, optional("PolicyName", string(1, 128))],
+        kms::keys::get_policy,
+    ),
     kms("ListKeys", &[LIMIT, MARKER], kms::keys::list).paginated("Keys", "/KeyId", Some(100)),
     kms(
         "ListResourceTags",

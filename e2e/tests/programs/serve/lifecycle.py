@@ -168,6 +168,7 @@ def use_key_store(cluster):
     for operation in [
         kms.disable_key,
         kms.enable_key,
+        kms.get_key_policy,
         kms.list_resource_tags,
         kms.schedule_key_deletion,
         kms.describe_key,

@@ -372,6 +372,34 @@ pub fn list(call: &mut Call) -> ApiResult {
     Ok(json!({ "Keys": keys }))
 }
 
+/// Handles `GetKeyPolicy`. Custom policies aren't simulated, so every key has the default one.
+pub fn get_policy(call: &mut Call) -> ApiResult {
+    find_key(call)?;
+    if call
+        .get_str("PolicyName")
+        .is_some_and(|name| name != "default")
+    {
+        return Err(error(
+            "NotFoundException",
+            "not-found",
+            inferred::KMS_NO_POLICY,
+            "",
+        ));
+    }
+    let policy = json!({
+        "Version": "2012-10-17",
+        "Id": "key-default-1",
+        "Statement": [{
+            "Sid": "Enable IAM User Permissions",
+            "Effect": "Allow",
+            "Principal": { "AWS": format!("arn:aws:iam::{ACCOUNT}:root") },
+            "Action": "kms:*",
+            "Resource": "*",
+        }],
+    });
+    Ok(json!({ "Policy": policy.to_string(), "PolicyName": "default" }))
+}
+
 pub fn list_tags(call: &mut Call) -> ApiResult {
     let tags: Value = key_mut(call)?
         .tags

@@ -102,6 +102,7 @@ fn description(operation: &str) -> &'static str {
         "DisableKey" => "Disable a KMS key",
         "DisconnectCustomKeyStore" => "Have AWS KMS log out of a key store's cluster",
         "EnableKey" => "Enable a KMS key",
+        "GetKeyPolicy" => "Show a KMS key's policy",
         "ListKeys" => "List KMS keys",
         "ListResourceTags" => "List the tags on a KMS key",
         "ScheduleKeyDeletion" => "Schedule a KMS key for deletion",
