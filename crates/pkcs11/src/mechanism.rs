@@ -296,9 +296,13 @@ impl MechanismType {
     /// Returns the C structure to expect in `pParameter`.
     pub fn parameter_shape(self) -> ParameterShape {
         match self {
-            Self::AES_CBC | Self::AES_CBC_PAD | Self::DES3_CBC | Self::DES3_CBC_PAD => {
-                ParameterShape::Iv
-            }
+            Self::AES_CBC
+            | Self::AES_CBC_PAD
+            | Self::DES3_CBC
+            | Self::DES3_CBC_PAD
+            | Self::CLOUDHSM_AES_KEY_WRAP_NO_PAD
+            | Self::CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD
+            | Self::CLOUDHSM_AES_KEY_WRAP_ZERO_PAD => ParameterShape::Iv,
             Self::AES_CTR => ParameterShape::Ctr,
             Self::AES_GCM | Self::CLOUDHSM_AES_GCM => ParameterShape::Gcm,
             Self::RSA_PKCS_OAEP => ParameterShape::Oaep,
@@ -401,7 +405,7 @@ impl Mechanism {
 pub enum Parameter {
     /// No parameter was passed, or the mechanism doesn't have one.
     None,
-    /// The IV for CBC mode.
+    /// The IV for CBC mode or AES key wrap.
     Iv(Vec<u8>),
     /// The initial counter block, and how many of its low bits are the counter.
     Ctr {

@@ -49,6 +49,12 @@ pub(super) fn generate(
             }
             let mut bytes = vec![0; length];
             rng.fill_bytes(&mut bytes);
+            if algorithm == Algorithm::Des3 {
+                // DES ignores each byte's low bit, which PKCS #11 requires to give odd parity.
+                for byte in &mut bytes {
+                    *byte ^= u8::from(u8::count_ones(*byte).is_multiple_of(2));
+                }
+            }
             symmetric_key(algorithm, &bytes)
         }
         Algorithm::Rsa => None,

@@ -177,7 +177,15 @@ where
     {
         return signature;
     }
-    sign_prehashed_rfc6979::<C, C::Digest>(&key.to_nonzero_scalar(), digest, &entropy).0
+    let signature =
+        sign_prehashed_rfc6979::<C, C::Digest>(&key.to_nonzero_scalar(), digest, &entropy).0;
+    // `k256` always picks the lower of s and -s, but an HSM doesn't. An application that forgets to
+    // normalize has to see both.
+    if C::NORMALIZE_S && rng.next_u32() % 2 == 1 {
+        let (r, s) = signature.split_scalars();
+        return Signature::from_scalars(r, -s).unwrap_or(signature);
+    }
+    signature
 }
 
 fn ecdsa_digest(message: &Message) -> Option<Vec<u8>> {

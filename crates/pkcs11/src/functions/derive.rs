@@ -37,11 +37,21 @@ impl<H: Host> Library<H> {
             Ok((KeyMaterial::clone(&found.key().material), request.options))
         })?;
         let template = Template::new(template)?;
-        let key = NewKey::from_template(Origin::Derive, template)?;
+        let origin = match mechanism.kind {
+            MechanismType::ECDH1_DERIVE => Origin::Ecdh,
+            _ => Origin::Derive,
+        };
+        let key = NewKey::from_template(origin, template)?;
         let length = || key.secret_len(template);
         let (derivation, length) = match mechanism.kind {
             MechanismType::ECDH1_DERIVE => {
                 let derivation = ecdh(mechanism, base.algorithm, options)?;
+                if template.get(AttributeType::EXTRACTABLE) == Some(&false.into()) {
+                    return Err(Code::ATTRIBUTE_VALUE_INVALID.because(
+                        "CloudHSM can't derive a non-extractable key with CKD_NULL. Remove \
+                         CKA_EXTRACTABLE from the template.",
+                    ));
+                }
                 // The real library reports a missing length as an invalid value here (§7.3).
                 if template.get(AttributeType::VALUE_LEN).is_none()
                     && key.kind.family != KeyFamily::Des3

@@ -14,6 +14,8 @@ use crate::{
 };
 
 const GCM_IV_LEN: usize = 12;
+/// The default IV from RFC 3394.
+const KEY_WRAP_IV: [u8; 8] = [0xa6; 8];
 const GCM_DATA_MAX: usize = 16_224;
 /// The valid GCM tag lengths (NIST SP 800-38D, 5.2.1.2).
 const GCM_TAG_BITS: [u64; 7] = [32, 64, 96, 104, 112, 120, 128];
@@ -47,6 +49,17 @@ impl Envelope {
                 gcm(mechanism, direction, &random[..GCM_IV_LEN])?,
                 KeyFamily::Aes,
             ),
+            (
+                M::CLOUDHSM_AES_KEY_WRAP_NO_PAD | M::CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD,
+                Parameter::Iv(iv),
+            ) if *iv != KEY_WRAP_IV => {
+                return Err(
+                    mechanism.bad_parameter("accepts only the default IV, A6A6A6A6A6A6A6A6")
+                );
+            }
+            (M::CLOUDHSM_AES_KEY_WRAP_ZERO_PAD, Parameter::Iv(_)) => {
+                return Err(mechanism.bad_parameter("doesn't accept an IV"));
+            }
             (M::CLOUDHSM_AES_KEY_WRAP_NO_PAD, _) => (Wrapping::NoPad, KeyFamily::Aes),
             (M::CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD, _) => (Wrapping::Pkcs5Pad, KeyFamily::Aes),
             (M::CLOUDHSM_AES_KEY_WRAP_ZERO_PAD, _) => (Wrapping::ZeroPad, KeyFamily::Aes),

@@ -37,7 +37,7 @@ impl NewKey {
         let is_possible = match origin {
             Origin::Generate | Origin::Import => true,
             Origin::Unwrap => kind.class != Class::Public,
-            Origin::Derive => kind.class == Class::Secret,
+            Origin::Derive | Origin::Ecdh => kind.class == Class::Secret,
         };
         if !kind.is_valid() || !is_possible {
             return Err(Code::TEMPLATE_INCONSISTENT.because(format!(

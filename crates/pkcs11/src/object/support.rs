@@ -39,6 +39,8 @@ pub enum Origin {
     Import,
     Unwrap,
     Derive,
+    /// `C_DeriveKey` with ECDH, whose measured rules differ from the documented ones (§7.3).
+    Ecdh,
 }
 
 impl Kind {
@@ -64,7 +66,7 @@ impl Kind {
     /// Returns `true` if the template for a new key of this kind can include `attribute`.
     pub fn accepts(self, origin: Origin, attribute: AttributeType) -> bool {
         use AttributeType as A;
-        use Origin::{Derive, Generate, Import, Unwrap};
+        use Origin::{Derive, Ecdh, Generate, Import, Unwrap};
         let kinds = match (attribute, origin) {
             (A::CLASS | A::KEY_TYPE | A::LABEL | A::ID | A::TOKEN, _) => ALL,
             (A::PRIVATE | A::MODIFIABLE | A::DESTROYABLE, _) | (A::SENSITIVE, Unwrap) => ALL,
@@ -77,7 +79,7 @@ impl Kind {
             }
             (A::DECRYPT | A::UNWRAP, _) => RSA_PRIVATE | CIPHER,
             (A::SIGN | A::EXTRACTABLE | A::WRAP_WITH_TRUSTED, _)
-            | (A::SENSITIVE, Generate | Import) => !PUBLIC,
+            | (A::SENSITIVE, Generate | Import | Ecdh) => !PUBLIC,
             (A::VERIFY, _) => PUBLIC | SECRET,
             (A::DERIVE, _) => !ML_DSA,
             (A::TRUSTED, _) => PUBLIC | CIPHER,
@@ -88,7 +90,7 @@ impl Kind {
             (A::EC_PARAMS, Generate) | (A::EC_POINT, Import) => EC_PUBLIC,
             (A::EC_PARAMS, Import) => EC,
             (A::VALUE, Import) => EC_PRIVATE | SECRET,
-            (A::VALUE_LEN, Generate | Derive) if self.family != KeyFamily::Des3 => SECRET,
+            (A::VALUE_LEN, Generate | Derive | Ecdh) if self.family != KeyFamily::Des3 => SECRET,
             _ => NONE,
         };
         kinds & self.bit() != 0

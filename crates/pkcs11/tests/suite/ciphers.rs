@@ -285,3 +285,16 @@ fn fips_mode_encrypts_with_oaep_but_not_pkcs1_padding() {
         "FIPS",
     );
 }
+
+#[test]
+fn a_generated_triple_des_key_has_odd_parity() {
+    let mut app = App::non_fips();
+    app.library
+        .generate_key(app.session, &M::DES3_KEY_GEN.into(), &[])
+        .unwrap();
+    let odd = app
+        .newest_secret()
+        .into_iter()
+        .filter(|byte| byte.count_ones() % 2 == 1);
+    assert_eq!(odd.count(), 24);
+}

@@ -266,3 +266,18 @@ fn an_imported_ec_key_matches_the_example_in_rfc_6979() {
     app.verify(&M::ECDSA_SHA256.into(), public, b"sample", &signature)
         .unwrap();
 }
+
+#[test]
+fn secp256k1_signatures_are_not_normalized() {
+    let mut app = App::fips();
+    let [public, private] = app.generate_ec(&hex("06052b8104000a"), &[]).unwrap();
+    let mut high = 0;
+    for number in 1..=20 {
+        let digest = [number; 32];
+        let signature = app.sign(&M::ECDSA.into(), private, &digest).unwrap();
+        app.verify(&M::ECDSA.into(), public, &digest, &signature)
+            .unwrap();
+        high += usize::from(signature[32] >= 0x80);
+    }
+    assert!((4..=16).contains(&high), "{high}");
+}

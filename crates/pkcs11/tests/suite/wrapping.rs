@@ -277,3 +277,63 @@ fn both_sides_of_ecdh_agree_once_it_is_enabled() {
     let [vendor_defined, _] = exchange(&mut app, 0x8000_0001);
     assert!(vendor_defined.unwrap_err().is_not_simulated);
 }
+
+#[test]
+fn key_wrap_accepts_only_its_default_iv() {
+    let mut app = App::fips();
+    let wrapping_key = app.generate_aes(&allow(&[A::WRAP, A::UNWRAP])).unwrap();
+    let key = app.import(KeyType::AES, &hex(NIST_KEY), &[]);
+    for (kind, accepts_default) in [
+        (M::CLOUDHSM_AES_KEY_WRAP_NO_PAD, true),
+        (M::CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD, true),
+        (M::CLOUDHSM_AES_KEY_WRAP_ZERO_PAD, false),
+    ] {
+        let with_iv = |iv: &[u8]| Mechanism {
+            kind,
+            parameter: Parameter::Iv(iv.to_vec()),
+        };
+        let wrapped = app.wrap(&kind.into(), wrapping_key, key).unwrap();
+        assert_eq!(
+            app.wrap(&with_iv(&[0xa6; 8]), wrapping_key, key).is_ok(),
+            accepts_default
+        );
+        assert_fails(
+            app.wrap(&with_iv(b"12345678"), wrapping_key, key),
+            Code::MECHANISM_PARAM_INVALID,
+            "IV",
+        );
+        assert_fails(
+            unwrap(&mut app, &with_iv(&[0xa6; 3]), wrapping_key, &wrapped, &[]),
+            Code::MECHANISM_PARAM_INVALID,
+            "IV",
+        );
+    }
+}
+
+#[test]
+fn an_ecdh_key_can_be_sensitive_but_must_be_extractable() {
+    let mut app = App::with(HsmType::Hsm2m, 2, &[option::ECDH_WITHOUT_KDF]);
+    let [public, private] = app.generate_ec(P256, &[]).unwrap();
+    let mechanism = Mechanism {
+        kind: M::ECDH1_DERIVE,
+        parameter: Parameter::Ecdh {
+            kdf: 1,
+            has_shared_data: false,
+            peer: app.get_bytes(public, A::EC_POINT),
+        },
+    };
+    let mut derive_with = |extra| {
+        let template = [
+            secret_key(KeyType::AES),
+            vec![Attribute::new(A::VALUE_LEN, 32), extra],
+        ];
+        app.library
+            .derive_key(app.session, &mechanism, private, &template.concat())
+    };
+    derive_with(Attribute::new(A::SENSITIVE, true)).unwrap();
+    assert_fails(
+        derive_with(Attribute::new(A::EXTRACTABLE, false)),
+        Code::ATTRIBUTE_VALUE_INVALID,
+        "CKA_EXTRACTABLE",
+    );
+}
