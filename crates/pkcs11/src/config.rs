@@ -143,7 +143,8 @@ impl Logging {
         Self {
             file: file.map(str::to_owned),
             level: match json["log_level"].as_str() {
-                Some("error" | "warn") => Level::Error,
+                Some("error") => Level::Error,
+                Some("warn") => Level::Warn,
                 Some("debug" | "trace") => Level::Debug,
                 _ => Level::Info,
             },

@@ -15,6 +15,8 @@ pub const EXPLANATION_MODULE: &str = "hsm-dojo";
 pub enum Level {
     /// A failed call.
     Error,
+    /// A call that succeeded here but might not on CloudHSM.
+    Warn,
     /// A connection to an HSM.
     Info,
     /// The start of any call, or an attribute that couldn't be read.
@@ -74,6 +76,14 @@ impl Entry {
         lines
     }
 
+    pub(crate) fn warning(text: &str) -> Self {
+        Self {
+            level: Level::Warn,
+            module: EXPLANATION_MODULE.to_owned(),
+            text: text.to_owned(),
+        }
+    }
+
     pub(crate) fn connecting(address: &str, port: u16) -> [Self; 2] {
         let line = |module: &str, text: String| Self {
             level: Level::Info,
@@ -96,6 +106,7 @@ impl Entry {
     pub fn format(&self, at: LabTime, process: u32, thread: u64) -> String {
         let level = match self.level {
             Level::Error => "ERROR",
+            Level::Warn => "WARN ",
             Level::Info => "INFO ",
             Level::Debug => "DEBUG",
         };

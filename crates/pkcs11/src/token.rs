@@ -1,6 +1,6 @@
 //! Everything that the library remembers between calls: slots, sessions, and object handles.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use dojo_base::crypto::{Hasher, keys::Hash};
 use dojo_cluster::service::Clusters;
@@ -51,6 +51,8 @@ pub(crate) struct Session {
     pub verify: Option<SignatureOperation>,
     pub encrypt: Option<CipherOperation>,
     pub decrypt: Option<CipherOperation>,
+    /// The operations that have had an update call, by the name of the function that starts them.
+    pub multipart: BTreeSet<&'static str>,
 }
 
 impl Token {

@@ -104,11 +104,15 @@ impl BlockStream {
             // Hold back the last block, which has the padding if no more data follows.
             Step::Update if strips_padding => Ok(whole_units(total.saturating_sub(1))),
             Step::Update => Ok(whole_units(total)),
-            Step::Last if self.is_padded && !strips_padding => Ok(whole_units(total) + self.unit),
-            Step::Last if total.is_multiple_of(self.unit) && (total > 0 || !strips_padding) => {
+            Step::Last | Step::Only if self.is_padded && !strips_padding => {
+                Ok(whole_units(total) + self.unit)
+            }
+            Step::Last | Step::Only
+                if total.is_multiple_of(self.unit) && (total > 0 || !strips_padding) =>
+            {
                 Ok(total)
             }
-            Step::Last => Err(code.because(format!(
+            Step::Last | Step::Only => Err(code.because(format!(
                 "The data must be a whole number of {}-byte blocks. To encrypt data of any length, \
                  use a mechanism that ends in _CBC_PAD.",
                 self.unit
@@ -141,7 +145,7 @@ impl BlockStream {
             (Cipher::Ctr { offset, .. }, _) => *offset += length as u64,
             _ => {}
         }
-        if self.is_padded && self.direction == Direction::Decrypt && step == Step::Last {
+        if self.is_padded && self.direction == Direction::Decrypt && step != Step::Update {
             strip_padding(&mut output, self.unit)?;
         }
         Ok(output)

@@ -211,7 +211,7 @@ impl<H: Host> Library<H> {
         self.advance(
             session,
             &direction.operation(),
-            Step::Last,
+            Step::Only,
             |library, operation| library.cipher_step(operation, data, Step::Last, capacity),
         )
     }

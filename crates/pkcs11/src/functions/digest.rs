@@ -41,14 +41,19 @@ impl<H: Host> Library<H> {
         data: &[u8],
         capacity: Capacity,
     ) -> Result<Output> {
-        self.advance(session, &DIGEST, Step::Last, |_, (hash, hasher)| {
-            if !fits(hash.output_len(), capacity) {
-                return Ok(Output::Length(hash.output_len()));
-            }
-            hasher.update(data);
-            Ok(Output::Data(
-                mem::replace(hasher, Hasher::new(*hash)).finish(),
-            ))
-        })
+        self.advance(
+            session,
+            &DIGEST,
+            Step::ending_with(data),
+            |_, (hash, hasher)| {
+                if !fits(hash.output_len(), capacity) {
+                    return Ok(Output::Length(hash.output_len()));
+                }
+                hasher.update(data);
+                Ok(Output::Data(
+                    mem::replace(hasher, Hasher::new(*hash)).finish(),
+                ))
+            },
+        )
     }
 }

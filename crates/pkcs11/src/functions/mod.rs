@@ -34,11 +34,15 @@ pub(crate) use signature::SignatureOperation;
 
 use crate::{
     Access, Code, Error, Host, ObjectHandle, Result, SessionHandle, attribute::AttributeType,
-    config::Options, object::Handles, token::Session,
+    config::Options, log::Entry, object::Handles, token::Session,
 };
 
 /// The limit for mechanisms that have no documented one, which keeps a request's size reasonable.
 const UNDOCUMENTED_DATA_MAX: usize = 64 << 20;
+
+const MIXED_CALLS: &str = "A single-part call such as C_Sign followed an update call. PKCS #11 \
+    forbids this, and CloudHSM can report success with a wrong result. End a multipart operation \
+    with its final call, such as C_SignFinal.";
 
 /// The PKCS #11 functions, running on a [`Host`]. Each method documents which function it is.
 ///
@@ -91,6 +95,19 @@ struct OperationKind<O> {
 enum Step {
     Update,
     Last,
+    /// A single-part call such as `C_Sign`, which must not follow an update.
+    Only,
+}
+
+impl Step {
+    /// Tells a single-part call from a final one, where a method implements both.
+    fn ending_with(data: &[u8]) -> Self {
+        if data.is_empty() {
+            Self::Last
+        } else {
+            Self::Only
+        }
+    }
 }
 
 /// A logged-in user's view of the cluster, for the duration of one request.
@@ -244,7 +261,12 @@ impl<H: Host> Library<H> {
                 ))),
             })?;
         let (operation, result) = create(self)?;
-        self.put_back(session, kind, operation)?;
+        self.0.with_token(|token| {
+            let session = token.session(session)?;
+            session.multipart.remove(kind.init);
+            *(kind.field)(session) = Some(operation);
+            Ok(())
+        })?;
         Ok(result)
     }
 
@@ -257,10 +279,19 @@ impl<H: Host> Library<H> {
         step: Step,
         action: impl FnOnce(&mut Self, &mut O) -> Result<Output>,
     ) -> Result<Output> {
-        let mut operation = self.0.with_token(|token| {
-            let operation = (kind.field)(token.session(session)?).take();
-            operation.ok_or_else(|| not_started(kind.init))
+        let (mut operation, is_multipart) = self.0.with_token(|token| {
+            let session = token.session(session)?;
+            let operation = (kind.field)(session)
+                .take()
+                .ok_or_else(|| not_started(kind.init))?;
+            if step == Step::Update {
+                session.multipart.insert(kind.init);
+            }
+            Ok((operation, session.multipart.contains(kind.init)))
         })?;
+        if step == Step::Only && is_multipart {
+            self.0.log(&[Entry::warning(MIXED_CALLS)]);
+        }
         let output = action(self, &mut operation)?;
         if step == Step::Update || matches!(output, Output::Length(_)) {
             self.put_back(session, kind, operation)?;

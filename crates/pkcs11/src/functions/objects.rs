@@ -12,6 +12,7 @@ use super::{Library, OperationKind, not_started};
 use crate::{
     Access, Code, Host, ObjectHandle, Result, SessionHandle,
     attribute::{Attribute, AttributeType, Template, Value},
+    log::Entry,
     object::{Handles, Object, certificate, invalid_handle, key},
 };
 
@@ -103,8 +104,16 @@ impl<H: Host> Library<H> {
         template: &[Attribute],
     ) -> Result<()> {
         self.begin(session, &SEARCH, |library| {
-            let results =
-                library.with_objects(Access::Read, session, |objects| objects.search(template))?;
+            let (results, is_logged_in) =
+                library.with_objects(Access::Read, session, |objects| {
+                    Ok((objects.search(template)?, objects.is_logged_in))
+                })?;
+            if !is_logged_in && results.is_empty() {
+                library.0.log(&[Entry::warning(
+                    "C_FindObjectsInit was called before C_Login, so it can't find any keys. \
+                     CloudHSM may return an error instead. Log in before you search.",
+                )]);
+            }
             Ok((results, ()))
         })
     }

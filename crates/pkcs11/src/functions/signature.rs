@@ -17,6 +17,7 @@ use super::{
 };
 use crate::{
     Access, Code, Error, Host, ObjectHandle, Result, SessionHandle,
+    log::Entry,
     mechanism::{HashUse, Mechanism, MechanismType, Parameter},
     object::ec,
 };
@@ -37,6 +38,10 @@ const EDDSA_DATA_MAX: usize = 16_000;
 const CMAC_LEN: usize = 16;
 /// The size of the ML-DSA message representative, `mu`.
 const MU_LEN: usize = 64;
+const DIGEST_LENGTHS: [usize; 5] = [20, 28, 32, 48, 64];
+
+const NOT_A_DIGEST: &str = "CKM_ECDSA was given data that isn't the length of a digest, which \
+    CloudHSM may reject. Hash the data first, or use a mechanism such as CKM_ECDSA_SHA256.";
 
 /// A signature that's being created or verified.
 pub(crate) struct SignatureOperation {
@@ -272,24 +277,33 @@ impl<H: Host> Library<H> {
         data: &[u8],
         capacity: Capacity,
     ) -> Result<Output> {
-        self.advance(session, &SIGN, Step::Last, |library, operation| {
-            if !fits(operation.signature_len, capacity) {
-                return Ok(Output::Length(operation.signature_len));
-            }
-            let message = operation.finish(data)?;
-            let key = operation.key;
-            let material = library.request(Access::Read, session, |request| {
-                request.use_key(key, Flag::Sign)
-            })?;
-            let task = Task::Sign(material, message, library.seed_bytes()?);
-            library
-                .compute_bytes(task)?
-                .map(Output::Data)
-                .ok_or_else(|| {
-                    Code::DATA_INVALID
-                        .because("The data, read as a number, must be less than the key's modulus.")
-                })
-        })
+        self.advance(
+            session,
+            &SIGN,
+            Step::ending_with(data),
+            |library, operation| {
+                if !fits(operation.signature_len, capacity) {
+                    return Ok(Output::Length(operation.signature_len));
+                }
+                let message = operation.finish(data)?;
+                if message.scheme == Scheme::RawEcdsa && !DIGEST_LENGTHS.contains(&data.len()) {
+                    library.0.log(&[Entry::warning(NOT_A_DIGEST)]);
+                }
+                let key = operation.key;
+                let material = library.request(Access::Read, session, |request| {
+                    request.use_key(key, Flag::Sign)
+                })?;
+                let task = Task::Sign(material, message, library.seed_bytes()?);
+                library
+                    .compute_bytes(task)?
+                    .map(Output::Data)
+                    .ok_or_else(|| {
+                        Code::DATA_INVALID.because(
+                            "The data, read as a number, must be less than the key's modulus.",
+                        )
+                    })
+            },
+        )
     }
 
     /// `C_VerifyInit`
@@ -342,7 +356,8 @@ impl<H: Host> Library<H> {
                 )),
             }
         };
-        self.advance(session, &VERIFY, Step::Last, verify).map(drop)
+        self.advance(session, &VERIFY, Step::ending_with(data), verify)
+            .map(drop)
     }
 }
 

@@ -7,4 +7,5 @@ mod objects;
 mod sessions;
 mod signatures;
 mod support;
+mod warnings;
 mod wrapping;

@@ -39,6 +39,7 @@ const NOW: LabTime = LabTime::from_unix_seconds(1_790_000_000);
 pub struct MemoryHost {
     pub clusters: Clusters,
     token: Token,
+    pub log: Vec<Entry>,
     pub clock: LabTime,
     salt: Salt,
     draws: u64,
@@ -87,7 +88,9 @@ impl Host for MemoryHost {
         Ok(())
     }
 
-    fn log(&mut self, _: &[Entry]) {}
+    fn log(&mut self, entries: &[Entry]) {
+        self.log.extend_from_slice(entries);
+    }
 }
 
 /// An application with one read/write session.
@@ -123,6 +126,7 @@ pub fn library(hsm_type: HsmType, hsm_count: usize) -> Library<MemoryHost> {
         clock: NOW,
         salt,
         draws: 0,
+        log: Vec::new(),
     })
 }
 

@@ -1,0 +1,54 @@
+//! Calls that succeed here but are logged because they might not work on CloudHSM.
+
+use dojo_cluster::hsm::HsmType;
+use dojo_pkcs11::{log::Level, mechanism::MechanismType as M};
+
+use crate::support::{App, P256, ROOMY};
+
+fn take_warning_count(app: &mut App) -> usize {
+    app.library
+        .0
+        .log
+        .drain(..)
+        .filter(|entry| entry.level == Level::Warn)
+        .count()
+}
+
+#[test]
+fn a_single_part_call_after_an_update_is_logged() {
+    let mut app = App::fips();
+    let [_, key] = app.generate_ec(P256, &[]).unwrap();
+    for (has_update, last, warnings) in [(true, "b", 1), (true, "", 0), (false, "b", 0)] {
+        app.library
+            .sign_init(app.session, &M::ECDSA_SHA256.into(), key)
+            .unwrap();
+        if has_update {
+            app.library.sign_update(app.session, b"a").unwrap();
+        }
+        app.library
+            .sign(app.session, last.as_bytes(), ROOMY)
+            .unwrap();
+        assert_eq!(take_warning_count(&mut app), warnings);
+    }
+}
+
+#[test]
+fn raw_ecdsa_on_something_other_than_a_digest_is_logged() {
+    let mut app = App::fips();
+    let [_, key] = app.generate_ec(P256, &[]).unwrap();
+    for (length, warnings) in [(15, 1), (32, 0), (200, 1)] {
+        app.sign(&M::ECDSA.into(), key, &vec![1; length]).unwrap();
+        assert_eq!(take_warning_count(&mut app), warnings);
+    }
+}
+
+#[test]
+fn a_search_before_login_is_logged() {
+    for (mut app, warnings) in [
+        (App::logged_out(HsmType::Hsm2m, 2, &[]), 1),
+        (App::fips(), 0),
+    ] {
+        assert_eq!(app.find(&[]), []);
+        assert_eq!(take_warning_count(&mut app), warnings);
+    }
+}
