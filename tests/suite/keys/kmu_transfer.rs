@@ -115,3 +115,17 @@ fn header_restores_attributes_and_each_operation_is_logged_once() {
         assert_eq!(events.filter(|event| event.opcode == opcode).count(), 1);
     }
 }
+
+#[test]
+fn only_the_halves_of_an_imported_pair_can_share_an_id() {
+    let mut shell = session("alice");
+    shell.run("exportPrivateKey -k 9 -w 16 -out private");
+    shell.run("exportPubKey -k 8 -out public");
+    shell.run("exportPubKey -k 10 -out unrelated");
+    shell.run("importPrivateKey -f private -l x -id 42 -w 16");
+    assert_rejected(&mut shell, "importPubKey -f unrelated -l x -id 42", "0xf1");
+    let import = "importPubKey -f public -l x -id 42";
+    let output = shell.run(import);
+    assert!(output.contains("Public Key Handle"), "{output}");
+    assert_rejected(&mut shell, import, "0xf1");
+}

@@ -19,7 +19,7 @@ const CASES: &[[&str; 3]] = &[
     [
         "password1 findKey",
         "number of keys matched",
-        "Handles of matching keys:\n        6, ",
+        "Handles of matching keys:\n\t6, ",
     ],
     [
         "password1 deleteKey -k 4711",

@@ -142,7 +142,7 @@ impl Kmu {
             .map_err(|error| Failure::from_error(function, error))?;
         let (hsm, _) = client.hsm_and_session(creator).map_err(rejected)?;
         spec.check(hsm).map_err(rejected)?;
-        let shared = shared_users(request, hsm).map_err(rejected)?;
+        let shared = shared_users(request, hsm, None).map_err(rejected)?;
         let material = spec
             .generate_material(seed, replay)?
             .ok_or_else(|| rejected(HsmError::InvalidInput))?;

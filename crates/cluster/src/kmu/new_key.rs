@@ -51,7 +51,7 @@ impl Kmu {
         let creator = creator.map_err(|error| Failure::from_error(function, error))?;
         client
             .hsm_and_session(creator)
-            .and_then(|(hsm, _)| shared_users(request, hsm))
+            .and_then(|(hsm, _)| shared_users(request, hsm, Some(&key)))
             .and_then(|shared_with| {
                 let mut keys = [Key { shared_with, ..key }];
                 let created =
@@ -127,10 +127,23 @@ pub(super) fn report(
 /// Resolves the `-u` flag to the names of the users who will share the new key.
 ///
 /// Fails if any of them isn't a crypto user, if `-m_value` sets a quorum without `-u`, or if the
-/// key ID given with `-id` is already in use.
-pub(super) fn shared_users(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
+/// key ID given with `-id` is already in use. An `imported` key can have the same ID as the other
+/// half of its pair.
+pub(super) fn shared_users(
+    request: &Request,
+    hsm: &Hsm,
+    imported: Option<&Key>,
+) -> Result<Vec<String>, HsmError> {
     let key_id = request.text("-id").as_bytes();
-    let is_id_taken = !key_id.is_empty() && hsm.keys().iter().any(|key| key.id.0 == key_id);
+    let is_other_half = |key: &Key| {
+        imported
+            .is_some_and(|new| new.class != key.class && new.material.public == key.material.public)
+    };
+    let is_id_taken = !key_id.is_empty()
+        && hsm
+            .keys()
+            .iter()
+            .any(|key| key.id.0 == key_id && !is_other_half(key));
     let has_quorum = request.number("-m_value").is_some_and(|m| m > 0);
     if is_id_taken || (has_quorum && !request.has("-u")) {
         return Err(HsmError::InvalidInput);

@@ -221,7 +221,7 @@ pub fn key_list(form: Wording, handles: &[u32], nodes: &[NodeStatus]) -> String 
                 ));
                 text += &paragraph("Handles of matching keys:");
                 for line in list.chunks(LATE_HANDLES_PER_LINE) {
-                    text += &format!("        {}\n", line.join(", "));
+                    text += &format!("\t{}\n", line.join(", "));
                 }
             }
         }
