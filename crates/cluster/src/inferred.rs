@@ -408,6 +408,8 @@ messages! {
     /// CloudHSM CLI's error when `--filter` is missing from a request for a key's quorum token
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     CLI_TOKEN_WITHOUT_KEY = "A key filter is required for this service";
+    /// CloudHSM CLI's error for a second active token (`docs/reference/cloudhsm-cli.md` §15).
+    CLI_TOKEN_EXISTS = "An active token already exists for this service. Use it or delete it first";
     /// The summary of `crypto` in CloudHSM CLI's help
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     ABOUT_CRYPTO = "Commands for cryptographic operations";

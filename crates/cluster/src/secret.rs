@@ -32,6 +32,9 @@ const MISTAKE_SUFFIXES: [(CopyMistake, &str); 4] = [
     (CopyMistake::NonbreakingSpace, ":d"),
 ];
 
+/// Marks the stand-in for a password that contains a colon, ahead of any other suffix.
+const COLON_SUFFIX: &str = ":e";
+
 /// The per-lab salt for password digests and deterministic random bytes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -83,6 +86,8 @@ pub struct Secret {
     placeholder: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     copy_mistake: Option<CopyMistake>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_colon: bool,
 }
 
 impl Secret {
@@ -114,6 +119,8 @@ impl Secret {
             .iter()
             .find_map(|(mistake, suffix)| Some((Some(*mistake), rest.strip_suffix(suffix)?)))
             .unwrap_or((None, rest));
+        let has_colon = rest.ends_with(COLON_SUFFIX);
+        let rest = rest.trim_end_matches(COLON_SUFFIX);
         let (length, printable) = rest.split_once(':')?;
         Some(Self {
             digest: Hex(from_hex(digest)?.try_into().ok()?),
@@ -121,6 +128,7 @@ impl Secret {
             printable: printable == "1",
             placeholder: is_placeholder(text),
             copy_mistake,
+            has_colon,
         })
     }
 
@@ -136,6 +144,7 @@ impl Secret {
             }),
             placeholder: is_placeholder(text),
             copy_mistake: CopyMistake::in_password(text),
+            has_colon: text.contains(':'),
         }
     }
 
@@ -153,6 +162,10 @@ impl Secret {
     /// Returns `true` if the password is in angle brackets, like `<NewPassword>` in the AWS docs.
     pub fn is_placeholder(&self) -> bool {
         self.placeholder
+    }
+
+    pub(crate) fn has_colon(&self) -> bool {
+        self.has_colon
     }
 
     /// Returns what the password seems to have picked up from being copied, if anything.
@@ -175,18 +188,20 @@ pub fn stand_in(salt: &Salt, password: &str) -> String {
         length,
         printable,
         copy_mistake,
+        has_colon,
         ..
     } = Secret::new(salt, password);
 
     let sigil_count = password.len() - password.trim_start_matches(SIGILS).len();
     let sigils = &password[..sigil_count.min(2)];
     let suffix = if password.ends_with('>') { ">" } else { "" };
+    let colon = if has_colon { COLON_SUFFIX } else { "" };
     let mistake = MISTAKE_SUFFIXES
         .iter()
         .find(|(mistake, _)| Some(*mistake) == copy_mistake)
         .map_or("", |(_, suffix)| suffix);
     format!(
-        "{sigils}{STAND_IN_PREFIX}{}:{length}:{}{mistake}{suffix}",
+        "{sigils}{STAND_IN_PREFIX}{}:{length}:{}{colon}{mistake}{suffix}",
         to_hex(&digest.0),
         u8::from(printable)
     )

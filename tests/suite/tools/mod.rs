@@ -7,6 +7,7 @@
 mod bad_input;
 mod cloudhsm_cli;
 mod configure;
+mod current_client;
 mod encryption;
 mod errors;
 pub mod faults;

@@ -4,7 +4,10 @@
 //! of them, the user is left inconsistent across the cluster, and running the same command again
 //! finishes the change (`docs/reference/cloudhsm-cli.md` §6.6 and 14).
 
-use dojo_base::event::{HsmChange, ToolEvent};
+use dojo_base::{
+    event::{HsmChange, ToolEvent},
+    versions::ClientSdk,
+};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
@@ -103,7 +106,7 @@ impl CloudhsmCli {
                 self.log_in(role, name, password()?, &factors, context)?;
             }
             Action::CreateUser => {
-                let password = check_length(password()?)?;
+                let password = check_new_password(password()?, context)?;
                 self.approve(request, replay, context)?;
                 let operation = Operation::CreateUser {
                     user_type,
@@ -115,7 +118,11 @@ impl CloudhsmCli {
                 succeeded_or_already_applied(&results, HsmError::UserExists)?;
             }
             Action::ChangePassword | Action::ChangeMfa => {
-                let password = check_length(password()?)?;
+                // Changing MFA repeats the current password, which may predate the rules.
+                let password = match request.action {
+                    Action::ChangeMfa => check_length(password()?)?,
+                    _ => check_new_password(password()?, context)?,
+                };
                 let factors = self.run_mfa_exchange(request, true, replay, context)?;
                 self.approve(request, replay, context)?;
                 self.change_password(request, password, &factors, context)?;
@@ -467,7 +474,8 @@ impl CloudhsmCli {
     /// Builds the `user list` rows from `servers`, one per user, sorted by role and then by name.
     fn user_rows(&self, servers: &[usize], context: &Context) -> Vec<UserRow> {
         let mut copies = Vec::new();
-        let mut uses_quorum = false;
+        // Older clients list the field only after quorum has been set up.
+        let mut uses_quorum = context.version >= ClientSdk::V5_17;
         for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
             copies.extend(hsm.users().iter().map(|user| UserCopy::new(user, hsm)));
             uses_quorum |= hsm.users().iter().any(|user| user.has_quorum_key());
@@ -489,7 +497,7 @@ impl CloudhsmCli {
         let hsms = servers
             .iter()
             .filter_map(|index| self.hsm(*index, context))
-            .map(|hsm| HsmRow::new(hsm.serial_number()))
+            .map(|hsm| HsmRow::new(hsm.serial_number(), hsm.policy().hsm_type))
             .collect();
         context.console.report(ToolEvent::HsmInfoShown);
         Ok(success(&Hsms { hsms }))
@@ -582,4 +590,15 @@ fn check_length(password: &Secret) -> Result<&Secret, HsmError> {
     } else {
         Err(HsmError::PasswordLength)
     }
+}
+
+fn check_new_password<'a>(
+    password: &'a Secret,
+    context: &Context,
+) -> Result<&'a Secret, CommandError> {
+    if password.has_colon() && context.version >= ClientSdk::V5_17 {
+        let notice = "A password can't contain a colon. Choose another password.".to_owned();
+        return Err(CommandError::from(HsmError::InvalidInput).with_notice(notice));
+    }
+    Ok(check_length(password)?)
 }

@@ -5,7 +5,7 @@ use dojo_base::{clock::LabTime, saved};
 use serde::Serialize;
 
 use crate::{
-    hsm::{Hsm, HsmError, TOKEN_LIFETIME_SECONDS, Token, UserType},
+    hsm::{Hsm, HsmError, HsmType, TOKEN_LIFETIME_SECONDS, Token, UserType},
     hsm_text, inferred,
 };
 
@@ -216,7 +216,7 @@ pub(super) struct HsmRow {
 }
 
 impl HsmRow {
-    pub fn new(serial_number: &'static str) -> Self {
+    pub fn new(serial_number: &'static str, hsm_type: HsmType) -> Self {
         Self {
             vendor: "Marvell Semiconductors, Inc.",
             model: "NITROX-III CNN35XX-NFBE",
@@ -227,7 +227,10 @@ impl HsmRow {
             firmware_version_minor: "6",
             firmware_build_number: "16",
             firmware_id: "CNN35XX-NFBE-FW-2.06-16",
-            fips_state: "2 [FIPS mode with single factor authentication]",
+            fips_state: match hsm_type {
+                HsmType::Hsm2mNonFips => "0 [non-FIPS mode with single factor authentication]",
+                _ => "2 [FIPS mode with single factor authentication]",
+            },
         }
     }
 }

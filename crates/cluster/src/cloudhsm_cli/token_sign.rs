@@ -8,6 +8,7 @@ use dojo_base::{
     diagnosis::{self, Expected},
     event::ToolEvent,
     saved,
+    versions::ClientSdk,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -21,7 +22,7 @@ use super::{
     request::Request,
 };
 use crate::{
-    client::{Approvals, SecondFactors, all_succeeded},
+    client::{Approvals, SecondFactors, Server, all_succeeded},
     hsm::{Hsm, HsmError, KeyOperation, Operation, Proof, Reply, Service, TokenScope, UserType},
     inferred,
 };
@@ -56,8 +57,8 @@ struct UnsignedToken {
 #[derive(Serialize, Deserialize)]
 struct QuorumFile {
     version: String,
-    /// The quorum service that the token authorizes. This field and `key_reference` are present
-    /// only in key quorum tokens (`docs/reference/cloudhsm-cli-keys.md` §7.3).
+    /// The quorum service that the token authorizes. Older clients write it only in key quorum
+    /// tokens, which also have `key_reference` (`docs/reference/cloudhsm-cli-keys.md` §7.3).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     service: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -321,6 +322,10 @@ impl CloudhsmCli {
             Operation::Key(KeyOperation::GetToken(handle, service))
         } else {
             self.require_admin(context)?;
+            // A rerun would find the token that the first run generated.
+            if replay.is_caught_up() && self.is_at_token_limit(service, context) {
+                return Err(CommandError::new("token-exists", inferred::CLI_TOKEN_EXISTS).into());
+            }
             Operation::GetToken { service }
         };
 
@@ -342,7 +347,8 @@ impl CloudhsmCli {
         } else {
             file_contents(&QuorumFile {
                 version,
-                service: is_for_key.then(|| service_name(service).to_owned()),
+                service: (is_for_key || context.version >= ClientSdk::V5_17)
+                    .then(|| service_name(service).to_owned()),
                 key_reference,
                 approval_data,
                 token,
@@ -353,6 +359,25 @@ impl CloudhsmCli {
 
         let field = if is_for_key { "path" } else { "filepath" };
         Ok(success(&BTreeMap::from([(field, path)])))
+    }
+
+    /// Current clients allow each admin one active token for the `user` service and one for `quorum`.
+    fn is_at_token_limit(&self, service: Service, context: &Context) -> bool {
+        let has_active_token = |server: &Server| {
+            let (hsm, session) = server.hsm_and_session(context.network.cluster()).ok()?;
+            let user = hsm.logged_in(session)?.id();
+            Some(hsm.tokens().iter().any(|token| {
+                token.user() == user
+                    && token.service() == service
+                    && token.seconds_left(*context.network.clock) > 0
+            }))
+        };
+        context.version >= ClientSdk::V5_17
+            && service != Service::Cluster
+            && self
+                .servers()
+                .iter()
+                .any(|server| has_active_token(server) == Some(true))
     }
 
     /// Runs `user change-quorum token-sign register` for the logged-in user. Returns that user's
