@@ -70,3 +70,15 @@ fn an_admin_has_one_active_token_per_service() {
     shell.data("quorum token-sign delete --scope user");
     shell.data(generate);
 }
+
+#[test]
+fn a_file_that_only_root_can_read_is_not_reported_as_missing() {
+    let mut shell = admin();
+    shell.run("quit");
+    let file = "/opt/cloudhsm/etc/customerCA.crt";
+    let list = "/opt/cloudhsm/bin/cloudhsm-cli user list";
+    shell.ok(&format!("sudo chmod 600 {file}"));
+    assert_contains(&shell.run(list), "Permission denied");
+    shell.ok(&format!("sudo rm {file}"));
+    assert_contains(&shell.run(list), "No such file");
+}

@@ -85,6 +85,8 @@ pub struct Context<'a> {
     pub config: &'a str,
     /// The environment variables that supply credentials in single command mode.
     pub environment: &'a Environment,
+    /// The file that the tool asked for last, if the user doesn't have permission to read it.
+    pub denied_file: Option<&'a str>,
     /// The console that receives the tool's output and events.
     pub console: &'a mut Console,
 }

@@ -35,7 +35,8 @@ const UNREACHABLE: &str = "Failed to initialize hsm1 context";
 /// The error when the configuration refers to a missing file
 /// (`docs/reference/cloudhsm-cli.md` §10).
 // A test looks for this message in `docs/reference/`, so don't split the literal across lines.
-const MISSING_FILE: &str = "Could not read configuration-referenced file {key} at location {path}: No such file or directory";
+const UNREADABLE_FILE: &str =
+    "Could not read configuration-referenced file {key} at location {path}: {cause}";
 
 /// The error when an HSM that enforces mutual TLS rejects the client
 /// (`docs/reference/cloudhsm-cli-keys.md` §6.6).
@@ -243,7 +244,15 @@ impl CloudhsmCli {
     ) -> Result<TlsCredentials<'a>, Stop> {
         let mut read = |key: &str, path: &str| {
             replay.read(path)?.ok_or_else(|| {
-                let message = fill(MISSING_FILE, &[("key", key), ("path", path)]);
+                let cause = if context.denied_file == Some(path) {
+                    "Permission denied"
+                } else {
+                    "No such file or directory"
+                };
+                let message = fill(
+                    UNREADABLE_FILE,
+                    &[("key", key), ("path", path), ("cause", cause)],
+                );
                 Stop::from(CommandError::new("no-certificate-file", message))
             })
         };

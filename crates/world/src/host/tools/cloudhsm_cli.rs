@@ -5,13 +5,13 @@ use std::ops::Range;
 use dojo_base::{
     console::{Console, PromptKind},
     event::ToolEvent,
-    program::{Event, InputKind, Outcome, Waiting},
+    program::{Event, FileRequest, InputKind, Outcome, Waiting},
     versions::Versions,
 };
 use dojo_cluster::{
     client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmCli, cmu, hsm::Client,
 };
-use dojo_machine::{Interactive, ProgramContext, Run, View};
+use dojo_machine::{Interactive, ProgramContext, Run, View, files::FileError};
 use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut, try_print_version};
@@ -33,6 +33,14 @@ impl Run for Cli {
         }
 
         let mut console = Console::default();
+        let denied_file = match (&event, self.cli.waiting()) {
+            (Event::File(Err(_)), Waiting::File(FileRequest::Read { path }))
+                if !context.is_standalone() && context.read(&path) == Err(FileError::Denied) =>
+            {
+                Some(path)
+            }
+            _ => None,
+        };
         let config = context.flavour().cli_config();
         let world = lab_world_mut(context.world);
         let Versions {
@@ -52,6 +60,7 @@ impl Run for Cli {
             salt: &world.salt,
             config,
             environment,
+            denied_file: denied_file.as_deref(),
             console: &mut console,
         };
         let outcome = self.cli.handle(event, &mut tool_context);
