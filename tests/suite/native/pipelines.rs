@@ -30,3 +30,13 @@ fn init_force_resets_the_pkcs11_configuration() {
     assert_contains(&output, r#""enable_certificate_storage": true"#);
     assert_not_contains(&output, r#""disable_key_availability_check": true"#);
 }
+
+#[test]
+fn a_single_command_explains_an_invalid_username() {
+    let result = NativeEnv::installed("--preset active-cluster").bash(
+        "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 \
+         bin/cloudhsm-cli user create --username a-b --role crypto-user --password Kiyomizu7",
+    );
+    assert_eq!(result.status, Some(1));
+    assert_contains(&result.stderr, "Hyphens");
+}

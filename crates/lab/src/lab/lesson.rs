@@ -14,6 +14,9 @@ use crate::course::{
     Progress, Quantifier, Scene, Situation, Step, StepState, Tally,
 };
 
+const USERNAME_RULES: &str = "Usernames must be 1 to 31 characters long and contain only letters, \
+    digits, or underscores. Hyphens and periods aren't allowed.";
+
 impl Lab {
     /// Returns the current lesson, or `None` in the sandbox.
     pub fn lesson(&self) -> Option<&Lesson> {
@@ -310,12 +313,8 @@ impl Lab {
                 })
             )
         };
-        if self.lesson.is_none() && console.events().iter().any(is_bad_username) {
-            console.notice(
-                "Usernames must be 1 to 31 characters long and contain only letters, digits, or \
-                 underscores. Hyphens and periods aren't allowed.",
-            );
-        }
+        let explains_username =
+            self.lesson.is_none() && console.events().iter().any(is_bad_username);
 
         if let Some(Observation { completed, notes }) = self.observe(id, &mut console, cause) {
             if !completed.is_empty() {
@@ -336,6 +335,16 @@ impl Lab {
         }
 
         let mut effects = console.into_effects();
+        if explains_username {
+            // A front end stops reading at a standalone tool's exit.
+            let exit = effects
+                .iter()
+                .position(|effect| matches!(effect, Effect::Exit(_)));
+            effects.insert(
+                exit.unwrap_or(effects.len()),
+                Effect::Notice(USERNAME_RULES.to_owned()),
+            );
+        }
         effects.extend(self.waiting_effect(id));
         effects
     }
