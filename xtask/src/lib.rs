@@ -3,6 +3,7 @@
 //! Each task builds its output in memory and writes it only after every step has succeeded. The
 //! output depends only on the input files and the versions of the tools.
 
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_types,

@@ -1,5 +1,7 @@
 //! The command line for `cargo xtask`.
 
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
 #![allow(clippy::disallowed_types, reason = "the arguments are real paths")]
 
 use std::path::PathBuf;
