@@ -174,7 +174,9 @@ fn watch_updates(
         let registration = registration.clone();
         let set_status = set_status.clone();
         move || {
-            if registration.waiting().is_some() && container.controller().is_some() {
+            if let Some((waiting, controller)) = registration.waiting().zip(container.controller())
+                && waiting != controller
+            {
                 let status = OfflineStatus::UpdateAvailable(registration.clone());
                 verify_and_report(&registration, &set_status, status);
             }
@@ -207,14 +209,20 @@ fn watch_controller(
     registration: ServiceWorkerRegistration,
     set_status: UseStateSetter<OfflineStatus>,
 ) {
-    let mut has_controller = container.controller().is_some();
+    let mut first = container.controller();
+    let source = container.clone();
     EventListener::new(container, "controllerchange", move |_| {
-        let status = if has_controller {
+        // The event doesn't prove that there's a new worker, because `controller` may have been set
+        // before this listener was added.
+        let current = source.controller();
+        if first.is_none() {
+            first.clone_from(&current);
+        }
+        let status = if current != first {
             OfflineStatus::UpdateAvailable(registration.clone())
         } else {
             OfflineStatus::Ready
         };
-        has_controller = true;
         verify_and_report(&registration, &set_status, status);
     })
     .forget();

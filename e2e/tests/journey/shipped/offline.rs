@@ -74,6 +74,25 @@ fn lessons_open_offline_without_earlier_visit() {
 }
 
 #[test]
+fn a_repeated_controller_event_is_not_an_update() {
+    let page = open_cached_lesson();
+    page.wait_until("the notification to close", || {
+        !page.text().contains(OFFLINE_READY)
+    });
+    page.execute(
+        "navigator.serviceWorker.dispatchEvent(new Event('controllerchange'))",
+        Vec::new(),
+    );
+    let notification = page.wait_for("a notification", || {
+        let text = page.text();
+        [OFFLINE_READY, UPDATE_AVAILABLE]
+            .into_iter()
+            .find(|message| text.contains(message))
+    });
+    assert_eq!(notification, OFFLINE_READY);
+}
+
+#[test]
 fn certificates_are_available_offline() {
     let page = Page::open_with_service_worker(certificates::SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance_prompt);
