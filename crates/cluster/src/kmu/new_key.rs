@@ -135,10 +135,7 @@ pub(super) fn shared_users(
     imported: Option<&Key>,
 ) -> Result<Vec<String>, HsmError> {
     let key_id = request.text("-id").as_bytes();
-    let is_other_half = |key: &Key| {
-        imported
-            .is_some_and(|new| new.class != key.class && new.material.public == key.material.public)
-    };
+    let is_other_half = |key: &Key| imported.is_some_and(|new| new.is_paired_with(key));
     let is_id_taken = !key_id.is_empty()
         && hsm
             .keys()

@@ -26,11 +26,7 @@ const RSA_SIZES: &str = "An RSA key must have 2048 to 4096 bits, in steps of 256
 impl Request<'_> {
     /// Checks that no other key has the new key's ID. The two halves of a pair can share one.
     pub(super) fn check_unique_id(&self, key: &Key) -> Result<()> {
-        let is_duplicate = |other: &Key| {
-            let is_other_half =
-                other.class != key.class && other.material.public == key.material.public;
-            other.id == key.id && !is_other_half
-        };
+        let is_duplicate = |other: &Key| other.id == key.id && !other.is_paired_with(key);
         let visible = || self.client.connections.keys(self.client.network.cluster());
         if key.id.0.is_empty() || !visible().iter().any(|found| is_duplicate(found.key())) {
             return Ok(());

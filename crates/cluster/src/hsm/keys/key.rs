@@ -156,6 +156,11 @@ impl Key {
         self.flags.has(flag)
     }
 
+    /// Returns `true` if this key and `other` are the public and private halves of one key pair.
+    pub fn is_paired_with(&self, other: &Self) -> bool {
+        self.class != other.class && self.material.public == other.material.public
+    }
+
     /// Returns `true` for a persistent token key and `false` for a session key.
     pub fn is_token(&self) -> bool {
         self.lifetime == Lifetime::Token
