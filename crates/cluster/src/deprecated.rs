@@ -124,7 +124,7 @@ impl Cluster {
     }
 }
 
-// Released programs write `world.cluster.current().state()`. A trait implementation can't be deprecated, so
+// Released programs write `world.cluster.state()`. A trait implementation can't be deprecated, so
 // these two are hidden from Clippy, which makes `make lint` reject any use of them in our own code.
 #[cfg(not(clippy))]
 impl std::ops::Deref for crate::service::Clusters {

@@ -50,7 +50,7 @@ pub(super) fn generate(
             let mut bytes = vec![0; length];
             rng.fill_bytes(&mut bytes);
             if algorithm == Algorithm::Des3 {
-                // DES ignores each byte's low bit, which PKCS #11 requires to give odd parity.
+                // PKCS #11 requires odd parity. DES itself ignores the low bit of each byte.
                 for byte in &mut bytes {
                     *byte ^= u8::from(u8::count_ones(*byte).is_multiple_of(2));
                 }

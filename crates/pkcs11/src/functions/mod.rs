@@ -100,7 +100,7 @@ enum Step {
 }
 
 impl Step {
-    /// Tells a single-part call from a final one, where a method implements both.
+    /// Treats a call with data as single-part (`C_Sign`), and one without as final (`C_SignFinal`).
     fn ending_with(data: &[u8]) -> Self {
         if data.is_empty() {
             Self::Last

@@ -54,22 +54,22 @@ impl World {
                 .is_some_and(|file| cluster.is_owned_by(file))
     }
 
-    /// Checks [`Self::is_cmu_configured_for`] the current cluster.
+    /// Calls [`Self::is_cmu_configured_for`] with the current cluster.
     pub fn is_cmu_configured(&self) -> bool {
         self.is_cmu_configured_for(self.cluster.current())
     }
 
-    /// Checks [`Self::is_cli_configured_for`] the current cluster.
+    /// Calls [`Self::is_cli_configured_for`] with the current cluster.
     pub fn is_cli_configured(&self) -> bool {
         self.is_cli_configured_for(self.cluster.current())
     }
 
-    /// Checks [`Self::has_correct_certificate_for`] the current cluster.
+    /// Calls [`Self::has_correct_certificate_for`] with the current cluster.
     pub fn has_correct_certificate(&self) -> bool {
         self.has_correct_certificate_for(self.cluster.current())
     }
 
-    /// Checks [`Self::has_trust_anchor_for`] the current cluster.
+    /// Calls [`Self::has_trust_anchor_for`] with the current cluster.
     pub fn has_trust_anchor(&self, path: &str) -> bool {
         self.has_trust_anchor_for(self.cluster.current(), path)
     }
