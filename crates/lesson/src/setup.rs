@@ -60,6 +60,8 @@ pub enum Milestone {
     KeyStoreConnected,
     /// The account's newest custom key store is `FAILED`.
     KeyStoreFailed,
+    /// The newest key store is `CONNECTING`.
+    KeyStoreConnecting,
     /// The account's newest custom key store has the password that `kmsuser` has on an HSM.
     KeyStorePassword,
     /// The client instance's security groups let the learner connect from their local computer.
@@ -152,6 +154,7 @@ impl Milestone {
             }
             Self::KeyStore => "Your AWS account doesn't have a custom key store.",
             Self::KeyStoreConnected => "Your custom key store isn't in the `CONNECTED` state.",
+            Self::KeyStoreConnecting => "Your custom key store isn't in the `CONNECTING` state.",
             Self::KeyStoreFailed => "Your custom key store isn't in the `FAILED` state.",
             Self::KeyStorePassword => {
                 "The password that you gave AWS KMS isn't the password for `kmsuser`."

@@ -26,13 +26,17 @@ fn store_command(verb: &str) -> String {
     format!("aws kms {verb}-custom-key-store --custom-key-store-id {{store}}")
 }
 
+fn connect(shell: &mut Shell) {
+    shell.ok(&format!("{}; sleep 180", store_command("connect")));
+}
+
 /// Returns a shell with a connected key store that has one key. The shell variable `$key` holds the
 /// key's ID, and `$old` holds the cluster's ID.
 fn with_key() -> Shell {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     shell.ok(&format!("old={{cluster}}; {CREATE_KMS_USER}"));
     shell.ok(&create_store("payments", "$old"));
-    shell.ok(&store_command("connect"));
+    connect(&mut shell);
     shell.ok(&format!(
         "key=$({CREATE_KEY} --output text --query KeyMetadata.KeyId)"
     ));
@@ -89,7 +93,7 @@ fn backing_keys(shell: &Shell) -> Vec<usize> {
 #[test]
 fn connecting_twice_is_valid_but_disconnecting_twice_is_not() {
     let mut shell = with_key();
-    shell.ok(&store_command("connect"));
+    connect(&mut shell);
     assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
     shell.ok(&store_command("disconnect"));
     assert_eq!(key_state(&mut shell), "Unavailable\tFalse\n");
@@ -151,7 +155,7 @@ fn key_store_moves_to_a_restored_cluster_after_the_original_is_deleted() {
         "{} --cloud-hsm-cluster-id $new",
         store_command("update")
     ));
-    shell.ok(&store_command("connect"));
+    connect(&mut shell);
     assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
     assert_eq!(
         shell.ok(&format!(
@@ -343,4 +347,56 @@ fn a_key_has_the_default_policy() {
     ));
     assert_eq!(principal, "arn:aws:iam::111122223333:root\n");
     assert_rejected(&mut shell, &format!("{command} other"), "NotFoundException");
+}
+
+const STATE: &str = "aws kms describe-custom-key-stores --output text \
+    --query CustomKeyStores[].ConnectionState";
+
+#[test]
+fn a_key_store_is_unusable_until_it_finishes_connecting() {
+    let mut shell = with_key();
+    shell.ok(&store_command("disconnect"));
+    shell.ok(&store_command("connect"));
+    assert_eq!(shell.ok(STATE), "CONNECTING\n");
+    assert_rejected(
+        &mut shell,
+        CREATE_KEY,
+        "CustomKeyStoreInvalidStateException",
+    );
+
+    // Connecting again doesn't restart the attempt.
+    shell.ok(&store_command("connect"));
+    assert_eq!(shell.ok(STATE), "CONNECTED\n");
+    shell.ok(CREATE_KEY);
+}
+
+#[test]
+fn disconnecting_cancels_a_connection_attempt() {
+    let mut shell = with_key();
+    for verb in ["disconnect", "connect", "disconnect"] {
+        shell.ok(&store_command(verb));
+    }
+    assert_eq!(shell.ok(&format!("sleep 600; {STATE}")), "DISCONNECTED\n");
+}
+
+#[test]
+fn renaming_a_connected_key_store_in_2023_is_recorded_as_not_simulated() {
+    let native = NativeEnv::installed("--preset keys");
+    native.bash_ok(&format!(
+        "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 cloudhsm-cli user create \
+             --username kmsuser --role crypto-user --password password1
+         id=$(hsm-dojo aws --state w.json cloudhsmv2 describe-clusters --output text \
+             --query Clusters[].ClusterId)
+         export HSM_DOJO_STATE=w.json
+         hsm-dojo {} > store
+         hsm-dojo aws kms connect-custom-key-store --cli-input-json file://store
+         echo 'sleep 180' | hsm-dojo
+         hsm-dojo check w.json all-simulated",
+        create_store("payments", "$id").replace("/opt/cloudhsm/", "")
+    ));
+    let result = native.bash(
+        "hsm-dojo aws --state w.json --strict kms update-custom-key-store \
+         --cli-input-json file://store --new-custom-key-store-name cards",
+    );
+    assert_eq!(result.status, Some(69), "{}", result.stderr);
 }

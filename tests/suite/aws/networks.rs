@@ -161,6 +161,7 @@ fn a_copied_backup_can_be_restored_in_its_region_and_back_a_key_store() {
             --key-store-password Kiyomizu7 --trust-anchor-certificate file://etc/customerCA.crt \
             --output json > store
         bin/aws kms connect-custom-key-store --cli-input-json file://store
+        for _ in 1 2; do bin/aws kms describe-custom-key-stores >&2; done
         bin/aws kms create-key --origin AWS_CLOUDHSM --cli-input-json file://store \
             --query KeyMetadata.Arn | cut -d: -f4
         bin/aws kms list-keys --region us-west-2 --query 'length(Keys)'"#,

@@ -21,7 +21,7 @@ fn store_command(verb: &str) -> String {
 fn reconnect(shell: &mut Shell) -> String {
     // Ignore errors from `disconnect`, which fails if the key store is already disconnected.
     let line = format!(
-        "{} 2>/dev/null; {}",
+        "{} 2>/dev/null; {}; sleep 180",
         store_command("disconnect"),
         store_command("connect")
     );

@@ -20,6 +20,7 @@ pub(super) const CREATE_HSM: u64 = 330 * SECOND;
 pub(super) const INITIALIZE: u64 = 180 * SECOND;
 pub(super) const DELETE_HSM: u64 = 120 * SECOND;
 pub(super) const DELETE_CLUSTER: u64 = 180 * SECOND;
+pub(super) const CONNECT_KEY_STORE: u64 = 180 * SECOND;
 pub(super) const BACK_UP: u64 = 120 * SECOND;
 
 /// How long the API keeps listing a deleted cluster as `DELETED`, in microseconds.
@@ -28,10 +29,10 @@ const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
 pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 
 /// The maximum time that one describe call can add to the lab's clock, in microseconds. Every
-/// cluster or HSM change takes longer than this, so the first poll always sees it in progress.
+/// change takes longer than this, so the first poll always sees it in progress.
 pub const POLL_STEP_MICROS: u64 = 110 * SECOND;
 
-/// An in-progress change to a cluster or an HSM. Changes sort by due time.
+/// An in-progress change to a cluster, an HSM, or a key store. Changes sort by due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PendingChange {
     /// The lab time when the change will finish.
@@ -152,16 +153,22 @@ impl ClusterRecord {
 }
 
 impl Account {
-    /// Returns the change that will finish first, across all clusters.
+    /// Returns the change that will finish first, across all clusters and key stores.
     pub fn next_change(&self) -> Option<PendingChange> {
+        let connections = self.key_stores.iter().filter_map(|store| {
+            Some(PendingChange {
+                due: store.due?,
+                description: "The key store's connection attempt will finish",
+            })
+        });
         self.clusters
             .iter()
             .filter_map(ClusterRecord::next_change)
+            .chain(connections)
             .min()
     }
 
-    /// Returns when every pending cluster, HSM, and backup change will have finished, or `None` if
-    /// nothing is pending.
+    /// Returns when every pending change will have finished, or `None` if nothing is pending.
     pub fn last_due_time(&self) -> Option<LabTime> {
         let hsms = self.clusters.iter().flat_map(|record| &record.pending_hsms);
         hsms.filter_map(|hsm| match hsm.phase {
@@ -170,10 +177,11 @@ impl Account {
         })
         .chain(self.clusters.iter().filter_map(|record| record.due))
         .chain(self.backups.iter().filter_map(|backup| backup.due))
+        .chain(self.key_stores.iter().filter_map(|store| store.due))
         .max()
     }
 
-    /// Returns `true` if [`Account::settle`] needs to run: a cluster or HSM change is due, or the
+    /// Returns `true` if [`Account::settle`] needs to run: a pending change is due, or the
     /// current cluster needs its first backup or has to be migrated from an older save format.
     pub fn is_due(&self, now: LabTime) -> bool {
         self.next_change().is_some_and(|change| change.due <= now)
@@ -182,12 +190,13 @@ impl Account {
                 .is_some_and(|record| record.needs_backup() || record.needs_kind_migration())
     }
 
-    /// Completes all pending cluster, HSM, and backup changes that are due by `now`.
+    /// Completes all pending changes that are due by `now`.
     pub fn settle(&mut self, now: LabTime, salt: &Salt) {
         for index in 0..self.clusters.len() {
             self.settle_cluster(index, now, salt);
         }
         self.remove_deleted();
+        self.finish_connecting(now, salt);
         self.deleted_clusters
             .retain(|record| record.due.is_some_and(|listed_until| now < listed_until));
         self.purge_expired_backups(now);

@@ -160,7 +160,9 @@ def use_key_store(cluster):
     store = create(**settings)["CustomKeyStoreId"]
     kms.update_custom_key_store(CustomKeyStoreId=store, NewCustomKeyStoreName="c")
     kms.connect_custom_key_store(CustomKeyStoreId=store)
-    [described] = kms.describe_custom_key_stores()["CustomKeyStores"]
+    for state in ["CONNECTING", "CONNECTED"]:
+        [described] = kms.describe_custom_key_stores()["CustomKeyStores"]
+        assert described["ConnectionState"] == state
     assert described["TrustAnchorCertificate"] == anchor
 
     kms.create_key(Origin="AWS_CLOUDHSM", CustomKeyStoreId=store)

@@ -249,7 +249,7 @@ fn key_stores(before: &Account, after: &Account) -> Vec<Change> {
     {
         let name = store.name();
         let old = before.key_stores.iter().find(|old| old.id == store.id);
-        let state = if store.is_connected() {
+        let state = if store.is_connected() || store.is_connecting() {
             "connected"
         } else {
             "disconnected"

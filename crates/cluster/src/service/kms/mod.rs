@@ -28,6 +28,9 @@ pub struct KeyStore {
     /// The key store's ID, such as `cks-09e99146541774f22`.
     pub id: String,
     state: ConnectionState,
+    /// When the connection attempt that's in progress will succeed or fail.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) due: Option<LabTime>,
     name: String,
     #[serde(
         default = "network::default_region",
@@ -56,11 +59,12 @@ pub struct KeyStore {
     lineage: Option<String>,
 }
 
-/// The connection state of a key store. The API reports anything other than `Connected` and
-/// `Disconnected` as `FAILED`, with the variant name as the error code.
+/// The connection state of a key store. The API reports every variant after `Disconnected` as
+/// `FAILED`, with the variant name as the error code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 enum ConnectionState {
+    Connecting,
     Connected,
     Disconnected,
     ClusterNotFound,
@@ -101,10 +105,22 @@ impl KeyStore {
 
     /// Returns `true` if the last connection attempt failed. Disconnecting clears the failure.
     pub fn has_failed(&self) -> bool {
-        !matches!(
-            self.state,
-            ConnectionState::Connected | ConnectionState::Disconnected
-        )
+        self.state_name() == "FAILED"
+    }
+
+    /// Returns `true` while a connection attempt is in progress.
+    pub fn is_connecting(&self) -> bool {
+        self.state == ConnectionState::Connecting
+    }
+
+    /// Returns the `ConnectionState` as the API reports it.
+    pub fn state_name(&self) -> &'static str {
+        match self.state {
+            ConnectionState::Connecting => "CONNECTING",
+            ConnectionState::Connected => "CONNECTED",
+            ConnectionState::Disconnected => "DISCONNECTED",
+            _ => "FAILED",
+        }
     }
 
     fn keys(&self) -> &[KmsKey] {

@@ -15,13 +15,14 @@ use crate::{
     cloud::{Cluster, ClusterState, Node},
     hsm::{KeyChange, Operation, UserType},
     inferred,
-    secret::Secret,
+    secret::{Salt, Secret},
     service::{
         Account, Call,
         account::derived_id,
         call::{ApiResult, Stop, not_simulated},
         describe::{timestamp, without_nulls},
         operation::Service,
+        progress::CONNECT_KEY_STORE,
         validation::missing_member,
     },
 };
@@ -107,6 +108,7 @@ pub fn create(call: &mut Call) -> ApiResult {
     call.account.key_stores.push(KeyStore {
         id,
         state: ConnectionState::Disconnected,
+        due: None,
         name: name.to_owned(),
         region: call.region.to_owned(),
         trust_anchor: keeps_text.then(|| trust_anchor.to_owned()),
@@ -129,6 +131,13 @@ pub fn describe(call: &mut Call) -> ApiResult {
     let is_wanted = |store: &&KeyStore| {
         id.is_none_or(|id| id == store.id) && name.is_none_or(|name| name == store.name)
     };
+    let next_result = call
+        .stores()
+        .filter(is_wanted)
+        .filter_map(|store| store.due)
+        .min();
+    call.advance_clock_toward(next_result);
+
     let stores: Vec<Value> = call
         .stores()
         .filter(is_wanted)
@@ -153,7 +162,7 @@ fn describe_store(call: &Call, store: &KeyStore) -> Value {
         "CustomKeyStoreName": store.name,
         "CloudHsmClusterId": store.cluster,
         "TrustAnchorCertificate": trust_anchor,
-        "ConnectionState": if store.has_failed() { json!("FAILED") } else { json!(store.state) },
+        "ConnectionState": store.state_name(),
         "ConnectionErrorCode": store.has_failed().then_some(store.state),
         "CreationDate": timestamp(store.created),
         "CustomKeyStoreType": "AWS_CLOUDHSM",
@@ -194,34 +203,35 @@ fn login_failure(node: &Node, password: &Secret) -> Option<ConnectionState> {
     }
 }
 
-/// Handles `ConnectCustomKeyStore`. The API call succeeds even if the connection attempt fails.
-/// After a successful connection, KMS rotates the `kmsuser` password.
+/// Handles `ConnectCustomKeyStore`, which only starts an attempt. The caller polls for the result.
 pub fn connect(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
     if store.has_failed() {
         return Err(store.wrong_state());
     }
-    if store.is_connected() {
-        return Ok(json!({}));
+    if store.state == ConnectionState::Disconnected {
+        let due = call.time_after(CONNECT_KEY_STORE);
+        let store = &mut call.account.key_stores[index];
+        store.state = ConnectionState::Connecting;
+        store.due = Some(due);
     }
+    Ok(json!({}))
+}
 
-    let now = *call.clock;
-    let password = store.password.clone();
-    let random_bytes = call.salt.random_bytes(&format!("kmsuser {}", now.micros()));
-    let rotated = Secret::new(call.salt, &to_hex(&random_bytes[..16]));
-    let state = match call.cluster_of(index) {
-        Some(cluster) => try_connection(cluster, &password),
-        None => ConnectionState::ClusterNotFound,
-    };
-
-    if state == ConnectionState::Connected
-        && let Some(cluster) = call.cluster_of(index)
-    {
+impl KeyStore {
+    /// Tries to log in to every HSM. If that works, KMS rotates the `kmsuser` password.
+    fn log_in(&mut self, cluster: &mut Cluster, now: LabTime, salt: &Salt) {
+        self.state = try_connection(cluster, &self.password);
+        if !self.is_connected() {
+            return;
+        }
+        let random_bytes = salt.random_bytes(&format!("kmsuser {}", now.micros()));
+        self.password = Secret::new(salt, &to_hex(&random_bytes[..16]));
         let change = Operation::ChangePassword {
             user_type: UserType::Cu,
             name: KMS_USER,
-            password: &rotated,
+            password: &self.password,
             keys: KeyChange::Keep,
         };
         for hsm in cluster.hsms_mut() {
@@ -230,13 +240,24 @@ pub fn connect(call: &mut Call) -> ApiResult {
                 .log_in_elsewhere(now, UserType::Cu, KMS_USER)
                 .and_then(|()| hsm.perform_elsewhere(now, &change));
         }
-        call.account.key_stores[index].password = rotated;
     }
-    call.account.key_stores[index].state = state;
-    Ok(json!({}))
 }
 
 impl Account {
+    /// Completes the connection attempts that are due by `now`.
+    pub(in crate::service) fn finish_connecting(&mut self, now: LabTime, salt: &Salt) {
+        for store in &mut self.key_stores {
+            if store.due.take_if(|due| *due <= now).is_none() {
+                continue;
+            }
+            let mut clusters = self.clusters.iter_mut().map(|record| &mut record.cluster);
+            match clusters.find(|cluster| cluster.id() == store.cluster) {
+                Some(cluster) => store.log_in(cluster, now, salt),
+                None => store.state = ConnectionState::ClusterNotFound,
+            }
+        }
+    }
+
     /// Logs KMS in to any newly added HSMs in the cluster at `index`. Does nothing unless the
     /// cluster has a connected key store.
     pub(in crate::service) fn log_in_key_store(&mut self, index: usize, now: LabTime) {
@@ -263,6 +284,7 @@ pub fn disconnect(call: &mut Call) -> ApiResult {
 
     let was_connected = store.is_connected();
     store.state = ConnectionState::Disconnected;
+    store.due = None;
     if was_connected && let Some(cluster) = call.cluster_of(index) {
         for hsm in cluster.hsms_mut().filter(|hsm| is_logged_in(hsm)) {
             _ = hsm.log_out_elsewhere(now);
@@ -281,7 +303,7 @@ pub fn update(call: &mut Call) -> ApiResult {
     let new_cluster = call.get_str("CloudHsmClusterId");
 
     let only_renames = name.is_some() && password.is_none() && new_cluster.is_none();
-    let may_stay_connected = only_renames && store.is_connected() && call.account.era >= Era::Y2026;
+    let may_stay_connected = only_renames && store.is_connected();
     if store.state != ConnectionState::Disconnected && !may_stay_connected {
         return Err(store.wrong_state());
     }
@@ -310,6 +332,12 @@ pub fn update(call: &mut Call) -> ApiResult {
         ));
     }
     check_zones(cluster)?;
+    if may_stay_connected && call.account.era < Era::Y2026 {
+        return Err(not_simulated(
+            "renaming a connected key store in this scenario, which is set in 2023. Disconnect it \
+             first, or use the active-cluster scenario",
+        ));
+    }
 
     let store = &mut call.account.key_stores[index];
     store.cluster = cluster_id;

@@ -80,6 +80,7 @@ pub(super) fn is_true(fact: &AwsFact, account: &Account, default_id: &str) -> bo
             store.name() == name
                 && state.is_none_or(|state| {
                     !store.has_failed()
+                        && !store.is_connecting()
                         && store.is_connected() == (state == KeyStoreState::Connected)
                 })
         }),

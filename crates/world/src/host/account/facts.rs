@@ -107,6 +107,7 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         }
         Milestone::KeyStore => key_store.is_some(),
         Milestone::KeyStoreConnected => key_store.is_some_and(KeyStore::is_connected),
+        Milestone::KeyStoreConnecting => key_store.is_some_and(KeyStore::is_connecting),
         Milestone::KeyStoreFailed => key_store.is_some_and(KeyStore::has_failed),
         Milestone::KeyStorePassword => key_store.is_some_and(|store| {
             let mut nodes = cluster.nodes().iter();
