@@ -337,8 +337,11 @@ fn omitted_fields_are_missing_from_structures_that_exist() {
         .filter(|operation| operation.name.starts_with("Describe"))
         .filter(|operation| operation.service == Service::Ec2);
     for operation in describe_operations {
-        let response: Value =
-            serde_json::from_str(&shell.ok(&format!("aws ec2 {}", operation.command()))).unwrap();
+        let mut line = format!("aws ec2 {}", operation.command());
+        if operation.name == "DescribeVpcEndpointServices" {
+            line += " --service-names com.amazonaws.us-west-2.cloudhsmv2";
+        }
+        let response: Value = serde_json::from_str(&shell.ok(&line)).unwrap();
         let paths = operation.omitted_fields(Era::Y2026, true);
         assert!(!paths.is_empty(), "{}", operation.name);
         for path in paths {
@@ -373,5 +376,29 @@ fn removing_the_default_group_warns_about_lockout() {
         let notices = &shell.0.notices;
         let has_warning = notices.iter().any(|notice| notice.contains("locked out"));
         assert_eq!(has_warning, expects_warning);
+    }
+}
+
+#[test]
+fn only_the_cloudhsm_endpoint_service_is_simulated() {
+    let mut shell = Shell::empty_account();
+    let describe = "aws ec2 describe-vpc-endpoint-services --output text \
+        --query [ServiceNames,ServiceDetails[0].AvailabilityZones]";
+    let name = "com.amazonaws.us-west-2.cloudhsmv2";
+    for option in ["--service-names ", "--filters Name=service-name,Values="] {
+        assert_eq!(
+            shell.ok(&format!("{describe} {option}{name}")),
+            format!("{name}\nus-west-2a\tus-west-2b\tus-west-2c\tus-west-2d\n")
+        );
+    }
+    let names = shell.ok(&format!(
+        "{describe} --service-names {name} --output json --query ServiceNames[0]"
+    ));
+    assert_eq!(names.trim(), format!("{name:?}"));
+    for option in ["", "--service-names com.amazonaws.us-west-2.s3"] {
+        assert_eq!(
+            shell.run_with_status(&format!("{describe} {option}")).1,
+            127
+        );
     }
 }

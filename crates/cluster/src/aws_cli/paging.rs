@@ -49,6 +49,8 @@ pub(super) struct Pages {
     /// The response member that holds the items.
     key: &'static str,
     pages: Vec<Vec<Value>>,
+    /// Any other lists in the response, such as `ServiceNames`. They always fit on one page.
+    other_lists: Request,
     /// The `--starting-token` value for resuming where `--max-items` cut off the results.
     resume_token: Option<String>,
 }
@@ -117,6 +119,7 @@ impl<'a> Paginator<'a> {
             .map(|count| usize::try_from(count.max(0)).unwrap_or(usize::MAX));
 
         let mut pages = Vec::new();
+        let mut other_lists = Request::new();
         let resume_token = loop {
             // Treat the literal string `None` as a request for the first page. Text output prints
             // `None` when there's no token, and shell loops pass it back in.
@@ -128,6 +131,11 @@ impl<'a> Paginator<'a> {
                 .as_array_mut()
                 .map(std::mem::take)
                 .unwrap_or_default();
+            for (name, value) in response.as_object().into_iter().flatten() {
+                if name != key && value.is_array() {
+                    other_lists.insert(name.clone(), value.clone());
+                }
+            }
             items.drain(..skip.min(items.len()));
 
             if let Some(count) = remaining.filter(|count| *count < items.len()) {
@@ -153,6 +161,7 @@ impl<'a> Paginator<'a> {
         Ok(Pages {
             key,
             pages,
+            other_lists,
             resume_token: resume_token.map(|text| STANDARD.encode(text)),
         })
     }
@@ -174,9 +183,15 @@ fn decode(text: &str, input_token: &str) -> (Value, usize) {
 }
 
 impl Pages {
+    fn response(&self, items: Vec<Value>) -> Value {
+        let mut response = Request::from_iter([(self.key.to_owned(), items.into())]);
+        response.extend(self.other_lists.clone());
+        response.into()
+    }
+
     /// Merges all pages into one response, for JSON and table output.
     pub fn merged(self) -> Value {
-        let mut response = json!({ self.key: self.pages.into_iter().flatten().collect::<Value>() });
+        let mut response = self.response(self.pages.concat());
         if let Some(token) = self.resume_token {
             response["NextToken"] = token.into();
         }
@@ -188,10 +203,11 @@ impl Pages {
     pub fn separate(self) -> Vec<Value> {
         let token = self
             .resume_token
+            .as_ref()
             .map(|token| json!({ "NextToken": { "NextToken": token } }));
         self.pages
-            .into_iter()
-            .map(|items| json!({ self.key: items }))
+            .iter()
+            .map(|items| self.response(items.clone()))
             .chain(token)
             .collect()
     }

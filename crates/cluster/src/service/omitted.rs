@@ -158,6 +158,25 @@ const OMITTED: &[Omission] = &[
         fields: &["BlockPublicAccessStates"],
     },
     Omission {
+        operation: "DescribeVpcEndpointServices",
+        since: Y2023,
+        parent: "ServiceDetails",
+        fields: &[
+            "BaseEndpointDnsNames",
+            "PrivateDnsName",
+            "PrivateDnsNames",
+            "PrivateDnsNameVerificationState",
+            "SupportedIpAddressTypes",
+            "VpcEndpointPolicySupported",
+        ],
+    },
+    Omission {
+        operation: "DescribeVpcEndpointServices",
+        since: Y2026,
+        parent: "ServiceDetails",
+        fields: &["AvailabilityZoneIds", "ServiceRegion"],
+    },
+    Omission {
         operation: "DescribeVpcs",
         since: Y2023,
         parent: "Vpcs",

@@ -445,6 +445,19 @@ pub static OPERATIONS: &[Operation] = &[
     )
     .paginated("Subnets", "/SubnetId", None),
     ec2(
+        "DescribeVpcEndpointServices",
+        &[
+            DRY_RUN,
+            optional("ServiceNames", STRINGS),
+            EC2_FILTERS,
+            EC2_MAX_RESULTS,
+            EC2_NEXT_TOKEN,
+            optional("ServiceRegions", STRINGS).added_after_2023(),
+        ],
+        ec2::endpoint_services::describe,
+    )
+    .paginated("ServiceDetails", "/ServiceId", None),
+    ec2(
         "DescribeVpcs",
         &[
             EC2_FILTERS,

@@ -1,6 +1,7 @@
 //! The EC2 and STS operations needed for cluster setup, such as describing the network and opening
 //! a cluster's ports (`docs/reference/lifecycle.md` §8).
 
+pub(super) mod endpoint_services;
 mod filters;
 mod instance;
 pub(super) mod interfaces;

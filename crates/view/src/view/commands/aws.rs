@@ -87,6 +87,7 @@ fn description(operation: &str) -> &'static str {
         "DescribeNetworkInterfaces" => "List the network interfaces of the HSMs and the client",
         "DescribeSecurityGroups" => "List security groups and their rules",
         "DescribeSubnets" => "List subnets",
+        "DescribeVpcEndpointServices" => "List the Availability Zones that offer CloudHSM",
         "DescribeVpcs" => "List VPCs",
         "ModifyInstanceAttribute" => "Replace the client instance's security groups",
         "ModifySubnetAttribute" => "Choose whether a subnet assigns public IP addresses",

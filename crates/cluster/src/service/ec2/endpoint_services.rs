@@ -1,0 +1,45 @@
+//! `DescribeVpcEndpointServices`, which scripts use to find the zones that offer CloudHSM.
+
+use serde_json::json;
+
+use crate::service::{
+    Call,
+    account::derived_id,
+    call::{ApiResult, not_simulated, strings},
+};
+
+pub fn describe(call: &mut Call) -> ApiResult {
+    let name = format!("com.amazonaws.{}.cloudhsmv2", call.region);
+    if !asks_only_for(call, &name) {
+        return Err(not_simulated(format!(
+            "searching for VPC endpoint services. Use only --service-names {name}"
+        )));
+    }
+    Ok(json!({
+        "ServiceNames": [name],
+        "ServiceDetails": [{
+            "ServiceName": name,
+            "ServiceId": derived_id("vpce-svc", &name, call.salt),
+            "ServiceType": [{ "ServiceType": "Interface" }],
+            "AvailabilityZones": call.account.network.zones(call.region),
+            "Owner": "amazon",
+            "AcceptanceRequired": false,
+            "ManagesVpcEndpoints": false,
+            "Tags": [],
+        }],
+    }))
+}
+
+/// AWS would answer any broader request with services that the simulator doesn't know.
+fn asks_only_for(call: &Call, service: &str) -> bool {
+    let mut names = strings(call.get("ServiceNames"));
+    for filter in call.get("Filters").as_array().into_iter().flatten() {
+        if filter["Name"] != "service-name" {
+            return false;
+        }
+        names.extend(strings(&filter["Values"]));
+    }
+    !names.is_empty()
+        && names.iter().all(|name| *name == service)
+        && call.get("ServiceRegions").is_null()
+}
