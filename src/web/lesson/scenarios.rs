@@ -36,7 +36,10 @@ const GROUPS: [(&str, &[Preset]); 3] = [
             Preset::Big,
         ],
     ),
-    ("Work with keys", &[Preset::ActiveCluster, Preset::Keys]),
+    (
+        "Work with keys",
+        &[Preset::ActiveCluster, Preset::Keys, Preset::NonFipsCluster],
+    ),
 ];
 
 #[derive(PartialEq, Properties)]

@@ -82,3 +82,17 @@ fn a_file_that_only_root_can_read_is_not_reported_as_missing() {
     shell.ok(&format!("sudo rm {file}"));
     assert_contains(&shell.run(list), "No such file");
 }
+
+#[test]
+fn only_the_non_fips_preset_allows_ed25519() {
+    let generate =
+        "key generate-asymmetric-pair ec --curve ed25519 --public-label a --private-label b";
+    Shell::cli(Preset::ActiveCluster, "alice").error(generate);
+    let mut shell = Shell::cli(Preset::NonFipsCluster, "alice");
+    shell.data(generate);
+    shell.run("quit");
+    for (kind, list) in [("clusters", "Clusters"), ("backups", "Backups")] {
+        let line = format!("aws cloudhsmv2 describe-{kind} --output text --query {list}[].Mode");
+        assert_eq!(shell.ok(&line), "NON_FIPS\n");
+    }
+}

@@ -26,8 +26,8 @@ use serde::{Deserialize, Serialize};
 use crate::{
     assets,
     hsm::{
-        Card, Client, Hsm, HsmError, KeyOperation, Operation, Reply, SessionHandle, TrustVerdict,
-        UserType, first_certificate,
+        Card, Client, Hsm, HsmError, HsmType, KeyOperation, Operation, Reply, SessionHandle,
+        TrustVerdict, UserType, first_certificate,
     },
 };
 
@@ -423,6 +423,12 @@ impl Cluster {
         }
         self.update_state();
         outcome
+    }
+
+    /// Returns `true` if the cluster has HSMs that run in non-FIPS mode.
+    pub fn is_non_fips(&self) -> bool {
+        self.clone_source()
+            .is_some_and(|hsm| hsm.policy().hsm_type == HsmType::Hsm2mNonFips)
     }
 
     /// Returns the HSM that a new HSM is cloned from: the cluster's first HSM, or the backup if the

@@ -247,7 +247,13 @@ impl Account {
             ..Self::empty(Era::Y2023, instance_address)
         };
 
+        let mode = if cluster.is_non_fips() {
+            "NON_FIPS"
+        } else {
+            "FIPS"
+        };
         let record = ClusterRecord {
+            mode: mode.to_owned(),
             subnets: SUBNETS[..3]
                 .iter()
                 .map(|subnet| subnet.id.to_owned())

@@ -56,6 +56,8 @@ pub enum Preset {
     /// An AWS account as of 2026, with an active cluster of two `hsm2m.medium` HSMs. It has the
     /// same users as [`Preset::Keys`], but no keys.
     ActiveCluster,
+    /// Like [`Preset::ActiveCluster`], but in non-FIPS mode.
+    NonFipsCluster,
 }
 
 /// A user to create, as `(type, name, password)`.
@@ -98,7 +100,7 @@ impl ClusterSpec {
 
 impl Preset {
     /// Every preset, in declaration order.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::Activation,
         Self::Single,
         Self::ThreeHsms,
@@ -111,6 +113,7 @@ impl Preset {
         Self::EmptyAccount2023,
         Self::Keys,
         Self::ActiveCluster,
+        Self::NonFipsCluster,
     ];
 
     /// Returns the stable ID used in lessons, URLs, and command-line options, such as `three-hsms`.
@@ -128,6 +131,7 @@ impl Preset {
             Self::EmptyAccount2023 => "empty-account-2023",
             Self::Keys => "keys",
             Self::ActiveCluster => "active-cluster",
+            Self::NonFipsCluster => "non-fips-cluster",
         }
     }
 
@@ -146,6 +150,7 @@ impl Preset {
             Self::EmptyAccount2023 => "Empty AWS account in 2023",
             Self::Keys => "Sample keys",
             Self::ActiveCluster => "Ready for keys",
+            Self::NonFipsCluster => "Non-FIPS cluster",
         }
     }
 
@@ -201,6 +206,11 @@ impl Preset {
                  CloudHSM CLI. Crypto officer: admin (password co12345). Crypto users: alice, bob, \
                  and carol. Each crypto user's password is password1."
             }
+            Self::NonFipsCluster => {
+                "An active cluster of two hsm2m.medium HSMs in non-FIPS mode, which allows \
+                 algorithms such as Ed25519. Crypto officer: admin (password co12345). Crypto \
+                 users: alice, bob, and carol. Each crypto user's password is password1."
+            }
             Self::ActiveCluster => {
                 "An AWS account with an active cluster of two hsm2m.medium HSMs and no keys yet, \
                  simulating AWS as of 2026. Crypto officer: admin (password co12345). Crypto \
@@ -229,9 +239,12 @@ impl Preset {
         matches!(self, Self::Activation | Self::NewClient) || self.empty_account_era().is_some()
     }
 
-    /// Returns `true` for the key management presets, `keys` and `active-cluster`.
+    /// Returns `true` for the key management presets, such as `keys`.
     pub const fn is_for_key_management(self) -> bool {
-        matches!(self, Self::Keys | Self::ActiveCluster)
+        matches!(
+            self,
+            Self::Keys | Self::ActiveCluster | Self::NonFipsCluster
+        )
     }
 
     fn cluster_spec(self) -> ClusterSpec {
@@ -260,7 +273,7 @@ impl Preset {
                 users: |_| &OFFICERS,
                 ..ClusterSpec::active_at(&[("10.0.2.14", "us-west-2b"), ("10.0.1.4", "us-west-2a")])
             },
-            Self::Keys | Self::ActiveCluster => ClusterSpec {
+            Self::Keys | Self::ActiveCluster | Self::NonFipsCluster => ClusterSpec {
                 users: |_| &CRYPTO_USERS,
                 ..ClusterSpec::active((0..2).map(hsm_placement).collect())
             },
@@ -322,7 +335,7 @@ const OFFICERS: [UserSpec; 5] = [
     (UserType::Co, "officer5", "password5"),
 ];
 
-/// The crypto users in [`Preset::Keys`] and [`Preset::ActiveCluster`].
+/// The crypto users in the key management presets.
 const CRYPTO_USERS: [UserSpec; 3] = [
     (UserType::Cu, "alice", "password1"),
     (UserType::Cu, "bob", "password1"),
@@ -508,7 +521,7 @@ mod tests {
                 .map(|node| node.hsm().users().len())
                 .sum();
             let expected = match preset {
-                Preset::Keys | Preset::ActiveCluster => (2, 10),
+                Preset::Keys | Preset::ActiveCluster | Preset::NonFipsCluster => (2, 10),
                 Preset::Activation | Preset::NewClient | Preset::Single | Preset::OldCluster => {
                     (1, 2)
                 }

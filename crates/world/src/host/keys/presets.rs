@@ -1,4 +1,4 @@
-//! Finishes setting up the `keys` and `active-cluster` presets once their HSMs and users exist.
+//! Finishes setting up the key management presets once their HSMs and users exist.
 
 use dojo_base::clock::Era;
 use dojo_cluster::{assets::CUSTOMER_CA, cloud::Cluster, hsm::HsmType, service::Account};
@@ -27,6 +27,7 @@ pub(in crate::host) fn finish_preset(world: &mut World, preset: Preset) {
     match preset {
         Preset::Keys => add_keys(world),
         Preset::ActiveCluster => upgrade_to_2026(world),
+        Preset::NonFipsCluster => upgrade_to(HsmType::Hsm2mNonFips, world),
         _ => {}
     }
 }
@@ -54,6 +55,15 @@ fn add_keys(world: &mut World) {
 /// Converts the machines, HSMs, and account to their 2026 versions, with CloudHSM CLI installed and
 /// configured.
 pub fn upgrade_to_2026(world: &mut World) {
+    let kind = if world.cluster.current().is_non_fips() {
+        HsmType::Hsm2mNonFips
+    } else {
+        HsmType::Hsm2m
+    };
+    upgrade_to(kind, world);
+}
+
+fn upgrade_to(kind: HsmType, world: &mut World) {
     let flavour = world.instance.flavour;
     let era = Era::Y2026;
     world.laptop = install::laptop(flavour).with_era(era);
@@ -79,7 +89,7 @@ pub fn upgrade_to_2026(world: &mut World) {
     world.set_start_time(era.start_time());
 
     for hsm in world.cluster.current_mut().hsms_mut() {
-        *hsm = hsm.clone().with_type(HsmType::Hsm2m);
+        *hsm = hsm.clone().with_type(kind);
     }
 
     let mut account = Account::with_cluster(
