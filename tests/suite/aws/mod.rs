@@ -8,6 +8,7 @@ mod conditions;
 mod constraints;
 mod ec2;
 mod eras;
+mod faults;
 mod initialize_checks;
 mod invoke;
 mod key_store;

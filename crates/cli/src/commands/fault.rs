@@ -46,6 +46,10 @@ pub(crate) const CHANGES: &[(&str, &str)] = &[
         "Log out the user who is logged in from another session",
     ),
     ("remove", "Remove the HSM from the cluster"),
+    (
+        "replace",
+        "Make the HSM fail, so that AWS replaces it with a new one at the same IP address",
+    ),
 ];
 
 /// Runs `hsm-dojo fault`, which injects or clears a fault or makes another change to the HSMs. With
@@ -199,6 +203,7 @@ pub(crate) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
         },
         [_, "logout"] => NodeChange::LogOut,
         [_, "remove"] => NodeChange::Remove,
+        [_, "replace"] => NodeChange::Replace,
         [_, faults @ ..] => {
             let faults = faults
                 .join(" ")

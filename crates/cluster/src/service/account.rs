@@ -1,5 +1,7 @@
 //! The state of an AWS account: its clusters, security groups, and backups.
 
+use std::collections::BTreeMap;
+
 use dojo_base::{
     bytes::to_hex,
     clock::{Era, LabTime},
@@ -105,6 +107,9 @@ pub struct ClusterRecord {
     pub(super) identity: Option<usize>,
     /// Whether the automatic backup that follows activation has been taken or isn't needed.
     pub is_backed_up: bool,
+    /// For each IP address whose HSM AWS has replaced, the network interface that it kept.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) kept_interfaces: BTreeMap<String, String>,
 }
 
 /// An HSM that tools can't connect to, typically because it's still being created or deleted.
@@ -119,7 +124,7 @@ pub struct PendingHsm {
     /// Why tools can't connect to the HSM.
     pub phase: HsmPhase,
     /// The snapshot of an existing HSM that this one will be restored from. `None` if the cluster
-    /// is uninitialized or this HSM is being deleted.
+    /// is uninitialized or this HSM is being deleted. For a failed HSM, it has the replacement's ID.
     pub(super) source: Option<Hsm>,
 }
 
@@ -143,6 +148,8 @@ pub enum HsmPhase {
     Degraded,
     /// The HSM is being deleted. Holds the time when the deletion will finish.
     Deleting(LabTime),
+    /// The HSM has failed. Holds the time when AWS will have replaced it.
+    Replacing(LabTime),
 }
 
 impl HsmPhase {
@@ -151,7 +158,7 @@ impl HsmPhase {
         match self {
             Self::Creating(_) => "CREATE_IN_PROGRESS",
             Self::Uninitialized => "ACTIVE",
-            Self::Degraded => "DEGRADED",
+            Self::Degraded | Self::Replacing(_) => "DEGRADED",
             Self::Deleting(_) => "DELETE_IN_PROGRESS",
         }
     }
@@ -350,6 +357,7 @@ impl Account {
             source_backup: None,
             identity: None,
             is_backed_up: false,
+            kept_interfaces: BTreeMap::new(),
         }
     }
 

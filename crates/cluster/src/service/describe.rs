@@ -4,11 +4,7 @@
 use dojo_base::clock::{Era, LabTime};
 use serde_json::{Map, Value, json};
 
-use super::{
-    Backup, Call, ClusterRecord, HsmPhase,
-    account::{Tags, derived_id},
-    network::ACCOUNT,
-};
+use super::{Backup, Call, ClusterRecord, HsmPhase, account::Tags, network::ACCOUNT};
 use crate::cloud::ClusterState;
 
 /// Removes an object's null members, because AWS omits members that have no value.
@@ -153,7 +149,7 @@ impl Call<'_> {
             "AvailabilityZone": zone,
             "ClusterId": record.cluster.id(),
             "SubnetId": self.account.network.subnet_in(record, zone).map(|subnet| &subnet.id),
-            "EniId": has_address.then(|| derived_id("eni", id, self.salt)),
+            "EniId": has_address.then(|| self.account.interface_id(id, address, self.salt)),
             "EniIp": has_address.then_some(address),
             "HsmId": id,
             "HsmType": self.after_2023(&record.hsm_type),

@@ -4,7 +4,6 @@ use serde_json::json;
 
 use super::{
     Call, ClusterRecord, HsmPhase, PendingHsm,
-    account::derived_id,
     call::{ApiResult, Stop, invalid_request, quota_message, resource_not_found},
     network::Subnet,
     progress::{CREATE_HSM, DELETE_HSM},
@@ -102,7 +101,7 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
     };
     let is_target = |id: &str, address: &str| match member {
         "HsmId" => id == value,
-        "EniId" => derived_id("eni", id, call.salt) == value,
+        "EniId" => call.account.interface_id(id, address, call.salt) == value,
         _ => address == value,
     };
 
@@ -138,7 +137,10 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
     } else if let Some(pending_index) = pending_index {
         let record = &mut call.account.clusters[index];
         let hsm = &mut record.pending_hsms[pending_index];
-        if !matches!(hsm.phase, HsmPhase::Uninitialized | HsmPhase::Degraded) {
+        if !matches!(
+            hsm.phase,
+            HsmPhase::Uninitialized | HsmPhase::Degraded | HsmPhase::Replacing(_)
+        ) {
             let message = fill(inferred::API_HSM_STATE, &[("id", &hsm.id)]);
             return Err(invalid_request("wrong-state", message));
         }
@@ -148,6 +150,7 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
             record.identity = None;
         }
         hsm.phase = phase;
+        hsm.source = None;
         hsm.id.clone()
     } else {
         return Err(resource_not_found(value));

@@ -34,6 +34,7 @@ mod omitted;
 mod operation;
 mod pages;
 mod progress;
+mod replacement;
 mod retention;
 mod shapes;
 pub mod table;

@@ -58,6 +58,10 @@ impl ClusterRecord {
                 due,
                 description: "The HSM will be deleted",
             }),
+            HsmPhase::Replacing(due) => Some(PendingChange {
+                due,
+                description: "The HSM will be replaced",
+            }),
             HsmPhase::Uninitialized | HsmPhase::Degraded => None,
         });
         hsm_changes
@@ -115,7 +119,16 @@ impl ClusterRecord {
     fn complete_hsms(&mut self, now: LabTime) {
         for mut pending in std::mem::take(&mut self.pending_hsms) {
             match (pending.phase, pending.source.as_ref()) {
-                (HsmPhase::Deleting(due), _) if due <= now => {}
+                (HsmPhase::Deleting(due), _) if due <= now => {
+                    self.kept_interfaces.remove(&pending.address);
+                }
+                (HsmPhase::Replacing(due), source) if due <= now => {
+                    if let Some(source) = source {
+                        let hsm = self.restore_hsm(source, source.id().to_owned(), due);
+                        self.cluster
+                            .add(Node::new(pending.address, pending.zone, hsm));
+                    }
+                }
                 (HsmPhase::Creating(due), Some(source)) if due <= now => {
                     let hsm = self.restore_hsm(source, pending.id, due);
                     self.cluster
@@ -130,7 +143,7 @@ impl ClusterRecord {
         }
     }
 
-    /// Builds a new HSM from `source`, the snapshot taken when `CreateHsm` was called.
+    /// Builds a new HSM from `source`, the snapshot taken when its creation began.
     fn restore_hsm(&self, source: &Hsm, id: String, time: LabTime) -> Hsm {
         let peers = || self.cluster.nodes().iter().map(Node::hsm);
         let card = Card::next_free(&peers().map(Hsm::card).collect::<Vec<_>>());
@@ -172,7 +185,9 @@ impl Account {
     pub fn last_due_time(&self) -> Option<LabTime> {
         let hsms = self.clusters.iter().flat_map(|record| &record.pending_hsms);
         hsms.filter_map(|hsm| match hsm.phase {
-            HsmPhase::Creating(due) | HsmPhase::Deleting(due) => Some(due),
+            HsmPhase::Creating(due) | HsmPhase::Deleting(due) | HsmPhase::Replacing(due) => {
+                Some(due)
+            }
             HsmPhase::Uninitialized | HsmPhase::Degraded => None,
         })
         .chain(self.clusters.iter().filter_map(|record| record.due))

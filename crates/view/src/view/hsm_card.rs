@@ -148,7 +148,7 @@ impl HsmCard {
             status: match hsm.phase {
                 HsmPhase::Uninitialized => HsmStatus::Ready,
                 HsmPhase::Creating(_) => HsmStatus::Creating,
-                HsmPhase::Degraded => HsmStatus::Degraded,
+                HsmPhase::Degraded | HsmPhase::Replacing(_) => HsmStatus::Degraded,
                 HsmPhase::Deleting(_) => HsmStatus::Deleting,
             },
             ..Self::default()

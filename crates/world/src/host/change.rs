@@ -32,6 +32,8 @@ pub enum NodeChange {
     LogOut,
     /// Removes the HSM from the cluster.
     Remove,
+    /// Makes the HSM fail, so that AWS replaces it with a new one at the same IP address.
+    Replace,
 }
 
 /// Why a requested HSM change had no effect.
@@ -121,6 +123,7 @@ impl World {
                     changed,
                 )
             }
+            NodeChange::Replace => (self.replace_hsm(index, address)?, true),
             NodeChange::Remove => (
                 format!("{address} was removed from the cluster"),
                 cluster.remove(address),
@@ -135,6 +138,24 @@ impl World {
                 reason: description,
             })
         }
+    }
+
+    fn replace_hsm(&mut self, index: ClusterIndex, address: &str) -> Result<String, Unchanged> {
+        if self.cluster[index].state() != ClusterState::Active {
+            return Err(Unchanged::impossible(
+                "replacing an HSM is simulated only in an ACTIVE cluster",
+            ));
+        }
+        self.ensure_account();
+        let id = self
+            .cluster
+            .account_mut()
+            .and_then(|account| account.replace_hsm(address, self.clock, &self.salt))
+            .ok_or_else(|| Unchanged::impossible(format!("there is no HSM at {address}")))?;
+        Ok(format!(
+            "{address} has failed, and AWS will replace it with {id} in a few minutes. To speed \
+             that up, poll 'aws cloudhsmv2 describe-clusters'"
+        ))
     }
 
     /// Adds an HSM restored from a backup of the cluster's first HSM. Returns a message that gives

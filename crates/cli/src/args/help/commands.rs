@@ -140,9 +140,9 @@ pub(super) fn description(command: Subcommand) -> Page {
             ),
             Block::text(
                 "To set several faults at once, separate them with semicolons and quote the list. \
-                 You can't combine 'login', 'logout', or 'remove' with other changes. To limit a \
-                 'drops' or 'fails' fault to one command, such as createUser, specify COMMAND. To \
-                 limit it further to operations on one user, also specify USER.",
+                 You can't combine 'login', 'logout', 'remove', or 'replace' with other changes. \
+                 To limit a 'drops' or 'fails' fault to one command, such as createUser, specify \
+                 COMMAND. To limit it further to operations on one user, also specify USER.",
             ),
             Block::Heading("Changes"),
             Block::table(fault::CHANGES.iter().copied()),

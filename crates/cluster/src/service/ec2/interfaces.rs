@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 use super::{Listing, filters, tags};
 use crate::service::{
     Account, Call,
-    account::derived_id,
     call::ApiResult,
     describe::without_nulls,
     network::{ACCOUNT, INSTANCE, REGION, SUBNETS, VPC},
@@ -23,7 +22,8 @@ pub(super) struct Interface<'a> {
 
 impl Interface<'_> {
     pub fn id(&self, call: &Call) -> String {
-        derived_id("eni", self.owner, call.salt)
+        call.account
+            .interface_id(self.owner, self.address, call.salt)
     }
 
     fn describe(&self, call: &Call) -> Value {

@@ -1,0 +1,57 @@
+//! Faults on AWS's side, as a script sees them.
+
+use crate::support::{
+    assert_contains,
+    native::{NativeEnv, run_failing},
+};
+
+const HSM: &str = "hsm-dojo aws --state w.json cloudhsmv2 --output text";
+const REPLACE: &str = "hsm-dojo fault w.json 10.0.2.10 replace";
+
+/// Returns the state, HSM ID, and network interface of the HSM at 10.0.2.10.
+fn poll(native: &NativeEnv) -> Vec<String> {
+    let query = "Clusters[0].Hsms[?EniIp=='10.0.2.10'].[State,HsmId,EniId]";
+    let output = native.bash_ok(&format!("{HSM} describe-clusters --query \"{query}\""));
+    output.split_whitespace().map(str::to_owned).collect()
+}
+
+#[test]
+fn a_replacement_has_a_new_id_and_the_same_interface_users_and_keys() {
+    let native = NativeEnv::installed("--preset keys");
+    let list = "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 cloudhsm-cli key list -v";
+    let keys = native.bash_ok(list);
+    for _ in 0..2 {
+        let old = poll(&native);
+        native.bash_ok(REPLACE);
+        assert_contains(&native.bash(list).stdout, "at least 2 HSMs");
+        assert_eq!(poll(&native), ["DEGRADED", &old[1], &old[2]]);
+        poll(&native);
+
+        let new = poll(&native);
+        assert_eq!(new[0], "ACTIVE");
+        assert_ne!(new[1], old[1]);
+        assert_eq!(new[2], old[2]);
+        assert_eq!(native.bash_ok(list), keys);
+    }
+}
+
+#[test]
+fn deleting_a_failed_hsm_cancels_its_replacement() {
+    let native = NativeEnv::installed("--preset active-cluster");
+    native.bash_ok(&format!(
+        "{REPLACE}
+         id=$({HSM} describe-clusters --query Clusters[].ClusterId)
+         {HSM} delete-hsm --cluster-id $id --eni-ip 10.0.2.10
+         echo 'sleep 600' | hsm-dojo --state w.json"
+    ));
+    assert!(poll(&native).is_empty());
+}
+
+#[test]
+fn an_hsm_is_not_replaced_before_activation() {
+    let native = NativeEnv::installed("--preset activation");
+    assert_contains(
+        &run_failing(&native, "hsm-dojo fault w.json 10.0.1.12 replace"),
+        "ACTIVE cluster",
+    );
+}
