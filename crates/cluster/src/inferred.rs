@@ -599,6 +599,10 @@ messages! {
     /// The error for a tag key that starts with the reserved `aws:` prefix
     /// (`docs/reference/cluster-setup.md` §13).
     API_RESERVED_TAG = "The tag key '{id}' starts with aws:, which is reserved for AWS.";
+    /// The error for a throttled request (`docs/reference/endpoint.md` §2).
+    API_THROTTLED = "Rate exceeded";
+    /// The message that comes with an HTTP 500 status (`docs/reference/endpoint.md` §2).
+    API_INTERNAL = "The service encountered an internal error. Try the request again.";
     /// The KMS error for an unknown key ID (`docs/reference/cluster-setup.md` §13).
     KMS_NO_KEY = "Key '{id}' is not found.";
     /// The KMS error for changing a key that's scheduled for deletion

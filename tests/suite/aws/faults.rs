@@ -2,11 +2,17 @@
 
 use crate::support::{
     assert_contains,
-    native::{NativeEnv, run_failing},
+    native::{NativeEnv, assert_status},
 };
 
 const HSM: &str = "hsm-dojo aws --state w.json cloudhsmv2 --output text";
 const REPLACE: &str = "hsm-dojo fault w.json 10.0.2.10 replace";
+
+fn usage_error(native: &NativeEnv, script: &str) -> String {
+    let result = native.bash(script);
+    assert_status(&result, 2);
+    result.stderr
+}
 
 /// Returns the state, HSM ID, and network interface of the HSM at 10.0.2.10.
 fn poll(native: &NativeEnv) -> Vec<String> {
@@ -51,7 +57,59 @@ fn deleting_a_failed_hsm_cancels_its_replacement() {
 fn an_hsm_is_not_replaced_before_activation() {
     let native = NativeEnv::installed("--preset activation");
     assert_contains(
-        &run_failing(&native, "hsm-dojo fault w.json 10.0.1.12 replace"),
+        &usage_error(&native, "hsm-dojo fault w.json 10.0.1.12 replace"),
         "ACTIVE cluster",
     );
+}
+
+#[test]
+fn the_aws_cli_retries_twice() {
+    let native = NativeEnv::installed("--preset active-cluster");
+    native.bash_ok("hsm-dojo fault w.json api throttles describe-clusters 5");
+    native.bash_ok(&format!("{HSM} describe-backups"));
+    let result = native.bash(&format!("{HSM} describe-clusters"));
+    assert_eq!(result.status, Some(254));
+    assert_contains(
+        &result.stderr,
+        "(ThrottlingException) when calling the DescribeClusters operation \
+         (reached max retries: 2): Rate exceeded",
+    );
+    assert_contains(
+        &native.bash_ok("hsm-dojo fault w.json"),
+        "throttles DescribeClusters 2",
+    );
+    assert_eq!(poll(&native)[0], "ACTIVE");
+    assert!(
+        !native
+            .bash_ok("hsm-dojo fault w.json")
+            .contains("throttles")
+    );
+}
+
+#[test]
+fn a_server_error_affects_kms_but_not_sts_until_it_is_cleared() {
+    let native = NativeEnv::installed("--preset single");
+    native.bash_ok("hsm-dojo fault w.json api fails 99");
+    native.bash_ok("hsm-dojo aws --state w.json sts get-caller-identity");
+    let list = "hsm-dojo aws --state w.json kms list-keys";
+    assert_contains(&native.bash(list).stderr, "KMSInternalException");
+    native.bash_ok(&format!("hsm-dojo fault w.json api healthy; {list}"));
+}
+
+#[test]
+fn a_bad_api_fault_names_the_problem() {
+    let native = NativeEnv::installed("--preset single");
+    for (arguments, expected) in [
+        ("", "api healthy"),
+        ("slow 1", "api throttles"),
+        ("fails 0", "valid count"),
+        ("fails 99999999999", "valid count"),
+        ("fails CreateHms 1", "CreateHsm"),
+        ("fails DescribeSubnets 1", "DescribeSubnets"),
+    ] {
+        assert_contains(
+            &usage_error(&native, &format!("hsm-dojo fault w.json api {arguments}")),
+            expected,
+        );
+    }
 }

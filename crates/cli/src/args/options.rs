@@ -510,7 +510,7 @@ impl Subcommand {
     pub fn synopsis(self) -> &'static str {
         match self {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
-            Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | add] [--json]",
+            Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | api CHANGE | add] [--json]",
             Self::Users => "hsm-dojo users FILE [ADDRESS] [--json]",
             Self::Init => "hsm-dojo init FILE [OPTIONS]",
             Self::Serve => "hsm-dojo serve FILE [--port NUMBER] [OPTIONS]",
@@ -529,7 +529,7 @@ impl Subcommand {
     pub fn summary(self) -> &'static str {
         match self {
             Self::Audit => "Print the HSM audit logs",
-            Self::Fault => "List, inject, or clear HSM faults",
+            Self::Fault => "List, inject, or clear HSM and API faults",
             Self::Users => "List the users on each HSM",
             Self::Init => "Create a state file with a new simulated environment",
             Self::Install => "Install the simulated tools under their real names",

@@ -17,7 +17,7 @@ use crate::{
         lookup,
         options::{CommandArgs, Subcommand},
     },
-    commands::target::Target,
+    commands::{api_fault, target::Target},
     failure::Failure,
     terminal::screen::{self, Screen},
 };
@@ -60,7 +60,18 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let target = Target::new(Subcommand::Fault, command_args)?;
     // Join and re-split the arguments, since the user may have quoted a change as one argument.
     let line = target.operands.join(" ");
-    let input = parse(&line.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
+    let words: Vec<_> = line.split_whitespace().collect();
+    if let ["api", change @ ..] = words.as_slice() {
+        if json || cluster_id.is_some() {
+            return Err(
+                Subcommand::Fault.usage_error("--json and --cluster-id don't apply to API faults")
+            );
+        }
+        // Don't create a state file just because its name was mistyped.
+        target.world()?;
+        return api_fault::run(target.settings, change);
+    }
+    let input = parse(&words).map_err(Failure::Usage)?;
     let world = target.world()?;
     let cluster = target.cluster(&world)?;
 
@@ -74,7 +85,11 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             screen::print_notice(&format!("{message}."));
         }
         None if json => Screen::new().print(&list_json(cluster))?,
-        None => Screen::new().print(&(list(cluster).join("\n") + "\n"))?,
+        None => {
+            let mut lines = list(cluster);
+            lines.extend(api_fault::summary(&world));
+            Screen::new().print(&(lines.join("\n") + "\n"))?;
+        }
     }
     Ok(0)
 }
@@ -196,6 +211,9 @@ pub(crate) fn list(cluster: &Cluster) -> Vec<String> {
 pub(crate) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
     let change = match words {
         [] => return Ok(None),
+        ["api", ..] => {
+            return Err("To inject an API fault, run 'hsm-dojo fault FILE api ...'.".to_owned());
+        }
         ["add"] => return Ok(Some(Input::AddHsm)),
         [_, "login", user_type, name] => NodeChange::LogIn {
             user_type: parse_user_type(user_type)?,

@@ -4,6 +4,7 @@
 //! an exit status. A negative result, such as a failed check, is a nonzero status rather than a
 //! [`Failure`](crate::failure::Failure).
 
+pub(crate) mod api_fault;
 pub(crate) mod audit;
 pub(crate) mod certificate;
 pub(crate) mod check;

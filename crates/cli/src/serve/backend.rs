@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 
-use dojo_cluster::service::{self, Account, Call, Stop};
+use dojo_cluster::service::{self, Account, ApiFaultKind, Call, Stop};
 use dojo_lab::lab::Lab;
 use dojo_store::{
     StateError, StateFile, StoreError,
@@ -12,6 +12,7 @@ use dojo_store::{
     settings::Settings,
 };
 use dojo_world::host::{Flavour, World};
+use hyper::StatusCode;
 use serde_json::Value;
 
 use super::{error::Error, request::ApiRequest};
@@ -82,6 +83,10 @@ impl Backend {
             let results = requests.iter().map(|request| {
                 let mut world = lab.world().clone();
                 world.clock = world.clock.max(now);
+                if let Some(error) = take_fault(&mut world, request) {
+                    lab.set_world(world);
+                    return Err(error);
+                }
                 let response = invoke(&mut world, request, self.any_subnet)?;
                 lab.set_world(world);
                 Ok(response)
@@ -102,6 +107,21 @@ impl Backend {
             .record_unsupported(&mut self.lab, &error.message);
         saved.map_or_else(Error::from, |()| error)
     }
+}
+
+fn take_fault(world: &mut World, request: &ApiRequest) -> Option<Error> {
+    let kind = world
+        .cluster
+        .account_mut()?
+        .take_api_fault(request.service, request.operation)?;
+    let status = match kind {
+        ApiFaultKind::Throttles => StatusCode::BAD_REQUEST,
+        ApiFaultKind::Fails => StatusCode::INTERNAL_SERVER_ERROR,
+    };
+    Some(Error {
+        status,
+        ..kind.error(request.service).into()
+    })
 }
 
 fn invoke(world: &mut World, request: &ApiRequest, any_subnet: bool) -> Result<Value, Error> {

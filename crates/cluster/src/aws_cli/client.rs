@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::{
     Context, Replay, Stop,
-    failure::Failure,
+    failure::{Failure, RETRIES_MAX},
     options::{self, Options},
     validation,
 };
@@ -100,6 +100,18 @@ impl Client {
             clock: *context.clock,
             allowed_remote_access: context.account.allows_remote_access(),
         });
+
+        let mut retries = 0;
+        while let Some(fault) = context
+            .account
+            .take_api_fault(operation.service, operation.name)
+        {
+            if retries == RETRIES_MAX {
+                let error = fault.error(operation.service);
+                return Err(Failure::OutOfRetries(operation.name, error).into());
+            }
+            retries += 1;
+        }
 
         let job = &mut |job| replay.job(job).cloned();
         let mut call = Call {

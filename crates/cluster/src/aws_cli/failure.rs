@@ -16,6 +16,9 @@ const STATUS_NOT_SIMULATED: i32 = 127;
 /// The minimum similarity, in percent, for suggesting a valid choice in place of a typo.
 const SUGGESTION_THRESHOLD: u32 = 78;
 
+/// How many times the AWS CLI retries after throttling or a server error, by default.
+pub(super) const RETRIES_MAX: u32 = 2;
+
 /// Returns what `aws --version` prints.
 pub(super) fn version_text(version: Version) -> &'static str {
     match version {
@@ -62,6 +65,8 @@ pub(super) enum Failure {
     NoCredentials,
     /// The service returned an error. The string is the API operation name, such as `CreateHsm`.
     Service(String, ApiError),
+    /// Every attempt at the named operation was throttled or got a server error.
+    OutOfRetries(&'static str, ApiError),
     /// A general error, such as an unknown profile or an unreachable endpoint. Holds the message.
     Other(String),
     /// The command needs a feature that isn't simulated. The string names the feature as a noun
@@ -118,7 +123,9 @@ impl Failure {
             Self::Value(_) => (STATUS_USAGE, "value"),
             Self::NoRegion => (STATUS_CONFIGURATION, "no-region"),
             Self::NoCredentials => (STATUS_CONFIGURATION, "no-credentials"),
-            Self::Service(_, error) => (STATUS_SERVICE_ERROR, error.reason),
+            Self::Service(_, error) | Self::OutOfRetries(_, error) => {
+                (STATUS_SERVICE_ERROR, error.reason)
+            }
             Self::Other(_) => (STATUS_GENERAL_ERROR, "other"),
             Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) | Self::Help(_) => {
                 (STATUS_NOT_SIMULATED, "not-yet")
@@ -143,7 +150,7 @@ impl Failure {
             )),
             failure => {
                 let notice = match &failure {
-                    Self::Service(_, error) => error.notice.clone(),
+                    Self::Service(_, error) | Self::OutOfRetries(_, error) => error.notice.clone(),
                     _ => None,
                 };
                 context
@@ -222,6 +229,11 @@ impl Failure {
                 );
                 with_code("NoCredentials", &text)
             }
+            (Self::OutOfRetries(operation, error), _) => format!(
+                "{prefix}An error occurred ({}) when calling the {operation} operation \
+                 (reached max retries: {RETRIES_MAX}): {}",
+                error.code, error.message
+            ),
             (Self::Service(operation, error), _) => {
                 format!(
                     "{prefix}An error occurred ({}) when calling the {operation} operation: {}",

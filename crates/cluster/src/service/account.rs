@@ -10,7 +10,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    BackupList, ClusterImage, KeyStore,
+    ApiFault, BackupList, ClusterImage, KeyStore,
     identity::Identity,
     network::{
         DEFAULT_GROUP, HSM_PORTS, Network, Placement, RDP_PORT, Rule, SSH_PORT, SUBNETS,
@@ -63,6 +63,9 @@ pub struct Account {
     /// The account's AWS KMS custom key stores, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_stores: Vec<KeyStore>,
+    /// The injected faults that are waiting for requests, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub api_faults: Vec<ApiFault>,
     /// How many resource IDs have been generated. Each new ID is derived from this counter.
     #[serde(rename = "named")]
     pub(super) ids_issued: u32,
@@ -242,6 +245,7 @@ impl Account {
             deleted_clusters: Vec::new(),
             next_purge: None,
             key_stores: Vec::new(),
+            api_faults: Vec::new(),
             ids_issued: 0,
             next_identity: 0,
         }

@@ -15,6 +15,7 @@
 //! account can be saved at any point during cluster setup.
 
 mod account;
+mod api_fault;
 mod backup_list;
 mod backups;
 mod call;
@@ -42,6 +43,7 @@ mod tags;
 pub mod validation;
 
 pub use account::{Account, Backup, ClusterRecord, HsmPhase, PendingHsm};
+pub use api_fault::{ApiFault, ApiFaultKind};
 pub use backup_list::{BackupList, BackupSummary};
 pub use call::{ApiError, Call, Request, Stop};
 pub use cluster_set::{ClusterIndex, Clusters};

@@ -71,6 +71,29 @@ fn the_boto3_example_builds_a_cluster_that_can_be_activated() {
 }
 
 #[test]
+fn boto3_retries_after_injected_faults() {
+    for (fault, expected, clusters) in [
+        ("throttles 2", "200 after 2 retries\n", 1),
+        (
+            "throttles 3",
+            "ThrottlingException 400 after 2 retries\n",
+            0,
+        ),
+        (
+            "fails 3",
+            "CloudHsmInternalFailureException 500 after 2 retries\n",
+            0,
+        ),
+    ] {
+        let (native, server) = serve("empty-account", &[]);
+        native.bash_ok(&format!("hsm-dojo fault world api {fault}"));
+        let script = "e2e/tests/programs/serve/retries.py";
+        assert_eq!(succeed(python(script, &[], &native, &server)), expected);
+        assert_eq!(native.world().account().unwrap().clusters.len(), clusters);
+    }
+}
+
+#[test]
 fn moto_can_handle_every_other_service() {
     let (native, dojo) = serve("empty-account", &["--any-subnet"]);
     let moto = moto::start(&native.path(""));

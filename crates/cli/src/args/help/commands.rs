@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     args::options::{Flag, Subcommand, TOOLS, ToolEntry, link_names, tool_summary},
-    commands::{check, fault, init, lesson},
+    commands::{api_fault, check, fault, init, lesson},
 };
 
 pub(super) fn subcommand(command: Subcommand) -> Page {
@@ -145,7 +145,7 @@ pub(super) fn description(command: Subcommand) -> Page {
                  COMMAND. To limit it further to operations on one user, also specify USER.",
             ),
             Block::Heading("Changes"),
-            Block::table(fault::CHANGES.iter().copied()),
+            Block::table(fault::CHANGES.iter().chain(api_fault::CHANGES).copied()),
         ],
         Subcommand::Verify => vec![Block::text(
             "Verify result files that learners saved with 'Save result' in the web app. For each \
