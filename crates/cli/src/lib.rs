@@ -50,7 +50,9 @@ use crate::{
         command_line, environment, help,
         options::{Action, CommandArgs, Subcommand, TOOLS},
     },
-    commands::{audit, certificate, check, fault, init, lesson, list, review, users, verify},
+    commands::{
+        audit, certificate, check, fault, init, lesson, list, review, status, users, verify,
+    },
     failure::Failure,
     interactive::{configure, daemon, shell, tool},
     terminal::screen::{self, Screen},
@@ -153,6 +155,7 @@ fn run_command(command: Subcommand, command_args: CommandArgs) -> Result<i32, Fa
         Subcommand::Audit => audit::run(command_args),
         Subcommand::Fault => fault::run(command_args),
         Subcommand::Review => review::run(command_args),
+        Subcommand::Status => status::run(command_args),
         Subcommand::Users => users::run(command_args),
         Subcommand::Init => init::init(command_args),
         Subcommand::Install => init::install(command_args),

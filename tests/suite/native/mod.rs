@@ -30,4 +30,5 @@ mod shared_state;
 mod shell;
 mod state_files;
 mod state_writes;
+mod status;
 mod strict_mode;

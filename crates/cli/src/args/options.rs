@@ -178,6 +178,7 @@ const ALL_EXCEPT_TOOLS: Scope = Scope::Only(&[
     Some(Subcommand::Init),
     Some(Subcommand::Install),
     Some(Subcommand::Serve),
+    Some(Subcommand::Status),
     Some(Subcommand::Audit),
     Some(Subcommand::Review),
     Some(Subcommand::Users),
@@ -199,6 +200,7 @@ const CLUSTER_COMMANDS: Scope = Scope::Only(&[
 ]);
 const JSON_COMMANDS: Scope = Scope::Only(&[
     None,
+    Some(Subcommand::Status),
     Some(Subcommand::Audit),
     Some(Subcommand::Review),
     Some(Subcommand::Users),
@@ -383,6 +385,7 @@ pub(crate) enum Subcommand {
     Init,
     Install,
     Serve,
+    Status,
     Check,
     Review,
     Certificate,
@@ -473,11 +476,12 @@ impl Flag {
 
 impl Subcommand {
     /// All subcommands, in the order they appear in the help.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Init,
         Self::Install,
         Self::Serve,
         Self::Certificate,
+        Self::Status,
         Self::Check,
         Self::Review,
         Self::Audit,
@@ -499,6 +503,7 @@ impl Subcommand {
             Self::Init => "init",
             Self::Install => "install",
             Self::Serve => "serve",
+            Self::Status => "status",
             Self::Check => "check",
             Self::Review => "review",
             Self::Certificate => "certificate",
@@ -514,6 +519,7 @@ impl Subcommand {
             Self::Users => "hsm-dojo users FILE [ADDRESS] [--json]",
             Self::Init => "hsm-dojo init FILE [OPTIONS]",
             Self::Serve => "hsm-dojo serve FILE [--port NUMBER] [OPTIONS]",
+            Self::Status => "hsm-dojo status FILE [--json]",
             Self::Check => "hsm-dojo check FILE CONDITION...",
             Self::Review => "hsm-dojo review FILE [--json]",
             Self::Certificate => "hsm-dojo certificate FILE",
@@ -534,6 +540,7 @@ impl Subcommand {
             Self::Init => "Create a state file with a new simulated environment",
             Self::Install => "Install the simulated tools under their real names",
             Self::Serve => "Serve the CloudHSM API to AWS SDKs and Terraform",
+            Self::Status => "Summarize the clusters and other resources in a state file",
             Self::Check => "Check that a state file meets the specified conditions",
             Self::Review => "Check whether the cluster is ready for production",
             Self::Certificate => "Print the CA certificate that the cluster trusts",

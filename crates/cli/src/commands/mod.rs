@@ -15,6 +15,7 @@ pub(crate) mod lesson;
 mod library_link;
 pub(crate) mod list;
 pub(crate) mod review;
+pub(crate) mod status;
 pub(crate) mod target;
 pub(crate) mod users;
 pub(crate) mod verify;

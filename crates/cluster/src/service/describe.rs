@@ -31,7 +31,7 @@ pub(super) fn tag_list(tags: &Tags) -> Value {
 
 impl ClusterRecord {
     /// Returns the cluster's `State` as the API reports it.
-    pub(super) fn state_name(&self) -> &'static str {
+    pub fn state_name(&self) -> &'static str {
         match self.cluster.state() {
             ClusterState::Active if self.next_change().is_some() => "UPDATE_IN_PROGRESS",
             ClusterState::Deleted => "DELETED",
@@ -41,7 +41,8 @@ impl ClusterRecord {
 }
 
 impl Backup {
-    pub(super) fn state_name(&self) -> &'static str {
+    /// Returns the `BackupState` as the API reports it.
+    pub fn state_name(&self) -> &'static str {
         match (self.deletion_time, self.due) {
             (Some(_), _) => "PENDING_DELETION",
             (None, Some(_)) => "CREATE_IN_PROGRESS",

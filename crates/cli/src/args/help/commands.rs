@@ -126,6 +126,11 @@ pub(super) fn description(command: Subcommand) -> Page {
              To print only one HSM's log, specify its IP address as ADDRESS. Records appear in the \
              format used by Amazon CloudWatch Logs unless you specify --json.",
         )],
+        Subcommand::Status => vec![Block::text(
+            "List the clusters, HSMs, backups, key stores, and faults in the state file FILE, in \
+             every Region. This doesn't advance the simulated clock, so to wait for a change, poll \
+             the AWS API instead.",
+        )],
         Subcommand::Users => vec![Block::text(
             "List the users on every HSM in the state file FILE, along with their failed login \
              attempts, lockouts, and active sessions. To list the users on only one HSM, specify \
@@ -192,6 +197,7 @@ pub(super) fn example(command: Subcommand) -> &'static str {
         }
         Subcommand::Review => "hsm-dojo review state.json",
         Subcommand::Audit => "hsm-dojo audit state.json --json",
+        Subcommand::Status => "hsm-dojo status state.json --json",
         Subcommand::Users => "hsm-dojo users state.json 10.0.1.12",
         Subcommand::Fault => "hsm-dojo fault state.json 10.0.1.12 unreachable",
         Subcommand::Verify => "hsm-dojo verify results/*.json --csv > class.csv",
