@@ -25,12 +25,13 @@ use dojo_store::{
     installation::Installation,
     lab_clock::LabClock,
     local_file::{LocalFile, locate},
+    notice::print_notice,
     paths::{absolute, directory_of},
     settings::{Settings, WorldOptions},
 };
 use dojo_world::host::{Flavour, World};
 
-use super::{config::default_config, file_stamp::FileStamp};
+use super::{config::default_config, file_stamp::FileStamp, original};
 
 const NO_STATE_FILE: &str = "The PKCS #11 library doesn't know which state file to use. Set \
     HSM_DOJO_STATE, or load the library from the lib directory that 'hsm-dojo install' creates.";
@@ -58,6 +59,11 @@ impl Backend {
             .transpose()
             .map_err(unusable)?
             .flatten();
+        if let Some((installation, path)) = installation.as_ref().zip(library_path)
+            && let Some(notice) = original::upgrade_notice(installation, path)
+        {
+            print_notice(&notice);
+        }
         let is_installed = installation.is_some();
         let mut settings =
             Settings::new(WorldOptions::default(), installation).map_err(unusable)?;

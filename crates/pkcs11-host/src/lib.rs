@@ -18,6 +18,7 @@ mod backend;
 pub mod config;
 mod file_stamp;
 mod log_file;
+pub mod original;
 
 use std::{
     path::Path,

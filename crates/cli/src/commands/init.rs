@@ -185,9 +185,9 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
     }
 
     // This isn't fatal, because most scripts don't use the library.
-    match super::library_link::create(&installation) {
-        Ok(Some(link)) => {
-            screen::print_notice(&format!("The PKCS #11 library is {}.", link.display()));
+    match super::library_copy::install(&installation) {
+        Ok(Some(path)) => {
+            screen::print_notice(&format!("The PKCS #11 library is {}.", path.display()));
         }
         Ok(None) => screen::print_notice(&format!(
             "The PKCS #11 library wasn't installed, because there's no {} next to hsm-dojo.",

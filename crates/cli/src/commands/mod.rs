@@ -12,7 +12,7 @@ pub(crate) mod fault;
 pub(crate) mod init;
 pub(crate) mod input_file;
 pub(crate) mod lesson;
-mod library_link;
+mod library_copy;
 pub(crate) mod list;
 pub(crate) mod review;
 pub(crate) mod status;

@@ -6,7 +6,7 @@ use super::{FILE_NAME, Installation, built_library};
 use crate::support::{native::NativeEnv, samples::named_sample};
 
 #[test]
-fn install_links_the_library_from_a_release_but_never_replaces_another() {
+fn install_copies_the_library_from_a_release_but_never_replaces_another() {
     let native = NativeEnv::new();
     fs::create_dir_all(native.path("release/bin")).unwrap();
     native.copy_program("release/bin/hsm-dojo");
@@ -17,11 +17,23 @@ fn install_links_the_library_from_a_release_but_never_replaces_another() {
         "mkdir -p release/lib/hsm-dojo
          ln -s {} release/lib/hsm-dojo
          {install}; {install}
-         cd /; pkcs11-tool --module $OLDPWD/lib/{FILE_NAME} --list-slots",
+         cd /; pkcs11-tool --module $(realpath $OLDPWD/lib/{FILE_NAME}) --list-slots",
         built_library().display()
     ));
     assert!(output.contains("token label        : hsm1"), "{output}");
     assert!(!output.contains("wasn't installed"), "{output}");
+
+    let list = format!("pkcs11-tool --module $PWD/lib/{FILE_NAME} --list-slots 2>&1");
+    let outdated = native.bash_ok(&format!("echo >> lib/{FILE_NAME}; {list}"));
+    assert!(outdated.contains("different version"), "{outdated}");
+    let updated = native.bash_ok(&format!("{install}; {list}"));
+    assert!(!updated.contains("different version"), "{updated}");
+
+    // An older installation has a link.
+    native.bash_ok(&format!(
+        "ln -sf $PWD/release/lib/hsm-dojo/* lib; {install}"
+    ));
+    assert!(!native.path("lib").join(FILE_NAME).is_symlink());
 
     let output = native.bash_ok(&format!(
         "rm lib/*; echo real > lib/{FILE_NAME}; {install}; cat lib/*"

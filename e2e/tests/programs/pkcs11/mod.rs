@@ -48,7 +48,7 @@ impl Installation {
     fn with(init_options: &str) -> Self {
         real_programs::require("opensc");
         let native = NativeEnv::installed(init_options);
-        // `install` may have linked a library from an earlier build.
+        // `install` may have copied a library from an earlier build.
         let link = native.path("lib").join(FILE_NAME);
         _ = fs::remove_file(&link);
         fs::create_dir_all(native.path("lib")).unwrap();
