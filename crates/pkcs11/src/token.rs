@@ -35,6 +35,8 @@ pub struct Token {
     pub(crate) handles: Handles,
     /// Counts logins and uses of keys, so that they can go to each HSM in turn.
     pub(crate) turn: usize,
+    /// Whether the log has the warning about when a GCM IV is written.
+    pub(crate) has_warned_about_iv: bool,
     last_session: u64,
 }
 

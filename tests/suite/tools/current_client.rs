@@ -96,3 +96,15 @@ fn only_the_non_fips_preset_allows_ed25519() {
         assert_eq!(shell.ok(&line), "NON_FIPS\n");
     }
 }
+
+#[test]
+fn only_the_halves_of_a_pair_share_an_id_without_a_warning() {
+    let mut shell = Shell::cli(Preset::ActiveCluster, "alice");
+    for is_duplicate in [false, true] {
+        shell.data(
+            "key generate-asymmetric-pair ec --curve secp256r1 --public-label a --private-label b \
+             --public-attributes id=0x01 --private-attributes id=0x01",
+        );
+        assert_eq!(shell.0.notices.concat().contains("same ID"), is_duplicate);
+    }
+}

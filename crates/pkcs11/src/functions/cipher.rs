@@ -12,6 +12,7 @@ use super::{
 };
 use crate::{
     Access, Code, Error, Host, ObjectHandle, Result, SessionHandle,
+    log::Entry,
     mechanism::{Mechanism, MechanismType, flags},
 };
 
@@ -184,6 +185,9 @@ impl<H: Host> Library<H> {
                 (Mode::Envelope(envelope), Direction::Encrypt) => envelope.generated_iv(),
                 _ => None,
             };
+            if iv.is_some() {
+                library.warn_about_early_iv()?;
+            }
             let target = Target {
                 session,
                 key,
@@ -198,6 +202,20 @@ impl<H: Host> Library<H> {
                 iv,
             ))
         })
+    }
+
+    /// Warns only once, because there's no way to tell when the application reads the IV.
+    fn warn_about_early_iv(&mut self) -> Result<()> {
+        let has_warned = self
+            .0
+            .with_token(|token| Ok(std::mem::replace(&mut token.has_warned_about_iv, true)))?;
+        if !has_warned {
+            self.0.log(&[Entry::warning(
+                "HSM Dojo writes the GCM IV during C_EncryptInit, but CloudHSM probably writes it \
+                 later. Keep the pIv buffer alive, and read it only after C_Encrypt.",
+            )]);
+        }
+        Ok(())
     }
 
     /// `C_Encrypt` and `C_Decrypt`

@@ -1,9 +1,14 @@
 //! Calls that succeed here but are logged because they might not work on CloudHSM.
 
 use dojo_cluster::hsm::HsmType;
-use dojo_pkcs11::{log::Level, mechanism::MechanismType as M};
+use dojo_pkcs11::{
+    Direction, attribute::AttributeType as A, log::Level, mechanism::MechanismType as M,
+};
 
-use crate::support::{App, P256, ROOMY};
+use crate::{
+    ciphers::gcm,
+    support::{App, P256, ROOMY, allow},
+};
 
 fn take_warning_count(app: &mut App) -> usize {
     app.library
@@ -49,6 +54,22 @@ fn a_search_before_login_is_logged() {
         (App::fips(), 0),
     ] {
         assert_eq!(app.find(&[]), []);
+        assert_eq!(take_warning_count(&mut app), warnings);
+    }
+}
+
+#[test]
+fn the_timing_of_a_gcm_iv_is_logged_once() {
+    let mut app = App::fips();
+    let key = app.generate_aes(&allow(&[A::ENCRYPT])).unwrap();
+    for warnings in [1, 0] {
+        app.cipher(
+            Direction::Encrypt,
+            &gcm(M::AES_GCM, &[0; 12], ""),
+            key,
+            b"a",
+        )
+        .unwrap();
         assert_eq!(take_warning_count(&mut app), warnings);
     }
 }

@@ -14,7 +14,7 @@ use super::{
     random_seed, run_task,
 };
 use crate::{
-    client::KeySpec,
+    client::{FoundKey, KeySpec},
     cloudhsm_cli::{
         CloudhsmCli, Context,
         client_errors::convert_stop,
@@ -219,6 +219,29 @@ fn key_parameters(request: &Request) -> Result<KeySpec, HsmError> {
 }
 
 impl CloudhsmCli {
+    /// No source says whether CloudHSM CLI enforces unique IDs (`docs/reference/pkcs11.md` §6).
+    pub(super) fn warn_about_duplicate_ids(&self, new_keys: &[FoundKey], context: &mut Context) {
+        let is_duplicate = |key: &Key| {
+            !key.id.0.is_empty()
+                && self
+                    .connections
+                    .keys(context.network.cluster())
+                    .iter()
+                    .map(FoundKey::key)
+                    .any(|other| {
+                        other.id == key.id
+                            && other.handle != key.handle
+                            && !other.is_paired_with(key)
+                    })
+        };
+        if new_keys.iter().map(FoundKey::key).any(is_duplicate) {
+            context.console.notice(
+                "Another key has the same ID. CloudHSM rejects that through PKCS #11 and might \
+                 reject this command too, so give each key or key pair its own ID.",
+            );
+        }
+    }
+
     pub(in crate::cloudhsm_cli) fn generate(
         &mut self,
         request: &Request,
@@ -248,6 +271,7 @@ impl CloudhsmCli {
             .map(|template| template.into_key(material.clone()))
             .collect();
         let stored = self.client(context).store(keys, Source::Generated)?;
+        self.warn_about_duplicate_ids(&stored, context);
 
         let data: Value = outputs
             .iter()
@@ -295,6 +319,7 @@ impl CloudhsmCli {
         let stored = self
             .client(context)
             .store(vec![template.into_key(material)], Source::Imported)?;
+        self.warn_about_duplicate_ids(&stored, context);
         Ok(success(&json!({
             "key": self.key_json(&stored[0], context),
             "message": "Successfully imported key",

@@ -146,6 +146,7 @@ impl CloudhsmCli {
             &found,
             approvals.as_ref(),
         )?;
+        self.warn_about_duplicate_ids(std::slice::from_ref(&stored), context);
         let key = self.key_json(&stored, context);
         Ok(success(&json!({ "key": key })))
     }
