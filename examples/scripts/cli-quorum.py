@@ -83,7 +83,7 @@ def main():
     ask(child, "quorum token-sign generate --service user --token user.json")
     with open("user.json") as file:
         approval = json.load(file)
-    approval["signatures"] = [{"username": name, "signature": sign(name, approval["token"])} for name, _ in admins]
+    approval["signatures"] = [{"username": name, "role": "admin", "signature": sign(name, approval["token"])} for name, _ in admins]
     with open("user.json", "w") as file:
         json.dump(approval, file)
     ask(child, f"user create --username {user} --role crypto-user --password {password} --approval user.json")
