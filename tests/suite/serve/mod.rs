@@ -1,6 +1,7 @@
 //! `hsm-dojo serve`, tested with raw HTTP.
 
 mod concurrency;
+mod ec2_endpoint;
 mod protocol;
 
 use crate::support::{

@@ -16,7 +16,7 @@ use super::options::{
     Action, CommandArgs, FLAGS, Flag, GENERATE_FORMATS, InitOptions, ServeOptions, ShellOptions,
     Subcommand, TOOLS, TOPICS, Topic, Value, generate_format_names, tool_summary,
 };
-use crate::{args::lookup, failure::Failure};
+use crate::{args::lookup, failure::Failure, serve::ec2};
 
 const PROGRAM: &str = "hsm-dojo";
 
@@ -241,6 +241,11 @@ fn parse_serve_options(matches: &ArgMatches) -> Result<ServeOptions, Failure> {
         listen,
         allowed_hosts: hosts.collect(),
         any_subnet: is_set(matches, "any-subnet"),
+        ec2_endpoint: parse_value(matches, "ec2-endpoint", |text| {
+            ec2::parse_url(text)
+                .map(Box::new)
+                .map_err(|problem| Failure::Usage(format!("--ec2-endpoint: {text:?} {problem}.")))
+        })?,
     })
 }
 

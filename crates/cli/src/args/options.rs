@@ -209,7 +209,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 27] = [
+pub(crate) const FLAGS: [Flag; 28] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -347,6 +347,12 @@ pub(crate) const FLAGS: [Flag; 27] = [
         "Accept subnet IDs that the account doesn't have, such as ones from another emulator",
     ),
     flag(
+        "ec2-endpoint",
+        Value::Text("URL"),
+        SERVE,
+        "Look up subnets in the EC2 emulator at URL, and create each cluster's security group there",
+    ),
+    flag(
         "list",
         Value::None,
         TOP_LEVEL,
@@ -415,6 +421,7 @@ pub(crate) struct ServeOptions {
     pub listen: Option<IpAddr>,
     pub allowed_hosts: Vec<String>,
     pub any_subnet: bool,
+    pub ec2_endpoint: Option<Box<hyper::Uri>>,
 }
 
 /// The options that are specific to `hsm-dojo init`.

@@ -15,29 +15,51 @@ use dojo_world::host::{Flavour, World};
 use hyper::StatusCode;
 use serde_json::Value;
 
-use super::{error::Error, request::ApiRequest};
+use super::{ec2::Emulator, error::Error, request::ApiRequest};
 use crate::failure::Failure;
 
 /// How much faster than real time pending operations run by default. Terraform waits 30 seconds
 /// between polls, and at this speed any operation has finished by the first one.
 const DEFAULT_SPEED: f64 = 12.0;
 
-const KNOWN_SUBNETS: &str = "A cluster's subnets must exist in this Region, in one VPC and \
-    different zones. To use your own, see 'init --subnets' and 'serve --any-subnet'.";
+/// What happens to subnet IDs that the account doesn't have.
+pub enum Subnets {
+    Rejected,
+    Guessed,
+    LookedUp(Emulator),
+}
 
-const GUESSED_SUBNETS: &str = "A cluster's subnets must be in one VPC and different zones. \
-    --any-subnet has to guess both, so import the real values with 'init --subnets'.";
+impl Subnets {
+    /// Returns what to log when the service rejects a new cluster's subnets.
+    fn advice(&self) -> &'static str {
+        match self {
+            Self::Rejected => {
+                "A cluster's subnets must exist in this Region, in one VPC and different zones. To \
+                 use your own, see 'init --subnets', 'serve --ec2-endpoint', and \
+                 'serve --any-subnet'."
+            }
+            Self::Guessed => {
+                "A cluster's subnets must be in one VPC and different zones. --any-subnet has to \
+                 guess both, so import the real values with 'init --subnets'."
+            }
+            Self::LookedUp(_) => {
+                "A cluster's subnets must exist in the EC2 emulator's default account, in this \
+                 Region, and in one VPC and different zones."
+            }
+        }
+    }
+}
 
 pub struct Backend {
     handle: WorldHandle,
     lab: Lab,
     path: PathBuf,
-    any_subnet: bool,
+    subnets: Subnets,
 }
 
 impl Backend {
     /// Opens the state file, creating it if necessary.
-    pub fn open(settings: Settings, any_subnet: bool) -> Result<Self, Failure> {
+    pub fn open(settings: Settings, subnets: Subnets) -> Result<Self, Failure> {
         let path = settings.state.clone().unwrap_or_default();
         let (handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
         let mut handle = handle.with_backup_contents().without_directory();
@@ -46,7 +68,7 @@ impl Backend {
             handle,
             lab,
             path,
-            any_subnet,
+            subnets,
         })
     }
 
@@ -87,7 +109,7 @@ impl Backend {
                     lab.set_world(world);
                     return Err(error);
                 }
-                let response = invoke(&mut world, request, self.any_subnet)?;
+                let response = invoke(&mut world, request, &self.subnets)?;
                 lab.set_world(world);
                 Ok(response)
             });
@@ -124,7 +146,7 @@ fn take_fault(world: &mut World, request: &ApiRequest) -> Option<Error> {
     })
 }
 
-fn invoke(world: &mut World, request: &ApiRequest, any_subnet: bool) -> Result<Value, Error> {
+fn invoke(world: &mut World, request: &ApiRequest, subnets: &Subnets) -> Result<Value, Error> {
     world.ensure_account();
     let mut call = Call {
         account: world
@@ -139,27 +161,27 @@ fn invoke(world: &mut World, request: &ApiRequest, any_subnet: bool) -> Result<V
         request: &request.parameters,
         job: &mut |job| Ok(dojo_jobs::run(&job)),
     };
-    if any_subnet {
-        call.accept_unknown_subnets(request.operation);
-    }
     let creates_cluster = request.operation == "CreateCluster";
+    match subnets {
+        Subnets::Guessed => call.accept_unknown_subnets(request.operation),
+        Subnets::LookedUp(emulator) if creates_cluster => emulator.import_subnets(&mut call)?,
+        _ => {}
+    }
     let response = match service::invoke(request.service, request.operation, &mut call) {
         Ok(response) => response,
         Err(Stop::Ended(mut error)) => {
             if creates_cluster && error.message.contains("subnet") {
-                let advice = if any_subnet {
-                    GUESSED_SUBNETS
-                } else {
-                    KNOWN_SUBNETS
-                };
-                error.notice = Some(advice.to_owned());
+                error.notice = Some(subnets.advice().to_owned());
             }
             return Err(error.into());
         }
         Err(Stop::Waiting(_)) => return Err(Error::internal("The operation didn't finish.")),
     };
 
-    // EC2 isn't served, so the client has no way to join the new cluster's security group.
+    if let Subnets::LookedUp(emulator) = subnets {
+        emulator.update_group(request.operation, &response, call.account)?;
+    }
+    // EC2 isn't served, so there's no way to tell who joins the new cluster's security group.
     if creates_cluster && let Some(record) = call.account.clusters.last_mut() {
         record.has_external_client = true;
     }

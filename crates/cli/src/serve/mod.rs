@@ -6,6 +6,7 @@
 
 mod backend;
 mod connection;
+pub(crate) mod ec2;
 mod error;
 mod guard;
 mod reply;
@@ -34,7 +35,13 @@ use tokio::{
     time,
 };
 
-use self::{backend::Backend, error::Error, guard::Guard, request::ApiRequest};
+use self::{
+    backend::{Backend, Subnets},
+    ec2::Emulator,
+    error::Error,
+    guard::Guard,
+    request::ApiRequest,
+};
 use crate::{
     args::options::{CommandArgs, Subcommand},
     commands::target::Target,
@@ -96,6 +103,15 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     if let Some(extra) = target.operands.first() {
         return Err(Subcommand::Serve.usage_error(&format!("unexpected argument {extra:?}")));
     }
+    let subnets = match (options.ec2_endpoint, options.any_subnet) {
+        (Some(_), true) => {
+            return Err(Subcommand::Serve
+                .usage_error("--ec2-endpoint looks up the subnets, so remove --any-subnet"));
+        }
+        (Some(url), false) => Subnets::LookedUp(Emulator::new(*url)),
+        (None, true) => Subnets::Guessed,
+        (None, false) => Subnets::Rejected,
+    };
     // Don't create a state file just because its name was mistyped.
     target.world()?;
 
@@ -112,7 +128,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         .block_on(TcpListener::bind(address))
         .map_err(failure)?;
     let server = Rc::new(Server {
-        backend: RefCell::new(Backend::open(target.settings, options.any_subnet)?),
+        backend: RefCell::new(Backend::open(target.settings, subnets)?),
         queue: RefCell::default(),
         guard: Guard::new(address.ip(), options.allowed_hosts),
         exit_status: watch::Sender::new(None),

@@ -139,7 +139,29 @@ fn is_id(id: &str, prefix: &str) -> bool {
 }
 
 impl Account {
-    /// Adds subnets and their VPCs to a new account. The list doesn't include a VPC's CIDR block, so
+    /// Brings the imported subnets named in `ids` up to date. `found` has the ones that still exist.
+    /// A subnet that a cluster uses is never removed.
+    pub fn refresh_subnets(&mut self, ids: &[&str], found: &SubnetList, salt: &Salt) {
+        // A deleted subnet's address range can be reused, so drop the VPC's other subnets too.
+        let may_be_stale = |subnet: &Subnet| {
+            ids.contains(&subnet.id.as_str())
+                || found
+                    .subnets
+                    .iter()
+                    .any(|listed| listed.vpc_id == subnet.placement.vpc)
+        };
+        self.network.subnets.retain(|subnet| {
+            !subnet.is_imported
+                || !may_be_stale(subnet)
+                || self
+                    .clusters
+                    .iter()
+                    .any(|record| record.subnets.contains(&subnet.id))
+        });
+        self.import_subnets(found, salt);
+    }
+
+    /// Adds subnets and their VPCs to the account. The list doesn't include a VPC's CIDR block, so
     /// each VPC gets the smallest block of at least `/16` that contains its subnets.
     pub fn import_subnets(&mut self, list: &SubnetList, salt: &Salt) {
         for listed in &list.subnets {
