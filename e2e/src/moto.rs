@@ -29,6 +29,15 @@ pub static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
 
 /// Starts moto on a free loopback port. It logs to `moto.log` in `directory`.
 pub fn start(directory: &Path) -> Server {
+    launch(directory, false)
+}
+
+/// Like [`start`], but also loads the machine images that launching an instance needs.
+pub fn start_with_images(directory: &Path) -> Server {
+    launch(directory, true)
+}
+
+fn launch(directory: &Path, has_images: bool) -> Server {
     let log = directory.join("moto.log");
     // `-S` hides the packages that happen to be installed on this computer.
     let child = isolated(&*PYTHON, directory)
@@ -41,7 +50,7 @@ pub fn start(directory: &Path) -> Server {
             "--port",
             "0",
         ])
-        .env("MOTO_EC2_LOAD_DEFAULT_AMIS", "false")
+        .env("MOTO_EC2_LOAD_DEFAULT_AMIS", has_images.to_string())
         .stdout(Stdio::null())
         .stderr(File::create(&log).unwrap())
         .spawn()

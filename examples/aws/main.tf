@@ -1,5 +1,5 @@
-# Creates a network in a general AWS emulator, and a cluster with one HSM in HSM Dojo.
-# Start HSM Dojo with `hsm-dojo serve FILE --any-subnet`.
+# Creates a network and a client instance in a general AWS emulator, and a cluster with one HSM in HSM Dojo.
+# Start HSM Dojo with `hsm-dojo serve FILE --ec2-endpoint MOTO_URL`.
 
 terraform {
   required_providers {
@@ -56,4 +56,11 @@ resource "aws_cloudhsm_v2_cluster" "main" {
 resource "aws_cloudhsm_v2_hsm" "first" {
   cluster_id = aws_cloudhsm_v2_cluster.main.cluster_id
   subnet_id  = aws_subnet.private[0].id
+}
+
+resource "aws_instance" "client" {
+  ami                    = "ami-12c6146b" # One of moto's built-in images
+  instance_type          = "m5.large"
+  subnet_id              = aws_subnet.private[0].id
+  vpc_security_group_ids = [aws_cloudhsm_v2_cluster.main.security_group_id]
 }

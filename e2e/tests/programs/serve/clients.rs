@@ -107,34 +107,88 @@ fn moto_can_handle_every_other_service() {
 }
 
 #[test]
-#[ignore = "the provider's waiters take two minutes; run by make test-long"]
+fn a_cluster_gets_its_subnets_and_security_group_from_moto() {
+    let native = NativeEnv::new();
+    let moto = moto::start(&native.path(""));
+    let (_state, dojo) = serve("empty-account", &["--ec2-endpoint", &moto.url]);
+    let mut command = python(
+        "e2e/tests/programs/serve/security_group.py",
+        &[],
+        &native,
+        &moto,
+    );
+    command.env("AWS_ENDPOINT_URL_CLOUDHSM_V2", &dojo.url);
+    succeed(command);
+}
+
+/// The steps between `main.tf` and `key_store.tf`, which the provider has no resources for.
+const ACTIVATE: &str = r#"
+    unset HSM_DOJO_SEED
+    hsm() { hsm-dojo aws --state world cloudhsmv2 --output text "$@"; }
+    id=$(hsm describe-clusters --query 'Clusters[0].ClusterId')
+    hsm describe-clusters --query 'Clusters[0].Certificates.ClusterCsr' |
+        openssl x509 -req -days 3652 -CA customerCA.crt -CAkey customerCA.key -set_serial 1 -out signed.crt
+    hsm initialize-cluster --cluster-id $id --signed-cert file://signed.crt --trust-anchor file://customerCA.crt
+    for _ in 1 2; do hsm describe-clusters; done
+    configure-cli --cluster-id $id
+    cloudhsm-cli cluster activate --password Kiyomizu7
+    CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Kiyomizu7 \
+        cloudhsm-cli user create --username kmsuser --role crypto-user --password Ginkakuji9
+"#;
+
+#[test]
+#[ignore = "the provider's waiters take several minutes; run by make test-long"]
 fn opentofu_applies_plans_nothing_and_destroys() {
     let native = NativeEnv::new();
-    let dojo = Server::dojo(
-        &native.path(""),
-        &["--preset=empty-account", "--any-subnet"],
+    native.bash_ok(
+        "unset HSM_DOJO_SEED
+         hsm-dojo init world --preset empty-account
+         hsm-dojo install bin --state world",
     );
-    let moto = moto::start(&native.path(""));
+    let moto = moto::start_with_images(&native.path(""));
+    let dojo = Server::dojo(&native.path(""), &["--ec2-endpoint", &moto.url]);
     fs::copy(root().join("examples/aws/main.tf"), native.path("main.tf")).unwrap();
+    let path = native.bash_ok("printenv PATH");
     let tofu = |args: &[&str]| {
         let mut command = client(root().join(".tools/opentofu/bin/tofu"), &native, &dojo);
         command
             .args(args)
+            .env("PATH", path.trim())
+            .env("HSM_DOJO_STATE", "world")
+            .env("TF_VAR_kmsuser_password", "Ginkakuji9")
             .env("TF_VAR_dojo_url", &dojo.url)
             .env("TF_VAR_moto_url", &moto.url);
         succeed(command)
     };
-    let clusters = || native.world().account().unwrap().clusters.clone();
+    let account = || native.world().account().unwrap().clone();
+    let check = |conditions: &str| {
+        native.bash_ok(&format!(
+            "unset HSM_DOJO_SEED; hsm-dojo check world {conditions}"
+        ));
+    };
 
     let providers = root().join(".tools/opentofu/providers");
     tofu(&["init", &format!("-plugin-dir={}", providers.display())]);
     tofu(&["apply", "-auto-approve"]);
+    let instance = tofu(&["state", "show", "aws_instance.client"]);
     assert!(
-        clusters()[0].identity().is_some(),
-        "the HSM should be ready"
+        instance.contains(&account().clusters[0].security_group),
+        "{instance}"
     );
+
+    create_ca(&native);
+    native.bash_ok(ACTIVATE);
+    fs::copy(
+        root().join("examples/aws/key-store/key_store.tf"),
+        native.path("key_store.tf"),
+    )
+    .unwrap();
+    tofu(&["apply", "-auto-approve"]);
+    check("'key owner=kmsuser'");
     assert!(tofu(&["plan", "-detailed-exitcode"]).contains("No changes."));
+
     tofu(&["destroy", "-auto-approve"]);
-    assert!(clusters().is_empty());
-    native.bash_ok("unset HSM_DOJO_SEED; hsm-dojo check world all-simulated");
+    assert!(account().clusters.is_empty());
+    assert!(account().key_stores.is_empty());
+    check("all-simulated");
 }
