@@ -113,3 +113,27 @@ fn a_bad_api_fault_names_the_problem() {
         );
     }
 }
+
+#[test]
+fn the_cluster_can_change_during_a_replacement() {
+    let native = NativeEnv::installed("--preset three-hsms");
+    native.bash_ok(
+        "for change in add '10.0.1.11 replace' add; do hsm-dojo fault w.json $change; done",
+    );
+    assert_contains(
+        &native.bash_ok("hsm-dojo fault w.json"),
+        "10.0.1.11  being replaced",
+    );
+    assert_contains(
+        &usage_error(&native, "hsm-dojo fault w.json 10.0.1.11 healthy"),
+        "AWS is replacing",
+    );
+    let repeated_ids = "hsm-dojo status w.json | grep -o 'hsm-[a-z0-9]*' | sort | uniq -d";
+    assert_eq!(native.bash_ok(repeated_ids), "");
+    native.bash_ok(
+        "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 \
+             cloudhsm-cli user create --username late --role crypto-user --password password1
+         echo 'sleep 600' | hsm-dojo --state w.json
+         hsm-dojo check w.json 'user late on 10.0.1.11'",
+    );
+}

@@ -28,7 +28,8 @@ use crate::{
 pub(crate) const FORMS: &[(&str, &str)] = &[
     (
         "state STATE",
-        "The cluster's state is STATE, which can be UNINITIALIZED, INITIALIZED, or ACTIVE",
+        "The cluster's state is STATE, which can be UNINITIALIZED, INITIALIZED, or ACTIVE. An \
+         activated cluster counts as ACTIVE even if its HSMs are down or changing",
     ),
     (
         "user NAME [type TYPE] [on WHERE]",

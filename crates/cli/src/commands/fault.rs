@@ -5,7 +5,7 @@ use dojo_cluster::{
     cloud::{COMMANDS, Cluster, Fault, Node},
     hsm::{HsmError, UserType},
     hsm_text::{self, user_type_name},
-    service::ClusterIndex,
+    service::{ClusterIndex, HsmPhase},
 };
 use dojo_lab::lab::{Input, Lab, NodeChange};
 use dojo_store::{handle::WorldHandle, settings::Settings};
@@ -86,12 +86,27 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         }
         None if json => Screen::new().print(&list_json(cluster))?,
         None => {
-            let mut lines = list(cluster);
+            let mut lines: Vec<_> = being_replaced(&world, cluster)
+                .map(|address| format!("{}  being replaced", escape_control(address)))
+                .collect();
+            if lines.is_empty() || !cluster.nodes().is_empty() {
+                lines.splice(..0, list(cluster));
+            }
             lines.extend(api_fault::summary(&world));
             Screen::new().print(&(lines.join("\n") + "\n"))?;
         }
     }
     Ok(0)
+}
+
+/// Iterates over the IP addresses of the failed HSMs that AWS is replacing.
+fn being_replaced<'a>(world: &'a World, cluster: &Cluster) -> impl Iterator<Item = &'a str> {
+    world
+        .record_of(cluster)
+        .into_iter()
+        .flat_map(|record| &record.pending_hsms)
+        .filter(|hsm| matches!(hsm.phase, HsmPhase::Replacing(_)))
+        .map(|hsm| hsm.address.as_str())
 }
 
 /// Applies a change to the world in the state file and returns the confirmation message.
@@ -115,6 +130,12 @@ fn apply_and_save(
 fn apply(world: &mut World, index: ClusterIndex, input: Input) -> Result<String, Failure> {
     let outcome = match input {
         Input::Fault { address, change } => {
+            if being_replaced(world, &world.cluster[index]).any(|other| other == address) {
+                return Err(Failure::Usage(format!(
+                    "AWS is replacing {address}. Poll 'aws cloudhsmv2 describe-clusters' until \
+                     it's ACTIVE."
+                )));
+            }
             lookup::hsm_index(&world.cluster[index], &address)?;
             world.change_hsm_in(index, &address, change)
         }

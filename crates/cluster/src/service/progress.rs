@@ -123,8 +123,10 @@ impl ClusterRecord {
                     self.kept_interfaces.remove(&pending.address);
                 }
                 (HsmPhase::Replacing(due), source) if due <= now => {
-                    if let Some(source) = source {
-                        let hsm = self.restore_hsm(source, source.id().to_owned(), due);
+                    if let Some(snapshot) = source {
+                        // A user can't plan around a replacement, so it gets the latest changes.
+                        let source = self.cluster.clone_source().unwrap_or(snapshot);
+                        let hsm = self.restore_hsm(source, snapshot.id().to_owned(), due);
                         self.cluster
                             .add(Node::new(pending.address, pending.zone, hsm));
                     }
@@ -143,7 +145,7 @@ impl ClusterRecord {
         }
     }
 
-    /// Builds a new HSM from `source`, the snapshot taken when its creation began.
+    /// Builds a new HSM from `source`, which may be an older snapshot.
     fn restore_hsm(&self, source: &Hsm, id: String, time: LabTime) -> Hsm {
         let peers = || self.cluster.nodes().iter().map(Node::hsm);
         let card = Card::next_free(&peers().map(Hsm::card).collect::<Vec<_>>());

@@ -206,10 +206,14 @@ impl World {
             .map(hsm_placement)
             .find(|(ip, _)| !is_taken(ip))?;
 
+        let pending = self
+            .record_of(cluster)
+            .map_or(&[][..], |record| &record.pending_hsms);
         // A world doesn't store its seed, so derive the new ID from the time and the cluster ID.
         let id = (nodes.len() as u64..)
             .map(|number| generate_id(self.clock.micros(), cluster.id(), number))
             .map(|suffix| format!("hsm-{suffix}"))
+            .filter(|id| pending.iter().all(|hsm| hsm.id != *id))
             .find(|id| nodes.iter().all(|node| node.hsm().id() != id))?;
         let cards: Vec<_> = nodes.iter().map(|node| node.hsm().card()).collect();
         let highest_node_id = nodes.iter().map(|node| node.hsm().node_id()).max();

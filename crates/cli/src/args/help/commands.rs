@@ -144,7 +144,7 @@ pub(super) fn description(command: Subcommand) -> Page {
                  a backup of the first HSM.",
             ),
             Block::text(
-                "To set several faults at once, separate them with semicolons and quote the list. \
+                "To give an HSM several faults, separate them with semicolons and quote the list. \
                  You can't combine 'login', 'logout', 'remove', or 'replace' with other changes. \
                  To limit a 'drops' or 'fails' fault to one command, such as createUser, specify \
                  COMMAND. To limit it further to operations on one user, also specify USER.",
