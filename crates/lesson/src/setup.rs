@@ -153,7 +153,10 @@ impl Milestone {
                 "CloudHSM CLI is configured to allow keys that exist on only one HSM."
             }
             Self::KeyStore => "Your AWS account doesn't have a custom key store.",
-            Self::KeyStoreConnected => "Your custom key store isn't in the `CONNECTED` state.",
+            Self::KeyStoreConnected => {
+                "Your custom key store isn't in the `CONNECTED` state. Check it with \
+                 `describe-custom-key-stores`, and repeat that while it's `CONNECTING`."
+            }
             Self::KeyStoreConnecting => "Your custom key store isn't in the `CONNECTING` state.",
             Self::KeyStoreFailed => "Your custom key store isn't in the `FAILED` state.",
             Self::KeyStorePassword => {

@@ -247,3 +247,18 @@ fn init_merges_subnet_files_and_keeps_their_attributes() {
     );
     assert!(result.stderr.contains("Zones: subnet-00000002."));
 }
+
+#[test]
+fn an_address_that_another_vpc_uses_is_a_limit_of_the_simulator() {
+    let result = NativeEnv::installed("--preset active-cluster").bash(
+        r#"east() { hsm-dojo aws --state w.json --strict --region us-east-1 --output text "$@"; }
+        id=$(east cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
+            --subnet-ids $(east ec2 describe-subnets --query 'Subnets[0].SubnetId') \
+            --query Cluster.ClusterId)
+        echo 'sleep 600' | hsm-dojo --state w.json
+        east cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-east-1a \
+            --ip-address 10.0.1.10"#,
+    );
+    assert_eq!(result.status, Some(69), "{}", result.stderr);
+    assert!(result.stderr.contains("two VPCs"), "{}", result.stderr);
+}

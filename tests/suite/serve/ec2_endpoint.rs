@@ -89,7 +89,7 @@ fn a_bad_response_changes_nothing() {
 #[test]
 fn a_silent_emulator_times_out() {
     let (_listener, url) = listen();
-    assert_fails_cleanly(&url, "timeout");
+    assert_fails_cleanly(&url, "didn't respond");
 }
 
 #[test]

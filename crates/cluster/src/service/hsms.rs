@@ -4,8 +4,8 @@ use serde_json::json;
 
 use super::{
     Call, ClusterRecord, HsmPhase, PendingHsm,
-    call::{ApiResult, Stop, invalid_request, quota_message, resource_not_found},
-    network::Subnet,
+    call::{ApiResult, Stop, invalid_request, not_simulated, quota_message, resource_not_found},
+    network::{Subnet, VPC},
     progress::{CREATE_HSM, DELETE_HSM},
 };
 use crate::{cloud::ClusterState, hsm::Card, inferred, inferred::fill};
@@ -67,6 +67,13 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
 /// subnet.
 fn choose_address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
     let requested = call.get_str("IpAddress");
+    if let Some(address) = requested
+        && is_used_in_another_vpc(call, subnet, address)
+    {
+        return Err(not_simulated(format!(
+            "using {address} in two VPCs. Choose another IP address"
+        )));
+    }
     let is_free = |address: &String| call.account.is_address_free(address);
     let address = match requested {
         // A placeholder's range is a guess, so it can't rule out an address.
@@ -88,6 +95,20 @@ fn choose_address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
         ];
         invalid_request("address", fill(inferred::API_ADDRESS, &values))
     })
+}
+
+/// Returns `true` if AWS would assign `address`, but the simulator has used it elsewhere.
+fn is_used_in_another_vpc(call: &Call, subnet: &Subnet, address: &str) -> bool {
+    let is_client = address == call.account.instance_address && subnet.placement.vpc != VPC;
+    let is_hsm = call
+        .account
+        .clusters
+        .iter()
+        .filter(|record| record.placement != subnet.placement)
+        .flat_map(ClusterRecord::hsm_locations)
+        .any(|hsm| hsm.address == address);
+    (is_client || is_hsm)
+        && (subnet.can_assign(address) || subnet.placement.is_placeholder(call.salt))
 }
 
 pub(super) fn delete(call: &mut Call) -> ApiResult {

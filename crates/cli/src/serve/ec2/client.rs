@@ -112,7 +112,7 @@ impl Emulator {
             .post(&self.url)
             .header("Authorization", authorization)
             .send_form(common.iter().chain(parameters).copied())
-            .map_err(|error| fail(&error.to_string()))?;
+            .map_err(|error| fail(&describe(error)))?;
         let status = response.status();
         if status.is_redirection() {
             return Err(fail("it sent a redirect, which HSM Dojo doesn't follow"));
@@ -122,7 +122,7 @@ impl Emulator {
             .with_config()
             .limit(RESPONSE_BYTES_MAX)
             .read_to_string()
-            .map_err(|error| fail(&error.to_string()))?;
+            .map_err(|error| fail(&describe(error)))?;
 
         let unexpected = || fail(&format!("its response ({status}) isn't in EC2's format"));
         let options = roxmltree::ParsingOptions {
@@ -143,6 +143,16 @@ impl Emulator {
             code: Some(code.to_owned()),
             ..fail(code)
         })
+    }
+}
+
+fn describe(error: ureq::Error) -> String {
+    match error {
+        ureq::Error::Timeout(_) => {
+            format!("it didn't respond within {} seconds", TIMEOUT.as_secs())
+        }
+        ureq::Error::Io(error) => error.to_string(),
+        other => other.to_string(),
     }
 }
 

@@ -76,6 +76,10 @@ impl Emulator {
             ("DeleteCluster", Some(record)) => {
                 self.delete_group(&record.placement.region, &record.security_group)?;
             }
+            ("CreateCluster", None) => screen::print_notice(
+                "This cluster uses HSM Dojo's built-in subnets, so its security group isn't in the \
+                 EC2 emulator.",
+            ),
             _ => {}
         }
         Ok(())
