@@ -18,7 +18,11 @@ use std::{
 
 use cryptoki::{
     context::{CInitializeArgs, CInitializeFlags, Pkcs11},
-    mechanism::{Mechanism, aead::GcmParams},
+    mechanism::{
+        Mechanism, MechanismType,
+        aead::GcmParams,
+        rsa::{PkcsMgfType, PkcsPssParams},
+    },
     object::{Attribute, ObjectHandle},
     session::{Session, UserType},
     slot::Slot,
@@ -36,6 +40,10 @@ const SOFTHSM_LIBRARIES: [&str; 2] = [
 ];
 const PIN: &str = "alice:password1";
 const P256: &[u8] = b"\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
+const P384: &[u8] = b"\x06\x05\x2b\x81\x04\x00\x22";
+const P521: &[u8] = b"\x06\x05\x2b\x81\x04\x00\x23";
+const SESSION_KEY_BATCH: usize = 1_000;
+const SESSION_KEY_BATCHES: usize = 10;
 const KEY_COUNT: usize = 3_000;
 const RUNS: usize = 5;
 const RUN_TIME: Duration = Duration::from_millis(500);
@@ -55,14 +63,18 @@ struct Token {
 
 #[derive(Clone, Copy)]
 struct Keys {
-    ec: ObjectHandle,
-    rsa: ObjectHandle,
+    /// P-256, P-384, and P-521.
+    ec: [ObjectHandle; 3],
+    /// 2,048, 3,072, and 4,096 bits.
+    rsa: [ObjectHandle; 3],
     aes: ObjectHandle,
 }
 
-fn generate_aes(session: &Session, label: &str) -> ObjectHandle {
+type Operation<'a> = &'a (dyn Fn(&Session, Keys) + Sync);
+
+fn generate_aes(session: &Session, label: &str, is_token: bool) -> ObjectHandle {
     let template = [
-        Attribute::Token(true),
+        Attribute::Token(is_token),
         Attribute::Label(label.into()),
         Attribute::ValueLen(32.into()),
         Attribute::Encrypt(true),
@@ -92,17 +104,21 @@ impl Token {
                 .unwrap()
                 .1
         };
-        let rsa_size = [
-            Attribute::ModulusBits(2048.into()),
-            Attribute::PublicExponent(vec![1, 0, 1]),
-        ];
         let keys = Keys {
-            ec: generate_pair(
-                Mechanism::EccKeyPairGen,
-                &[Attribute::EcParams(P256.into())],
-            ),
-            rsa: generate_pair(Mechanism::RsaPkcsKeyPairGen, &rsa_size),
-            aes: generate_aes(&session, "wanted"),
+            ec: [P256, P384, P521].map(|curve| {
+                generate_pair(
+                    Mechanism::EccKeyPairGen,
+                    &[Attribute::EcParams(curve.into())],
+                )
+            }),
+            rsa: [2048, 3072, 4096].map(|bits| {
+                let size = [
+                    Attribute::ModulusBits(bits.into()),
+                    Attribute::PublicExponent(vec![1, 0, 1]),
+                ];
+                generate_pair(Mechanism::RsaPkcsKeyPairGen, &size)
+            }),
+            aes: generate_aes(&session, "wanted", true),
         };
         Self {
             library,
@@ -113,7 +129,7 @@ impl Token {
     }
 
     /// Returns the operations per second, with a separate session on each thread.
-    fn rate(&self, threads: usize, operation: fn(&Session, Keys)) -> f64 {
+    fn rate(&self, threads: usize, operation: Operation) -> f64 {
         let Self {
             library,
             slot,
@@ -153,14 +169,80 @@ fn medians<T>(subjects: &[T; 2], measure: impl Fn(&T) -> f64) -> [f64; 2] {
     })
 }
 
-fn compare(name: &str, target: f64, tokens: &[Token; 2], operation: fn(&Session, Keys)) {
-    for threads in [1, 2] {
-        let [ours, theirs] = medians(tokens, |token| token.rate(threads, operation));
-        println!(
-            "{name:28}{threads:>8}{ours:>10.0}/s{theirs:>10.0}/s{:>8.2}x (target: {target}x or more)",
-            ours / theirs
-        );
+/// Prints HSM Dojo's and SoftHSM's times, given in seconds, and their ratio.
+fn report(name: &str, [ours, theirs]: [f64; 2]) {
+    println!(
+        "{name:48}{:>9.0} µs{:>9.0} µs{:>9.3}",
+        ours * 1e6,
+        theirs * 1e6,
+        ours / theirs
+    );
+}
+
+fn compare(name: &str, threads: usize, tokens: &[Token; 2], operation: Operation) {
+    report(
+        name,
+        medians(tokens, |token| token.rate(threads, operation).recip()),
+    );
+}
+
+fn signatures(tokens: &[Token; 2]) {
+    for (index, curve) in ["P-256", "P-384", "P-521"].into_iter().enumerate() {
+        compare(&format!("ECDSA {curve}"), 1, tokens, &|session, keys| {
+            session
+                .sign(&Mechanism::Ecdsa, keys.ec[index], &[7; 64])
+                .unwrap();
+        });
     }
+    compare("ECDSA P-256, two threads", 2, tokens, &|session, keys| {
+        session
+            .sign(&Mechanism::Ecdsa, keys.ec[0], &[7; 64])
+            .unwrap();
+    });
+    let pss = PkcsPssParams {
+        hash_alg: MechanismType::SHA512,
+        mgf: PkcsMgfType::MGF1_SHA512,
+        s_len: 64.into(),
+    };
+    for (index, size) in ["RSA-2048", "RSA-3072", "RSA-4096"].into_iter().enumerate() {
+        compare(
+            &format!("{size} PKCS #1 v1.5"),
+            1,
+            tokens,
+            &|session, keys| {
+                session
+                    .sign(&Mechanism::Sha512RsaPkcs, keys.rsa[index], &[7; 32])
+                    .unwrap();
+            },
+        );
+        compare(&format!("{size} PSS"), 1, tokens, &|session, keys| {
+            session
+                .sign(&Mechanism::Sha512RsaPkcsPss(pss), keys.rsa[index], &[7; 32])
+                .unwrap();
+        });
+    }
+}
+
+/// Creates session keys in batches, to show whether they get slower as they add up.
+fn session_keys(name: &str, tokens: &[Token; 2], destroys: bool) {
+    let time_batch = |token: &Token| {
+        let started = Instant::now();
+        for _ in 0..SESSION_KEY_BATCH {
+            let key = generate_aes(&token.session, "temporary", false);
+            if destroys {
+                token.session.destroy_object(key).unwrap();
+            }
+        }
+        started.elapsed().as_secs_f64() / SESSION_KEY_BATCH as f64
+    };
+    let batches: [_; SESSION_KEY_BATCHES] =
+        std::array::from_fn(|_| tokens.each_ref().map(time_batch));
+    let mean =
+        |index: usize| batches.iter().map(|batch| batch[index]).sum::<f64>() / batches.len() as f64;
+    report(name, [0, 1].map(mean));
+    let [first, .., last] = batches;
+    report("  first batch", first);
+    report("  last batch", last);
 }
 
 fn run(command: &mut Command) {
@@ -188,47 +270,43 @@ fn one_shot(library: &Path) -> f64 {
 
 fn measure(libraries: &[PathBuf; 2]) {
     println!(
-        "{:28}{:>8}{:>12}{:>12}{:>9}",
-        "", "Threads", "HSM Dojo", "SoftHSM", "Ratio"
+        "{:48}{:>12}{:>12}{:>9}",
+        "Time per operation", "HSM Dojo", "SoftHSM", "Ratio"
     );
-    let [ours, theirs] = medians(libraries, |library| one_shot(library) * 1e3);
-    println!(
-        "{:36}{ours:>9.0} ms{theirs:>9.0} ms{:>8.2}x (target: 0.5x or less)",
+    report(
         "Four pkcs11-tool commands",
-        ours / theirs
+        medians(libraries, |library| one_shot(library)),
     );
 
     let tokens = libraries.each_ref().map(|path| Token::open(path));
-    compare("ECDSA P-256 signing", 1.0, &tokens, |session, keys| {
-        session.sign(&Mechanism::Ecdsa, keys.ec, &[7; 32]).unwrap();
-    });
-    compare("RSA-2048 signing", 0.5, &tokens, |session, keys| {
-        session
-            .sign(&Mechanism::Sha256RsaPkcs, keys.rsa, &[7; 32])
-            .unwrap();
-    });
-    compare("AES-GCM, 1 KiB", 1.0, &tokens, |session, keys| {
+    signatures(&tokens);
+    compare("AES-GCM, 1 KiB", 1, &tokens, &|session, keys| {
         let mut iv = [0; 12];
         let parameters = GcmParams::new(&mut iv, &[], 128.into()).unwrap();
         session
             .encrypt(&Mechanism::AesGcm(parameters), keys.aes, &[7; 1024])
             .unwrap();
     });
+    session_keys("Creating and destroying a session key", &tokens, true);
+    session_keys("Creating a session key and keeping it", &tokens, false);
+
+    // Logging out destroys the session keys and invalidates every handle.
+    compare("Logout and login", 1, &tokens, &|session, _| {
+        session.logout().unwrap();
+        session
+            .login(UserType::User, Some(&AuthPin::from(PIN)))
+            .unwrap();
+    });
 
     for token in &tokens {
         for number in 0..KEY_COUNT {
-            generate_aes(&token.session, &number.to_string());
+            generate_aes(&token.session, &number.to_string(), true);
         }
     }
-    compare(
-        "Finding one of 3,000 keys",
-        1.0,
-        &tokens,
-        |session, keys| {
-            let found = session.find_objects(&[Attribute::Label("wanted".into())]);
-            assert_eq!(found.unwrap(), [keys.aes]);
-        },
-    );
+    compare("Finding one of 3,000 keys", 1, &tokens, &|session, _| {
+        let found = session.find_objects(&[Attribute::Label("wanted".into())]);
+        assert_eq!(found.unwrap().len(), 1);
+    });
 }
 
 fn main() {
