@@ -30,6 +30,7 @@ mod chunks {
                 Chunk::Shell(Flavour::Linux) => linux().await,
                 Chunk::Shell(Flavour::Windows) => windows().await,
                 Chunk::Tools => tools().await,
+                Chunk::Cli => cli().await,
                 Chunk::Rest => rest().await,
                 Chunk::Teaching => teaching().await,
             };
@@ -52,6 +53,12 @@ mod chunks {
     #[wasm_split(tools, fallible)]
     fn tools() -> Result<(), SplitLoaderError> {
         deferred::register_tools();
+        Ok(())
+    }
+
+    #[wasm_split(cli, fallible)]
+    fn cli() -> Result<(), SplitLoaderError> {
+        deferred::register_cli();
         Ok(())
     }
 

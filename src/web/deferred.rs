@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
-    lesson, pages, panel, platform,
+    effects, lesson, pages, panel, platform,
     settings::{self, SettingsDialog},
     state::{LabHandle, panel::PanelTab},
     storage::{self, BrowserStorage, OpenedLab},
@@ -23,7 +23,7 @@ use super::{
 };
 use crate::{
     course::{Inline, Lesson},
-    host::{DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
+    host::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
     lab::{CustomLesson, EditRequest},
     view::Term,
 };
@@ -36,8 +36,10 @@ pub use crate::web::deprecated::deferred::*;
 pub enum Chunk {
     /// The shell and the most common programs for the given operating system.
     Shell(Flavour),
-    /// CMU, CloudHSM CLI, and their configuration tools.
+    /// CMU and the code that all HSM tools share.
     Tools,
+    /// CloudHSM CLI and its configuration tool.
+    Cli,
     /// All remaining programs and learner pages, and the code that reads saved labs.
     Rest,
     /// The instructor pages. This chunk loads only on demand, and loading it also loads all the
@@ -101,7 +103,8 @@ static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
 thread_local! {
     static HAS_LINUX: Cell<bool> = const { Cell::new(false) };
     static HAS_WINDOWS: Cell<bool> = const { Cell::new(false) };
-    static HAS_TOOLS: Cell<bool> = const { Cell::new(false) };
+    static JOB_RUNNER: Cell<Option<fn(&LabHandle) -> Html>> = const { Cell::new(None) };
+    static HAS_CLI: Cell<bool> = const { Cell::new(false) };
     static LEARNER: Cell<Option<&'static LearnerPages>> = const { Cell::new(None) };
     static SAVED: Cell<Option<&'static SavedLabs>> = const { Cell::new(None) };
     static INSTRUCTOR: Cell<Option<&'static InstructorPages>> = const { Cell::new(None) };
@@ -112,10 +115,19 @@ pub fn is_loaded(chunk: Chunk) -> bool {
     match chunk {
         Chunk::Shell(Flavour::Linux) => HAS_LINUX.get(),
         Chunk::Shell(Flavour::Windows) => HAS_WINDOWS.get(),
-        Chunk::Tools => HAS_TOOLS.get(),
+        Chunk::Tools => JOB_RUNNER.get().is_some(),
+        Chunk::Cli => HAS_CLI.get(),
         Chunk::Rest => learner_pages().is_some(),
         Chunk::Teaching => instructor_pages().is_some(),
     }
+}
+
+/// Renders the cryptographic job runner once it has loaded. Until then, a job just waits.
+pub(super) fn job_runner(handle: &LabHandle) -> Html {
+    JOB_RUNNER
+        .get()
+        .map(|render| render(handle))
+        .unwrap_or_default()
 }
 
 pub(super) fn learner_pages() -> Option<&'static LearnerPages> {
@@ -144,8 +156,15 @@ pub fn register_windows() {
 
 /// Makes the programs in [`Chunk::Tools`] available and marks that chunk as loaded.
 pub fn register_tools() {
-    registry::register(TOOL_CODE);
-    HAS_TOOLS.set(true);
+    registry::register(CMU_CODE);
+    JOB_RUNNER.set(Some(effects::jobs));
+}
+
+/// Makes the programs in [`Chunk::Cli`] and [`Chunk::Tools`] available.
+pub fn register_cli() {
+    register_tools();
+    registry::register(CLI_CODE);
+    HAS_CLI.set(true);
 }
 
 /// Makes the programs and pages in [`Chunk::Rest`] and all earlier chunks available.
@@ -155,7 +174,8 @@ pub fn register_rest() {
     }
     register_linux();
     register_windows();
-    register_tools();
+    register_cli();
+    registry::register(TOOL_CODE);
     registry::register(DEFERRED_TOOL_CODE);
     registry::register(OTHER_CODE);
     registry::register_review();

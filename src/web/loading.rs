@@ -98,7 +98,7 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
     } else if needs_rest {
         &[Chunk::Rest]
     } else {
-        &[Chunk::Shell(flavour), Chunk::Tools, Chunk::Rest]
+        &[Chunk::Shell(flavour), Chunk::Tools, Chunk::Cli, Chunk::Rest]
     };
     order
         .iter()

@@ -19,7 +19,7 @@ use crate::{
         addresses::LabAddress,
         browser,
         deferred::{self, Chunk},
-        effects::{jobs, use_demonstration, use_reveal, use_wake_timer},
+        effects::{use_demonstration, use_reveal, use_wake_timer},
         elements::text_element,
         lesson::{
             demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
@@ -121,7 +121,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
             { splitter(&handle, Side::Right) }
             { cluster_panel(&handle) }
             { storage::saving(&handle, &record) }
-            { jobs(&handle) }
+            { deferred::job_runner(&handle) }
         </main>
     }
 }

@@ -34,22 +34,20 @@ fn tab_contents(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
     match tab {
         PanelTab::Diagram => diagram::render(handle),
         PanelTab::Users => users::render(handle),
-        PanelTab::Keys => keys::render(handle),
-        PanelTab::Audit => audit::render(handle),
-        PanelTab::Files => files::render(handle),
-        PanelTab::Faults => faults::render(handle),
-        PanelTab::Trust | PanelTab::Commands | PanelTab::Review => {
-            match deferred::learner_pages() {
-                Some(pages) => (pages.deferred_tab)(handle, tab),
-                None => vec![html! { <p class="muted delayed">{ "Loading…" }</p> }],
-            }
-        }
+        _ => match deferred::learner_pages() {
+            Some(pages) => (pages.deferred_tab)(handle, tab),
+            None => vec![html! { <p class="muted delayed">{ "Loading…" }</p> }],
+        },
     }
 }
 
 /// Renders the contents of a tab that isn't part of the first download.
 pub fn deferred_tab(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
     match tab {
+        PanelTab::Keys => keys::render(handle),
+        PanelTab::Audit => audit::render(handle),
+        PanelTab::Files => files::render(handle),
+        PanelTab::Faults => faults::render(handle),
         PanelTab::Trust => trust::render(handle),
         PanelTab::Review => review::render(handle),
         _ => commands::render(handle),

@@ -12,7 +12,7 @@ use crate::{
 const TIMEOUT_MS: u32 = 30_000;
 
 /// The split points in `src/main.rs`, in loading order.
-const SPLIT_POINTS: [&str; 5] = ["linux", "windows", "tools", "rest", "teaching"];
+const SPLIT_POINTS: &[&str] = &["linux", "windows", "tools", "cli", "rest", "teaching"];
 
 /// Adds the modules in `split` to `app`, and returns the loader, patched to fetch and verify them.
 pub fn add(app: &mut Files, split: &Files, tools: &impl Tools) -> Result<String> {
@@ -59,7 +59,8 @@ fn label(split_points: &str) -> Result<&'static str> {
         return Ok("shell");
     }
     SPLIT_POINTS
-        .into_iter()
+        .iter()
+        .copied()
         .find(|name| includes(name))
         .with_context(|| format!("unknown split point {split_points}; add it in {}", file!()))
 }

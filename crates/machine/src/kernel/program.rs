@@ -69,9 +69,11 @@ enum CodeKind {
     Shell(Interpreter),
     Other {
         new: fn() -> Box<dyn State>,
-        open: fn(&Value) -> Result<Box<dyn State>, saved::Error>,
+        open: Option<Open>,
     },
 }
+
+type Open = fn(&Value) -> Result<Box<dyn State>, saved::Error>;
 
 type Interpreter = fn(&mut Shell, Event, &mut ProgramContext) -> Outcome;
 
@@ -82,7 +84,17 @@ impl ProgramCode {
     ) -> Self {
         let kind = CodeKind::Other {
             new: || Box::<T>::default(),
-            open: |tree| Ok(Box::new(saved::from_value::<T>(tree)?)),
+            open: Some(|tree| Ok(Box::new(saved::from_value::<T>(tree)?))),
+        };
+        Self { id, kind }
+    }
+
+    /// Like [`Self::of`], but without the code that restores a saved run, which can be larger than
+    /// the program itself.
+    pub const fn start_only<T: State + Default>(id: &'static str) -> Self {
+        let kind = CodeKind::Other {
+            new: || Box::<T>::default(),
+            open: None,
         };
         Self { id, kind }
     }
@@ -228,8 +240,13 @@ impl SavedProgram {
         };
 
         let installed = extension.installed().find(|installed| installed.id == id);
-        let Some((installed, CodeKind::Other { new, open })) =
-            installed.zip(code_of(&id, extension))
+        let Some((
+            installed,
+            CodeKind::Other {
+                new,
+                open: Some(open),
+            },
+        )) = installed.zip(code_of(&id, extension))
         else {
             return Err(format!("{id}: unknown program"));
         };

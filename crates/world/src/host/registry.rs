@@ -88,9 +88,10 @@ mod lookup {
         code
     }
 
-    /// Makes a newly downloaded group of programs available for lookup by ID.
+    /// Makes a newly downloaded group of programs available for lookup by ID. It takes precedence
+    /// over earlier groups.
     pub fn register(group: &'static [ProgramCode]) {
-        GROUPS.with_borrow_mut(|groups| groups.push(group));
+        GROUPS.with_borrow_mut(|groups| groups.insert(0, group));
     }
 
     pub fn review() -> Option<super::ReviewCode> {

@@ -14,6 +14,7 @@ use crate::{
 // Substrings that match the file names of the app's lazily loaded code chunks.
 const ANY_CHUNK: &str = "hsm-dojo-later-";
 const TOOLS_CHUNK: &str = "-later-tools-";
+const CLI_CHUNK: &str = "-later-cli-";
 const REST_CHUNK: &str = "-later-rest-";
 
 const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
@@ -72,7 +73,7 @@ fn download_size_stays_within_limits() {
         );
 
         page.clear_app_cache();
-        page.site().set_fault(REST_CHUNK, Fault::Hangs);
+        page.site().set_fault(CLI_CHUNK, Fault::Hangs);
         page.goto_nonblocking(lesson.route);
         page.await_prompt(lesson.laptop_prompt);
         for (line, prompt) in lesson.connect_lines {
@@ -140,6 +141,25 @@ fn activation_works_without_rest_chunk() {
     page.site().clear_fault();
     page.goto_nonblocking(LINUX.route);
     page.await_cluster_state("ACTIVE");
+}
+
+#[test]
+fn cloudhsm_cli_starts_without_rest_chunk_and_is_restored_with_it() {
+    const PROMPT: &str = "aws-cloudhsm > ";
+    let page = Page::start_nonblocking();
+    page.site().set_fault(REST_CHUNK, Fault::Hangs);
+    page.goto_nonblocking("#/sandbox");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run("/opt/cloudhsm/bin/cloudhsm-cli interactive", PROMPT);
+    page.run("user list", PROMPT);
+    await_saved(&page, "unactivated-admin");
+
+    // Reopen the lab without a reload, so that both versions of the program are registered.
+    page.site().clear_fault();
+    page.execute("location.hash = '#/'", Vec::new());
+    page.wait_until("the home page", || page.prompt().is_none());
+    page.execute("location.hash = '#/sandbox'", Vec::new());
+    page.await_prompt(PROMPT);
 }
 
 #[test]

@@ -60,7 +60,19 @@ pub const INSTALLED: &[InstalledProgram] = &[
     AWS_ON_WINDOWS,
 ];
 
-/// The code for CMU, CloudHSM CLI, and their configure tools, which the web app loads as a group.
+/// The part of [`TOOL_CODE`] that a new lab needs to run CMU.
+pub static CMU_CODE: &[ProgramCode] = &[
+    ProgramCode::start_only::<CloudhsmMgmtUtil>(CMU.id),
+    ProgramCode::start_only::<configure::Configure>(CONFIGURE.id),
+];
+
+/// The part of [`TOOL_CODE`] that a new lab needs to run CloudHSM CLI.
+pub static CLI_CODE: &[ProgramCode] = &[
+    ProgramCode::start_only::<Cli>(CLI.id),
+    ProgramCode::start_only::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
+];
+
+/// The code that runs and restores CMU, CloudHSM CLI, and their configure tools.
 pub static TOOL_CODE: &[ProgramCode] = &[
     ProgramCode::of::<CloudhsmMgmtUtil>(CMU.id),
     ProgramCode::of::<configure::Configure>(CONFIGURE.id),
