@@ -31,6 +31,7 @@ mod chunks {
                 Chunk::Shell(Flavour::Windows) => windows().await,
                 Chunk::Tools => tools().await,
                 Chunk::Cli => cli().await,
+                Chunk::Setup => setup().await,
                 Chunk::Rest => rest().await,
                 Chunk::Teaching => teaching().await,
             };
@@ -59,6 +60,12 @@ mod chunks {
     #[wasm_split(cli, fallible)]
     fn cli() -> Result<(), SplitLoaderError> {
         deferred::register_cli();
+        Ok(())
+    }
+
+    #[wasm_split(setup, fallible)]
+    fn setup() -> Result<(), SplitLoaderError> {
+        deferred::register_setup();
         Ok(())
     }
 

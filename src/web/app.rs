@@ -69,12 +69,12 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
         loading::needs_rest_chunk(route)
     });
     let lesson = network::use_lesson(&route);
-    let needs_rest = *route_needs_rest
-        || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review());
-    let next_chunk = loading::next_chunk(&route, needs_rest);
-    let urgency = loading::use_urgency(&route, needs_rest, lesson.is_ok());
+    let loaded_lesson = lesson.as_ref().ok().and_then(Option::as_deref);
+    let blocking_chunk = loading::blocking_chunk(&route, *route_needs_rest, loaded_lesson);
+    let is_waiting = blocking_chunk.is_some();
+    let next_chunk = blocking_chunk.or_else(|| loading::background_chunk(&route));
+    let urgency = loading::use_urgency(&route, is_waiting, lesson.is_ok());
     let placeholder = loading::use_chunk(next_chunk, urgency);
-    let is_waiting = next_chunk.is_some() && needs_rest;
     let offline_status = network::use_offline(placeholder.is_none());
     let in_task_editor = matches!(route, Route::TaskEditor(_));
     let in_lab =

@@ -22,7 +22,7 @@ use super::{
     teaching,
 };
 use crate::{
-    course::{Inline, Lesson},
+    course::{Exercise, Inline, Lesson},
     host::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
     lab::{CustomLesson, EditRequest},
     view::Term,
@@ -34,6 +34,9 @@ pub use crate::web::deprecated::deferred::*;
 /// A separately downloaded part of the web app. Chunks load in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chunk {
+    /// The drill generator, and the AWS API that builds a lesson's starting cluster. This loads
+    /// first if the lab needs it, and otherwise as part of [`Chunk::Rest`].
+    Setup,
     /// The shell and the most common programs for the given operating system.
     Shell(Flavour),
     /// CMU and the code that all HSM tools share.
@@ -100,11 +103,15 @@ static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
     load_lesson: teaching::load_lesson,
 };
 
+type RenderJobRunner = fn(&LabHandle) -> Html;
+type GenerateDrill = fn(Exercise, Lesson) -> Lesson;
+
 thread_local! {
     static HAS_LINUX: Cell<bool> = const { Cell::new(false) };
     static HAS_WINDOWS: Cell<bool> = const { Cell::new(false) };
-    static JOB_RUNNER: Cell<Option<fn(&LabHandle) -> Html>> = const { Cell::new(None) };
+    static JOB_RUNNER: Cell<Option<RenderJobRunner>> = const { Cell::new(None) };
     static HAS_CLI: Cell<bool> = const { Cell::new(false) };
+    static GENERATE_DRILL: Cell<Option<GenerateDrill>> = const { Cell::new(None) };
     static LEARNER: Cell<Option<&'static LearnerPages>> = const { Cell::new(None) };
     static SAVED: Cell<Option<&'static SavedLabs>> = const { Cell::new(None) };
     static INSTRUCTOR: Cell<Option<&'static InstructorPages>> = const { Cell::new(None) };
@@ -117,6 +124,7 @@ pub fn is_loaded(chunk: Chunk) -> bool {
         Chunk::Shell(Flavour::Windows) => HAS_WINDOWS.get(),
         Chunk::Tools => JOB_RUNNER.get().is_some(),
         Chunk::Cli => HAS_CLI.get(),
+        Chunk::Setup => GENERATE_DRILL.get().is_some(),
         Chunk::Rest => learner_pages().is_some(),
         Chunk::Teaching => instructor_pages().is_some(),
     }
@@ -140,6 +148,21 @@ pub(super) fn saved_labs() -> Option<&'static SavedLabs> {
 
 pub(super) fn instructor_pages() -> Option<&'static InstructorPages> {
     INSTRUCTOR.get()
+}
+
+/// Like [`Exercise::instantiate`], but returns `None` for a drill until [`Chunk::Setup`] has loaded.
+pub(super) fn instantiate(exercise: Exercise, lesson: Lesson) -> Option<Lesson> {
+    if exercise.is_drill() {
+        Some(GENERATE_DRILL.get()?(exercise, lesson))
+    } else {
+        Some(lesson)
+    }
+}
+
+/// Makes the code in [`Chunk::Setup`] available.
+pub fn register_setup() {
+    registry::register_staging();
+    GENERATE_DRILL.set(Some(Exercise::instantiate));
 }
 
 /// Makes the Linux programs in [`Chunk::Shell`] available and marks that chunk as loaded.
@@ -172,6 +195,7 @@ pub fn register_rest() {
     if is_loaded(Chunk::Rest) {
         return;
     }
+    register_setup();
     register_linux();
     register_windows();
     register_cli();

@@ -12,7 +12,7 @@ use super::{
     storage,
     ui::Button,
 };
-use crate::host::Flavour;
+use crate::{course::Lesson, host::Flavour};
 
 /// How long to postpone a chunk's download while the first screen is still loading.
 const POSTPONE_MILLIS: u32 = 500;
@@ -85,24 +85,29 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
     }
 }
 
-/// Returns the next chunk to download for `route`, or `None` if all of its chunks have loaded. Pass
-/// the result of `needs_rest_chunk(route)` as `needs_rest`.
-pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
+/// Returns the chunk that has to load before the page for `route` can open, if any. Pass the result
+/// of `needs_rest_chunk(route)` as `needs_rest`.
+pub fn blocking_chunk(route: &Route, needs_rest: bool, lesson: Option<&Lesson>) -> Option<Chunk> {
+    let chunk = match (route, lesson) {
+        (Route::TaskEditor(_) | Route::Instructors(_), _) => Chunk::Teaching,
+        _ if needs_rest => Chunk::Rest,
+        (_, Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review() => Chunk::Rest,
+        (_, Some(lesson)) if lesson.stages_setup() => Chunk::Setup,
+        (Route::Lab(LabAddress::Lesson { exercise, .. }), _) if exercise.is_drill() => Chunk::Setup,
+        _ => return None,
+    };
+    (!deferred::is_loaded(chunk)).then_some(chunk)
+}
+
+/// Returns the next chunk to download once the page for `route` is open, if any are left.
+pub fn background_chunk(route: &Route) -> Option<Chunk> {
     let flavour = if let Route::Lab(address) = route {
         address.start(0).flavour
     } else {
         Flavour::default()
     };
-    let order: &[Chunk] = if matches!(route, Route::TaskEditor(_) | Route::Instructors(_)) {
-        &[Chunk::Teaching]
-    } else if needs_rest {
-        &[Chunk::Rest]
-    } else {
-        &[Chunk::Shell(flavour), Chunk::Tools, Chunk::Cli, Chunk::Rest]
-    };
-    order
-        .iter()
-        .copied()
+    [Chunk::Shell(flavour), Chunk::Tools, Chunk::Cli, Chunk::Rest]
+        .into_iter()
         .find(|chunk| !deferred::is_loaded(*chunk))
 }
 
@@ -112,12 +117,12 @@ pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
 /// the browser busy while the page first appears. On a phone, a lesson opens with its terminal
 /// hidden, so it waits the same way once it has the shell.
 #[hook]
-pub fn use_urgency(route: &Route, needs_rest: bool, has_lesson: bool) -> Urgency {
+pub fn use_urgency(route: &Route, is_waiting: bool, has_lesson: bool) -> Urgency {
     let is_active = use_is_active();
     let is_idle_on_phone =
-        !is_active && next_chunk(route, needs_rest) == Some(Chunk::Tools) && !browser::is_wide();
+        !is_active && background_chunk(route) == Some(Chunk::Tools) && !browser::is_wide();
     match route {
-        _ if needs_rest => Urgency::Now,
+        _ if is_waiting => Urgency::Now,
         Route::Lab(LabAddress::Lesson { .. }) if is_idle_on_phone => Urgency::Later,
         Route::Lab(_) if has_lesson => Urgency::Now,
         Route::Lab(_) => Urgency::Soon,

@@ -355,6 +355,13 @@ impl Lesson {
             .any(|change| matches!(change.action, WorldChange::RunLines(_)))
     }
 
+    /// Returns `true` if the lesson completes any stage of cluster setup for the learner.
+    pub fn stages_setup(&self) -> bool {
+        self.changes
+            .iter()
+            .any(|change| matches!(change.action, WorldChange::CompleteSetup(_)))
+    }
+
     /// Returns `true` if any of the lesson's conditions depends on the production readiness review.
     /// The web app has to load the review's code before it opens such a lesson.
     pub fn uses_review(&self) -> bool {

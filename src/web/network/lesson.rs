@@ -8,10 +8,11 @@ use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::{
-    course::{Exercise, Lesson},
+    course::{Entry, Exercise, Lesson},
     web::{
         addresses::{self, LabAddress, Route},
         browser,
+        deferred::{self, Chunk},
         elements::{button, link_button, page, text_node},
         ui::{EmptyState, Icon, Variant},
     },
@@ -90,10 +91,10 @@ impl Loader {
     fn cached_lesson(&self, exercise: Exercise) -> Option<Rc<Lesson>> {
         let file = exercise.entry.file;
         let lesson = match self.fetched.iter().find(|(name, _)| *name == file) {
-            Some((_, text)) => exercise.read(text),
-            None => exercise.read_embedded(included_text(file)?),
+            Some((_, text)) => exercise.entry.read(text),
+            None => Entry::read_trusted(included_text(file)?),
         };
-        lesson.ok().map(Rc::new)
+        deferred::instantiate(exercise, lesson.ok()?).map(Rc::new)
     }
 
     /// Parses and caches the lesson file in the server's response.
@@ -107,20 +108,20 @@ impl Loader {
     ) -> Result<(), Option<u16>> {
         self.is_fetching = false;
         let text = response?;
-        let Ok(lesson) = exercise.read(&text) else {
+        let Ok(lesson) = exercise.entry.read(&text) else {
             return Err(Some(HTTP_OK));
         };
 
         self.fetched.push((exercise.entry.file, text));
         if self.exercise == Some(exercise) {
-            self.lesson = Some(Rc::new(lesson));
+            self.lesson = deferred::instantiate(exercise, lesson).map(Rc::new);
         }
         Ok(())
     }
 }
 
 /// Returns the lesson for `route`, fetching it if necessary. Returns `Ok(None)` if the route
-/// doesn't refer to a lesson in the catalog.
+/// doesn't refer to a lesson in the catalog, or to a drill that can be generated yet.
 ///
 /// # Errors
 ///
@@ -132,6 +133,7 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
         | Route::Result(LabAddress::Lesson { exercise, .. }) => Some(*exercise),
         _ => None,
     };
+    let exercise = exercise.filter(|it| !it.is_drill() || deferred::is_loaded(Chunk::Setup));
     let loader = use_mut_ref(Loader::default);
     loader.borrow_mut().set_exercise(exercise);
     let visit = loader.borrow().visit;

@@ -12,7 +12,9 @@ use crate::{
 const TIMEOUT_MS: u32 = 30_000;
 
 /// The split points in `src/main.rs`, in loading order.
-const SPLIT_POINTS: &[&str] = &["linux", "windows", "tools", "cli", "rest", "teaching"];
+const SPLIT_POINTS: &[&str] = &[
+    "linux", "windows", "tools", "cli", "setup", "rest", "teaching",
+];
 
 /// Adds the modules in `split` to `app`, and returns the loader, patched to fetch and verify them.
 pub fn add(app: &mut Files, split: &Files, tools: &impl Tools) -> Result<String> {

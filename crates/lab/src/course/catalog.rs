@@ -4,6 +4,7 @@
 
 use std::{borrow::Cow, fmt};
 
+use dojo_base::saved;
 use sha2::{Digest, Sha256};
 
 use super::{
@@ -67,13 +68,17 @@ impl Entry {
         if Sha256::digest(text) != self.digest {
             return Err(LessonMismatch);
         }
-        parse_trusted(text)
+        Self::read_trusted(text)
     }
-}
 
-/// Parses a lesson file that this build generated, without the slower checks for untrusted JSON.
-fn parse_trusted(text: &str) -> Result<Lesson, LessonMismatch> {
-    serde_json::from_str(text).map_err(|_| LessonMismatch)
+    /// Parses a lesson file that this build generated, without checking its digest.
+    ///
+    /// # Errors
+    /// Fails if `text` isn't a lesson.
+    pub fn read_trusted(text: &str) -> Result<Lesson, LessonMismatch> {
+        // Saved labs read lessons this way too, so the web app needs only one deserializer for them.
+        saved::read(text).map_err(|_| LessonMismatch)
+    }
 }
 
 static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
@@ -153,10 +158,11 @@ impl Exercise {
     /// # Errors
     /// Fails if `text` isn't a lesson.
     pub fn read_embedded(self, text: &'static str) -> Result<Lesson, LessonMismatch> {
-        parse_trusted(text).map(|lesson| self.instantiate(lesson))
+        Entry::read_trusted(text).map(|lesson| self.instantiate(lesson))
     }
 
-    fn instantiate(self, lesson: Lesson) -> Lesson {
+    /// Generates the drill from its template, or returns any other lesson unchanged.
+    pub fn instantiate(self, lesson: Lesson) -> Lesson {
         match self.drill {
             Some(id) => drill::generate(lesson, id),
             None => lesson,
@@ -185,8 +191,6 @@ pub fn lessons() -> Vec<Lesson> {
 
 #[cfg(test)]
 mod tests {
-    use dojo_base::saved;
-
     use super::*;
 
     #[test]

@@ -14,7 +14,7 @@ use dojo_cluster::{
     secret::{Salt, Secret},
 };
 use dojo_lesson::{CertificateProblem, Stage};
-use dojo_world::host::{ClientFiles, MachineId, Session, World, account, keys};
+use dojo_world::host::{ClientFiles, MachineId, Session, World, keys, registry};
 
 use crate::course::{Change, Lesson, UserState, WorldChange};
 
@@ -167,7 +167,7 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
         }
         WorldChange::CompleteSetup(stages) => {
             for stage in stages {
-                account::complete_stage(world, *stage).ok_or(StagingError::Stage(*stage))?;
+                registry::complete_stage(world, *stage).ok_or(StagingError::Stage(*stage))?;
             }
         }
         WorldChange::GrantRole => world.cluster.grant_role(),

@@ -1,4 +1,4 @@
-//! Looks up a program's code by its ID, and the code for the readiness review.
+//! Looks up a program's code by its ID, and the code for the readiness review and cluster setup.
 //!
 //! The web app's release build downloads programs in groups, while every other build includes them
 //! all. Running an input before its program has loaded would give a different result than in other
@@ -6,9 +6,10 @@
 //! It keeps the copy only if every program the input needed was available.
 
 use dojo_cluster::cloud::Cluster;
+use dojo_lesson::Stage;
 use dojo_machine::ProgramCode;
 
-pub use self::lookup::{if_loaded, loaded_groups, register, register_review};
+pub use self::lookup::{if_loaded, loaded_groups, register, register_review, register_staging};
 use super::World;
 use crate::review::{ReviewCheck, ReviewStatus};
 
@@ -18,6 +19,14 @@ type ReviewCode = fn(ReviewCheck, &World, &Cluster) -> ReviewStatus;
 /// loaded, which [`if_loaded`] treats like a missing program.
 pub fn review_status(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<ReviewStatus> {
     lookup::review().map(|run| run(check, world, cluster))
+}
+
+type StagingCode = fn(&mut World, Stage) -> Option<()>;
+
+/// Completes a stage of cluster setup for a lesson. Returns `None` if the stage fails or its code
+/// hasn't loaded, which [`if_loaded`] treats like a missing program.
+pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
+    lookup::staging()?(world, stage)
 }
 
 fn run_review(check: ReviewCheck, world: &World, cluster: &Cluster) -> ReviewStatus {
@@ -56,6 +65,13 @@ mod lookup {
     /// Does nothing, because this build includes the readiness review.
     pub fn register_review() {}
 
+    pub fn staging() -> Option<super::StagingCode> {
+        Some(crate::host::account::complete_stage)
+    }
+
+    /// Does nothing, because this build includes the AWS API.
+    pub fn register_staging() {}
+
     /// Returns the total number of program groups, since this build includes them all.
     pub fn loaded_groups() -> usize {
         GROUPS.len()
@@ -77,11 +93,15 @@ mod lookup {
     thread_local! {
         static GROUPS: RefCell<Vec<&'static [ProgramCode]>> = const { RefCell::new(Vec::new()) };
         static REVIEW: Cell<Option<super::ReviewCode>> = const { Cell::new(None) };
+        static STAGING: Cell<Option<super::StagingCode>> = const { Cell::new(None) };
         static MISSES: Cell<u64> = const { Cell::new(0) };
     }
 
     pub fn code(id: &str) -> Option<&'static ProgramCode> {
-        let code = GROUPS.with_borrow(|groups| ProgramCode::find(groups, id));
+        count_miss(GROUPS.with_borrow(|groups| ProgramCode::find(groups, id)))
+    }
+
+    fn count_miss<T>(code: Option<T>) -> Option<T> {
         if code.is_none() {
             MISSES.set(MISSES.get() + 1);
         }
@@ -95,15 +115,21 @@ mod lookup {
     }
 
     pub fn review() -> Option<super::ReviewCode> {
-        if REVIEW.get().is_none() {
-            MISSES.set(MISSES.get() + 1);
-        }
-        REVIEW.get()
+        count_miss(REVIEW.get())
     }
 
     /// Makes the newly downloaded readiness review available to goals.
     pub fn register_review() {
         REVIEW.set(Some(super::run_review));
+    }
+
+    pub fn staging() -> Option<super::StagingCode> {
+        count_miss(STAGING.get())
+    }
+
+    /// Makes the newly downloaded AWS API available for setting up lessons.
+    pub fn register_staging() {
+        STAGING.set(Some(crate::host::account::complete_stage));
     }
 
     /// Returns how many groups of programs have been registered so far.

@@ -264,11 +264,21 @@ fn work_is_saved_before_tools_chunk_loads() {
 }
 
 #[test]
-fn lesson_with_staged_account_opens_before_chunks_load() {
-    let page = Page::start_nonblocking();
-    page.site().set_fault(ANY_CHUNK, Fault::Hangs);
-    page.goto_nonblocking("#/lesson/repair-no-address");
-    page.await_cluster_state("INITIALIZED");
+fn staged_lessons_and_drills_wait_only_for_the_setup_chunk() {
+    for (id, state) in [
+        ("repair-no-address", "INITIALIZED"),
+        ("drill-easy-4711", "ACTIVE"),
+    ] {
+        let page = Page::start_nonblocking();
+        page.site().set_fault("-later-setup-", Fault::Dropped);
+        page.goto_nonblocking(&format!("#/lesson/{id}"));
+        page.await_text(LOAD_ERROR);
+        assert_eq!(page.prompt(), None);
+
+        page.site().set_fault(REST_CHUNK, Fault::Hangs);
+        page.click("Try again");
+        page.await_cluster_state(state);
+    }
 }
 
 #[test]
