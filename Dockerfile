@@ -2,8 +2,8 @@
 # tools. docs/operators.md has the commands.
 
 FROM debian:trixie-slim AS web
-RUN apt-get update && apt-get install --yes --no-install-recommends nginx-light && rm -r /var/lib/apt/lists \
-    && rm /etc/nginx/sites-enabled/default \
+RUN apt-get update && apt-get install --yes --no-install-recommends nginx-light libnginx-mod-http-brotli-static \
+    && rm -r /var/lib/apt/lists && rm /etc/nginx/sites-enabled/default \
     && ln --symbolic --force /dev/stdout /var/log/nginx/access.log && ln --symbolic --force /dev/stderr /var/log/nginx/error.log
 COPY docs/nginx.conf /etc/nginx/conf.d/dojo.conf
 COPY dist /srv/dojo

@@ -96,7 +96,7 @@ test-development:
 	nice -n 19 $(E2E) --no-run --lib --test programs --test journey
 	@$(MAKE) IN_PARALLEL= test-programs test-plain
 
-needs.build = wasm-bindgen trunk wasm-split wasm-opt esbuild
+needs.build = wasm-bindgen trunk wasm-split wasm-opt esbuild brotli
 build: setup ## Build the web app for release in dist/
 	@$(MAKE) $(TOGETHER) compile-release compile-xtask
 	$(XTASK) seal target/page dist

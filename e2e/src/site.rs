@@ -257,7 +257,11 @@ fn serve_connection(mut stream: &TcpStream, state: &ServerState) -> io::Result<(
             }
         }
 
-        let response = state.respond(path);
+        let accepts_brotli = request
+            .to_lowercase()
+            .lines()
+            .any(|line| line.starts_with("accept-encoding:") && line.contains("br"));
+        let response = state.respond(path, accepts_brotli);
         stream.write_all(&response.bytes)?;
         if response.closes_connection {
             return Ok(());
@@ -287,7 +291,7 @@ impl Response {
     }
 
     /// Replaces the body with uncompressed bytes. Only the `Content-Type` header is kept, so that
-    /// the response no longer claims to be gzipped.
+    /// the response no longer claims to be compressed.
     fn replace_body(&mut self, body: Vec<u8>) {
         self.headers.truncate(1);
         self.body = body;
@@ -326,7 +330,7 @@ impl ServerState {
     }
 
     /// Builds the response for a URL path, applies any fault, and logs the request.
-    fn respond(&self, path: &str) -> RawResponse {
+    fn respond(&self, path: &str, accepts_brotli: bool) -> RawResponse {
         let fault = self.fault_for(path);
         let is_dropped = match fault {
             Some(Fault::Dropped) => true,
@@ -342,7 +346,7 @@ impl ServerState {
         }
 
         let mut response = self
-            .normal_response(path)
+            .normal_response(path, accepts_brotli)
             .unwrap_or_else(|| Response::new(404, "text/plain", "not here"));
         if let Some(fault) = fault {
             self.apply_fault(fault, path, &mut response);
@@ -400,7 +404,7 @@ impl ServerState {
     }
 
     /// Returns what a healthy server would send for a URL path, or `None` if there's no such file.
-    fn normal_response(&self, path: &str) -> Option<Response> {
+    fn normal_response(&self, path: &str, accepts_brotli: bool) -> Option<Response> {
         let name = file_name(path)?;
         if name == PORTAL_PAGE {
             return Some(Response::new(200, "text/html", PORTAL_HTML));
@@ -418,7 +422,10 @@ impl ServerState {
                 .headers
                 .push(format!("{POLICY_HEADER}: {FALLBACK_POLICY}"));
         }
-        if response.body.len() <= GZIP_BYTES_MAX {
+        if accepts_brotli && let Ok(body) = fs::read(file.with_added_extension("br")) {
+            response.headers.push("Content-Encoding: br".to_owned());
+            response.body = body;
+        } else if response.body.len() <= GZIP_BYTES_MAX {
             response.headers.push("Content-Encoding: gzip".to_owned());
             response.body = gzip(&file, response.body);
         }

@@ -10,6 +10,7 @@
     reason = "build tools use real files and print warnings, unlike the simulator"
 )]
 
+mod compressed;
 mod digest;
 mod document;
 mod files;

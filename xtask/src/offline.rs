@@ -4,15 +4,17 @@ use std::{fmt::Write, path::Path};
 
 use anyhow::{Result, bail};
 
-use crate::{digest, files::Files, output};
+use crate::{compressed, digest, files::Files, output};
 
 pub(crate) const FILE_NAME: &str = "sw.js";
 const SOURCE: &str = include_str!("../../static/sw.js");
 
-/// Writes a service worker into `dist` that caches the files that are there now.
+/// Writes a service worker into `dist` that caches the files that are there now, and deletes any
+/// compressed copies that no longer match them.
 pub fn run(dist: &Path) -> Result<()> {
     let worker = service_worker(&Files::read(dist)?)?;
-    output::replace_file(&dist.join(FILE_NAME), &worker)
+    output::replace_file(&dist.join(FILE_NAME), &worker)?;
+    compressed::remove_stale(dist)
 }
 
 /// Prefixes `static/sw.js` with a file list and a version. The version is a hash of the list and
@@ -35,7 +37,9 @@ pub(crate) fn service_worker(app: &Files) -> Result<String> {
 /// The app never loads `robots.txt` or the PNG images, and the repair page has to work when the
 /// cache is broken.
 fn is_cached(name: &str) -> bool {
-    !matches!(name, FILE_NAME | "robots.txt" | "repair.html") && !name.ends_with(".png")
+    !matches!(name, FILE_NAME | "robots.txt" | "repair.html")
+        && !name.ends_with(".png")
+        && compressed::original_of(name).is_none()
 }
 
 fn content_type(name: &str) -> Result<&'static str> {

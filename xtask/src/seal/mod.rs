@@ -16,6 +16,7 @@ use anyhow::Result;
 use fs_err as fs;
 
 use crate::{
+    compressed,
     document::Document,
     files::Files,
     offline, output,
@@ -56,6 +57,7 @@ fn seal(trunk_dir: &Path, cargo_dir: &Path, dist: &Path, tools: &impl Tools) -> 
     worker::rebuild(&mut app, &mut page, &worker_module, tools)?;
     app.insert("index.html", format!("{}\n", page.text()));
     app.insert(offline::FILE_NAME, offline::service_worker(&app)?);
+    compressed::add(&mut app, tools)?;
 
     fs::write(trunk_dir.join(LESSON_LIST), lessons.get(LESSON_LIST)?)?;
     output::replace_directory(dist, &app)

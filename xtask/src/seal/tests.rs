@@ -90,6 +90,7 @@ fn code_is_linked_by_hash_and_nothing_extra_ships() {
         assert_eq!(take_verified(&mut app, referrer, prefix, suffix), content);
     }
     assert_eq!(page.matches("<link").count(), 1);
+    app.remove_if(|name| compressed::original_of(name).is_some());
     let others: Vec<_> = app.iter().map(|(name, _)| name).collect();
     assert_eq!(
         others,
@@ -116,6 +117,17 @@ fn service_worker_describes_the_finished_files() {
         app.text("sw.js").unwrap(),
         offline::service_worker(&app).unwrap()
     );
+}
+
+#[test]
+fn compressed_copies_are_made_from_the_finished_files() {
+    let app = Build::new().seal(PAGE).unwrap();
+    for name in ["index.html", "lesson.json", "sw.js"] {
+        for suffix in [".br", ".gz"] {
+            let expected = format!("{}{suffix}", app.text(name).unwrap());
+            assert_eq!(app.text(&format!("{name}{suffix}")).unwrap(), expected);
+        }
+    }
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use anyhow::Result;
 
 use super::{Bindings, LOADER, MAIN_MODULE, Tools};
-use crate::files::Files;
+use crate::{compressed::Encoding, files::Files};
 
 /// The parts of wasm-split's loader that get patched.
 pub const LOADER_SOURCE: &str = r#"console.error(e);
@@ -40,6 +40,10 @@ impl Tools for Fake {
 
     fn optimize(&self, module: &[u8]) -> Result<Vec<u8>> {
         Ok(label("optimized", module).into())
+    }
+
+    fn compress(&self, content: &[u8], encoding: Encoding) -> Result<Vec<u8>> {
+        Ok([content, encoding.suffix().as_bytes()].concat())
     }
 
     fn minify(&self, sources: &Files, _: &[&str]) -> Result<String> {

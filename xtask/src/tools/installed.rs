@@ -5,7 +5,7 @@ use std::{path::PathBuf, process::Command};
 use anyhow::{Context, Result, ensure};
 
 use super::{Bindings, MAIN_SCRIPT, Tools};
-use crate::files::Files;
+use crate::{compressed::Encoding, files::Files};
 
 /// wasm-opt warns that it skips label names, but its output has no names anyway.
 const IGNORED_WARNING: &str = "warning: unknown name subsection with id 3 ";
@@ -44,6 +44,18 @@ impl Tools for Installed {
             .arg("--reorder-functions-by-name")
             .args(["module.wasm", "-o", "out/module.wasm"]);
         transform(&mut command, &Files::from([("module.wasm", module)]))?.remove("module.wasm")
+    }
+
+    fn compress(&self, content: &[u8], encoding: Encoding) -> Result<Vec<u8>> {
+        let input = tempfile::NamedTempFile::new()?;
+        fs_err::write(&input, content)?;
+        let (program, no_metadata) = match encoding {
+            Encoding::Brotli => ("brotli", "--no-copy-stat"),
+            Encoding::Gzip => ("gzip", "--no-name"),
+        };
+        run(Command::new(program)
+            .args(["--best", "--stdout", no_metadata])
+            .arg(input.path()))
     }
 
     fn minify(&self, sources: &Files, flags: &[&str]) -> Result<String> {

@@ -6,7 +6,7 @@ pub mod installed;
 
 use anyhow::Result;
 
-use crate::files::Files;
+use crate::{compressed::Encoding, files::Files};
 
 /// The main module among the files from [`Tools::split`].
 pub const MAIN_MODULE: &str = "main.wasm";
@@ -37,4 +37,7 @@ pub trait Tools {
 
     /// Runs esbuild on [`MAIN_SCRIPT`], which can import the other `sources`.
     fn minify(&self, sources: &Files, flags: &[&str]) -> Result<String>;
+
+    /// Compresses `content` as much as possible, without recording a name or time.
+    fn compress(&self, content: &[u8], encoding: Encoding) -> Result<Vec<u8>>;
 }

@@ -413,6 +413,9 @@ pub fn build_version_b() -> TempDir {
             .file_name()
             .into_string()
             .expect("file names should be UTF-8");
+        if name.ends_with(".br") || name.ends_with(".gz") {
+            continue;
+        }
         if name.starts_with("styles-") {
             let css = fs::read_to_string(entry.path()).expect("failed to read the style sheet");
             write("tokens-b.css", css + ":root{--build:B}");
