@@ -91,7 +91,8 @@ impl Backend {
         Ok(Self {
             token: Token::default(),
             clock: LabClock::new(world.clock, handle.has_fixed_clock(), handle.pace()),
-            handle,
+            // The library never writes configuration files, and reads them directly.
+            handle: handle.without_directory(),
             lab,
             path,
             world,
@@ -188,9 +189,15 @@ impl Backend {
         // Take the stamp first, so that a change during the reload causes another reload.
         let stamp = FileStamp::new(&self.path);
         self.stamp = None;
-        self.handle
-            .update(&mut self.lab, |_| ())
-            .map_err(device_error)?;
+        // The change is usually this process's own.
+        if !stamp
+            .as_ref()
+            .is_some_and(|stamp| self.handle.is_current(&stamp.file))
+        {
+            self.handle
+                .update(&mut self.lab, |_| ())
+                .map_err(device_error)?;
+        }
         self.world = self.lab.world().clone();
         // Another process may have skipped ahead in simulated time.
         if self.world.clock > self.clock.now() {

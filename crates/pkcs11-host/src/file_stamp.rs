@@ -10,7 +10,7 @@ use std::{
 /// changes the inode or the size. Timestamps alone are too coarse.
 pub(super) struct FileStamp {
     /// Keeping the file open stops a replacement from reusing its inode.
-    _file: File,
+    pub file: File,
     version: Version,
 }
 
@@ -37,7 +37,7 @@ impl FileStamp {
         let file = File::open(path).ok()?;
         Some(Self {
             version: file.metadata().ok()?.into(),
-            _file: file,
+            file,
         })
     }
 

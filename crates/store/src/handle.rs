@@ -29,6 +29,10 @@ pub struct WorldHandle {
     /// Whether this handle created a new world instead of loading a saved one.
     is_new: bool,
     has_updated: bool,
+    /// Whether the latest update succeeded, so that the lab has no unsaved changes.
+    is_saved: bool,
+    /// Whether updates copy files to and from `directory`.
+    syncs_directory: bool,
 }
 
 impl WorldHandle {
@@ -91,6 +95,8 @@ impl WorldHandle {
             directory,
             is_new,
             has_updated: false,
+            is_saved: false,
+            syncs_directory: true,
         };
         Ok((handle, lab))
     }
@@ -138,7 +144,7 @@ impl WorldHandle {
     /// Stops syncing the configuration directory, for a process that never runs the tools.
     pub fn without_directory(self) -> Self {
         Self {
-            directory: None,
+            syncs_directory: false,
             ..self
         }
     }
@@ -162,6 +168,7 @@ impl WorldHandle {
         let own_client = self.client();
         let is_first_update = !self.has_updated;
         self.has_updated = true;
+        self.is_saved = false;
         let Some(file) = &self.file else {
             return change(lab);
         };
@@ -181,7 +188,8 @@ impl WorldHandle {
         self.origin = state.origin();
 
         let mut world = state.world().clone();
-        if let Some(directory) = &self.directory {
+        let directory = self.directory.as_ref().filter(|_| self.syncs_directory);
+        if let Some(directory) = directory {
             directory.import(&mut world);
             if is_first_update {
                 needs_save |= directory.link_from(file.path(), &mut state, true);
@@ -208,7 +216,7 @@ impl WorldHandle {
             world.settle();
         }
 
-        let files_before = synced_files(&world);
+        let files_before = directory.map(|_| synced_files(&world));
         // Replace the lab's world even if it equals the loaded world. The state file uses pointer
         // identity to tell which audit records are already saved.
         lab.set_world(world);
@@ -226,14 +234,25 @@ impl WorldHandle {
         file.ensure_intact()?;
         let output = result?;
 
-        if let Some(directory) = &self.directory {
+        if let Some((directory, files_before)) = directory.zip(files_before) {
             directory.export(&files_before, lab.world())?;
         }
         if needs_save || state.world() != lab.world() {
             state.set_world(lab.world().clone());
             lock.save(&state)?;
         }
+        self.is_saved = true;
         Ok(output)
+    }
+
+    /// Returns `true` if the lab is known to match `file`, a newly opened handle to the state file.
+    /// This is much faster than an update.
+    pub fn is_current(&self, file: &std::fs::File) -> bool {
+        self.is_saved
+            && self
+                .file
+                .as_ref()
+                .is_some_and(|state| state.is_current(file))
     }
 
     /// Saves `notice` in the record of unsupported calls, which `hsm-dojo check` reports.

@@ -186,6 +186,11 @@ impl StateFile {
         &self.path
     }
 
+    /// Returns `true` if `file` is a journal that hasn't changed since it was last read or saved.
+    pub(crate) fn is_current(&self, file: &File) -> bool {
+        self.journal.borrow().is_current(file)
+    }
+
     fn clear_cache(&self) {
         self.journal.take();
         self.cached_world.take();
@@ -335,7 +340,9 @@ impl StateFile {
             return Err(self.error(StateError::TooLarge));
         }
         match str::from_utf8(&bytes) {
-            Ok(journal::HEADER) => return Ok(Some(Contents::Journal(file))),
+            Ok(journal::HEADER | journal::AMENDED_HEADER) => {
+                return Ok(Some(Contents::Journal(file)));
+            }
             Ok(format_3::HEADER) => return Ok(Some(Contents::Format3(file))),
             Ok(format_2::HEADER) => return Ok(Some(Contents::Format2(file))),
             _ => {}
@@ -446,6 +453,19 @@ impl StateFile {
 
     /// Saves a small world as a single JSON document, or a large one as a journal.
     fn write_world(&self, shared: &SharedWorld) -> Result<(), FileError> {
+        self.ensure_intact()?;
+        if let Some(old) = self.cached_world.take() {
+            let is_amended = self
+                .journal
+                .borrow_mut()
+                .amend(&self.path, old, shared, self.bytes_max)
+                .map_err(|error| self.write_error(error))?;
+            if is_amended {
+                self.cached_world.replace(Some(shared.clone()));
+                return Ok(());
+            }
+        }
+
         // Treat an unreadable file as missing, so that a corrupted file can still be overwritten.
         let old_file = match self.contents() {
             Ok(Some(Contents::Journal(file))) => Some(file),

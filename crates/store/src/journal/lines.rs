@@ -2,17 +2,17 @@
 
 use std::{
     fs::File,
-    io::{self, Seek, SeekFrom, Write},
+    io::{self, Read, Seek, SeekFrom, Write},
     os::unix::fs::FileExt,
 };
 
 use dojo_lab::lab::ChunkKey;
 use serde::de::DeserializeOwned;
 
-use super::Error;
+use super::{Error, amendment};
 use crate::state_file::BYTES_MAX;
 
-/// How many trailing bytes to search for the footer before falling back to the whole file.
+/// How many trailing bytes to search for the footer at first.
 const TAIL_BYTES: u64 = 1 << 15;
 
 /// A line's file offset and length in bytes. The length includes the line break.
@@ -70,6 +70,14 @@ pub(super) fn read_span(file: &File, (offset, length): Span) -> Result<Vec<u8>, 
     Ok(bytes)
 }
 
+/// Reads from `offset` to the end of the file, which another process may be moving.
+pub(super) fn read_rest(mut file: &File, offset: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    file.seek(SeekFrom::Start(offset))?;
+    file.read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
 /// Checks that the combined length of `spans` is at most `end`. Without this check, a small file
 /// could exhaust memory by listing many overlapping spans.
 pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
@@ -93,7 +101,7 @@ pub(super) fn last_line<T: DeserializeOwned>(
     prefix: &[u8],
 ) -> Result<(T, Span), Error> {
     let size = file.metadata()?.len();
-    for length in [TAIL_BYTES.min(size), size] {
+    for length in [TAIL_BYTES, TAIL_BYTES + amendment::BYTES_MAX, size].map(|it| it.min(size)) {
         let tail = read_span(file, (size - length, length))?;
         let mut offset = size;
         for line in tail.split_inclusive(|byte| *byte == b'\n').rev() {
@@ -110,8 +118,10 @@ pub(super) fn last_line<T: DeserializeOwned>(
 
 /// Truncates the file to `offset` and appends `bytes`. A partial write is rolled back.
 pub fn append(file: &mut File, offset: u64, bytes: &[u8]) -> io::Result<()> {
-    file.set_len(offset)?;
-    file.seek(SeekFrom::Start(offset))?;
+    if file.seek(SeekFrom::End(0))? != offset {
+        file.set_len(offset)?;
+        file.seek(SeekFrom::Start(offset))?;
+    }
     file.write_all(bytes).inspect_err(|_| {
         // If the rollback also fails, the next save will truncate the partial write.
         let _ = file.set_len(offset);

@@ -11,11 +11,12 @@
 //! {"key":"...","chunk":{...}}                          any number of chunks, as in the web app
 //! {"program":"hsm-dojo","kind":"world","format":1,...} the world line: everything not in a chunk
 //! {"devices":[...],"account":{...},"spans":[...],...}  the footer: which chunks belong where
+//! {"amends":"cluster-...",...}                         any number of changes to session keys
 //! ```
 //!
-//! The current state is the last complete footer, along with the line before it and the chunks it
-//! refers to. Anything after it is left over from an interrupted save, so readers ignore it and the
-//! next save removes it.
+//! The current state is the last complete footer, along with the line before it, the chunks it
+//! refers to, and the amendments after it. Anything else that follows is left over from an
+//! interrupted save, so readers ignore it and the next save removes it.
 //!
 //! Once the file has doubled in size and grown by more than 1 MB, it's compacted. Only what the
 //! latest save needs is written to `.NAME.hsm-dojo-new`, which is then renamed over the original.
@@ -39,6 +40,7 @@
 //! result, saves nothing, and exits with status 1. Commands that don't need that chunk keep
 //! working.
 
+mod amendment;
 mod cache;
 pub(super) mod format_2;
 pub(super) mod format_3;
@@ -51,7 +53,8 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     fs::File,
     io::{self, ErrorKind},
-    os::unix::fs::MetadataExt,
+    os::unix::fs::{FileExt, MetadataExt},
+    path::Path,
 };
 
 pub(super) use cache::CorruptionFlag;
@@ -66,13 +69,18 @@ use dojo_lab::lab::{
 };
 use dojo_world::host::World;
 pub(super) use lines::append;
-use lines::{Span, chunk_lines, format_chunk_line, last_line, read_span};
+use lines::{Span, chunk_lines, format_chunk_line, last_line, read_rest, read_span};
 use serde::{Deserialize, Serialize};
 
-/// The first line of a journal in the current format.
+use crate::SharedWorld;
+
+/// The first line of a new or newly compacted journal.
 pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
-/// The format version in [`HEADER`].
-pub(super) const FORMAT: u32 = 4;
+/// Overwrites [`HEADER`] before a file gets an amendment, which older releases would discard.
+pub(super) const AMENDED_HEADER: &str =
+    "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":5}\n";
+/// The newest format version.
+pub(super) const FORMAT: u32 = 5;
 /// How many of each audit log's newest chunks are kept during compaction (32,768 records).
 const LOG_CHUNKS_KEPT: usize = 512;
 /// A sanity limit on an audit log's chunk count. A footer that exceeds it is treated as corrupted.
@@ -133,10 +141,12 @@ pub(super) struct Journal {
 #[derive(Debug)]
 struct LastSave {
     inode: u64,
-    /// The offset of the first byte after the footer.
+    /// The offset of the first byte after the footer and its amendments.
     end: u64,
-    /// The save's last two lines (the world and the footer), exactly as they appear in the file.
+    /// The world line, the footer, and the amendments, exactly as they appear in the file.
     lines: Vec<u8>,
+    /// The index in `lines` of the first byte after the footer.
+    amendments_start: usize,
     footer: Footer,
 }
 
@@ -203,7 +213,9 @@ impl Journal {
         let start = footer_start
             .checked_sub(footer.world_bytes)
             .ok_or(Error::Corrupted)?;
-        let lines = read_span(file, (start, footer.world_bytes + footer_bytes))?;
+        let mut lines = read_span(file, (start, footer.world_bytes + footer_bytes))?;
+        let amendments_start = lines.len();
+        lines.extend(amendment::lines(&read_rest(file, footer_start + footer_bytes)?).flatten());
 
         if scope.old_records || scope.backup_contents {
             let scan_start = self.last.as_ref().map_or(0, |last| last.end);
@@ -223,7 +235,8 @@ impl Journal {
         let inode = file.metadata()?.ino();
         self.last = Some(LastSave {
             inode,
-            end: footer_start + footer_bytes,
+            end: start + lines.len() as u64,
+            amendments_start,
             lines,
             footer,
         });
@@ -251,7 +264,8 @@ impl Journal {
     ///
     /// Keys and backups are parsed on first use. If that fails, `corruption` is set.
     pub fn attach(&mut self, world: &mut World, corruption: &CorruptionFlag) -> Result<(), Error> {
-        let Footer { hsms, account, .. } = &self.last.as_ref().ok_or(Error::Corrupted)?.footer;
+        let last = self.last.as_ref().ok_or(Error::Corrupted)?;
+        let Footer { hsms, account, .. } = &last.footer;
         if hsms
             .iter()
             .chain(&account.pending)
@@ -263,7 +277,35 @@ impl Journal {
         let mut source = LazySource::new(&self.cache, &mut self.writer, corruption);
         source.attach_hsms(world.hsms_mut(), hsms)?;
         source.attach_account(world.cluster.account_mut(), account)?;
-        Ok(())
+        amendment::apply_all(&last.lines[last.amendments_start..], world)
+    }
+
+    /// Saves `new` as an amendment to `old`, which must be the latest state in the file at `path`.
+    /// Returns `false` without writing anything if the change needs a whole save.
+    pub fn amend(
+        &mut self,
+        path: &Path,
+        old: SharedWorld,
+        new: &SharedWorld,
+        bytes_max: u64,
+    ) -> io::Result<bool> {
+        let Some((last, line)) = self.last.as_mut().zip(amendment::line(old, new)) else {
+            return Ok(false);
+        };
+        let amended = (last.lines.len() - last.amendments_start) as u64;
+        let length = line.len() as u64;
+        if amended + length > amendment::BYTES_MAX || last.end + length > bytes_max {
+            return Ok(false);
+        }
+
+        let mut file = File::options().write(true).open(path)?;
+        if amended == 0 {
+            file.write_all_at(AMENDED_HEADER.as_bytes(), 0)?;
+        }
+        append(&mut file, last.end, line.as_bytes())?;
+        last.end += length;
+        last.lines.extend(line.as_bytes());
+        Ok(true)
     }
 
     /// Prepares the write that will save `world`. Returns `None` if the world is too small to need
@@ -474,6 +516,7 @@ impl Journal {
             inode: 0,
             end: offset + bytes.len() as u64,
             lines: bytes[start..].to_vec(),
+            amendments_start: bytes.len() - start,
             footer,
         })
     }

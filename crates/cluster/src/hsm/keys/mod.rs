@@ -9,6 +9,7 @@
 //! [`KeyList`], which is parsed on first use.
 
 mod attribute;
+mod delta;
 mod key;
 mod list;
 mod operation;
@@ -19,6 +20,7 @@ mod template;
 use std::rc::Rc;
 
 pub use attribute::{Attribute, AttributeValue, Change, Flag, Flags};
+pub use delta::SessionKeyDelta;
 use dojo_base::bytes::to_hex;
 pub use key::{Class, Key, KeyQuorum, Lifetime};
 pub use list::{KeyCounts, KeyList};
