@@ -45,11 +45,11 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 .PHONY: help setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
-	serve-tools compile-app compile-release compile-xtask test-runner test-development
+	serve-tools compile-app compile-release compile-xtask test-runner test-development test-fast-signing
 
 help:
 	@awk -F ':.*## ' '/^### / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
-		/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+		/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup:
 	@scripts/setup rust $(foreach goal,$(MAKECMDGOALS),$(needs.$(goal)))
@@ -94,7 +94,7 @@ test-e2e: setup ## Run the tests that need outside programs, the release build, 
 # At low priority, these tests finish compiling about when the release build reaches its single-threaded link.
 test-development:
 	nice -n 19 $(E2E) --no-run --lib --test programs --test journey
-	@$(MAKE) IN_PARALLEL= test-programs test-plain
+	@$(MAKE) IN_PARALLEL= test-programs test-fast-signing test-plain
 
 needs.build = wasm-bindgen trunk wasm-split wasm-opt esbuild brotli
 build: setup ## Build the web app for release in dist/
@@ -127,7 +127,8 @@ needs.pkcs11 = $(if $(LINUX),zig)
 pkcs11: export CARGO_ENCODED_RUSTFLAGS := $(REMAP_PATHS)
 pkcs11: setup ## Build the PKCS #11 library for Linux, target/release/libcloudhsm_pkcs11.so
 	@[ -n "$(LINUX)" ] || { echo 'The PKCS #11 library can only be built on Linux.' >&2; exit 1; }
-	cargo rustc --locked --profile pkcs11 --package dojo-pkcs11-ffi --crate-type cdylib -- -C linker="$(CURDIR)/scripts/link-old-glibc"
+	CC="$(CURDIR)/scripts/link-old-glibc" cargo rustc --locked --profile pkcs11 --package dojo-pkcs11-ffi \
+		--features dojo-pkcs11-host/fast-signing --crate-type cdylib -- -C linker="$(CURDIR)/scripts/link-old-glibc"
 	install -D target/pkcs11/libcloudhsm_pkcs11.so target/release/libcloudhsm_pkcs11.so
 
 needs.dist = $(needs.scorm) $(needs.pkcs11) static cargo-cyclonedx
@@ -154,6 +155,10 @@ test-web: setup ## Test the web app's components in headless Chromium (filter wi
 needs.test-programs = $(needs.test-web) openssl expect pexpect jq aws-clients $(if $(LINUX),opensc libp11 python-pkcs11)
 test-programs: setup ## Test against real OpenSSL, jq, expect, boto3, and PKCS #11 clients (ONLY=NAME)
 	$(E2E) $(ONLY)
+
+test-fast-signing: setup ## Lint and test the signing code that only `make pkcs11` includes
+	cargo clippy --locked --package dojo-jobs --features fast-signing --all-targets -- -D warnings
+	cargo test --locked --package dojo-jobs --features fast-signing --lib
 
 needs.test-journey = wasm-bindgen trunk browser
 test-journey: setup ## Run the browser journeys on a development build (ONLY=NAME)

@@ -82,6 +82,8 @@ mod ciphers;
 mod derivation;
 #[cfg(all(target_arch = "x86_64", target_os = "linux"))]
 mod fast_p256;
+#[cfg(feature = "fast-signing")]
+mod fast_rsa;
 mod files;
 mod macs;
 mod material;

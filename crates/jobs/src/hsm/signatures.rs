@@ -22,6 +22,18 @@ use super::{ciphers, macs};
 
 /// Signs a message. Returns `None` if the key, scheme, and data aren't compatible.
 pub(super) fn sign(key: &KeyMaterial, message: &Message, rng: &mut ChaCha20Rng) -> Option<Vec<u8>> {
+    #[cfg(feature = "fast-signing")]
+    if let Some(signature) = super::fast_rsa::sign(key, message) {
+        return Some(signature);
+    }
+    sign_portably(key, message, rng)
+}
+
+pub(super) fn sign_portably(
+    key: &KeyMaterial,
+    message: &Message,
+    rng: &mut ChaCha20Rng,
+) -> Option<Vec<u8>> {
     let secret = key.secret.0.as_slice();
     let data = message.data.0.as_slice();
     let rsa_key = || rsa::PrivateKey::from_pkcs8_der(secret).ok();
@@ -197,7 +209,7 @@ fn ecdsa_digest(message: &Message) -> Option<Vec<u8>> {
 
 /// Hashes `message`, or returns its data unchanged if it's already a digest. Returns `None` if that
 /// digest is the wrong length for `hash`.
-fn digest(hash: Hash, message: &Message) -> Option<Vec<u8>> {
+pub(super) fn digest(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     let data = &message.data.0;
     with_hash!(hash, H => {
         if message.is_digest {
@@ -222,7 +234,7 @@ fn pad_digest(digest: Vec<u8>, field_bytes: usize) -> Vec<u8> {
 ///
 /// If the message is marked as prehashed, its data must already be a `DigestInfo` for `hash`.
 /// Returns `None` if it isn't.
-fn digest_info(hash: Hash, message: &Message) -> Option<Vec<u8>> {
+pub(super) fn digest_info(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     let padding = with_hash!(hash, H => Pkcs1v15Sign::new::<H>());
     if !message.is_digest {
         return Some([&*padding.prefix, &digest(hash, message)?].concat());
