@@ -1,10 +1,9 @@
 //! Measures the download size and speed of the web app's release build in a real browser. See
 //! `docs/benchmarks.md` for the results.
 //!
-//! Sizes are the bytes that the browser receives, compressed with `gzip -9`. Times are measured
-//! inside the page, after the server has warmed up. They vary with the machine, so exceeding a
-//! budget doesn't fail the run. `make bench` builds the app, fetches the tools, and runs this
-//! benchmark.
+//! Times are measured inside the page, after the server has warmed up. Only sizes and ratios have
+//! targets, because times depend on the machine. `make bench` builds the app, fetches the tools,
+//! and runs this benchmark.
 
 #![allow(
     clippy::disallowed_macros,
@@ -16,6 +15,7 @@
 use std::{fs, path::Path};
 
 use dojo_e2e::{
+    download,
     driver::{self, Browser},
     lesson::{CMU_PROMPT, LINUX, WINDOWS},
     lighthouse,
@@ -25,22 +25,16 @@ use dojo_e2e::{
 use dojo_test_support::root;
 use serde_json::json;
 
-const FIRST_COMMAND_BUDGET_MS: f64 = 4500.0;
-const PAGE_LOAD_BUDGET_MS: f64 = 350.0;
-const FRAME_BUDGET_MS: f64 = 16.0;
-const LARGE_OUTPUT_BUDGET_MS: f64 = 100.0;
-const MEMORY_BUDGET_MB: f64 = 100.0;
-
 /// Lighthouse's performance score varies by several points between runs, so report the median.
 const LIGHTHOUSE_RUNS: usize = 5;
 
 /// The maximum allowed slowdown: a command's time at the end of a long session, divided by its time
 /// in a new session.
-const SLOWDOWN_BUDGET: f64 = 1.5;
+const SLOWDOWN_TARGET: f64 = 1.5;
 
-/// The budget for a first visit's load time, as a fraction of the load time for learnGitBranching
+/// The target for a first visit's load time, as a fraction of the load time for learnGitBranching
 /// (a comparable in-browser tutorial).
-const FIRST_VISIT_BUDGET: f64 = 0.5;
+const FIRST_VISIT_TARGET: f64 = 0.5;
 
 /// How many page loads to measure. One extra load runs first to warm up the server and browser.
 const PAGE_LOAD_RUNS: usize = 15;
@@ -153,6 +147,7 @@ const WATCH_DIAGRAM: &str = "
 
 fn main() {
     let benchmarks: [(&str, fn()); _] = [
+        ("download", download_sizes),
         ("first-command", first_command),
         ("page-load", page_load),
         ("first-visit", compare_first_visits),
@@ -169,6 +164,25 @@ fn main() {
     for (name, run) in benchmarks {
         if selected.is_empty() || selected.iter().any(|it| it == name) {
             run();
+        }
+    }
+}
+
+fn download_sizes() {
+    let page = Page::start_nonblocking();
+    for lesson in [LINUX, WINDOWS] {
+        println!("Download for {}", lesson.route);
+        for (label, size) in [
+            ("first prompt", download::to_first_prompt(&page, &lesson)),
+            (
+                "CMU's first output",
+                download::to_cmu_output(&page, &lesson),
+            ),
+        ] {
+            println!(
+                "  {label:20} {:6.0} KB with Brotli, {:6.0} KB with gzip",
+                size.brotli, size.gzip
+            );
         }
     }
 }
@@ -226,12 +240,7 @@ fn first_command() {
 
         println!("First command at {route}: {line}");
         println!("{:36} {:8.1} KB", "  downloaded", median(&mut sizes));
-        report(
-            "  time on a slow connection",
-            median(&mut times),
-            "ms",
-            FIRST_COMMAND_BUDGET_MS,
-        );
+        report("  time on a slow connection", median(&mut times), "ms");
     }
 }
 
@@ -262,16 +271,8 @@ fn page_load() {
     for (name, kilobytes) in &files {
         println!("  {kilobytes:6.1} KB  {name}");
     }
-    report_percentiles(
-        "Time to the first prompt",
-        &mut prompt_times,
-        PAGE_LOAD_BUDGET_MS,
-    );
-    report_percentiles(
-        "Time to load the whole app",
-        &mut load_times,
-        PAGE_LOAD_BUDGET_MS,
-    );
+    report_percentiles("Time to the first prompt", &mut prompt_times);
+    report_percentiles("Time to load the whole app", &mut load_times);
 }
 
 /// Compares the time to HSM Dojo's first prompt with the time to learnGitBranching's first diagram,
@@ -302,11 +303,10 @@ fn compare_first_visits() {
     let ours = median(&mut our_times);
     let theirs = median(&mut their_times);
     println!("First visit: HSM Dojo {ours:.0} ms, learnGitBranching {theirs:.0} ms");
-    report(
+    report_ratio(
         "  relative to learnGitBranching",
         ours / theirs,
-        "",
-        FIRST_VISIT_BUDGET,
+        FIRST_VISIT_TARGET,
     );
 }
 
@@ -349,16 +349,16 @@ fn command_response() {
     let page = Page::open_with_service_worker("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);
     page.run(LINUX.cmu_command, CMU_PROMPT);
-    time_list_users(&page, SCROLLBACK_RUNS / 10, FRAME_BUDGET_MS);
+    time_list_users(&page, SCROLLBACK_RUNS / 10);
 
     while page.output().lines().count() < SCROLLBACK_LINES {
         page.paste(&"listUsers\n".repeat(100));
         page.await_prompt(CMU_PROMPT);
     }
-    time_list_users(&page, SCROLLBACK_RUNS, FRAME_BUDGET_MS);
+    time_list_users(&page, SCROLLBACK_RUNS);
 }
 
-fn time_list_users(page: &Page, runs: usize, budget: f64) {
+fn time_list_users(page: &Page, runs: usize) {
     println!(
         "listUsers with {} lines of scrollback",
         page.output().lines().count()
@@ -369,7 +369,7 @@ fn time_list_users(page: &Page, runs: usize, budget: f64) {
 
     let report_phase = |label: &str, phase: fn(&Timing) -> f64| {
         let mut times: Vec<f64> = timings.iter().map(phase).collect();
-        report_percentiles(label, &mut times, budget);
+        report_percentiles(label, &mut times);
     };
     report_phase("  key handling", |timing| timing.key);
     report_phase("  frame rendering", |timing| timing.frame);
@@ -392,7 +392,7 @@ fn large_output() {
 
     page.await_prompt(LINUX.instance_prompt);
     page.run(LINUX.cmu_command, CMU_PROMPT);
-    time_list_users(&page, LARGE_OUTPUT_RUNS, LARGE_OUTPUT_BUDGET_MS);
+    time_list_users(&page, LARGE_OUTPUT_RUNS);
 
     let output = page.output();
     let start = output
@@ -403,7 +403,7 @@ fn large_output() {
     let mut times: Vec<f64> = (0..LARGE_OUTPUT_RUNS)
         .map(|_| time_xterm(&page, list))
         .collect();
-    report_percentiles("  until painted", &mut times, LARGE_OUTPUT_BUDGET_MS);
+    report_percentiles("  until painted", &mut times);
 }
 
 /// Measures how response time, DOM size, and memory grow over thousands of commands.
@@ -428,23 +428,18 @@ fn long_session() {
     let before = time_per_command(&new_rounds);
     let after = time_per_command(last_rounds);
     println!("  time per command: {before:.1} ms at the start, {after:.1} ms at the end");
-    report(
-        "  end relative to start",
-        after / before,
-        "times",
-        SLOWDOWN_BUDGET,
-    );
+    report_ratio("  end relative to start", after / before, SLOWDOWN_TARGET);
     let mut frames: Vec<f64> = last_rounds
         .iter()
         .flatten()
         .map(|timing| timing.frame)
         .collect();
-    report_percentiles("  frame rendering at the end", &mut frames, FRAME_BUDGET_MS);
+    report_percentiles("  frame rendering at the end", &mut frames);
 
     page.goto("#/sandbox?preset=big");
     page.await_prompt(LINUX.instance_prompt);
     page.run(LINUX.cmu_command, CMU_PROMPT);
-    time_list_users(&page, LARGE_OUTPUT_MEMORY_RUNS, LARGE_OUTPUT_BUDGET_MS);
+    time_list_users(&page, LARGE_OUTPUT_MEMORY_RUNS);
     report_memory(
         &page,
         &format!("After listing 28,672 users {LARGE_OUTPUT_MEMORY_RUNS} times"),
@@ -479,7 +474,6 @@ fn report_memory(page: &Page, label: &str) {
         "  WebAssembly memory",
         page.eval::<f64>("memory.buffer.byteLength / 1e6"),
         "MB",
-        MEMORY_BUDGET_MB,
     );
 }
 
@@ -590,22 +584,18 @@ fn median(values: &mut [f64]) -> f64 {
 }
 
 /// Prints the median and 99th percentile of `times`, which are in milliseconds.
-fn report_percentiles(label: &str, times: &mut [f64], budget: f64) {
+fn report_percentiles(label: &str, times: &mut [f64]) {
     times.sort_by(f64::total_cmp);
     let percentile = |fraction: f64| times[((times.len() - 1) as f64 * fraction).round() as usize];
     for (name, fraction) in [("median", 0.5), ("p99", 0.99)] {
-        report(
-            &format!("{label}, {name}"),
-            percentile(fraction),
-            "ms",
-            budget,
-        );
+        report(&format!("{label}, {name}"), percentile(fraction), "ms");
     }
 }
 
-fn report(label: &str, value: f64, unit: &str, budget: f64) {
-    println!(
-        "{label:36} {value:8.1} {unit}  {:5.2} of the budget",
-        value / budget
-    );
+fn report(label: &str, value: f64, unit: &str) {
+    println!("{label:36} {value:8.1} {unit}");
+}
+
+fn report_ratio(label: &str, ratio: f64, target: f64) {
+    println!("{label:36} {ratio:8.2}x (target: {target}x or less)");
 }

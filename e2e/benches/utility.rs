@@ -1,8 +1,5 @@
 //! Benchmarks a native build of the simulator, through the same interface that the front ends use.
 //! See `docs/benchmarks.md` for the results.
-//!
-//! CMU should run at least 100,000 commands per second on one HSM, and its time per row of output
-//! shouldn't grow with the number of rows.
 
 #![allow(
     clippy::disallowed_macros,
@@ -180,10 +177,8 @@ fn list_users_scaling(criterion: &mut Criterion) {
     let [small, medium, large] = nanos_per_row[..] else {
         unreachable!("there are three cluster sizes");
     };
-    let verdict = if large < 3.0 * small { "met" } else { "MISSED" };
     println!(
-        "listUsers time per row on 1, 7, and 28 HSMs: {small:.0}, {medium:.0}, and {large:.0} ns \
-         (budget of 3x: {verdict})"
+        "listUsers time per row on 1, 7, and 28 HSMs: {small:.0}, {medium:.0}, and {large:.0} ns"
     );
 }
 
@@ -234,11 +229,7 @@ fn saving(criterion: &mut Criterion) {
     group.finish();
 
     let ratio = fastest[1] / fastest[0];
-    let verdict = if ratio <= 1.5 { "met" } else { "MISSED" };
-    println!(
-        "Time to save after 2,000 commands, relative to 20 commands: {ratio:.2}x \
-         (budget of 1.5x: {verdict})"
-    );
+    println!("Time to save after 2,000 commands, relative to 20 commands: {ratio:.2}x");
 }
 
 fn key_count(lab: &Lab) -> usize {
@@ -263,8 +254,8 @@ fn lab_with_keys(count: usize) -> Lab {
     lab
 }
 
-/// Measures operations on HSMs that are at their key limit. The budget for listing keys or
-/// computing a view is one frame (16 ms). Unchanged keys shouldn't make saving slower.
+/// Measures operations on HSMs that are at their key limit. Unchanged keys shouldn't make saving
+/// slower.
 fn many_keys(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("keys");
     let mut lab = lab_with_keys(3_300);

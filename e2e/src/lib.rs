@@ -8,6 +8,7 @@
 )]
 #![allow(missing_docs, reason = "test helpers aren't a public API")]
 
+pub mod download;
 pub mod driver;
 pub mod lesson;
 pub mod lighthouse;

@@ -3,6 +3,7 @@
 //! Input that needs a chunk waits in a queue until the chunk has loaded. If a chunk fails to load,
 //! the app reports that and offers to try again.
 
+use dojo_e2e::download;
 use thirtyfour::Key;
 
 use crate::{
@@ -14,15 +15,14 @@ use crate::{
 // Substrings that match the file names of the app's lazily loaded code chunks.
 const ANY_CHUNK: &str = "hsm-dojo-later-";
 const TOOLS_CHUNK: &str = "-later-tools-";
-const CLI_CHUNK: &str = "-later-cli-";
 const REST_CHUNK: &str = "-later-rest-";
 
 const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
 
-// Download limits in KB, after compression. They catch mistakes such as adding a large dependency
+// Download limits in KB, with Brotli. They catch mistakes such as adding a large dependency
 // to the initial download. Raise them if a feature or a simpler design needs more room.
-const FIRST_PROMPT_KB_MAX: f64 = 980.0;
-const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_580.0;
+const FIRST_PROMPT_KB_MAX: f64 = 692.0;
+const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_075.0;
 
 #[test]
 fn queued_input_runs_in_order_once_chunks_load() {
@@ -59,45 +59,24 @@ fn queued_input_runs_in_order_once_chunks_load() {
 #[test]
 fn download_size_stays_within_limits() {
     let page = Page::start_nonblocking();
-    for (lesson, other_shell) in [(LINUX, "-later-windows-"), (WINDOWS, "-later-linux-")] {
-        // Block every chunk to prove that the first prompt appears without them.
-        page.clear_app_cache();
-        page.site().set_fault(ANY_CHUNK, Fault::Hangs);
-        page.goto_nonblocking(lesson.route);
-        page.await_prompt(lesson.laptop_prompt);
-        let kilobytes = downloaded_kilobytes(&page, other_shell);
-        assert!(
-            (100.0..FIRST_PROMPT_KB_MAX).contains(&kilobytes),
-            "{}: {kilobytes} KB to the prompt",
-            lesson.route
-        );
-
-        page.clear_app_cache();
-        page.site().set_fault(CLI_CHUNK, Fault::Hangs);
-        page.goto_nonblocking(lesson.route);
-        page.await_prompt(lesson.laptop_prompt);
-        for (line, prompt) in lesson.connect_lines {
-            page.run(line, prompt);
+    for lesson in [LINUX, WINDOWS] {
+        for (size, limit) in [
+            (
+                download::to_first_prompt(&page, &lesson),
+                FIRST_PROMPT_KB_MAX,
+            ),
+            (
+                download::to_cmu_output(&page, &lesson),
+                FIRST_TOOL_OUTPUT_KB_MAX,
+            ),
+        ] {
+            assert!(
+                (100.0..limit).contains(&size.brotli),
+                "{}: {size:?} KB, but the limit is {limit}",
+                lesson.route
+            );
         }
-        page.run(lesson.cmu_command, CMU_PROMPT);
-        let kilobytes = downloaded_kilobytes(&page, other_shell);
-        assert!(
-            (300.0..FIRST_TOOL_OUTPUT_KB_MAX).contains(&kilobytes),
-            "{}: {kilobytes} KB to CMU",
-            lesson.route
-        );
     }
-}
-
-/// Returns the compressed size of everything downloaded so far, in KB. The other operating system's
-/// chunk (`other_shell`) is excluded, because it loads in the background once the lesson is ready.
-fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
-    page.eval(&format!(
-        "[...performance.getEntriesByType('navigation'),
-          ...performance.getEntriesByType('resource')]
-            .filter(({{ name }}) => !name.includes('{other_shell}'))
-            .reduce((sum, {{ encodedBodySize }}) => sum + encodedBodySize / 1000, 0)",
-    ))
 }
 
 #[test]
