@@ -179,12 +179,19 @@ pub fn register_windows() {
 
 /// Makes the programs in [`Chunk::Tools`] available and marks that chunk as loaded.
 pub fn register_tools() {
+    // A download that finishes after `Chunk::Rest` must not replace the code that restores tools.
+    if is_loaded(Chunk::Tools) {
+        return;
+    }
     registry::register(CMU_CODE);
     JOB_RUNNER.set(Some(effects::jobs));
 }
 
 /// Makes the programs in [`Chunk::Cli`] and [`Chunk::Tools`] available.
 pub fn register_cli() {
+    if is_loaded(Chunk::Cli) {
+        return;
+    }
     register_tools();
     registry::register(CLI_CODE);
     HAS_CLI.set(true);

@@ -9,7 +9,7 @@ use thirtyfour::Key;
 use crate::{
     lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, WINDOWS},
     page::Page,
-    site::Fault,
+    site::{Fault, dist_dir},
 };
 
 // Substrings that match the file names of the app's lazily loaded code chunks.
@@ -139,6 +139,48 @@ fn cloudhsm_cli_starts_without_rest_chunk_and_is_restored_with_it() {
     page.wait_until("the home page", || page.prompt().is_none());
     page.execute("location.hash = '#/sandbox'", Vec::new());
     page.await_prompt(PROMPT);
+}
+
+#[test]
+fn a_chunk_that_arrives_after_the_rest_does_not_break_saved_labs() {
+    // The smallest file is the chunk's entry point, which no other chunk needs.
+    let entry_point = std::fs::read_dir(dist_dir())
+        .unwrap()
+        .flatten()
+        .map(|file| {
+            (
+                file.metadata().unwrap().len(),
+                file.file_name().into_string().unwrap(),
+            )
+        })
+        .filter(|(_, name)| name.contains(TOOLS_CHUNK) && name.ends_with(".wasm"))
+        .min()
+        .unwrap()
+        .1;
+    let page = Page::start_nonblocking();
+    page.site().set_fault(&entry_point, Fault::Hangs);
+    page.goto_nonblocking("#/sandbox");
+    page.wait_until("the request", || {
+        page.site()
+            .requests()
+            .iter()
+            .any(|request| request.path.ends_with(&entry_point))
+    });
+    let reopen = |prompt| {
+        page.execute("location.hash = '#/glossary'", Vec::new());
+        page.wait_until("the glossary", || page.prompt().is_none());
+        page.await_chunks();
+        page.execute("location.hash = '#/sandbox'", Vec::new());
+        page.await_prompt(prompt);
+    };
+    reopen(LINUX.instance_prompt);
+
+    page.site().clear_fault();
+    page.focus_terminal();
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("listUsers", CMU_PROMPT);
+    await_saved(&page, "app_user");
+    reopen(CMU_PROMPT);
 }
 
 #[test]
