@@ -8,6 +8,11 @@ use std::{
     thread,
 };
 
+use hsm_dojo::{
+    clock::Era,
+    secret::Salt,
+    service::{Account, network::SubnetList},
+};
 use serde_json::json;
 
 use super::{
@@ -123,4 +128,31 @@ fn an_unfinished_group_is_deleted() {
             .ok()
     });
     assert!(received.any(|request| request.contains("Action=DeleteSecurityGroup")));
+}
+
+#[test]
+fn a_lookup_replaces_only_the_subnets_that_it_overlaps() {
+    let mut account = Account::empty(Era::Y2026, "10.0.0.10");
+    let subnets = [
+        ("subnet-00000001", "10.9.1.0/24"),
+        ("subnet-00000002", "10.9.2.0/24"),
+        ("subnet-00000003", "10.9.2.0/25"),
+    ];
+    for (id, cidr) in subnets {
+        let subnet = json!({
+            "SubnetId": id,
+            "VpcId": "vpc-00000001",
+            "AvailabilityZone": "us-west-2a",
+            "CidrBlock": cidr,
+        });
+        let mut found = SubnetList::default();
+        found
+            .add(&json!({ "Subnets": [subnet] }).to_string())
+            .unwrap();
+        account.refresh_subnets(&[id], &found, &Salt::from_seed(1));
+    }
+    assert_eq!(
+        subnets.map(|(id, _)| account.network.subnet(id).is_some()),
+        [true, false, true]
+    );
 }

@@ -84,6 +84,15 @@ impl SubnetList {
 }
 
 impl ListedSubnet {
+    fn overlaps(&self, subnet: &Subnet) -> bool {
+        let cidr = self
+            .cidr_block
+            .as_ref()
+            .and_then(|text| text.parse::<Ipv4Net>().ok());
+        self.vpc_id == subnet.placement.vpc
+            && cidr.is_some_and(|cidr| cidr.contains(&subnet.cidr) || subnet.cidr.contains(&cidr))
+    }
+
     fn is_unsupported(&self) -> bool {
         let extends = |region| self.availability_zone.starts_with(&format!("{region}-"));
         self.ipv6_native || regions().any(extends)
@@ -142,13 +151,10 @@ impl Account {
     /// Brings the imported subnets named in `ids` up to date. `found` has the ones that still exist.
     /// A subnet that a cluster uses is never removed.
     pub fn refresh_subnets(&mut self, ids: &[&str], found: &SubnetList, salt: &Salt) {
-        // A deleted subnet's address range can be reused, so drop the VPC's other subnets too.
+        // A deleted subnet's address range can be reused, so an overlapping subnet is gone too.
         let may_be_stale = |subnet: &Subnet| {
             ids.contains(&subnet.id.as_str())
-                || found
-                    .subnets
-                    .iter()
-                    .any(|listed| listed.vpc_id == subnet.placement.vpc)
+                || found.subnets.iter().any(|listed| listed.overlaps(subnet))
         };
         self.network.subnets.retain(|subnet| {
             !subnet.is_imported
