@@ -121,7 +121,7 @@ impl Loader {
 }
 
 /// Returns the lesson for `route`, fetching it if necessary. Returns `Ok(None)` if the route
-/// doesn't refer to a lesson in the catalog, or to a drill that can be generated yet.
+/// doesn't refer to a lesson in the catalog, or if a drill's generator hasn't loaded yet.
 ///
 /// # Errors
 ///

@@ -18,7 +18,7 @@ const MARKER: &[u8] = b"HSM_DOJO_STATE";
 /// Copies the library into the installation's `lib` directory and returns the copy's path. Returns
 /// `None` if this copy of `hsm-dojo` didn't come with the library.
 ///
-/// A symbolic link wouldn't do. The library finds its installation from its own path, and clients
+/// A symbolic link won't work. The library finds its installation from its own path, and clients
 /// such as ssh-agent resolve links before they load it.
 pub(crate) fn install(installation: &Installation) -> Result<Option<PathBuf>, StoreError> {
     let Some(library) = env::current_exe()

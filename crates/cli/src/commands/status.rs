@@ -44,7 +44,7 @@ struct HsmStatus {
     state: &'static str,
     address: String,
     zone: String,
-    /// Like `keys`, this is `None` for an HSM that doesn't accept connections yet or anymore.
+    /// Like `keys`, this is `None` for an HSM that isn't in service.
     users: Option<usize>,
     keys: Option<usize>,
     faults: Vec<String>,

@@ -43,7 +43,7 @@ static SUITES: [Suite; 3] = [
 ];
 
 thread_local! {
-    /// The last key used, as PKCS #8 and parsed. Preparing a key takes about as long as signing.
+    /// The most recently used key and its PKCS #8 encoding, so that it isn't parsed every time.
     static LAST_KEY: RefCell<Option<(Vec<u8>, RsaKeyPair)>> = const { RefCell::new(None) };
 }
 

@@ -70,7 +70,7 @@ pub(super) fn read_span(file: &File, (offset, length): Span) -> Result<Vec<u8>, 
     Ok(bytes)
 }
 
-/// Reads from `offset` to the end of the file, which another process may be moving.
+/// Reads from `offset` to the end of the file, even if another process is changing its length.
 pub(super) fn read_rest(mut file: &File, offset: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     file.seek(SeekFrom::Start(offset))?;

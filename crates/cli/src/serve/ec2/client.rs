@@ -14,7 +14,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 
 const RESPONSE_BYTES_MAX: u64 = 1 << 20;
 
-/// Also limits the nesting depth, which the XML parser would otherwise recurse into.
+/// Limits both the size and the nesting depth of a parsed response.
 const XML_NODES_MAX: u32 = 10_000;
 
 const AWS_DOMAINS: [&str; 4] = [
