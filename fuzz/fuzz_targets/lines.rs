@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use dojo_test_support::fuzz;
+use dojo_test_lab::fuzz;
 
 libfuzzer_sys::fuzz_target!(|data: &[u8]| {
     fuzz::lines(data);

@@ -2,6 +2,6 @@
 
 #![no_main]
 
-use dojo_test_support::fuzz;
+use dojo_test_lab::fuzz;
 
 libfuzzer_sys::fuzz_target!(|data: &[u8]| fuzz::pem(data));

@@ -46,7 +46,7 @@ fn every_test_file_is_declared_as_a_module() {
 
 #[test]
 fn no_test_is_in_a_library_that_cargo_test_skips() {
-    let problems: Vec<_> = ["src", "tests/effort", "tests/support"]
+    let problems: Vec<_> = ["src", "tests/effort", "tests/lab", "tests/support"]
         .into_iter()
         .flat_map(|directory| files_under(&root().join(directory)))
         .filter(|path| has_extension(path, "rs") && read(path).contains("test]\n"))

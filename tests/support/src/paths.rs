@@ -1,4 +1,4 @@
-//! Locates the repository and the files that Cargo builds from it.
+//! Locates the files that Cargo builds.
 
 use std::{
     env,
@@ -9,11 +9,7 @@ use std::{
 
 use serde_json::Value;
 
-/// Returns the absolute path of the repository.
-pub fn root() -> &'static Path {
-    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
-    package.ancestors().nth(2).unwrap()
-}
+use crate::root;
 
 /// Returns the absolute path of an up-to-date `hsm-dojo` executable.
 ///

@@ -14,4 +14,4 @@ mod task_capture;
 mod task_identity;
 mod tasks;
 
-use dojo_test_support as support;
+use dojo_test_lab as support;

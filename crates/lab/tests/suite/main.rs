@@ -12,4 +12,4 @@ mod inputs;
 mod save_and_load;
 mod undo;
 
-use dojo_test_support as support;
+use dojo_test_lab as support;

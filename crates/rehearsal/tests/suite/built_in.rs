@@ -2,7 +2,7 @@
 
 use dojo_classroom::results::run_blocking;
 use dojo_rehearsal::{Action, Report, Status, Verdict};
-use dojo_test_support::runbook::{PASSWORDS, VALUES, all_runbooks, starting_point};
+use dojo_test_lab::runbook::{PASSWORDS, VALUES, all_runbooks, starting_point};
 use dojo_view::runbook::Runbook;
 
 use crate::{finish, open, set};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use dojo_rehearsal::{Correction, Document, Kind, Place, SAMPLE, Step};
-use dojo_test_support::{effort, fuzz};
+use dojo_test_lab::{effort, fuzz};
 use proptest::prelude::*;
 
 use crate::block;

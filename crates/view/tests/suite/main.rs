@@ -11,4 +11,4 @@
 mod keys;
 mod runbooks;
 
-use dojo_test_support as support;
+use dojo_test_lab as support;

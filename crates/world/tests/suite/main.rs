@@ -11,4 +11,4 @@
 mod resilience;
 mod review;
 
-use dojo_test_support as support;
+use dojo_test_lab as support;

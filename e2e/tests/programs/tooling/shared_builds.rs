@@ -54,6 +54,7 @@ fn assert_shared(build: &str, tests: &str, except: &[&str]) {
 fn native_builds_share_artifacts_with_cargo_test() {
     assert_shared("", "", &[]);
     assert_shared("--package=dojo-pkcs11-ffi", "", &[]);
+    assert_shared("--package=dojo-test-lab", "", &[]);
 }
 
 #[test]
@@ -83,4 +84,15 @@ fn the_pkcs11_library_leaves_out_the_command_and_its_server() {
     for name in ["dojo-cli", "hyper", "tokio", "signal-hook"] {
         assert!(!has(name), "the library depends on {name}");
     }
+}
+
+#[test]
+fn the_crates_own_tests_leave_out_the_command() {
+    let crates = packages(
+        "--workspace --exclude=hsm-dojo --exclude=dojo-cli --exclude=dojo-e2e \
+         --exclude=dojo-test-support",
+    );
+    let has = |name| crates.iter().any(|it| it.split(' ').next() == Some(name));
+    assert!(has("dojo-test-lab"));
+    assert!(!has("dojo-cli"));
 }

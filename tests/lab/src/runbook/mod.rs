@@ -3,10 +3,8 @@
 mod start;
 
 pub use self::start::{all_runbooks, starting_point};
-use hsm_dojo::{
-    host::Flavour,
-    runbook::{Entry, RunbookStep, Terminal, Values},
-};
+use dojo_view::runbook::{Entry, RunbookStep, Terminal, Values};
+use dojo_world::host::Flavour;
 
 /// What the reader enters for each password placeholder. Lessons that start with an active cluster
 /// already have the admin's and the test user's passwords.

@@ -2,17 +2,19 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
-    assets::Certificates,
+use dojo_base::saved;
+use dojo_classroom::{
     authoring::{script, script::ScriptDriver},
-    course,
-    course::Exercise,
-    host::MachineId,
-    lab::{Attempt, Driver, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
     results,
     results::{DatedAttempt, ResultFile, VERSION, Verdict},
-    saved,
 };
+use dojo_cluster::assets::Certificates;
+use dojo_lab::{
+    course,
+    course::Exercise,
+    lab::{Attempt, Driver, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
+};
+use dojo_world::host::MachineId;
 use proptest::{
     strategy::{Strategy, ValueTree},
     test_runner::TestRunner,

@@ -2,15 +2,15 @@
 
 use std::{cell::RefCell, collections::BTreeMap};
 
-use hsm_dojo::{
-    authoring::script::{self, ScriptDriver},
-    clock::LabTime,
-    cloud::Cluster,
+use dojo_base::clock::LabTime;
+use dojo_classroom::authoring::script::{self, ScriptDriver};
+use dojo_cluster::cloud::Cluster;
+use dojo_lab::{
     course::{self, Exercise, Guide, Scene, Step},
-    host::{Flavour, Preset},
     lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, PromptKind, Start, TerminalId},
-    view::Screen,
 };
+use dojo_view::view::Screen;
+use dojo_world::host::{Flavour, Preset};
 
 use crate::labs::new_lab;
 

@@ -1,14 +1,14 @@
 //! Builds a `World` (the simulated environment) with specific HSMs, users, and files, for cases
 //! that the presets don't cover.
 
-use hsm_dojo::{
+use dojo_cluster::{
     cloud::{Cluster, Node},
-    host::{Flavour, MachineId, Preset, World},
     hsm::{Hsm, PublicKey, UserType},
     hsm_text::parse_user_type,
-    lab::{Lab, Start},
     secret::Secret,
 };
+use dojo_lab::lab::{Lab, Start};
+use dojo_world::host::{Flavour, MachineId, Preset, World};
 
 #[derive(Clone)]
 pub struct TestUser<'a> {

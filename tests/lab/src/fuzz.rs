@@ -5,20 +5,25 @@
 
 use std::{iter, rc::Rc};
 
-use hsm_dojo::{
-    assets::Certificates,
+use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
-    cloud::Fault,
-    course,
     crypto::{Encryption, Job, JobOutput, KeyFormat, KeyKind},
-    host::{ClientFiles, Flavour, NodeChange, Preset, World},
-    hsm::{Client, HsmError},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
     program::FileFailure,
-    rehearsal::{Document, Plan, Rehearsal},
-    saved, view,
+    saved,
 };
+use dojo_cluster::{
+    assets::Certificates,
+    cloud::Fault,
+    hsm::{Client, HsmError},
+};
+use dojo_lab::{
+    course,
+    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
+};
+use dojo_rehearsal::{Document, Plan, Rehearsal};
+use dojo_view::view;
+use dojo_world::host::{ClientFiles, Flavour, NodeChange, Preset, World};
 
 const MAX_LINES: usize = 200;
 

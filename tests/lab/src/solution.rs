@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_lab::{
     course::{self, Exercise, Scene},
     lab::{Driver, FIRST_TERMINAL, Lab, Start, TerminalId},
 };

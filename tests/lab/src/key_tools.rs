@@ -1,11 +1,8 @@
 //! Extends [`Shell`] with helpers for managing keys through CloudHSM CLI, CMU, and KMU.
 
-use hsm_dojo::{
-    cloud::Fault,
-    host::{Flavour, MachineId, NodeChange, Preset},
-    hsm::Key,
-    lab::Input,
-};
+use dojo_cluster::{cloud::Fault, hsm::Key};
+use dojo_lab::lab::Input;
+use dojo_world::host::{Flavour, MachineId, NodeChange, Preset};
 use serde_json::Value;
 
 use crate::{

@@ -1,10 +1,10 @@
 //! The state that each built-in runbook starts from.
 
-use hsm_dojo::{
+use dojo_lab::{
     course,
     lab::{Driver, Effect, FIRST_TERMINAL},
-    runbook::{Runbook, Values},
 };
+use dojo_view::runbook::{Runbook, Values};
 
 use crate::Terminal;
 

@@ -8,16 +8,18 @@ use std::{
     sync::{Mutex, PoisonError},
 };
 
-use dojo_lesson::loader::{self, LoadedLesson};
-use hsm_dojo::{
-    assets::Certificates,
-    course::{self, Lesson},
+use dojo_base::{
     crypto::{Job, JobOutput},
-    host::World,
-    lab::{Lab, LoadError, SavedLab, Start},
     program::FileFailure,
     saved,
 };
+use dojo_cluster::assets::Certificates;
+use dojo_lab::{
+    course::{self, Lesson},
+    lab::{Lab, LoadError, SavedLab, Start},
+};
+use dojo_lesson::loader::{self, LoadedLesson};
+use dojo_world::host::World;
 
 use crate::root;
 

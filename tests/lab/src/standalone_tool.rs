@@ -1,14 +1,13 @@
 //! Runs an HSM tool directly against a `World` (the simulated environment), with no lab or shell.
 
-use hsm_dojo::{
-    cloudhsm_cli::Environment,
+use dojo_base::{
     console::Console,
     event::{Rejection, ToolEvent},
-    host::{ClientFiles, Session, Tool, World},
-    hsm::Client,
-    lab::Effect,
     program::{FileFailure, FileRequest, Waiting},
 };
+use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
+use dojo_lab::lab::Effect;
+use dojo_world::host::{ClientFiles, Session, Tool, World};
 
 use crate::{read_instance_file, run_job};
 

@@ -1,9 +1,7 @@
 //! Runs commands in a lab's shell, with shortcuts for each stage of cluster setup.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::Start,
-};
+use dojo_lab::lab::Start;
+use dojo_world::host::{Flavour, Preset};
 
 use crate::Terminal;
 
