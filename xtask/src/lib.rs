@@ -1,4 +1,4 @@
-//! Packages the web app for release. `docs/loading.md` describes the result.
+//! Packages the web app for release, as `docs/loading.md` describes, and guards the released API.
 //!
 //! Each task builds its output in memory and writes it only after every step has succeeded. The
 //! output depends only on the input files and the versions of the tools.
@@ -6,10 +6,12 @@
 #![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::disallowed_macros,
+    clippy::disallowed_methods,
     clippy::disallowed_types,
     reason = "build tools use real files and print warnings, unlike the simulator"
 )]
 
+pub mod api;
 mod compressed;
 mod digest;
 mod document;

@@ -6,7 +6,7 @@
 
 use std::path::PathBuf;
 
-use clap::{Arg, Command, value_parser};
+use clap::{Arg, ArgAction, Command, value_parser};
 
 fn main() -> anyhow::Result<()> {
     let matches = command().get_matches();
@@ -16,6 +16,8 @@ fn main() -> anyhow::Result<()> {
         "seal" => xtask::seal::run(path("TRUNK_DIR"), path("DIST")),
         "offline" => xtask::offline::run(path("DIST")),
         "single" => xtask::single::run(path("DIST"), path("PAGE")),
+        "api" if args.get_flag("save") => xtask::api::save(),
+        "api" => xtask::api::check(),
         _ => unreachable!("clap rejects unknown tasks"),
     }
 }
@@ -38,6 +40,14 @@ fn command() -> Command {
                 .about("Pack a release build into one HTML file")
                 .arg(path_arg("DIST", "The release build"))
                 .arg(path_arg("PAGE", "The file to create or replace")),
+            Command::new("api")
+                .about("Check that the Rust API is compatible with the latest release")
+                .arg(
+                    Arg::new("save")
+                        .long("save")
+                        .help("After checking, record the current API as released")
+                        .action(ArgAction::SetTrue),
+                ),
         ])
 }
 

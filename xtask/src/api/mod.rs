@@ -1,0 +1,102 @@
+//! Compares the public Rust API with the snapshot of the latest release, using the rules in
+//! `docs/stable-names.md`.
+//!
+//! The API comes from rustdoc's JSON output, so it includes what macros generate. Two existing
+//! tools read the same output, but cargo-semver-checks doesn't compare types, and neither it nor
+//! cargo-public-api follows a re-export into another crate, which is most of `hsm_dojo`.
+
+mod describe;
+mod exports;
+mod names;
+mod rules;
+mod rustdoc;
+mod signature;
+mod snapshot;
+#[cfg(test)]
+mod tests;
+
+use std::path::Path;
+
+use anyhow::{Context, bail};
+
+use self::{
+    exports::Exports,
+    names::ShortNames,
+    rustdoc::{Target, Workspace},
+    snapshot::Snapshot,
+};
+
+/// The snapshot files: the entries that both targets have, and then each target's own entries.
+const SHARED_FILE: &str = "tests/released/rust.txt";
+const TARGETS: [(Target, &str); 2] = [
+    (Target::Native, "tests/released/rust-native.txt"),
+    (Target::Web, "tests/released/rust-web.txt"),
+];
+
+/// Checks that the workspace in the current directory still offers the released API.
+///
+/// # Errors
+/// Lists every incompatible change.
+pub fn check() -> anyhow::Result<()> {
+    check_workspaces(&document_targets()?)
+}
+
+/// Replaces the snapshot with the current API, for a new release.
+///
+/// # Errors
+/// Fails without writing anything if the current API is incompatible with the existing snapshot.
+pub fn save() -> anyhow::Result<()> {
+    let workspaces = document_targets()?;
+    if Path::new(SHARED_FILE).exists() {
+        check_workspaces(&workspaces)?;
+    }
+
+    let exports = workspaces
+        .each_ref()
+        .map(|workspace| Exports::find(workspace, &Snapshot::default()));
+    let names = ShortNames::new(exports.iter().flat_map(Exports::type_paths));
+    let apis = exports.map(|exports| describe::api(&exports, &names));
+    let shared = apis[0].intersection(&apis[1]);
+    fs_err::write(SHARED_FILE, shared.to_string())?;
+    for (api, (_, file)) in apis.iter().zip(TARGETS) {
+        fs_err::write(file, api.difference(&shared).to_string())?;
+    }
+    Ok(())
+}
+
+fn document_targets() -> anyhow::Result<[Workspace; 2]> {
+    let [native, web] = TARGETS.map(|(target, _)| target);
+    Ok([Workspace::document(native)?, Workspace::document(web)?])
+}
+
+fn check_workspaces(workspaces: &[Workspace; 2]) -> anyhow::Result<()> {
+    let changelog = fs_err::read_to_string("CHANGELOG.md")?;
+    let shared = read_snapshot(SHARED_FILE)?;
+    let mut releases = Vec::new();
+    for (_, file) in TARGETS {
+        releases.push(read_snapshot(file)?.union(&shared));
+    }
+    let names = ShortNames::new(releases.iter().flat_map(Snapshot::type_paths));
+
+    let mut problems = Vec::new();
+    for (workspace, released) in workspaces.iter().zip(&releases) {
+        rules::check_stable_list(released)?;
+        let current = describe::api(&Exports::find(workspace, released), &names);
+        problems.extend(rules::problems(released, &current, &changelog));
+    }
+    problems.sort();
+    problems.dedup();
+    if !problems.is_empty() {
+        bail!(
+            "these changes would break programs written for the latest release:\n\n{}\n\n\
+             See docs/stable-names.md for what to do instead.",
+            problems.join("\n")
+        );
+    }
+    Ok(())
+}
+
+fn read_snapshot(file: &str) -> anyhow::Result<Snapshot> {
+    let text = fs_err::read_to_string(file)?;
+    text.parse().with_context(|| format!("can't read {file}"))
+}

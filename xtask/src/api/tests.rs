@@ -1,0 +1,205 @@
+//! Tests that document small crates before and after a change, and compare the two.
+
+use std::{
+    path::{Path, PathBuf},
+    process::Command,
+    sync::LazyLock,
+};
+
+use super::{Exports, ShortNames, Snapshot, Workspace, describe, rules, rustdoc::RUSTDOC_FLAGS};
+
+/// A crate that `hsm_dojo` re-exports, as it does the real ones.
+const INNER: &str = "
+    pub mod host {
+        #[derive(Clone, Debug)]
+        pub enum Preset { Single, Custom { hsms: u8 } }
+        impl Preset { pub const ALL: [u8; 2] = [0; 2]; }
+        pub enum Fact { Active }
+        pub struct World { pub clock: u64 }
+        pub struct Lab { pub seed: u64, state: u8 }
+        impl Lab { pub fn apply(&mut self, line: &str) -> Vec<World> { Vec::new() } }
+        pub trait Driver { fn enter(&self); fn pause(&self) {} }
+        #[doc(hidden)]
+        pub fn old_name(world: &World) {}
+        macro_rules! message { ($name:ident) => { pub const $name: &str = \"\"; } }
+        message!(DENIED);
+        // END
+    }";
+
+const OUTER: &str = "pub use inner::host;";
+
+fn run(program: &str, directory: &Path, arguments: &str) {
+    let output = Command::new(program)
+        .args(["--edition=2024", "--crate-type=lib", "--out-dir"])
+        .arg(directory)
+        .arg("-L")
+        .arg(directory)
+        .args(arguments.split(' ').map(|argument| {
+            if argument.ends_with(".rs") {
+                directory.join(argument)
+            } else {
+                PathBuf::from(argument)
+            }
+        }))
+        .env("RUSTC_BOOTSTRAP", "1")
+        .output()
+        .unwrap();
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{errors}");
+}
+
+fn document(inner: &str) -> Workspace {
+    // The outer crate's documentation only names the module, so it's the same for every test.
+    static OUTER_JSON: LazyLock<Vec<u8>> = LazyLock::new(|| {
+        let directory = tempfile::tempdir().unwrap();
+        let directory = directory.path();
+        fs_err::write(directory.join("inner.rs"), "pub mod host {}").unwrap();
+        fs_err::write(directory.join("hsm_dojo.rs"), OUTER).unwrap();
+        run("rustc", directory, "--emit=metadata inner.rs");
+        run(
+            "rustdoc",
+            directory,
+            &format!("{RUSTDOC_FLAGS} --extern=inner hsm_dojo.rs"),
+        );
+        fs_err::read(directory.join("hsm_dojo.json")).unwrap()
+    });
+
+    let directory = tempfile::tempdir().unwrap();
+    let directory = directory.path();
+    fs_err::write(directory.join("hsm_dojo.json"), &*OUTER_JSON).unwrap();
+    fs_err::write(directory.join("inner.rs"), inner).unwrap();
+    run("rustdoc", directory, &format!("{RUSTDOC_FLAGS} inner.rs"));
+    Workspace::read(["hsm_dojo.json", "inner.json"].map(|file| directory.join(file))).unwrap()
+}
+
+/// Returns the snapshot of [`INNER`], after a round trip through its text format.
+fn release() -> Snapshot {
+    let workspace = document(INNER);
+    let exports = Exports::find(&workspace, &Snapshot::default());
+    let snapshot = describe::api(&exports, &ShortNames::new(exports.type_paths()));
+    assert_eq!(snapshot.to_string().parse::<Snapshot>().unwrap(), snapshot);
+    snapshot
+}
+
+/// Applies `(from, to)` replacements to [`INNER`] and returns the problems that result.
+fn problems(released: &Snapshot, edits: &[(&str, &str)], changelog: &str) -> Vec<String> {
+    let mut source = INNER.to_owned();
+    for (from, to) in edits {
+        assert!(source.contains(from), "{from}");
+        source = source.replace(from, to);
+    }
+    let workspace = document(&source);
+    let names = ShortNames::new(released.type_paths());
+    let current = describe::api(&Exports::find(&workspace, released), &names);
+    rules::problems(released, &current, changelog)
+}
+
+#[test]
+fn breaking_changes_are_reported_even_if_the_changelog_names_them() {
+    let released = release();
+    let changelog = "# Changelog\n## Unreleased\n`Preset`, `World`, `Lab`, `Driver`, `Fact`";
+    for (from, to, expected) in [
+        ("line: &str", "line: String", "Lab changed `fn apply("),
+        ("&mut self", "self", "Lab changed `fn apply("),
+        ("Vec<World>", "Vec<Fact>", "-> Vec<Fact>`"),
+        ("pub fn apply", "fn apply", "Lab lost `fn apply("),
+        ("pub fn old_name", "fn old_name", "old_name was removed"),
+        ("message!(DENIED);", "", "DENIED was removed"),
+        ("clock: u64", "clock: u32", "to `field clock: u32`"),
+        ("Clone, Debug", "Debug", "Preset lost `impl Clone`"),
+        (
+            "state: u8",
+            "state: std::cell::Cell<u8>",
+            "lost `impl Sync`",
+        ),
+        (
+            "{ Active }",
+            "{ Active(u8) }",
+            "Fact changed `variant Active`",
+        ),
+        ("Single,", "Single, Pair,", "but gained `variant Pair`"),
+        ("hsms: u8", "hsms: u8, a: u8", "gained `field Custom.a: u8`"),
+        ("2] = [0; 2]", "3] = [0; 3]", "gained `const ALL: [u8; 3]`"),
+        ("2] = [0; 2]", "1] = [0; 1]", "changed `const ALL: [u8; 2]`"),
+        (
+            "clock: u64",
+            "clock: u64, pub a: u8",
+            "World is a stable type",
+        ),
+        (
+            "clock: u64",
+            "clock: u64, a: u8",
+            "World gained a private field",
+        ),
+        (
+            "pub enum Fact",
+            "#[non_exhaustive] pub enum Fact",
+            "Fact gained",
+        ),
+        (
+            "pause(&self) {}",
+            "pause(&self);",
+            "Driver now requires pause",
+        ),
+    ] {
+        let problems = problems(&released, &[(from, to)], changelog);
+        assert_eq!(problems.len(), 1, "{to}: {problems:?}");
+        assert!(problems[0].contains(expected), "{to}: {problems:?}");
+    }
+}
+
+#[test]
+fn compatible_changes_pass() {
+    let released = release();
+    let cases: [&[_]; 4] = [
+        &[
+            ("line: &str", "text: &str"),
+            ("pub fn apply", "pub const fn apply"),
+            ("fn enter(&self);", "fn enter(&self) {} fn stop(&self) {}"),
+            ("state: u8", "state: u16, pub name: String, cache: u8"),
+        ],
+        // A new type has the same name as a released one.
+        &[("// END", "pub mod machine { pub struct World; }")],
+        // A type moves to a private module.
+        &[(
+            "pub struct World { pub clock: u64 }",
+            "mod world { pub struct World { pub clock: u64 } } pub use world::*;",
+        )],
+        // A type is renamed, and an alias keeps its old name.
+        &[
+            ("World", "Environment"),
+            ("// END", "#[deprecated] pub type World = Environment;"),
+        ],
+    ];
+    for edits in cases {
+        assert_eq!(problems(&released, edits, ""), [""; 0], "{edits:?}");
+    }
+}
+
+#[test]
+fn a_different_type_with_the_same_name_is_a_change() {
+    let edits = [
+        ("Vec<World>", "Vec<machine::World>"),
+        ("// END", "pub mod machine { pub struct World; }"),
+    ];
+    let problems = problems(&release(), &edits, "");
+    assert_eq!(problems.len(), 1, "{problems:?}");
+    assert!(problems[0].contains("Vec<hsm_dojo::host::machine::World>"));
+}
+
+#[test]
+fn other_types_can_grow_if_the_unreleased_changes_name_them() {
+    let released = release();
+    for (changelog, count) in [
+        ("# Changelog\n## Unreleased\n- `Fact::Paused` is new.", 0),
+        ("# Changelog\n## Unreleased\n- `Facts`, and Fact.", 1),
+        ("# Changelog\n## Unreleased\n\n## 2027-01-02\n- `Fact`", 1),
+    ] {
+        let problems = problems(
+            &released,
+            &[("{ Active }", "{ Active, Paused }")],
+            changelog,
+        );
+        assert_eq!(problems.len(), count, "{changelog}: {problems:?}");
+    }
+}
