@@ -4,5 +4,4 @@ mod deprecated;
 mod diagram;
 mod hsm_sharing;
 mod random_input;
-mod released_paths;
 mod view;
