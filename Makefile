@@ -45,11 +45,11 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 .PHONY: help setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
-	serve-tools compile-app compile-release compile-xtask test-runner test-development test-fast-signing
+	check-compatibility save-release serve-tools compile-app compile-release compile-xtask test-runner test-development test-fast-signing
 
 help:
 	@awk -F ':.*## ' '/^### / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
-		/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+		/^[a-z0-9-]+:.*## / { printf "  make %-19s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup:
 	@scripts/setup rust $(foreach goal,$(MAKECMDGOALS),$(needs.$(goal)))
@@ -77,7 +77,7 @@ test-runner:
 	@scripts/setup wasm-bindgen-test-runner
 
 needs.lint = cargo-deny shellcheck python-linters
-lint: setup ## Check formatting, Clippy's lints, scripts, and dependency licenses
+lint: setup ## Check formatting, Clippy's lints, scripts, dependency licenses, and compatibility
 	cargo fmt --all --check
 	scripts/lint-scripts
 	cargo deny --locked --workspace check bans licenses sources
@@ -85,6 +85,7 @@ lint: setup ## Check formatting, Clippy's lints, scripts, and dependency license
 	@# --all-targets omits the tests that have `test = false`.
 	cargo clippy --locked --workspace --features dojo-e2e/bench --test '*' -- -D warnings
 	cargo clippy --locked --target $(WASM) --package hsm-dojo --package dojo-worker --bins --test browser -- -D warnings
+	@$(MAKE) check-compatibility
 
 needs.test-e2e = $(needs.test-programs) $(needs.test-release)
 test-e2e: setup ## Run the tests that need outside programs, the release build, or other browsers
@@ -144,6 +145,12 @@ quick: setup ## Check formatting, then run Clippy and `cargo test` with fewer ra
 
 needs.check = $(needs.lint)
 check: lint ## Same as `make lint`
+
+# Selecting packages would change their features, and Cargo would compile them again.
+RELEASED_NAMES = cargo test --quiet --locked --tests -- released_command_line released::output_fields released::routes
+check-compatibility: setup ## Check the Rust API, options, and output fields against the latest release
+	$(XTASK) api
+	$(RELEASED_NAMES)
 
 test-native: setup ## Run `cargo test`
 	cargo test --locked
@@ -266,6 +273,13 @@ reproducible: setup ## Build the last commit twice from scratch and check that t
 needs.picture = $(needs.build) browser
 picture: build ## Regenerate the README's animated demo
 	$(SHIPPED) --ignored readme_demo::
+
+save-release: setup ## Record the last commit's API, names, and sample results as released
+	@git diff --quiet HEAD || { echo 'Commit your changes first. The samples are named after the commit.' >&2; exit 1; }
+	$(XTASK) api --save
+	HSM_DOJO_SAVE_RELEASE=1 $(RELEASED_NAMES)
+	cargo test --locked --test suite -- --ignored released::record_results
+	gzip --no-name --best <target/tmp/results.jsonl >tests/samples/results/$$(git rev-parse --short=8 HEAD).jsonl.gz
 
 needs.renew = npm uv
 renew: setup ## Update the pinned npm and pip tools to their latest versions

@@ -40,6 +40,23 @@ fn lesson_and_sandbox_addresses_round_trip() {
 }
 
 #[wasm_bindgen_test]
+async fn released_addresses_open_the_same_pages() {
+    let lines = include_str!("../released/routes.txt").lines().skip(1);
+    for (variant, addresses) in lines.map(|line| line.split_once(": ").unwrap()) {
+        for address in addresses.split(", ") {
+            let route = format!("{:?}", Route::parse(address));
+            assert_eq!(route.split('(').next(), Some(variant), "{address}");
+
+            // The instructor pages have a router of their own.
+            if variant == "Instructors" {
+                let page = TestPage::fresh(address).await;
+                assert_ne!(page.text("h1"), "Page not found", "{address}");
+            }
+        }
+    }
+}
+
+#[wasm_bindgen_test]
 fn unrecognized_addresses_are_kept_unchanged() {
     let unrecognized = [
         "#/lesson/",

@@ -20,6 +20,7 @@ mod lab;
 mod lessons;
 mod models;
 mod native;
+mod released;
 mod repository;
 mod results;
 mod saving;

@@ -23,6 +23,7 @@ pub mod key_tools;
 mod labs;
 pub mod learner;
 pub mod openssl;
+pub mod released;
 pub mod runbook;
 pub mod samples;
 pub mod solution;

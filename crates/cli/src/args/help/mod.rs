@@ -3,6 +3,8 @@
 
 mod commands;
 mod page;
+#[cfg(test)]
+mod released_tests;
 mod topics;
 
 use self::page::{Block, Page};

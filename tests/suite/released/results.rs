@@ -1,0 +1,81 @@
+//! Checks that results from earlier releases are still verified and earn the same credit.
+//!
+//! Each file in `tests/samples/results/` is named after the commit that recorded it. A line has a
+//! `case` that says what the learner did, the `credit` that the release gave, and the `result`.
+
+use std::{collections::BTreeSet, fs, io};
+
+use flate2::read::GzDecoder;
+use hsm_dojo::results::{self, CheckedResult, ResultFile};
+use serde_json::{Value, json};
+
+use crate::support::{self, effort, root};
+
+pub fn samples() -> Vec<Value> {
+    let files = fs::read_dir(root().join("tests/samples/results")).unwrap();
+    let files: BTreeSet<_> = files.map(|entry| entry.unwrap().path()).collect();
+    let mut samples = Vec::new();
+    for file in files {
+        let text = io::read_to_string(GzDecoder::new(fs::File::open(file).unwrap())).unwrap();
+        samples.extend(text.lines().map(|line| line.parse::<Value>().unwrap()));
+    }
+    samples
+}
+
+pub fn check(text: &str) -> CheckedResult {
+    let parsed = ResultFile::read(text).unwrap();
+    results::check_blocking("result.json".to_owned(), parsed, support::run_job)
+}
+
+pub fn credit(checked: CheckedResult) -> Value {
+    let grade = results::grades(&[checked]).remove(0);
+    json!({
+        "result": grade.outcome.name(),
+        "points": grade.points,
+        "goals": grade.score,
+        "achievement": grade.achievement,
+    })
+}
+
+/// Verifies every other sample, starting at `first`, so that two tests can share the work. A quick
+/// run keeps the activation lessons and a few of the rest.
+fn assert_same_credit(first: usize) {
+    let samples = samples();
+    assert!(!samples.is_empty());
+    let mut problems = Vec::new();
+    for (index, sample) in samples.iter().skip(first).step_by(2).enumerate() {
+        let exercise = sample["result"]["exercise"].as_str().unwrap();
+        if index % effort::stride(10, 1) != 0 && !exercise.starts_with("activate-") {
+            continue;
+        }
+
+        let name = format!("{exercise} ({})", sample["case"]);
+        let checked = check(&sample["result"].to_string());
+        if !checked.is_verified() {
+            problems.push(format!("{name}: {}", mismatch(&sample["result"])));
+            continue;
+        }
+        let (expected, actual) = (&sample["credit"], credit(checked));
+        if actual != *expected {
+            problems.push(format!("{name}: earned {expected}, but now {actual}"));
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+/// Says why `result` isn't verified. The verdict has the details only for the current version.
+fn mismatch(result: &Value) -> String {
+    let version = result["version"].as_str().unwrap();
+    let text = result.to_string().replace(version, results::VERSION);
+    check(&text).verdict.to_string()
+}
+
+#[test]
+fn even_samples_are_verified_with_the_same_credit() {
+    assert_same_credit(0);
+}
+
+#[test]
+fn odd_samples_are_verified_with_the_same_credit() {
+    assert_same_credit(1);
+}
