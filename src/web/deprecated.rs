@@ -20,6 +20,20 @@ pub mod lesson {
     pub type HandOut = crate::web::lesson::ShareForm;
 }
 
+pub mod loading {
+    use crate::web::{
+        addresses::Route,
+        deferred::Chunk,
+        loading::{background_chunk, blocking_chunk},
+    };
+
+    /// Returns the next chunk to download for `route`, or `None` if all of its chunks have loaded.
+    #[deprecated = "use `blocking_chunk`, and then `background_chunk`"]
+    pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Chunk> {
+        blocking_chunk(route, needs_rest, None).or_else(|| background_chunk(route))
+    }
+}
+
 pub mod state {
     #[deprecated = "renamed to `panel`"]
     pub mod dock {

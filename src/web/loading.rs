@@ -14,6 +14,9 @@ use super::{
 };
 use crate::{course::Lesson, host::Flavour};
 
+#[doc(hidden)]
+pub use crate::web::deprecated::loading::*;
+
 /// How long to postpone a chunk's download while the first screen is still loading.
 const POSTPONE_MILLIS: u32 = 500;
 

@@ -1,6 +1,9 @@
 //! URL routing: which page each address opens, and that page's title.
 
-use hsm_dojo::web::addresses::{HOME, LabAddress, Route, SANDBOX};
+use hsm_dojo::web::{
+    addresses::{HOME, LabAddress, Route, SANDBOX},
+    loading,
+};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{TestPage, assert_contains, document, wait_until, window};
@@ -53,6 +56,17 @@ async fn released_addresses_open_the_same_pages() {
                 assert_ne!(page.text("h1"), "Page not found", "{address}");
             }
         }
+    }
+}
+
+#[wasm_bindgen_test]
+#[expect(deprecated, reason = "released programs call this function")]
+async fn next_chunk_has_nothing_to_fetch_in_a_build_without_chunks() {
+    let _page = TestPage::fresh(HOME).await;
+    for address in [HOME, SANDBOX, "#/instructors"] {
+        let route = Route::parse(address);
+        let needs_rest = loading::needs_rest_chunk(&route);
+        assert_eq!(loading::next_chunk(&route, needs_rest), None, "{address}");
     }
 }
 

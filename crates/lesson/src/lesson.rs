@@ -7,6 +7,19 @@ use strum::VariantArray;
 
 use crate::{CertificateProblem, Document, FactSource, Goal, Inline, Question, ReviewCheck, Stage};
 
+/// The lessons in `static/runbooks/index.toml`. The runbooks are compiled in a crate that depends on
+/// this one, so a test there keeps this list current.
+const LESSONS_WITH_RUNBOOKS: [&str; 8] = [
+    "activate",
+    "activate-cloudhsm-cli",
+    "back-up-and-restore",
+    "mutual-tls",
+    "pause-cluster",
+    "recover-in-another-region",
+    "tear-down",
+    "upgrade-client",
+];
+
 /// What the ID of a lesson's unaided version adds to the guided lesson's ID.
 pub const UNAIDED_SUFFIX: &str = "-unaided";
 
@@ -344,10 +357,15 @@ impl Lesson {
         self.steps.iter().find(|step| step.id == id)
     }
 
-    /// Returns `true` if the lesson lists prerequisites for a real cluster.
+    /// Returns `true` for a built-in lesson that has a runbook, or a custom lesson that lists the
+    /// prerequisites for one. Only built-in runbooks can be opened.
     #[doc(hidden)]
     pub fn has_runbook(&self) -> bool {
-        !self.prerequisites.is_empty()
+        let name = self
+            .id
+            .trim_end_matches("-linux")
+            .trim_end_matches("-windows");
+        LESSONS_WITH_RUNBOOKS.contains(&name) || !self.prerequisites.is_empty()
     }
 
     /// Looks up a coach note by its ID.

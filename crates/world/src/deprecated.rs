@@ -50,3 +50,15 @@ impl World {
         self.has_correct_certificate()
     }
 }
+
+// Released programs pass a `&World` to functions that take a `&Cluster`, such as `view::users` and
+// `Session::mode`. Coercion accepts both without changing those signatures. As with `Clusters`,
+// hiding this from Clippy makes `make lint` reject any use of it in our own code.
+#[cfg(not(clippy))]
+impl std::ops::Deref for World {
+    type Target = dojo_cluster::cloud::Cluster;
+
+    fn deref(&self) -> &Self::Target {
+        self.cluster.current()
+    }
+}

@@ -35,3 +35,29 @@ fn clusters_dereference_to_the_current_cluster() {
     assert!(world.cluster.remove("10.0.2.9"));
     assert_eq!(world.cluster.current().nodes().len(), 2);
 }
+
+#[cfg(not(clippy))]
+#[test]
+fn views_accept_a_world_or_a_cluster() {
+    use hsm_dojo::{cloud::Cluster, lab::FIRST_TERMINAL, view};
+
+    let mut terminal = crate::support::Terminal::sandbox(Preset::Keys);
+    terminal.play(&["^start", "^as-admin"]);
+    let world = terminal.lab.world();
+    let cluster = world.cluster.current();
+    let session = terminal.lab.session(FIRST_TERMINAL).unwrap();
+
+    assert_eq!(session.mode(world), "global");
+    assert_eq!(session.logins(world).len(), 2);
+    assert_eq!(session.logins(world), session.logins(cluster));
+    assert_eq!(view::users(world, "alice").len(), 1);
+    assert_eq!(view::keys(world, "", 3).1, 10);
+
+    let filter = view::AuditFilter::default();
+    let (rows, _) = view::audit(world, &filter, 5);
+    assert_eq!(rows.len(), view::audit(&world.cluster, &filter, 5).0.len());
+    assert!(view::raw_audit_log(world, &rows).contains("CN_LOGIN"));
+
+    let raw_log: fn(&Cluster, &[view::AuditRow]) -> String = view::raw_audit_log;
+    assert_eq!(raw_log(cluster, &rows), view::raw_audit_log(world, &rows));
+}

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use dojo_lab::course::{self, Entry};
 use dojo_view::runbook::{Runbook, Values};
 use dojo_world::host::Flavour;
 
@@ -12,6 +13,15 @@ fn only_the_documented_procedures_have_runbooks() {
     assert_eq!(all_runbooks().len(), 11);
     for id in ["users", "work-with-keys", "activate", "tear-down-windows"] {
         assert_eq!(Runbook::find(id), None, "{id}");
+    }
+}
+
+#[test]
+fn a_lesson_knows_whether_it_has_a_runbook() {
+    for entry in course::catalog().iter().flat_map(Entry::with_unaided) {
+        let lesson = course::built_in(entry.id).unwrap();
+        let exists = Runbook::of(&lesson).is_some();
+        assert_eq!(lesson.has_runbook(), exists, "{}", entry.id);
     }
 }
 
