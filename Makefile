@@ -69,6 +69,7 @@ compile-app:
 	cargo build --locked --target $(WASM) --package hsm-dojo --package dojo-worker
 
 needs.test = browser
+test: export HSM_DOJO_TEST_EFFORT ?= $(if $(CI),usual,quick)
 test: setup ## Run `cargo test`, then the web app's tests in headless Chromium
 	@$(MAKE) $(TOGETHER) test-runner test-native
 	@$(MAKE) test-web

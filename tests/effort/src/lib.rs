@@ -1,9 +1,9 @@
 //! Scales the number of cases in large tests, based on the `HSM_DOJO_TEST_EFFORT` variable:
 //!
-//! - Unset: a normal run. The slowest tests try a fixed sample of their cases.
+//! - `usual`, or unset: a normal run, as in CI. The slowest tests try a fixed sample of their cases.
 //! - `full`: every case runs, and property tests use a different random seed each time.
-//! - `quick`: only a small sample runs. `make mutants` uses this because it runs the suite once per
-//!   mutant.
+//! - `quick`: only a small sample runs. `make test` uses this outside CI, and so does
+//!   `make mutants`, which runs the suite once per mutant.
 
 #![allow(
     clippy::disallowed_methods,
@@ -26,10 +26,10 @@ enum Effort {
 
 fn effort() -> Effort {
     match env::var("HSM_DOJO_TEST_EFFORT").as_deref() {
-        Err(VarError::NotPresent) => Effort::Usual,
+        Ok("usual") | Err(VarError::NotPresent) => Effort::Usual,
         Ok("quick") => Effort::Quick,
         Ok("full") => Effort::Full,
-        other => panic!("HSM_DOJO_TEST_EFFORT must be `quick` or `full`, not {other:?}"),
+        other => panic!("HSM_DOJO_TEST_EFFORT must be `quick`, `usual`, or `full`, not {other:?}"),
     }
 }
 
