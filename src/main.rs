@@ -2,6 +2,14 @@
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
+    // Unwinding would let a thread or an HTTP connection fail on its own, and the rest of the
+    // process could then save a half-finished change. The release profile can't abort instead,
+    // because the PKCS #11 library has to unwind.
+    let print_panic = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |info| {
+        print_panic(info);
+        std::process::abort();
+    }));
     hsm_dojo::tty::run()
 }
 

@@ -16,7 +16,9 @@
 )]
 
 #[cfg(panic = "abort")]
-compile_error!("a panic would abort the application, so build this crate with `make pkcs11`");
+compile_error!(
+    "a panic would abort the application, so build this crate with `panic = \"unwind\"`"
+);
 
 mod exports;
 mod fork;

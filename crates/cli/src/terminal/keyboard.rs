@@ -205,7 +205,7 @@ impl Keyboard {
             }
         });
 
-        // Release builds abort on panic without running destructors, so a guard isn't enough.
+        // The command aborts on a panic without running destructors, so a guard isn't enough.
         let previous_hook = panic::take_hook();
         let hook_shared = Arc::clone(&shared);
         panic::set_hook(Box::new(move |info| {
