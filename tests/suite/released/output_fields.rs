@@ -9,7 +9,7 @@ use hsm_dojo::{
     authoring,
     course::Achievement,
     rehearsal::{self, Kind, Status},
-    results::{self, ExerciseSummary, GradeOutcome, Verdict, WarningKind},
+    results::{self, ExamEnd, ExerciseSummary, GradeOutcome, Verdict, WarningKind},
     review::{ReviewCheck, ReviewStatus},
 };
 use serde_json::{Value, json};
@@ -133,11 +133,25 @@ fn add_command_output(names: &mut Names) {
 
 fn add_result_files(names: &mut Names) {
     let mut learner = Learner::start("activate-linux", 1, Some(30));
-    learner.play(&["^connect", "^start", "^wrong-password"]);
-    let text = learner.result("Ann").write();
-    names.add("fields of a result", fields("", &text.parse().unwrap()));
+    learner.play(&[
+        "^connect",
+        "^start",
+        "loginHSM PRECO admin -hpswd",
+        "wrong-one",
+    ]);
+    let unfinished = learner.result("Ann").write();
+    let mut finished = learner.play(&["^activate", "quit"]).result("Ann");
+    let endings = [false, true].map(|timed_out| ExamEnd {
+        seconds: 60,
+        timed_out,
+    });
+    finished.attempts[0].exam_end = Some(endings[0]);
+    for text in [&unfinished, &finished.write()] {
+        names.add("fields of a result", fields("", &text.parse().unwrap()));
+    }
+    names.add("exam endings", endings.map(ExamEnd::name));
 
-    let class = [check(&text)];
+    let class = [check(&unfinished)];
     let gradebook = results::gradebook_csv(&class, &ExerciseSummary::all(&class)[0]);
     names.add("columns of verify", columns(&results::csv(&class)));
     names.add("columns of the gradebook", columns(&gradebook));

@@ -1,6 +1,8 @@
 //! Turns each public item into snapshot entries: one for its declaration, and one for each field,
 //! variant, method, and trait implementation.
 
+use std::{cell::RefCell, collections::BTreeSet};
+
 use rustdoc_types::{
     Attribute, Enum, Generics, Id, Impl, Item, ItemEnum, Struct, StructKind, Trait, Type,
     VariantKind, Visibility,
@@ -21,6 +23,13 @@ const INTERNAL_TRAITS: [&str; 2] = ["StructuralPartialEq", "TrivialClone"];
 
 /// Describes everything in `exports`.
 pub(super) fn api(exports: &Exports<'_>, names: &ShortNames) -> Snapshot {
+    let unnamed = RefCell::default();
+    let formatter = |owner| Formatter {
+        exports,
+        names,
+        owner,
+        unnamed: &unnamed,
+    };
     let mut snapshot = Snapshot::default();
     for (path, export) in &exports.paths {
         let owner = match export {
@@ -34,12 +43,21 @@ pub(super) fn api(exports: &Exports<'_>, names: &ShortNames) -> Snapshot {
         if main_path != path {
             snapshot.extend(path, [format!("= {main_path}")]);
         } else if let Some(item) = exports.workspace.get(owner) {
-            let formatter = Formatter {
-                exports,
-                names,
-                owner,
-            };
-            snapshot.extend(path, formatter.entries(item));
+            snapshot.extend(path, formatter(owner).entries(item));
+        }
+    }
+
+    // Callers can use the fields of a type that they can't import, such as a component's
+    // properties. Those fields can lead to more such types.
+    let mut described = BTreeSet::new();
+    let next_unnamed = || unnamed.borrow_mut().pop();
+    while let Some(owner) = next_unnamed() {
+        if let Some(item) = exports.workspace.get(owner)
+            && let Some([library, .., name]) = exports.workspace.definition_path(owner)
+            && described.insert(owner)
+        {
+            let path = format!("{library}::(unnamed)::{name}");
+            snapshot.extend(&path, formatter(owner).unnamed_entries(item));
         }
     }
     snapshot
@@ -53,6 +71,29 @@ impl Formatter<'_> {
             ItemEnum::Trait(definition) => self.trait_entries(item, definition),
             _ => vec![self.declaration(item, "")],
         }
+    }
+
+    /// Describes a struct that has no public path. Callers can't construct it except through `html!`.
+    fn unnamed_entries(&self, item: &Item) -> Vec<String> {
+        let ItemEnum::Struct(Struct {
+            kind: StructKind::Plain { fields, .. },
+            ..
+        }) = &item.inner
+        else {
+            return Vec::new();
+        };
+        let mut entries = self.field_entries("", fields);
+        entries.extend(self.required_properties(item, fields));
+        entries
+    }
+
+    /// Lists the fields that `html!` requires, if `item` holds a Yew component's properties.
+    fn required_properties(&self, item: &Item, fields: &[Id]) -> Vec<String> {
+        let is_default = |attribute: &Attribute| matches!(attribute, Attribute::Other(text) if text.starts_with("#[prop_or"));
+        self.items(fields)
+            .filter(|field| name(item).ends_with("Props") && !field.attrs.iter().any(is_default))
+            .map(|field| format!("requires {}", name(field)))
+            .collect()
     }
 
     fn struct_entries(&self, item: &Item, definition: &Struct) -> Vec<String> {
@@ -76,6 +117,7 @@ impl Formatter<'_> {
             entries.push(Snapshot::EXHAUSTIVE.to_owned());
         }
         entries.extend(self.field_entries("", &fields));
+        entries.extend(self.required_properties(item, &fields));
         entries.extend(self.impl_entries(&definition.impls));
         entries
     }

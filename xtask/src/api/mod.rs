@@ -82,7 +82,7 @@ fn check_workspaces(workspaces: &[Workspace; 2]) -> anyhow::Result<()> {
     for (workspace, released) in workspaces.iter().zip(&releases) {
         rules::check_stable_list(released)?;
         let current = describe::api(&Exports::find(workspace, released), &names);
-        problems.extend(rules::problems(released, &current, &changelog));
+        problems.extend(rules::problems(released, &current, &names, &changelog));
     }
     problems.sort();
     problems.dedup();

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use anyhow::ensure;
 
 use super::{
-    names::last_segment,
+    names::ShortNames,
     snapshot::{Snapshot, first_word, member_name},
 };
 
@@ -33,6 +33,9 @@ const STABLE_TYPES: &[&str] = &[
     "hsm_dojo::text::Text",
 ];
 
+/// The changelog heading under which a release lists the types that grew.
+const API_HEADING: &str = "Changes to the Rust API";
+
 /// Fails if [`STABLE_TYPES`] has a path that isn't a main path in `released`, because the type
 /// would silently lose its protection.
 pub(super) fn check_stable_list(released: &Snapshot) -> anyhow::Result<()> {
@@ -47,7 +50,12 @@ pub(super) fn check_stable_list(released: &Snapshot) -> anyhow::Result<()> {
 }
 
 /// Describes each way in which `current` breaks the rules.
-pub(super) fn problems(released: &Snapshot, current: &Snapshot, changelog: &str) -> Vec<String> {
+pub(super) fn problems(
+    released: &Snapshot,
+    current: &Snapshot,
+    names: &ShortNames,
+    changelog: &str,
+) -> Vec<String> {
     let mut problems = Vec::new();
     for (path, old) in released.iter() {
         let Some(new) = current.get(path) else {
@@ -81,7 +89,7 @@ pub(super) fn problems(released: &Snapshot, current: &Snapshot, changelog: &str)
         for entry in new.difference(old) {
             let is_new_member = !old.iter().any(|it| is_same_member(it, entry));
             match first_word(entry) {
-                "requires" => problems.push(format!("{path} now {entry} from implementations")),
+                "requires" => problems.push(format!("{path} now {entry}")),
                 "variant" | "field" if is_new_member && old.contains(Snapshot::EXHAUSTIVE) => {
                     growth.push(entry);
                 }
@@ -91,37 +99,43 @@ pub(super) fn problems(released: &Snapshot, current: &Snapshot, changelog: &str)
         problems.extend(
             growth
                 .into_iter()
-                .filter_map(|entry| growth_problem(path, entry, changelog)),
+                .filter_map(|entry| growth_problem(path, names.of(path), entry, changelog)),
         );
     }
     problems
 }
 
-fn growth_problem(path: &str, entry: &str, changelog: &str) -> Option<String> {
-    let name = last_segment(path);
+fn growth_problem(path: &str, name: &str, entry: &str, changelog: &str) -> Option<String> {
     if STABLE_TYPES.contains(&path) {
         Some(format!("{path} is a stable type, but gained `{entry}`"))
     } else if is_announced(name, changelog) {
         None
     } else {
         Some(format!(
-            "{path} gained `{entry}`. If it has to, name `{name}` under Unreleased in CHANGELOG.md"
+            "{path} gained `{entry}`. If it has to, name `{name}` under \
+             \"{API_HEADING}\" in the Unreleased section of CHANGELOG.md"
         ))
     }
 }
 
+/// Returns `true` if the changelog's unreleased API changes mention the type or one of its members.
 fn is_announced(name: &str, changelog: &str) -> bool {
-    let unreleased = changelog
-        .split("\n## ")
-        .find(|section| section.starts_with("Unreleased"));
-    let code_spans = unreleased.unwrap_or("").split('`').skip(1).step_by(2);
-    code_spans
-        .flat_map(|code| code.split("::"))
-        .any(|segment| segment == name)
+    let changes = section(
+        section(changelog, "\n## ", "Unreleased"),
+        "\n### ",
+        API_HEADING,
+    );
+    let mut code_spans = changes.split('`').skip(1).step_by(2);
+    code_spans.any(|code| code == name || code.starts_with(&format!("{name}::")))
 }
 
-/// Returns `true` if `entry` is gone because a trait member gained a default or a function became
-/// `const`. Neither affects existing callers.
+fn section<'a>(text: &'a str, marker: &str, title: &str) -> &'a str {
+    let mut sections = text.split(marker);
+    sections.find(|it| it.starts_with(title)).unwrap_or("")
+}
+
+/// Returns `true` if `entry` is gone because a trait member or property gained a default, or a
+/// function became `const`. Neither affects existing callers.
 fn is_relaxed(entry: &str, new: &BTreeSet<String>) -> bool {
     first_word(entry) == "requires" || new.contains(&format!("{entry}{}", Snapshot::CONST_SUFFIX))
 }

@@ -1,5 +1,7 @@
 //! Formats types and signatures as Rust source, without the parameter names.
 
+use std::cell::RefCell;
+
 use rustdoc_types::{
     AssocItemConstraintKind, FunctionHeader, FunctionSignature, GenericArg, GenericArgs,
     GenericBound, GenericParamDef, GenericParamDefKind, Generics, Path, PreciseCapturingArg, Term,
@@ -18,6 +20,8 @@ pub(super) struct Formatter<'a> {
     pub names: &'a ShortNames,
     /// The item being described, which is written as `Self`.
     pub owner: ItemId,
+    /// Receives the workspace's types that appear in a signature but have no public path.
+    pub unnamed: &'a RefCell<Vec<ItemId>>,
 }
 
 impl Formatter<'_> {
@@ -74,6 +78,10 @@ impl Formatter<'_> {
     pub fn path(&self, path: &Path) -> String {
         let reference = self.owner.with(path.id);
         let main_path = self.exports.main_path(reference);
+        if main_path.is_none() {
+            let definition = self.exports.workspace.resolve(reference);
+            self.unnamed.borrow_mut().extend(definition);
+        }
         let name = match main_path {
             Some(_) if path.args.is_none() && main_path == self.exports.main_path(self.owner) => {
                 "Self".to_owned()

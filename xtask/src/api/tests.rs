@@ -23,6 +23,8 @@ const INNER: &str = "
         pub fn old_name(world: &World) {}
         macro_rules! message { ($name:ident) => { pub const $name: &str = \"\"; } }
         message!(DENIED);
+        mod button { pub struct ButtonProps { pub label: String } }
+        pub fn button(props: button::ButtonProps) {}
         // END
     }";
 
@@ -91,17 +93,28 @@ fn problems(released: &Snapshot, edits: &[(&str, &str)], changelog: &str) -> Vec
     let workspace = document(&source);
     let names = ShortNames::new(released.type_paths());
     let current = describe::api(&Exports::find(&workspace, released), &names);
-    rules::problems(released, &current, changelog)
+    rules::problems(released, &current, &names, changelog)
 }
 
 #[test]
 fn breaking_changes_are_reported_even_if_the_changelog_names_them() {
     let released = release();
-    let changelog = "# Changelog\n## Unreleased\n`Preset`, `World`, `Lab`, `Driver`, `Fact`";
+    let changelog = "# Changelog\n## Unreleased\n### Changes to the Rust API\n\
+        `Preset`, `World`, `Lab`, `Driver`, `Fact`";
     for (from, to, expected) in [
         ("line: &str", "line: String", "Lab changed `fn apply("),
         ("&mut self", "self", "Lab changed `fn apply("),
         ("Vec<World>", "Vec<Fact>", "-> Vec<Fact>`"),
+        (
+            "label: String",
+            "label: u8",
+            "ButtonProps changed `field label",
+        ),
+        (
+            "label: String",
+            "label: String, pub a: u8",
+            "now requires a",
+        ),
         ("pub fn apply", "fn apply", "Lab lost `fn apply("),
         ("pub fn old_name", "fn old_name", "old_name was removed"),
         ("message!(DENIED);", "", "DENIED was removed"),
@@ -190,11 +203,13 @@ fn a_different_type_with_the_same_name_is_a_change() {
 #[test]
 fn other_types_can_grow_if_the_unreleased_changes_name_them() {
     let released = release();
-    for (changelog, count) in [
-        ("# Changelog\n## Unreleased\n- `Fact::Paused` is new.", 0),
-        ("# Changelog\n## Unreleased\n- `Facts`, and Fact.", 1),
-        ("# Changelog\n## Unreleased\n\n## 2027-01-02\n- `Fact`", 1),
+    for (release, heading, text, count) in [
+        ("Unreleased", "Changes to the Rust API", "`Fact::Paused`", 0),
+        ("Unreleased", "Changes to the Rust API", "`Facts`, Fact", 1),
+        ("Unreleased", "Fixed", "`Fact`", 1),
+        ("2027-01-02", "Changes to the Rust API", "`Fact`", 1),
     ] {
+        let changelog = &format!("# Changelog\n## {release}\n### {heading}\n{text}");
         let problems = problems(
             &released,
             &[("{ Active }", "{ Active, Paused }")],
