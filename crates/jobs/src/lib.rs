@@ -79,6 +79,22 @@ pub fn run_to_end(mut job: Job) -> JobOutput {
     }
 }
 
+/// Like [`run`], but only for the quick jobs that handle key and certificate files. Returns `None`
+/// for any other, so that key generation and the HSM's algorithms aren't linked into the caller.
+#[doc(hidden)]
+pub fn run_file_job(job: &Job) -> Option<JobOutput> {
+    Some(match job {
+        Job::X509(task) => JobOutput::X509(run_x509(task)),
+        Job::Read {
+            key,
+            passphrase,
+            is_public,
+        } => read_key(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Failed),
+        Job::Write { key, format } => bytes_output(convert_key(&key.0, format)),
+        _ => return None,
+    })
+}
+
 fn bytes_output(result: Result<Vec<u8>, JobError>) -> JobOutput {
     match result {
         Ok(bytes) => JobOutput::Data(Bytes(bytes)),

@@ -3,7 +3,7 @@
 use dojo_base::saved::{self, Value};
 use dojo_cluster::{
     client::{ClientOptions, Server, log::suffix_format},
-    cloudhsm_cli::{ADDRESS_PLACEHOLDER, CLIENT_FILE_KEYS, Config as ConfigFile},
+    cloudhsm_cli::{ADDRESS_PLACEHOLDER, ClusterConfig as SharedConfig, Config as ConfigFile},
 };
 
 use crate::{Code, Result, log::Level};
@@ -115,16 +115,15 @@ impl Config {
 
 impl ClusterConfig {
     fn new(servers: Vec<Server>, json: &Value) -> Self {
-        let string = |key: &str| json[key].as_str().unwrap_or_default().to_owned();
+        let shared = SharedConfig::new(json);
         let is_set = |option: &str| json["options"][option] == true;
-        let has_client_files = CLIENT_FILE_KEYS.iter().any(|key| json[key].is_string());
         Self {
             servers,
-            trust_anchor_path: string("hsm_ca_file"),
-            client_paths: has_client_files.then(|| CLIENT_FILE_KEYS.map(string)),
+            trust_anchor_path: shared.trust_anchor,
+            client_paths: shared.client_files,
             options: Options {
                 client: ClientOptions {
-                    skip_availability_check: is_set(option::SKIP_AVAILABILITY_CHECK),
+                    skip_availability_check: shared.skip_availability_check,
                     allow_weak_hashes: is_set(option::WEAK_HASHES),
                 },
                 ecdh_without_kdf: is_set(option::ECDH_WITHOUT_KDF),

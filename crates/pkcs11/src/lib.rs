@@ -56,6 +56,8 @@ mod slot;
 mod token;
 
 pub use error::{Code, Error, Result};
+#[doc(hidden)]
+pub use functions::StartError;
 pub use functions::{
     Capacity, Direction, GeneratedIv, LIBRARY_INFO, Library, LibraryInfo, Operation, Output,
     SessionInfo, SessionRequest, SlotInfo, TokenInfo, UserKind,

@@ -54,7 +54,7 @@ impl Slot {
         trust_anchor: Vec<u8>,
         issuers: Vec<String>,
         mut context: Context,
-    ) -> Result<Self> {
+    ) -> Result<Self, ConnectError> {
         context.network.select(&connections);
         let mut slot = Self {
             options,
@@ -66,8 +66,7 @@ impl Slot {
             skipped: Vec::new(),
         };
         slot.client_as_is(context)
-            .connect(&trust_anchor, &issuers)
-            .map_err(|error| Code::GENERAL_ERROR.because(explain(error)))?;
+            .connect(&trust_anchor, &issuers)?;
         Ok(slot)
     }
 
@@ -159,7 +158,7 @@ fn new_client<'a>(
     }
 }
 
-fn explain(error: ConnectError) -> &'static str {
+pub(crate) fn explain(error: ConnectError) -> &'static str {
     match error {
         ConnectError::Unreachable => {
             "None of the configured HSMs responded. Check that the cluster is initialized and that \

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use dojo_base::crypto::{Hasher, keys::Hash};
-use dojo_cluster::service::Clusters;
+use dojo_cluster::{client::ClusterClient, service::Clusters};
 
 use crate::{
-    Code, FIRST_SLOT, Result,
+    Code, Context, FIRST_SLOT, Result,
     functions::{CipherOperation, SignatureOperation},
     object::Handles,
     slot::Slot,
@@ -63,6 +63,16 @@ impl Token {
     /// copy of `clusters` without saving the result.
     pub fn is_steady(&self, clusters: &Clusters) -> bool {
         self.slots.iter().all(|slot| slot.is_steady(clusters))
+    }
+
+    /// Returns the client for the cluster at position `index` in the configuration file.
+    #[doc(hidden)]
+    pub fn client<'a>(
+        &'a mut self,
+        index: usize,
+        context: Context<'a>,
+    ) -> Option<ClusterClient<'a>> {
+        Some(self.slots.get_mut(index)?.client_as_is(context))
     }
 
     pub(crate) fn slot_id(index: usize) -> SlotId {

@@ -7,4 +7,6 @@
 #[doc(hidden)]
 mod deprecated;
 pub mod host;
+#[doc(hidden)]
+pub mod probe;
 pub mod review;

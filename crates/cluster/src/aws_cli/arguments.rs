@@ -152,12 +152,7 @@ impl CommandLine {
 /// Parses the arguments that follow `aws`. If `--version` is present, the service and operation
 /// names are ignored, so they can be missing or invalid.
 pub(super) fn parse(arguments: &[String], version: Version) -> Result<CommandLine, Failure> {
-    let specs = GLOBALS.map(|(name, arity, meaning)| Spec {
-        name: name.to_owned(),
-        arity,
-        meaning,
-    });
-    let (globals, words) = scan(arguments, &specs)?;
+    let (globals, words) = scan(arguments, &global_specs())?;
     let mut line = CommandLine {
         globals,
         command: Command::Version,
@@ -176,6 +171,20 @@ pub(super) fn parse(arguments: &[String], version: Version) -> Result<CommandLin
         })?;
     }
     Ok(line)
+}
+
+/// Returns the service and operation that the arguments name, even if they aren't simulated.
+pub(super) fn command_name(arguments: &[String]) -> Option<(String, String)> {
+    let (_, mut words) = scan(arguments, &global_specs()).ok()?;
+    take_positional(&mut words).zip(take_positional(&mut words))
+}
+
+fn global_specs() -> [Spec<Support>; GLOBALS.len()] {
+    GLOBALS.map(|(name, arity, meaning)| Spec {
+        name: name.to_owned(),
+        arity,
+        meaning,
+    })
 }
 
 fn check_global(option: &Parsed<Support>) -> Result<(), Failure> {

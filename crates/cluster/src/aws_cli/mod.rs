@@ -17,6 +17,7 @@ mod failure;
 mod help;
 mod home;
 mod ingress;
+mod network_change;
 mod options;
 mod output;
 mod paging;
@@ -40,6 +41,8 @@ use dojo_base::{
     replay::{self, Need, RecordedResponse},
 };
 pub use home::{Home, VARIABLES, take_variables, variable_argument};
+#[doc(hidden)]
+pub use network_change::NetworkChange;
 use serde::{Deserialize, Serialize};
 pub use values::expand_home;
 
@@ -112,6 +115,9 @@ pub struct AwsCli {
     responses: Vec<RecordedResponse>,
     #[serde(rename = "wants")]
     waiting_for: Option<Need>,
+    /// Set only as the command exits, so it's never saved.
+    #[serde(skip)]
+    missed_change: Option<NetworkChange>,
 }
 
 type Replay<'a> = replay::Replay<'a, RecordedResponse>;
@@ -162,6 +168,9 @@ impl AwsCli {
         match outcome {
             Ok(exit) => Some(exit),
             Err(Stop::Ended(failure)) => {
+                if matches!(failure, Failure::NotSimulated(_)) {
+                    self.missed_change = NetworkChange::of(&self.arguments);
+                }
                 let exit = failure.report(&name, context);
                 for notice in file_notices {
                     context.console.notice(notice);
@@ -173,6 +182,12 @@ impl AwsCli {
                 None
             }
         }
+    }
+
+    /// Returns what the finished command would have changed on AWS, if it wasn't simulated.
+    #[doc(hidden)]
+    pub fn missed_change(&self) -> Option<NetworkChange> {
+        self.missed_change
     }
 
     /// Returns what the command needs before it can continue.

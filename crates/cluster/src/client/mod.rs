@@ -20,7 +20,8 @@ mod keys;
 pub mod log;
 mod mutual_tls;
 mod network;
-mod probe;
+#[doc(hidden)]
+pub mod probe;
 mod quorum;
 mod responses;
 mod server;

@@ -17,8 +17,8 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-/// The name of the throwaway user and key.
-const NAME: &str = "probe";
+/// The name and password of the throwaway crypto user, and the label of its key.
+pub const NAME: &str = "throwaway";
 
 /// The settings of a Client SDK 5 client to test.
 #[derive(Clone, Debug)]
@@ -56,20 +56,9 @@ impl Probe {
         offline: &[&str],
         mut clock: LabTime,
     ) -> Result<(), ProbeError> {
-        let password = Secret::new(&Salt::from_seed(0), NAME);
+        let salt = Salt::from_seed(0);
         let mut copy = cluster.clone();
-        for node in cluster.nodes() {
-            let address = node.eni_ip.as_str();
-            copy.set_fault(address, Fault::Healthy);
-            if offline.contains(&address) || !node.faults().is_reachable() {
-                copy.set_fault(address, Fault::Unreachable);
-            }
-        }
-        for hsm in copy.hsms_mut() {
-            // The probe has to work on a full HSM, and take no longer there than on an empty one.
-            hsm.clear_contents();
-            hsm.set_user_password(UserType::Cu, NAME, password.clone());
-        }
+        prepare(&mut copy, offline, &salt);
 
         let mut clusters = copy.into();
         let mut client = ClusterClient {
@@ -80,23 +69,53 @@ impl Probe {
             single_command: false,
             console: &mut Console::default(),
         };
-        let login = Login {
-            user_type: UserType::Cu,
-            name: NAME,
-            password: &password,
-            factors: &SecondFactors::new(),
-        };
         client
             .connect(&self.trust_anchor, &self.issuers)
             .map_err(ProbeError::Connect)?;
-        client
-            .log_in(&login, &mut 0)
-            .map_err(|_| ProbeError::LogIn)?;
-        use_new_key(&mut client).map_err(ProbeError::UseKey)
+        log_in_and_use_key(&mut client, &salt)
     }
 }
 
-fn use_new_key(client: &mut ClusterClient) -> Result<(), ClientError> {
+/// Prepares a copy of a cluster for a test. The user [`NAME`] replaces its crypto users and keys,
+/// the HSMs at the IP addresses in `offline` go down, and reachable HSMs lose their other faults.
+pub fn prepare(copy: &mut Cluster, offline: &[&str], salt: &Salt) {
+    let nodes = copy.nodes().to_vec();
+    for node in nodes {
+        let address = node.eni_ip.as_str();
+        copy.set_fault(address, Fault::Healthy);
+        if offline.contains(&address) || !node.faults().is_reachable() {
+            copy.set_fault(address, Fault::Unreachable);
+        }
+    }
+    for hsm in copy.hsms_mut() {
+        // The probe has to work on a full HSM, and take no longer there than on an empty one.
+        hsm.clear_contents();
+        hsm.set_user_password(UserType::Cu, NAME, Secret::new(salt, NAME));
+    }
+}
+
+/// Logs in to a [prepared](prepare) cluster, and then calls [`use_new_key`].
+///
+/// # Errors
+/// Returns the first step that failed.
+pub fn log_in_and_use_key(client: &mut ClusterClient, salt: &Salt) -> Result<(), ProbeError> {
+    let login = Login {
+        user_type: UserType::Cu,
+        name: NAME,
+        password: &Secret::new(salt, NAME),
+        factors: &SecondFactors::new(),
+    };
+    client
+        .log_in(&login, &mut 0)
+        .map_err(|_| ProbeError::LogIn)?;
+    use_new_key(client).map_err(ProbeError::UseKey)
+}
+
+/// Stores a token key and has an HSM authorize its use.
+///
+/// # Errors
+/// Fails if the client's own checks or an HSM reject either step.
+pub fn use_new_key(client: &mut ClusterClient) -> Result<(), ClientError> {
     let material = KeyMaterial {
         algorithm: Algorithm::Aes,
         secret: Bytes(vec![0; 32]),

@@ -55,6 +55,32 @@ pub enum ConnectError {
     ClientCertificateRejected,
 }
 
+impl ConnectError {
+    /// Returns the reason that CloudHSM CLI gives in its event for this error.
+    pub(crate) const fn id(self) -> &'static str {
+        match self {
+            Self::Unreachable => "no-hsm",
+            Self::WrongTrustAnchor => "wrong-certificate",
+            Self::ClientCertificateRejected => "not-mutual",
+        }
+    }
+
+    /// Returns the error that `event` reports, if it's CloudHSM CLI's failure to connect.
+    #[doc(hidden)]
+    pub fn from_event(event: &ToolEvent) -> Option<Self> {
+        let ToolEvent::CommandRejected(rejection) = event else {
+            return None;
+        };
+        [
+            Self::Unreachable,
+            Self::WrongTrustAnchor,
+            Self::ClientCertificateRejected,
+        ]
+        .into_iter()
+        .find(|error| error.id() == rejection.reason)
+    }
+}
+
 /// The second-factor signatures for a login, by server index.
 pub type SecondFactors = BTreeMap<usize, Proof>;
 

@@ -29,7 +29,8 @@ pub const CLIENT_FILE_KEYS: [&str; 2] = ["client_cert_hsm_tls_path", "client_key
 
 /// A cluster's settings from the configuration file, other than its list of servers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(super) struct ClusterConfig {
+#[non_exhaustive]
+pub struct ClusterConfig {
     /// The `cluster_id` setting or, if there isn't one, the ID of the cluster found at the
     /// configured addresses.
     pub id: String,
@@ -38,13 +39,16 @@ pub(super) struct ClusterConfig {
     /// The paths of the mutual TLS client certificate and private key, or `None` if neither is set.
     #[serde(rename = "client")]
     pub client_files: Option<[String; 2]>,
+    /// Whether the key availability check is off.
     #[serde(rename = "skips_availability")]
     pub skip_availability_check: bool,
+    /// Whether CloudHSM CLI allows ECDSA with a weak hash. The PKCS #11 library has its own option.
     #[serde(rename = "takes_weak_hashes")]
     pub allow_weak_hashes: bool,
 }
 
 impl ClusterConfig {
+    /// Reads the `cluster` object of one entry in a Client SDK 5 configuration file.
     pub fn new(cluster: &Value) -> Self {
         let string = |key: &str| cluster[key].as_str().unwrap_or_default().to_owned();
         let is_enabled = |option: &str| cluster["options"][option] == true;
@@ -58,13 +62,15 @@ impl ClusterConfig {
         }
     }
 
-    pub fn is_default(&self) -> bool {
+    pub(super) fn is_default(&self) -> bool {
         saved::is_default(self)
     }
 }
 
 impl CloudhsmCli {
-    pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
+    /// Returns the client for the selected cluster.
+    #[doc(hidden)]
+    pub fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
         ClusterClient {
             connections: &mut self.connections,
             network: context.network.reborrow(),

@@ -32,7 +32,8 @@ mod start;
 pub mod table;
 mod token_sign;
 
-use clusters::ClusterConfig;
+#[doc(hidden)]
+pub use clusters::ClusterConfig;
 pub use clusters::{CLIENT_FILE_KEYS, MULTIPLE_CLUSTERS_ERROR};
 pub use config::{ADDRESS_PLACEHOLDER, Config, configured_hosts};
 use dojo_base::{

@@ -53,6 +53,20 @@ struct TlsCredentials<'a> {
 }
 
 impl CloudhsmCli {
+    /// Returns the process that `interactive --config PATH [--cluster-id ID]` starts, once it has
+    /// parsed those arguments.
+    #[doc(hidden)]
+    pub fn interactive(path: &str, cluster_id: Option<&str>) -> Self {
+        Self {
+            state: State::ReadingConfig {
+                path: path.to_owned(),
+                pending: None,
+            },
+            default_cluster_id: cluster_id.map(str::to_owned),
+            ..Self::default()
+        }
+    }
+
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let pending = match parser::parse(&table::PROGRAM, arguments, BinName::Shown, &[], context)
         {
@@ -301,17 +315,17 @@ impl CloudhsmCli {
         self.client(context)
             .connect(trust_anchor, issuers)
             .map_err(|error| match error {
-                ConnectError::Unreachable => CommandError::new("no-hsm", UNREACHABLE),
+                ConnectError::Unreachable => CommandError::new(error.id(), UNREACHABLE),
                 ConnectError::WrongTrustAnchor => {
                     let notice = diagnosis::explain(
                         &self.cluster_config.trust_anchor,
                         trust_anchor,
                         Expected::Certificate,
                     );
-                    CommandError::new("wrong-certificate", UNREACHABLE).with_notice(notice)
+                    CommandError::new(error.id(), UNREACHABLE).with_notice(notice)
                 }
                 ConnectError::ClientCertificateRejected => {
-                    CommandError::new("not-mutual", NOT_ADMITTED).with_notice(client_notice.clone())
+                    CommandError::new(error.id(), NOT_ADMITTED).with_notice(client_notice.clone())
                 }
             })
     }

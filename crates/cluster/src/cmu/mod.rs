@@ -24,6 +24,8 @@ mod table;
 mod task;
 mod wording;
 
+#[doc(hidden)]
+pub use config::parse as parse_config;
 pub use config::{config_error, configured_hosts, configured_trust_anchors};
 use dojo_base::{
     clock::LabTime,

@@ -240,6 +240,12 @@ impl User {
         self.password.as_ref().map(Secret::digest_hex)
     }
 
+    /// Returns the password's length in characters, or `None` for the appliance user.
+    #[doc(hidden)]
+    pub fn password_length(&self) -> Option<usize> {
+        self.password.as_ref().map(Secret::length)
+    }
+
     /// Returns `true` if both users have the same password, or if both passwords are unknown.
     pub fn shares_password(&self, other: &Self) -> bool {
         self.password == other.password

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use super::{Hsm, PAGE_SIZE, User, UserType};
+use super::{AuditResponse, Hsm, Opcode, PAGE_SIZE, User, UserType};
 
 /// Groups users into pages by ID range. Pages are saved separately, so changing a user rewrites
 /// only one page.
@@ -22,6 +22,27 @@ impl Hsm {
     /// Restores the users that [`Hsm::detach_users`] removed.
     pub fn attach_users(&mut self, users: Rc<Vec<Rc<User>>>) {
         self.users = users;
+    }
+
+    /// Returns `false` only if it's certain that no user named `name` has ever been on this HSM.
+    /// That can't be known if a deletion is missing from the part of the audit log that's in memory.
+    #[doc(hidden)]
+    pub fn may_have_had_user(&self, name: &str) -> bool {
+        let deleted: Vec<_> = self
+            .log
+            .iter()
+            .filter(|event| {
+                event.opcode == Opcode::DeleteUser && event.response == AuditResponse::success()
+            })
+            .filter_map(|event| Some(event.user.as_ref()?.0.as_str()))
+            .collect();
+        let remaining = self
+            .users
+            .partition_point(|user| user.id() <= self.last_user);
+        let is_log_incomplete = remaining + deleted.len() < self.last_user as usize;
+
+        let mut names = self.users.iter().map(|user| user.name()).chain(deleted);
+        is_log_incomplete || names.any(|other| other.eq_ignore_ascii_case(name))
     }
 
     /// Adds a user who was restored by a rollback or copied from another HSM. The user gets a new

@@ -15,7 +15,7 @@ use super::{
     logs::Archive,
     network::{
         DEFAULT_GROUP, HSM_PORTS, Network, Placement, RDP_PORT, Rule, SSH_PORT, SUBNETS,
-        SecurityGroup,
+        SecurityGroup, regions,
     },
 };
 use crate::{
@@ -377,17 +377,50 @@ impl Account {
 
     /// Generates a resource ID, such as `cluster-igklspoyj5v` (`docs/reference/lifecycle.md` §2.1).
     pub(super) fn new_id(&mut self, kind: &str, salt: &Salt) -> String {
-        const ALPHABET: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
-        const SUFFIX_LENGTH: usize = 11;
-
         self.ids_issued = self.ids_issued.wrapping_add(1);
-        let random_bytes = salt.random_bytes(&format!("{kind} {}", self.ids_issued));
-        let suffix: String = random_bytes[..SUFFIX_LENGTH]
-            .iter()
-            .map(|byte| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]))
-            .collect();
-        format!("{kind}-{suffix}")
+        numbered_id(kind, self.ids_issued, salt)
     }
+
+    /// Returns `true` if `id` is or could have been the ID of one of the account's clusters,
+    /// backups, or security groups. IDs are derived from a counter, so this covers deleted ones.
+    #[doc(hidden)]
+    pub fn may_have_had(&self, id: &str, salt: &Salt) -> bool {
+        const SEARCHED_IDS_MAX: u32 = 100_000;
+
+        let issued =
+            |kind| (1..=self.ids_issued).map(move |number| numbered_id(kind, number, salt));
+        let has_group = |id: &str| self.groups.iter().any(|group| group.id == id);
+        if self.ids_issued > SEARCHED_IDS_MAX {
+            return true;
+        }
+        if id.starts_with("sg-") {
+            let vpcs = issued("vpc")
+                .chain(regions().map(str::to_owned))
+                .map(|owner| derived_id("vpc", &owner, salt));
+            let mut owners = vpcs.chain(issued("cluster"));
+            return has_group(id) || owners.any(|owner| derived_id("sg", &owner, salt) == id);
+        }
+        // A scenario's cluster has a fixed ID, but its security group outlives it.
+        self.live_record(id).is_some()
+            || self.deleted_cluster_ids().any(|other| other == id)
+            || has_group(&derived_id("sg", id, salt))
+            || issued("cluster")
+                .chain(issued("backup"))
+                .any(|other| other == id)
+            || self.backups.iter().any(|backup| backup.id == id)
+    }
+}
+
+fn numbered_id(kind: &str, number: u32, salt: &Salt) -> String {
+    const ALPHABET: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
+    const SUFFIX_LENGTH: usize = 11;
+
+    let random_bytes = salt.random_bytes(&format!("{kind} {number}"));
+    let suffix: String = random_bytes[..SUFFIX_LENGTH]
+        .iter()
+        .map(|byte| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]))
+        .collect();
+    format!("{kind}-{suffix}")
 }
 
 /// Derives a stable EC2-style ID for a resource that belongs to `owner`, such as an HSM's network

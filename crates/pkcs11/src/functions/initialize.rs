@@ -1,17 +1,35 @@
 //! Connects to the configured clusters, and disconnects from them (§5).
 
 use dojo_cluster::{
-    client::{Connections, client_issuers, mutual_tls_anchors},
+    client::{ConnectError, Connections, client_issuers, mutual_tls_anchors},
     hsm::CloseReason,
 };
 
 use super::Library;
 use crate::{
-    Access, Code, Host, Result, Token,
+    Access, Code, Error, Host, Result, Token,
     config::{ClusterConfig, Config},
     log::Entry,
-    slot::Slot,
+    slot::{Slot, explain},
 };
+
+/// Why the library couldn't be initialized. An application sees only `CKR_GENERAL_ERROR`.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum StartError {
+    /// The configuration refers to this path, which is missing or can't be read.
+    UnreadableFile(String),
+    /// The library couldn't connect to one of its clusters.
+    Connect(ConnectError),
+    /// The host failed.
+    Host(Error),
+}
+
+impl From<Error> for StartError {
+    fn from(error: Error) -> Self {
+        Self::Host(error)
+    }
+}
 
 impl<H: Host> Library<H> {
     /// `C_Initialize`. `read` returns the contents of a file that the configuration refers to.
@@ -22,14 +40,25 @@ impl<H: Host> Library<H> {
         config: &Config,
         read: impl Fn(&str) -> Option<Vec<u8>>,
     ) -> Result<()> {
-        let read = |path: &str| {
-            read(path).ok_or_else(|| {
-                Code::GENERAL_ERROR.because(format!(
-                    "The configuration refers to {path}, which is missing or can't be read. Copy \
-                     the file there, or change the path with configure-pkcs11."
-                ))
-            })
-        };
+        self.start(config, read).map_err(|error| match error {
+            StartError::UnreadableFile(path) => Code::GENERAL_ERROR.because(format!(
+                "The configuration refers to {path}, which is missing or can't be read. Copy the \
+                 file there, or change the path with configure-pkcs11."
+            )),
+            StartError::Connect(error) => Code::GENERAL_ERROR.because(explain(error)),
+            StartError::Host(error) => error,
+        })
+    }
+
+    /// Like [`Self::initialize`], but returns the cause of a failure.
+    #[doc(hidden)]
+    pub fn start(
+        &mut self,
+        config: &Config,
+        read: impl Fn(&str) -> Option<Vec<u8>>,
+    ) -> Result<(), StartError> {
+        let read =
+            |path: &str| read(path).ok_or_else(|| StartError::UnreadableFile(path.to_owned()));
         let result = config
             .clusters
             .iter()
@@ -43,8 +72,8 @@ impl<H: Host> Library<H> {
     fn add_slot(
         &mut self,
         config: &ClusterConfig,
-        read: &impl Fn(&str) -> Result<Vec<u8>>,
-    ) -> Result<()> {
+        read: &impl Fn(&str) -> Result<Vec<u8>, StartError>,
+    ) -> Result<(), StartError> {
         let connections = Connections::new(config.servers.clone());
         let trust_anchor = read(&config.trust_anchor_path)?;
         let mut issuers = Vec::new();
@@ -66,11 +95,11 @@ impl<H: Host> Library<H> {
             self.0
                 .log(&Entry::connecting(&server.hostname, server.port));
         }
-        self.0.with_cluster(Access::Write, |token, context| {
-            let slot = Slot::connect(connections, config.options, trust_anchor, issuers, context)?;
-            token.slots.push(slot);
-            Ok(())
-        })
+        let connected = self.0.with_cluster(Access::Write, |token, context| {
+            let slot = Slot::connect(connections, config.options, trust_anchor, issuers, context);
+            Ok(slot.map(|slot| token.slots.push(slot)))
+        })?;
+        connected.map_err(StartError::Connect)
     }
 
     /// `C_Finalize`

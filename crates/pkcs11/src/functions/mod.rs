@@ -29,6 +29,7 @@ use dojo_cluster::{
 };
 pub use envelope::GeneratedIv;
 pub use info::{LIBRARY_INFO, LibraryInfo, SlotInfo, TokenInfo};
+pub use initialize::StartError;
 pub use sessions::{SessionInfo, SessionRequest, UserKind};
 pub(crate) use signature::SignatureOperation;
 

@@ -10,7 +10,7 @@
 
 pub mod account;
 mod change;
-mod client;
+pub(crate) mod client;
 pub mod extension;
 pub mod keys;
 mod preset;
@@ -24,6 +24,8 @@ mod unsupported;
 mod world;
 
 pub use change::{NodeChange, Unchanged};
+#[doc(hidden)]
+pub use client::{ClientConfig, ClientEntry};
 pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,
     install::{KEY_FILE, cli_release},

@@ -1,101 +1,108 @@
-//! Reads the Client SDK 5 configuration files on the client instance.
+//! Checks the clients on the client instance, and says how to fix one that doesn't work.
 
-use dojo_base::saved::{self, Value};
-use dojo_cluster::{
-    client::Server,
-    cloud::Cluster,
-    cloudhsm_cli::{CLIENT_FILE_KEYS, Config},
+use dojo_cluster::{client::ConnectError, cloud::Cluster};
+
+use super::Finding;
+use crate::{
+    host::{ClientConfig, ClientPaths, Flavour, World, client::read_as},
+    probe::{Client, Component, Problem},
 };
-use dojo_pkcs11::config::option::SKIP_AVAILABILITY_CHECK;
 
-use crate::host::{ClientPaths, World};
-
-/// One component's settings for the cluster under review.
-pub(super) struct ClientSettings {
-    /// The component's name, as it appears in the middle of a sentence.
-    pub name: &'static str,
-    /// The program that edits the component's configuration file.
-    pub configure: &'static str,
-    /// The enabled HSMs. Empty if the component hasn't been configured.
-    pub servers: Vec<Server>,
-    pub trust_anchor_path: String,
-    pub has_certificate: bool,
-    pub skips_availability_check: bool,
-}
-
-#[derive(Default)]
-pub(super) struct Clients {
-    pub settings: Vec<ClientSettings>,
-    /// The path of a configuration file that couldn't be parsed.
-    pub unreadable: Option<&'static str>,
-}
-
-impl Clients {
-    pub fn of(world: &World, cluster: &Cluster) -> Self {
-        let components = [
-            (
-                "CloudHSM CLI",
-                "configure-cli",
-                world.instance.flavour.cli_config(),
-            ),
-            (
-                "the PKCS #11 library",
-                "configure-pkcs11",
-                dojo_pkcs11::config::PATH,
-            ),
-        ];
-        let mut clients = Self::default();
-        for (name, configure, path) in components {
-            let Some(file) = world.instance.read_file(path) else {
-                continue;
-            };
-            let json = saved::parse(&String::from_utf8_lossy(file)).unwrap_or_default();
-            let Ok(config) = saved::from_value::<Config>(&json) else {
-                clients.unreadable = Some(path);
-                continue;
-            };
-            let mut server_lists = config.all_servers().unwrap_or_default().into_iter();
-            for entry in json["clusters"].as_array().into_iter().flatten() {
-                let entry = &entry["cluster"];
-                let servers = server_lists.next().unwrap_or_default();
-                if is_for_another_cluster(entry, &servers, world, cluster) {
-                    continue;
-                }
-                clients.settings.push(ClientSettings {
-                    name,
-                    configure,
-                    servers,
-                    trust_anchor_path: entry["hsm_ca_file"].as_str().unwrap_or_default().to_owned(),
-                    has_certificate: CLIENT_FILE_KEYS.iter().all(|key| entry[key].is_string()),
-                    skips_availability_check: entry["options"][SKIP_AVAILABILITY_CHECK] == true,
-                });
-            }
-        }
-        clients
-    }
-
-    /// Iterates over the components that list at least one HSM.
-    pub fn configured(&self) -> impl Iterator<Item = &ClientSettings> {
-        self.settings
-            .iter()
-            .filter(|settings| !settings.servers.is_empty())
-    }
-}
-
-/// Decides by the HSMs that an entry lists, or by its cluster ID if none of them exists anymore.
-fn is_for_another_cluster(
-    entry: &Value,
-    servers: &[Server],
-    world: &World,
-    cluster: &Cluster,
-) -> bool {
-    let mut ids: Vec<_> = servers
+/// Returns the path of a configuration file that one of `components` can't parse.
+pub(super) fn malformed_config(world: &World, components: &[Component]) -> Option<&'static str> {
+    components
         .iter()
-        .filter_map(|server| world.cluster.with_hsm_at(&server.hostname))
-        .map(Cluster::id)
-        .collect();
-    if ids.is_empty() {
-        ids.extend(entry["cluster_id"].as_str());
+        .find(|component| ClientConfig::read(&world.instance, **component).is_malformed())
+        .map(|component| component.config_path(world.instance.flavour))
+}
+
+/// Returns `true` if a file that the probe can't find may be on the user's real computer. Its path
+/// is then relative, or in a directory that the simulator doesn't manage.
+fn is_outside_simulator(path: &str, world: &World) -> bool {
+    let machine = &world.instance;
+    let home = machine.files.style().display(&machine.home);
+    world.real_time.is_some()
+        && read_as(machine, path, "root").is_none()
+        && path != machine.flavour.customer_ca()
+        && !path.starts_with(machine.flavour.etc())
+        && !path.starts_with(&home)
+}
+
+/// Returns `false` if the client needs a file that the review can't see.
+pub(super) fn is_testable(client: &Client) -> bool {
+    !client
+        .entry()
+        .paths()
+        .any(|path| is_outside_simulator(path, client.world))
+}
+
+/// Returns the fix for a closed `port` or an HSM that's down, if the cluster has either problem.
+pub(super) fn network_fix(cluster: &Cluster, port: u16) -> Option<String> {
+    if !cluster.allows_port(port) {
+        return Some(format!(
+            "Attach the cluster's security group to the client instance, and make sure that it \
+             allows its members to use port {port}."
+        ));
     }
-    !ids.is_empty() && !ids.contains(&cluster.id())
+    let node = cluster
+        .nodes()
+        .iter()
+        .find(|node| !node.faults().is_reachable())?;
+    Some(format!(
+        "Replace the HSM at `{}`, which isn't responding.",
+        node.eni_ip
+    ))
+}
+
+/// Adds the fix for a `problem` with the client's own files or settings.
+pub(super) fn fix_client(finding: Finding, client: &Client, problem: &Problem) -> Finding {
+    let configure = client.component.configure_tool();
+    let trust_anchor = client.entry().trust_anchor_path();
+    let fix = match problem {
+        Problem::UnreadableFile(path) if path != trust_anchor => format!(
+            "Make sure that `{path}` exists and that `{}` can read it.",
+            client.world.instance.user
+        ),
+        Problem::UnreadableFile(_) | Problem::Connect(ConnectError::WrongTrustAnchor) => {
+            format!("Copy the cluster's CA certificate to `{trust_anchor}`, and make it readable.")
+        }
+        Problem::Connect(ConnectError::ClientCertificateRejected)
+            if Component::SDK_5.contains(&client.component) =>
+        {
+            format!(
+                "Run `{configure}` with `--client-cert-hsm-tls-file` and `--client-key-hsm-tls-file`. \
+             The certificate must be unexpired, match the key, and come from a registered CA."
+            )
+        }
+        Problem::Connect(ConnectError::ClientCertificateRejected) => {
+            "Move to Client SDK 5, and then uninstall Client SDK 3.".to_owned()
+        }
+        _ => return fix_addresses(finding, client),
+    };
+    finding.fix(fix)
+}
+
+fn fix_addresses(finding: Finding, client: &Client) -> Finding {
+    let configure = client.component.configure_tool();
+    let program = match client.world.instance.flavour {
+        Flavour::Linux => format!("sudo /opt/cloudhsm/bin/{configure}"),
+        Flavour::Windows => format!(r#""C:\Program Files\Amazon\CloudHSM\bin\{configure}.exe""#),
+    };
+    let nodes = client.cluster.nodes().iter();
+    let addresses: Vec<_> = nodes.map(|node| node.eni_ip.as_str()).collect();
+    let first = addresses.first().copied().unwrap_or_default();
+    match client.component {
+        Component::Cli | Component::Pkcs11 => finding
+            .fix(format!(
+                "Give `{configure}` every HSM's IP address, or have it look them up with \
+                 `--cluster-id` and `--region`. Do this again whenever an HSM is added or replaced."
+            ))
+            .command(format!("{program} -a {}", addresses.join(" "))),
+        Component::Cmu => finding
+            .fix("Update CMU's list of HSMs whenever one is added, deleted, or replaced.")
+            .command(format!("{program} --cmu {first}")),
+        Component::Daemon => finding
+            .fix("Stop the daemon, give it a current HSM's IP address, and start it again.")
+            .command(format!("{program} -a {first}")),
+    }
 }

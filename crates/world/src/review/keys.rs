@@ -8,8 +8,11 @@ use dojo_cluster::{
     service::Account,
 };
 
-use super::{Finding, clients::Clients, list_names, network::live_record};
-use crate::host::World;
+use super::{Finding, clients::malformed_config, list_names, network::live_record};
+use crate::{
+    host::{ClientConfig, World},
+    probe::Component,
+};
 
 /// A shorter backup retention period, in days, gets a warning.
 const RETENTION_DAYS_MIN: u16 = 30;
@@ -73,26 +76,27 @@ fn attributes_in_sync(keys: &[Vec<&Rc<Key>>]) -> Finding {
 }
 
 pub(super) fn availability(world: &World, cluster: &Cluster) -> Finding {
-    let Clients {
-        settings,
-        unreadable,
-    } = Clients::of(world, cluster);
-    if let Some(client) = settings
+    let settings: Vec<_> = Component::SDK_5
         .iter()
-        .find(|client| client.skips_availability_check)
-    {
+        .filter_map(|&component| {
+            let config = ClientConfig::read(&world.instance, component);
+            let entry = config.entry_for(world, cluster)?;
+            Some((component, entry.skips_availability_check()))
+        })
+        .collect();
+    if let Some((component, _)) = settings.iter().find(|(_, is_off)| *is_off) {
         return Finding::must_fix("The key availability check is off")
             .risk(format!(
                 "Without it, {} will use a key that exists on only one HSM. If that HSM fails, you \
                  can lose the key and everything that it encrypted.",
-                client.name
+                component.name()
             ))
             .fix(format!(
                 "Run `{} --enable-key-availability-check` as an administrator.",
-                client.configure
+                component.configure_tool()
             ));
     }
-    match unreadable {
+    match malformed_config(world, Component::SDK_5) {
         Some(path) => Finding::not_applicable(format!("The review couldn't read `{path}`")),
         None if !settings.is_empty() => Finding::passed("The key availability check is on"),
         None => Finding::not_applicable("There are no Client SDK 5 settings for this cluster yet"),

@@ -4,20 +4,20 @@
 use std::collections::BTreeMap;
 
 use dojo_cluster::{
-    client::{
-        ClientError, ClientOptions, ConnectError, Connections, Probe, ProbeError, SDK_PORT,
-        mutual_tls_anchors,
-    },
+    client::{ClientOptions, Connections, Probe, SDK_PORT, mutual_tls_anchors},
     cloud::Cluster,
 };
 
 use super::{
     Finding,
-    clients::{ClientSettings, Clients},
+    clients::{fix_client, is_testable, malformed_config, network_fix},
     network::{create_hsm_command, live_record},
     users::active_nodes,
 };
-use crate::host::{Flavour, World};
+use crate::{
+    host::World,
+    probe::{self, Component, Problem},
+};
 
 /// A set of HSMs that fail together.
 struct Outage<'a> {
@@ -31,18 +31,13 @@ pub(super) fn survives_failure(world: &World, cluster: &Cluster) -> Finding {
         return Finding::not_applicable("There are no active HSMs to take offline yet");
     }
     let outages = outages(cluster);
-    let first_failure = |probe: &Probe| {
-        outages.iter().find_map(|outage| {
-            let error = probe.run(cluster, &outage.addresses, world.clock).err()?;
-            Some((outage, error))
-        })
-    };
 
     // Start with a client that lists every HSM, because reconfiguring can't fix what stops it.
-    let clients = Clients::of(world, cluster);
-    let mut configured = clients.configured().peekable();
-    let skip_availability_check =
-        configured.peek().is_some() && configured.all(|client| client.skips_availability_check);
+    let clients = probe::clients(world, cluster, Component::SDK_5);
+    let skip_availability_check = !clients.is_empty()
+        && clients
+            .iter()
+            .all(|client| client.entry().skips_availability_check());
     let best_case = Probe {
         servers: Connections::for_cluster(cluster).servers().to_vec(),
         trust_anchor: cluster.trust_anchor().into(),
@@ -52,23 +47,19 @@ pub(super) fn survives_failure(world: &World, cluster: &Cluster) -> Finding {
             ..ClientOptions::default()
         },
     };
-    if let Some((outage, error)) = first_failure(&best_case) {
-        return fix_cluster(
-            describe("a Client SDK 5 application", outage, error),
-            world,
-            cluster,
-        );
+    for outage in &outages {
+        if let Err(error) = best_case.run(cluster, &outage.addresses, world.clock) {
+            let finding = describe("a Client SDK 5 application", outage, &error.into());
+            return fix_cluster(finding, world, cluster);
+        }
     }
 
-    for client in clients.configured() {
-        if let Some((outage, error)) = first_failure(&probe_for(client, &best_case, world)) {
-            return fix_client(
-                describe(client.name, outage, error),
-                client,
-                error,
-                world,
-                cluster,
-            );
+    for client in clients.iter().filter(|client| is_testable(client)) {
+        for outage in &outages {
+            if let Err(problem) = client.start(&outage.addresses) {
+                let finding = describe(client.component.name(), outage, &problem);
+                return fix_client(finding, client, &problem);
+            }
         }
     }
     Finding::passed("A new client can still use keys if any one HSM or Availability Zone fails")
@@ -76,30 +67,23 @@ pub(super) fn survives_failure(world: &World, cluster: &Cluster) -> Finding {
 
 /// Returns what the test had to assume, as the title for a skipped finding.
 pub(super) fn assumption(world: &World, cluster: &Cluster) -> Option<&'static str> {
-    let clients = Clients::of(world, cluster);
+    let clients = probe::clients(world, cluster, Component::SDK_5);
     let mut nodes = cluster.nodes().iter();
-    if nodes.clone().any(|node| node.faults().has_scheduled()) {
+    if nodes.any(|node| node.faults().has_scheduled()) {
         Some(
             "There are enough HSMs to survive a failure, but an HSM's scheduled fault wasn't tested",
         )
-    } else if clients.unreadable.is_some() {
+    } else if malformed_config(world, Component::SDK_5).is_some() {
         Some(
             "There are enough HSMs to survive a failure, but a client's configuration is unreadable",
         )
-    } else if clients.configured().next().is_none() {
+    } else if clients.is_empty() {
         Some(
             "There are enough HSMs to survive a failure, but there's no Client SDK 5 client to test",
         )
-    } else if clients
-        .configured()
-        .any(|client| has_real_trust_anchor(client, world))
-    {
+    } else if !clients.iter().all(is_testable) {
         Some(
-            "Clients survive a failure if their trust anchor is right, but it's outside the simulator",
-        )
-    } else if nodes.any(|node| node.hsm().mutual_tls().is_enforced) {
-        Some(
-            "Clients survive a failure if their mutual TLS certificates are valid, which wasn't tested",
+            "There are enough HSMs to survive a failure, but a client's files are outside the simulator",
         )
     } else {
         None
@@ -133,68 +117,22 @@ fn outages(cluster: &Cluster) -> Vec<Outage<'_>> {
     outages
 }
 
-/// Returns `true` if the client's CA certificate may be one of the user's real files.
-fn has_real_trust_anchor(client: &ClientSettings, world: &World) -> bool {
-    world.real_time.is_some()
-        && world
-            .instance
-            .read_file(&client.trust_anchor_path)
-            .is_none()
-}
-
-fn probe_for(client: &ClientSettings, best_case: &Probe, world: &World) -> Probe {
-    let mut probe = best_case.clone();
-    probe.servers.clone_from(&client.servers);
-    probe.options.skip_availability_check = client.skips_availability_check;
-    if !client.has_certificate {
-        probe.issuers.clear();
-    }
-    if !has_real_trust_anchor(client, world) {
-        let file = world.instance.read_file(&client.trust_anchor_path);
-        probe.trust_anchor = file.unwrap_or_default().to_vec();
-    }
-    probe
-}
-
-fn describe(client: &str, outage: &Outage, error: ProbeError) -> Finding {
-    let action = match error {
-        ProbeError::Connect(_) => "connect",
-        ProbeError::LogIn => "log in",
-        ProbeError::UseKey(_) => "use keys",
+fn describe(client: &str, outage: &Outage, problem: &Problem) -> Finding {
+    let action = match problem {
+        Problem::LogIn => "log in",
+        Problem::UseKey(_) => "use keys",
+        _ => "connect",
     };
-    let result = match error {
-        ProbeError::Connect(ConnectError::Unreachable) => {
-            "reached none of the HSMs in its configuration: `Failed to initialize hsm1 context`"
-        }
-        ProbeError::Connect(ConnectError::WrongTrustAnchor) => {
-            "couldn't verify the HSMs, because its trust anchor is missing or wrong"
-        }
-        ProbeError::Connect(ConnectError::ClientCertificateRejected) => {
-            "had no certificate for mutual TLS: `HSM is disconnected`"
-        }
-        ProbeError::UseKey(ClientError::KeyUnavailable) => {
-            "failed the key availability check: `the key must be available on at least 2 HSMs`"
-        }
-        ProbeError::LogIn | ProbeError::UseKey(_) => "was rejected by an HSM",
-    };
+    // Every Client SDK 5 component fails with the same errors.
+    let result = problem.describe(Component::Cli);
     Finding::warning(format!("A new client can't {action} {}", outage.condition)).risk(format!(
         "In a test on a copy of the cluster, {client} {result}."
     ))
 }
 
 fn fix_cluster(finding: Finding, world: &World, cluster: &Cluster) -> Finding {
-    if !cluster.allows_port(SDK_PORT) {
-        return finding.fix("Attach the cluster's security group to the client instance.");
-    }
-    if let Some(node) = cluster
-        .nodes()
-        .iter()
-        .find(|node| !node.faults().is_reachable())
-    {
-        return finding.fix(format!(
-            "Replace the HSM at `{}`, which isn't responding.",
-            node.eni_ip
-        ));
+    if let Some(fix) = network_fix(cluster, SDK_PORT) {
+        return finding.fix(fix);
     }
 
     let account = world.effective_account();
@@ -221,40 +159,4 @@ fn fix_cluster(finding: Finding, world: &World, cluster: &Cluster) -> Finding {
     };
     finding.command = create_hsm_command(&account, record);
     finding
-}
-
-fn fix_client(
-    finding: Finding,
-    client: &ClientSettings,
-    error: ProbeError,
-    world: &World,
-    cluster: &Cluster,
-) -> Finding {
-    let configure = client.configure;
-    match error {
-        ProbeError::Connect(ConnectError::WrongTrustAnchor) => finding.fix(format!(
-            "Copy the cluster's CA certificate to `{}`.",
-            client.trust_anchor_path
-        )),
-        ProbeError::Connect(ConnectError::ClientCertificateRejected) => finding.fix(format!(
-            "Run `{configure}` with `--client-cert-hsm-tls-file` and `--client-key-hsm-tls-file`."
-        )),
-        _ => {
-            let program = match world.instance.flavour {
-                Flavour::Linux => format!("sudo /opt/cloudhsm/bin/{configure}"),
-                Flavour::Windows => {
-                    format!(r#""C:\Program Files\Amazon\CloudHSM\bin\{configure}.exe""#)
-                }
-            };
-            let nodes = cluster.nodes().iter();
-            let addresses: Vec<_> = nodes.map(|node| node.eni_ip.as_str()).collect();
-            finding
-                .fix(format!(
-                    "Give `{configure}` every HSM's IP address, or have it look them up with \
-                     `--cluster-id` and `--region`. Do this again whenever an HSM is added or \
-                     replaced."
-                ))
-                .command(format!("{program} -a {}", addresses.join(" ")))
-        }
-    }
 }

@@ -2,11 +2,8 @@
 //! (`docs/reference/host.md` §3).
 
 use dojo_base::saved;
-use dojo_cluster::{
-    client::Server,
-    cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config},
-};
-use dojo_machine::{Flavour, Machine};
+use dojo_cluster::cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config};
+use dojo_machine::Flavour;
 
 use super::ClientPaths;
 
@@ -25,13 +22,6 @@ pub fn cli_as_installed(flavour: Flavour) -> String {
 pub fn pkcs11(flavour: Flavour, addresses: &[&str]) -> String {
     let log = dojo_pkcs11::config::LOG_PATH;
     Config::new(flavour.customer_ca(), log, addresses).to_json()
-}
-
-/// Returns the servers and the trust anchor's path from a Client SDK 5 configuration file, or `None`
-/// if the file is missing or invalid.
-pub fn read_sdk_5(machine: &Machine, path: &str) -> Option<(Vec<Server>, String)> {
-    let text = str::from_utf8(machine.read_file(path)?).ok()?;
-    Config::parse(text).ok()?.servers().ok()
 }
 
 fn json(text: &str) -> String {

@@ -3,7 +3,7 @@
 
 use dojo_base::saved;
 use dojo_cluster::{
-    client::{SDK_PORT, Server},
+    client::{ConnectError, SDK_PORT, Server},
     cloud::Cluster,
     kmu::DaemonState,
 };
@@ -56,7 +56,7 @@ pub const SERVICES: &[(Flavour, Service)] = &[
 /// Writes `cluster.info`, the list of HSMs that the daemon discovers when it starts
 /// (`docs/reference/host.md` §3.4). Does nothing if the daemon can't connect.
 pub fn write_cluster_info(world: &mut World, id: MachineId) {
-    let Some(cluster) = connected_cluster(world, id) else {
+    let Ok(cluster) = connect(world, id) else {
         return;
     };
     let hosts = addresses(cluster);
@@ -89,7 +89,7 @@ pub(super) fn save_hosts(world: &mut World, id: MachineId, daemon_id: u32, hosts
 /// Returns the line that the daemon writes to the system log once it has connected, or `None` if it
 /// can't connect (`docs/reference/host.md` §3.6).
 pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
-    connected_cluster(world, id).map(|_| READY_LINE)
+    connect(world, id).ok().map(|_| READY_LINE)
 }
 
 /// Returns the IP addresses that identify KMU's cluster: the `servers` that it's already connected
@@ -113,7 +113,7 @@ pub fn state(world: &World, assume_running: bool) -> DaemonState {
 
     if !is_running {
         DaemonState::Stopped
-    } else if connected_cluster(world, MachineId::Instance).is_some() {
+    } else if connect(world, MachineId::Instance).is_ok() {
         DaemonState::Connected
     } else {
         DaemonState::Disconnected
@@ -121,7 +121,7 @@ pub fn state(world: &World, assume_running: bool) -> DaemonState {
 }
 
 /// Returns the HSM address in the daemon's configuration, or an empty string if there isn't one.
-fn configured_host(machine: &Machine) -> String {
+pub(super) fn configured_host(machine: &Machine) -> String {
     let config = machine
         .read_file(machine.daemon_config())
         .and_then(|bytes| std::str::from_utf8(bytes).ok())
@@ -133,15 +133,19 @@ fn configured_host(machine: &Machine) -> String {
         .to_owned()
 }
 
-/// Returns the cluster that the daemon on machine `id` is configured for, or `None` if the HSM is
-/// unreachable or the installed trust anchor doesn't match.
-fn connected_cluster(world: &World, id: MachineId) -> Option<&Cluster> {
+/// Returns the cluster that the daemon on machine `id` is configured for, or why it can't connect.
+pub(crate) fn connect(world: &World, id: MachineId) -> Result<&Cluster, ConnectError> {
     let host = &configured_host(world.machine(id));
-    let cluster = world.cluster.with_hsm_at(host)?;
-    let anchor = world
-        .instance
-        .read_file(world.instance.flavour.customer_ca())?;
-    (cluster.can_connect(host, SDK_PORT) && cluster.is_owned_by(anchor)).then_some(cluster)
+    let cluster = world
+        .cluster
+        .with_hsm_at(host)
+        .filter(|cluster| cluster.can_connect(host, SDK_PORT))
+        .ok_or(ConnectError::Unreachable)?;
+    if world.has_correct_certificate_for(cluster) {
+        Ok(cluster)
+    } else {
+        Err(ConnectError::WrongTrustAnchor)
+    }
 }
 
 #[cfg(test)]

@@ -2,7 +2,10 @@
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{
-    assets, client::Server, cloudhsm_cli::ADDRESS_PLACEHOLDER, cmu::configured_hosts,
+    assets,
+    client::Server,
+    cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config},
+    cmu::configured_hosts,
 };
 use dojo_machine::{Flavour, Machine};
 
@@ -57,7 +60,8 @@ impl ClientFiles for Machine {
     }
 
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)> {
-        config::read_sdk_5(self, self.flavour.cli_config())
+        let text = str::from_utf8(self.read_file(self.flavour.cli_config())?).ok()?;
+        Config::parse(text).ok()?.servers().ok()
     }
 
     fn pkcs11_config_for(&self, addresses: &[&str]) -> String {

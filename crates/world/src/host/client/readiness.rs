@@ -1,11 +1,11 @@
 //! Checks whether the tools on the client instance are configured for a cluster.
 
 use dojo_cluster::{
-    client::SDK_PORT,
-    cloud::{Cluster, ClusterState, Node},
+    client::{SDK_PORT, Server},
+    cloud::{Cluster, ClusterState},
 };
 
-use super::{ClientFiles, ClientPaths, config};
+use super::{ClientConfig, ClientFiles, ClientPaths};
 use crate::host::World;
 
 impl World {
@@ -25,15 +25,13 @@ impl World {
 
     /// Like [`Self::is_cli_configured_for`], but for the Client SDK 5 configuration file at `path`.
     pub(crate) fn is_sdk_5_configured(&self, cluster: &Cluster, path: &str) -> bool {
-        let Some((servers, trust_anchor)) = config::read_sdk_5(&self.instance, path) else {
-            return false;
-        };
-        let is_listed = |node: &Node| {
-            servers
-                .iter()
-                .any(|server| server.hostname == node.eni_ip && server.port == SDK_PORT)
-        };
-        cluster.nodes().iter().any(is_listed) && self.has_trust_anchor_for(cluster, &trust_anchor)
+        let is_hsm =
+            |server: &Server| server.port == SDK_PORT && cluster.hsm_at(&server.hostname).is_some();
+        let config = ClientConfig::read_sdk_5(&self.instance, path);
+        config.entries().iter().any(|entry| {
+            entry.servers().iter().any(is_hsm)
+                && self.has_trust_anchor_for(cluster, entry.trust_anchor_path())
+        })
     }
 
     /// Returns `true` if the `customerCA.crt` installed on the client instance is every HSM's trust
