@@ -256,15 +256,26 @@ impl Console {
     /// Reports all of the standard output so far as one [`ToolEvent::Printed`]. Does nothing if
     /// there was no output.
     pub fn report_printed(&mut self) {
-        let mut printed = String::new();
-        for effect in &self.effects {
-            if let Effect::Print(text) = effect {
-                printed.push_str(&text.plain());
-            }
-        }
+        let printed = self.printed_since(0);
         if !printed.is_empty() {
             self.report(ToolEvent::Printed { text: printed });
         }
+    }
+
+    /// Returns the queued standard output, without its first `skipped` bytes.
+    #[doc(hidden)]
+    pub fn printed_since(&self, mut skipped: usize) -> String {
+        let mut printed = String::new();
+        for effect in &self.effects {
+            let Effect::Print(text) = effect else {
+                continue;
+            };
+            for span in &text.0 {
+                printed.push_str(span.text.get(skipped..).unwrap_or_default());
+                skipped = skipped.saturating_sub(span.text.len());
+            }
+        }
+        printed
     }
 
     /// Returns the effects in order, discarding the events.

@@ -9,6 +9,7 @@ use strum::{EnumIter, IntoStaticStr};
 
 use crate::{
     copying::CopyMistake,
+    crypto::Fingerprint,
     program::InputKind,
     saved::{self, Value},
 };
@@ -117,6 +118,38 @@ pub enum ToolEvent {
     },
     /// A tool changed something on an HSM. Holds `(what changed, who changed it and where)`.
     Changed(HsmChange, EventOrigin),
+    /// `openssl` or `pkcs11-tool` accepted a signature. `place` is `"laptop"` or `"instance"`. Only
+    /// `openssl` reports the `key` and the `digest` of the signed data, in hex.
+    SignatureVerified {
+        program: &'static str,
+        place: &'static str,
+        key: Option<Fingerprint>,
+        digest: Option<String>,
+    },
+    /// `openssl` or `pkcs11-tool` found that a signature doesn't match.
+    SignatureRejected { program: &'static str },
+    /// A program hashed its input. `digest` is in lowercase hex.
+    ChecksumComputed { digest: String },
+    /// `sha256sum -c` or `md5sum -c` found that a file has the expected `digest`.
+    ChecksumMatched { digest: String },
+    /// `nc` connected to a port.
+    PortReached { address: String, port: u16 },
+    /// `openssl` displayed a `part` of a certificate or CSR: its `"subject"` or `"expiration"`. `of`
+    /// is the subcommand.
+    CertificateShown {
+        of: String,
+        part: &'static str,
+        common_name: String,
+        fingerprint: Fingerprint,
+    },
+    /// A Bash script exited. `script` is its file name, without the directory.
+    ScriptExited { script: String, status: i32 },
+    /// One of the simulator's tools exited, after a Bash script started it.
+    ScriptRanTool {
+        script: String,
+        program: &'static str,
+        status: i32,
+    },
 }
 
 /// A change that a tool made on one HSM. A `placeholder` field is `true` if the learner typed a

@@ -31,7 +31,7 @@ pub enum AwsFact {
     Restored(Option<String>),
     /// Rules for exactly this source allow all of the traffic.
     Ingress(Traffic),
-    /// No rule allows any of the traffic, whether it's for this source or a wider one.
+    /// None of the ports is open to the whole source, whether by one rule or several together.
     NoIngress(Traffic),
     /// The client instance is in the security group with this ID, or in the current cluster's.
     GroupAttached(Option<String>),
@@ -60,6 +60,8 @@ pub enum AwsFact {
         /// The required connection state, or `None` for any.
         state: Option<KeyStoreState>,
     },
+    /// The current cluster's security group opens the HSM ports only to its own members.
+    MembersOnly,
 }
 
 /// An exact or minimum number.

@@ -149,6 +149,17 @@ pub static EVENTS: &[EventKind] = &[
     change("key-verified", KEY_FIELDS),
     change("key-wrapped", KEY_FIELDS),
     change("key-saved", KEY_FIELDS),
+    event("signature-verified", &["program", "place", "key", "digest"]),
+    event("signature-rejected", &["program"]),
+    event("checksum-computed", &["digest"]),
+    event("checksum-matched", &["digest"]),
+    event("port-reached", &["address", "port"]),
+    event(
+        "certificate-shown",
+        &["of", "part", "common-name", "fingerprint"],
+    ),
+    event("script-exited", &["script", "status"]),
+    event("script-ran-tool", &["script", "program", "status"]),
 ];
 
 /// Checks that an event exists and has all of the given fields. Audit log opcodes aren't checked.
@@ -218,6 +229,8 @@ pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
             "long-dash",
             "nonbreaking-space",
         ],
+        "place" => &["laptop", "instance"],
+        "part" => &["subject", "expiration"],
         "mode" => &["global", "server", "limited"],
         "alone" | "single" | "placeholder" | "right-password" | "unchanged" | "new" | "failed"
         | "verbose" => &["true", "false"],

@@ -331,6 +331,16 @@ pub enum Fact {
     },
     /// A condition on the AWS account.
     Aws(AwsFact),
+    /// The client instance has a private key in some form, or an encrypted key that can't be
+    /// identified. Holds the key's fingerprint, or `None` for any key in the cluster's CA chain.
+    PrivateKey(Option<String>),
+    /// A PEM file on the client instance contains a particular certificate.
+    Certificate {
+        /// The file's name in the learner's home directory.
+        name: String,
+        /// The certificate's SHA-256 fingerprint, in lowercase hex.
+        fingerprint: String,
+    },
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.
@@ -582,6 +592,18 @@ pub static FACTS: &[FactKind] = &[
             digest: fields.text("is")?,
         })
     }),
+    kind("private-key", &["is"], |fields| {
+        Ok(Fact::PrivateKey(match fields.text("is")?.as_str() {
+            "ca" => None,
+            _ => Some(fields.fingerprint("is")?),
+        }))
+    }),
+    kind("certificate", &["name", "is"], |fields| {
+        Ok(Fact::Certificate {
+            name: fields.text("name")?,
+            fingerprint: fields.fingerprint("is")?,
+        })
+    }),
     kind("copied", &["path", "in"], |fields| {
         Ok(Fact::Copied {
             path: fields.text("path")?,
@@ -634,6 +656,7 @@ pub static FACTS: &[FactKind] = &[
     kind("no-ingress", &["source", "ports", "group"], |fields| {
         Ok(Fact::Aws(AwsFact::NoIngress(fields.traffic()?)))
     }),
+    kind("members-only", &[], |_| Ok(Fact::Aws(AwsFact::MembersOnly))),
     kind("group-attached", &["group"], |fields| {
         Ok(Fact::Aws(AwsFact::GroupAttached(fields.optional("group"))))
     }),
@@ -783,6 +806,15 @@ impl Fields<'_> {
         self.text(key)?
             .parse()
             .map_err(|reason| format!("{key}: {reason}"))
+    }
+
+    fn fingerprint(&self, key: &str) -> Result<String, String> {
+        let digits = self.text(key)?.replace(':', "").to_ascii_lowercase();
+        if digits.len() == 64 && digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
+            Ok(digits)
+        } else {
+            Err(format!("{key}: a fingerprint must have 64 hex digits"))
+        }
     }
 
     fn traffic(&self) -> Result<Traffic, String> {

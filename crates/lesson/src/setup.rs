@@ -96,9 +96,9 @@ pub enum Milestone {
     SeveralTestBackups,
     /// The home directory on the local computer has `customerCA.key` and `customerCA.crt`.
     CaCopyInPlace,
-    /// The local computer has an encrypted private key.
+    /// The local computer has an encrypted copy of each key in the cluster's CA chain.
     CaKeyKept,
-    /// The local computer has a certificate in a `.crt` file.
+    /// The local computer has the cluster's trust anchor.
     CaCertificateCopied,
     /// One of the original cluster's backups has been deleted.
     OriginalBackupDeleted,

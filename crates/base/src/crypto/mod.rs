@@ -8,12 +8,14 @@
 //! See [`x509`] for certificate operations and [`keys`] for HSM key operations.
 
 mod digest;
+mod fingerprint;
 mod job;
 pub mod keys;
 mod search;
 pub mod x509;
 
 pub use digest::Hasher;
+pub use fingerprint::Fingerprint;
 pub use job::{Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind};
 pub use search::RsaKeySearch;
 

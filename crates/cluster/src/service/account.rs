@@ -198,6 +198,11 @@ pub struct Backup {
 }
 
 impl Backup {
+    /// Returns the backup's `CreateTimestamp`.
+    pub fn created(&self) -> LabTime {
+        self.created
+    }
+
     /// Returns the ID of the backup in another Region that this one was copied from.
     pub fn source_id(&self) -> Option<&str> {
         self.copied.as_ref().map(|(_, _, id)| id.as_str())

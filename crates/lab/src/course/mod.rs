@@ -16,11 +16,13 @@ mod achievement;
 mod catalog;
 mod courses;
 pub mod drill;
+mod each_command;
 mod goal;
 mod guide;
 mod hint;
 mod placeholders;
 mod progress;
+mod revised_goals;
 mod tally;
 
 pub use achievement::Achievement;

@@ -12,7 +12,7 @@
 //! | `{cluster}`, `{group}` | The ID of the current cluster or its security group |
 //! | `{address}` | The IP address of the cluster's first HSM |
 //! | `{original cluster}`, `{restored address}` | The same values for a particular cluster |
-//! | `{backup}` | The ID of the newest backup that's ready |
+//! | `{backup}`, `{backup-time}` | The ID or creation time of the newest backup that's ready |
 //! | `{store}` | The ID of the AWS KMS custom key store |
 //! | `{spare:label=a,sign=true}` | The check value of an unwanted duplicate key labeled `a` |
 //!

@@ -9,7 +9,10 @@ use dojo_world::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Checkpoint, Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
+use super::{
+    Checkpoint, Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step,
+    each_command::EarlierCommands, revised_goals::is_compatible,
+};
 
 /// A learner's progress through one lesson. A completed step stays completed, even if its goal is
 /// no longer met.
@@ -34,6 +37,8 @@ pub struct Progress {
     /// The number of audit events that have already been processed, by HSM ID.
     #[serde(rename = "read")]
     audit_positions: BTreeMap<String, usize>,
+    #[serde(skip)]
+    pub(super) earlier: EarlierCommands,
     /// The ID of the step that was current when the last line was entered.
     #[serde(rename = "typed", default, skip_serializing_if = "Option::is_none")]
     last_input_step: Option<String>,
@@ -149,7 +154,7 @@ impl Progress {
         let mut messages = Vec::new();
         for (id, goal) in [(&step.id, &step.goal)].into_iter().chain(checkpoints) {
             let matched: &[usize] = match self.matched_events.get(id) {
-                Some(indexes) if self.goals_digest == lesson.goals_digest => indexes,
+                Some(indexes) if is_compatible(&self.goals_digest, lesson) => indexes,
                 _ => &[],
             };
             for message in goal.unmet_messages(scene, &|index| matched.contains(&index)) {
@@ -180,13 +185,9 @@ impl Progress {
         events: &[ToolEvent],
         cause: InputSource,
     ) -> Observation {
-        if self.goals_digest != lesson.goals_digest {
-            // Discard the saved matches, which refer to another version of the lesson's goals.
-            self.matched_events.clear();
-            self.goals_digest.clone_from(&lesson.goals_digest);
-        }
-
-        let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
+        self.discard_outdated_matches(lesson);
+        let earlier = std::mem::take(&mut self.earlier);
+        let mut events = earlier.unseen(events);
         events.extend(self.new_audit_events(scene));
         events.extend(self.new_findings(lesson, scene));
 
@@ -197,18 +198,23 @@ impl Progress {
             .iter()
             .map(|step| (step, self.new_matches(&step.goal, &events, scene)))
             .collect();
+        // Coach notes and feedback are about the whole input, including its earlier commands.
+        let start = earlier.start.as_deref().unwrap_or(self);
+        let current = start.current(lesson).map(|step| step.id.clone());
         let triggered = lesson.coach.iter().filter(|note| {
-            let indexes = self.new_matches(&note.when, &events, scene);
+            let mut indexes = start.new_matches(&note.when, &events, scene);
+            if !earlier.events.is_empty() {
+                indexes.extend(start.new_matches(&note.when, &earlier.events, scene));
+            }
             !self.predates(note.since) && note.when.is_met(scene, &|index| indexes.contains(&index))
         });
         let notes = without_overridden(triggered.collect());
         self.update_checkpoints(lesson, &events, scene);
 
-        let current = self.current(lesson).map(|step| step.id.clone());
         if matches!(cause, InputSource::Learner | InputSource::ShowMe) {
             self.last_input_step.clone_from(&current);
         }
-        if self.last_input_step == current && !events.is_empty() {
+        if self.last_input_step == current && !(events.is_empty() && earlier.events.is_empty()) {
             self.attempted_step.clone_from(&current);
         }
 
@@ -218,7 +224,9 @@ impl Progress {
             let is_current = current.as_ref() == Some(&step.id);
             let can_complete = !lesson.ends_on_confirmation(step)
                 || (is_current && cause == InputSource::DoneCheck);
-            if self.update_step(step, indexes, scene, can_complete) {
+            if self.update_step(step, indexes, scene, can_complete)
+                || earlier.completed.contains(&step.id)
+            {
                 completed.push(step.id.clone());
                 if is_after_current {
                     self.done_early.insert(step.id.clone());
@@ -308,9 +316,22 @@ impl Progress {
             .all(|step| step.optional || self.predates(step.since) || self.done.contains(&step.id))
     }
 
+    /// Discards the saved matches if they refer to another version of the lesson's goals.
+    pub(super) fn discard_outdated_matches(&mut self, lesson: &Lesson) {
+        if !is_compatible(&self.goals_digest, lesson) {
+            self.matched_events.clear();
+        }
+        self.goals_digest.clone_from(&lesson.goals_digest);
+    }
+
     /// Returns the indexes of the event patterns in `goal` that match any of `events`. A pattern
     /// with an `after` step is ignored until that step is complete.
-    fn new_matches(&self, goal: &Goal, events: &[MatchableEvent], scene: &Scene) -> Vec<usize> {
+    pub(super) fn new_matches(
+        &self,
+        goal: &Goal,
+        events: &[MatchableEvent],
+        scene: &Scene,
+    ) -> Vec<usize> {
         goal.event_patterns()
             .iter()
             .enumerate()
@@ -327,7 +348,7 @@ impl Progress {
 
     /// Records a step's newly matched event patterns, then completes the step if `can_complete` is
     /// set and its goal is met. Returns `true` if the step is newly complete.
-    fn update_step(
+    pub(super) fn update_step(
         &mut self,
         step: &Step,
         new_matches: Vec<usize>,
@@ -355,7 +376,12 @@ impl Progress {
             .filter(|it| !self.checkpoints.contains(&it.id))
     }
 
-    fn update_checkpoints(&mut self, lesson: &Lesson, events: &[MatchableEvent], scene: &Scene) {
+    pub(super) fn update_checkpoints(
+        &mut self,
+        lesson: &Lesson,
+        events: &[MatchableEvent],
+        scene: &Scene,
+    ) {
         let checkpoints = lesson.steps.iter().flat_map(|step| &step.checkpoints);
         let updates: Vec<_> = checkpoints
             .map(|checkpoint| {
@@ -403,7 +429,7 @@ impl Progress {
 
     /// Returns an event for each watched review check that has started to fail or warn since the
     /// previous call. Problems that the lesson starts with aren't reported.
-    fn new_findings(&mut self, lesson: &Lesson, scene: &Scene) -> Vec<MatchableEvent> {
+    pub(super) fn new_findings(&mut self, lesson: &Lesson, scene: &Scene) -> Vec<MatchableEvent> {
         let watched = lesson.watched_checks();
         if watched.is_empty() {
             return Vec::new();
@@ -441,7 +467,7 @@ impl Progress {
     }
 
     /// Returns the audit events that were logged since the previous call.
-    fn new_audit_events(&mut self, scene: &Scene) -> Vec<MatchableEvent> {
+    pub(super) fn new_audit_events(&mut self, scene: &Scene) -> Vec<MatchableEvent> {
         let mut events = Vec::new();
         for node in scene.cluster.nodes() {
             let log = node.hsm().audit_log();

@@ -9,6 +9,7 @@
 //! [`SavedLab`]), and undo simply restores an earlier copy. A lab can also record its inputs as an
 //! [`Attempt`], which is replayed later to verify a result.
 
+mod between_commands;
 mod chunked;
 pub mod chunks;
 mod copy_mistakes;

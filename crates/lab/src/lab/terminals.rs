@@ -264,6 +264,7 @@ impl Lab {
         world.certificates.clone_from(&self.certificates);
         world.real_time = self.real_time;
         let had_token = has_token(session, world);
+        session.pause_between_commands(self.lesson.is_some());
 
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {
@@ -319,9 +320,11 @@ impl Lab {
             _ => {}
         }
 
-        world.certificates = None;
-        world.real_time = None;
-        if had_token && !has_token(session, world) {
+        self.run_remaining_commands(id, console);
+        self.state.world.certificates = None;
+        self.state.world.real_time = None;
+        let lacks_token = |session| !has_token(session, self.world());
+        if had_token && self.session(id).is_some_and(lacks_token) {
             console.report(ToolEvent::TokenGone);
         }
     }

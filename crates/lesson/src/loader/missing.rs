@@ -225,6 +225,8 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         | Fact::KeyUnchanged { .. }
         | Fact::OfCluster(..)
         | Fact::FileDigest { .. }
+        | Fact::PrivateKey(_)
+        | Fact::Certificate { .. }
         | Fact::InCluster(..)
         | Fact::Review { .. }
         | Fact::ServerNumber { .. }
@@ -303,6 +305,9 @@ fn aws_fact_is_false(fact: &AwsFact) -> String {
             "The security group still allows traffic from `{}`.",
             traffic.source
         ),
+        AwsFact::MembersOnly => {
+            "The HSM ports are open beyond the cluster's security group.".to_owned()
+        }
         AwsFact::GroupAttached(_) => {
             "The client instance isn't in the required security group.".to_owned()
         }
@@ -441,6 +446,9 @@ fn event_not_seen(pattern: &EventPattern) -> String {
             format!("submitted an approval for a quorum token{at}")
         }
         (Stream::Keyboard, "printed") => "run a command that prints the expected output".to_owned(),
+        (Stream::Keyboard, "signature-verified") => "verified the signature".to_owned(),
+        (Stream::Keyboard, "checksum-matched") => "verified the checksum".to_owned(),
+        (Stream::Keyboard, "port-reached") => format!("connected to the required port{at}"),
         (Stream::Keyboard, "certificate-saved") => "saved the required certificate".to_owned(),
         (Stream::Keyboard, "user-created") => format!("created {user}{at}{by}"),
         (Stream::Keyboard, "user-deleted") => format!("deleted {user}{at}{by}"),

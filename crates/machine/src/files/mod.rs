@@ -11,6 +11,7 @@
 mod changes;
 mod contents;
 mod path;
+mod private_keys;
 mod search;
 
 use std::{collections::BTreeMap, rc::Rc};
@@ -18,6 +19,7 @@ use std::{collections::BTreeMap, rc::Rc};
 pub use contents::Contents;
 use dojo_base::clock::LabTime;
 pub use path::{Path, PathStyle};
+pub use private_keys::{StoredKey, record_encrypted_key};
 use serde::{Deserialize, Serialize};
 
 /// The maximum total size of a machine's files, in bytes. The limit is small because the
@@ -108,6 +110,8 @@ pub struct Files {
     style: PathStyle,
     /// Every entry except the Linux root, keyed by [`PathStyle::key`].
     entries: Rc<BTreeMap<String, Entry>>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    encrypted_keys: private_keys::EncryptedKeys,
 }
 
 impl Files {
@@ -116,6 +120,7 @@ impl Files {
         Self {
             style,
             entries: Rc::default(),
+            encrypted_keys: Rc::default(),
         }
     }
 

@@ -161,6 +161,11 @@ impl Program {
         }
     }
 
+    /// Returns `true` if this is one of the programs that `extension` adds.
+    pub fn is_from(&self, extension: &Extension) -> bool {
+        matches!(self, Self::Other(installed, _) if extension.programs.iter().any(|other| other.id == installed.id))
+    }
+
     pub fn as_shell(&self) -> Option<&Shell> {
         match self {
             Self::Shell(shell) => Some(shell),

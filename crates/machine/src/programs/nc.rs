@@ -3,6 +3,7 @@
 
 use dojo_base::{
     clock::LabTime,
+    event::ToolEvent,
     program::{Event, Outcome, Waiting},
 };
 use serde::{Deserialize, Serialize};
@@ -116,6 +117,10 @@ impl Nc {
         };
         match state {
             Port::Open => {
+                context.console.report(ToolEvent::PortReached {
+                    address: host.clone(),
+                    port,
+                });
                 self.log_verbose(&format!("Connected to {host}:{port}."), context);
                 self.log_verbose("0 bytes sent, 0 bytes received in 0.01 seconds.", context);
                 Ok(Outcome::Exited(0))

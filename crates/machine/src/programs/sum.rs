@@ -1,6 +1,6 @@
 //! `sha256sum` and `md5sum`: compute and verify checksums.
 
-use dojo_base::bytes::to_hex;
+use dojo_base::{bytes::to_hex, event::ToolEvent};
 use md5::Md5;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -79,6 +79,9 @@ impl<const BITS: usize> Filter for Sum<BITS> {
         } else {
             let digest = Self::hex_digest(&input);
             context.print_line(&format!("{digest} {}{}", self.mode_indicator, self.file));
+            context
+                .console
+                .report(ToolEvent::ChecksumComputed { digest });
         }
     }
 
@@ -114,7 +117,13 @@ impl<const BITS: usize> Sum<BITS> {
         for (expected, file) in list.lines().filter_map(Self::parse_line) {
             listed += 1;
             let verdict = match context.read(file) {
-                Ok(bytes) if Self::hex_digest(bytes).eq_ignore_ascii_case(expected) => "OK",
+                Ok(bytes) if Self::hex_digest(bytes).eq_ignore_ascii_case(expected) => {
+                    let digest = expected.to_ascii_lowercase();
+                    context
+                        .console
+                        .report(ToolEvent::ChecksumMatched { digest });
+                    "OK"
+                }
                 Ok(_) => {
                     mismatched += 1;
                     "FAILED"

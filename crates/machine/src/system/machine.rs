@@ -20,6 +20,16 @@ pub enum MachineId {
     Instance,
 }
 
+impl MachineId {
+    /// Returns the machine's name in events: `laptop` or `instance`.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Laptop => "laptop",
+            Self::Instance => "instance",
+        }
+    }
+}
+
 /// An emulated computer. Its processes are stored separately, in each terminal's
 /// [`Session`](crate::Session).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,7 @@
 //! An initialized cluster stores its own certificates. Until then, the newest suitable files on the
 //! client instance stand in for them, so that a mistake can be caught while it's still fixable.
 
-use dojo_base::{clock::LabTime, text::pluralize};
+use dojo_base::{clock::LabTime, crypto::Fingerprint, text::pluralize};
 use dojo_cluster::{cloud::Cluster, hsm::first_certificate, service::ClusterRecord};
 use dojo_machine::files::Entry;
 use x509_cert::{Certificate, der::Decode, name::Name};
@@ -16,9 +16,6 @@ use super::{
 const SECONDS_PER_DAY: u64 = 86_400;
 const MICROS_PER_SECOND: u64 = 1_000_000;
 
-/// How many bytes of a public key to search for in a private key file.
-const FINGERPRINT_BYTES: usize = 32;
-
 /// The parts of a certificate that the readiness review and the trust chain view use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateInfo {
@@ -28,7 +25,7 @@ pub struct CertificateInfo {
     pub path: Option<String>,
     /// When the certificate expires, as a Unix time in seconds.
     expires: u64,
-    public_key: Vec<u8>,
+    key: Fingerprint,
     subject: Name,
     issuer: Name,
 }
@@ -42,12 +39,11 @@ impl CertificateInfo {
             Ok(Some(name)) => name.value().into_owned(),
             _ => subject.to_string(),
         };
-        let public_key = &fields.subject_public_key_info().subject_public_key;
         Some(Self {
             name,
             path,
             expires: fields.validity().not_after.to_unix_duration().as_secs(),
-            public_key: public_key.raw_bytes().to_vec(),
+            key: Fingerprint::of_certified_key(der)?,
             subject: subject.clone(),
             issuer: fields.issuer().clone(),
         })
@@ -161,52 +157,32 @@ fn saved_certificates(
 pub struct PrivateKeys {
     /// Files that contain the CA's key, with no passphrase.
     pub unencrypted: Vec<String>,
-    /// Files that contain an encrypted key, which might or might not be the CA's.
+    /// Files that contain the CA's key in encrypted form, or an encrypted key that can't be
+    /// identified because this lab has no record of writing it.
     pub encrypted: Vec<String>,
 }
 
 /// Searches all of `machine` for the private key of `ca`.
 pub fn private_keys(machine: &Machine, ca: &CertificateInfo) -> PrivateKeys {
-    // A private key file includes the RSA modulus or the EC point. The middle of the public key is
-    // part of that number, without the DER headers around it.
-    let start = ca.public_key.len().saturating_sub(FINGERPRINT_BYTES) / 2;
-    let fingerprint = ca.public_key.get(start..start + FINGERPRINT_BYTES);
-    let is_ca_key = |der: &[u8]| {
-        let mut windows = der.windows(FINGERPRINT_BYTES);
-        is_private_key(der) && windows.any(|window| Some(window) == fingerprint)
-    };
-
-    let files = &machine.files;
-    let paths = |test: &dyn Fn(&[u8]) -> bool| -> Vec<_> {
-        let paths = files.paths_with_contents(test).into_iter();
-        paths.map(|path| files.style().display(&path)).collect()
+    let keys = machine.files.private_keys();
+    let paths = |is_encrypted: bool| {
+        let mut paths: Vec<_> = keys
+            .iter()
+            .filter(|key| key.is_encrypted == is_encrypted && key.might_be(&ca.key))
+            .map(|key| machine.files.style().display(&key.path))
+            .collect();
+        paths.dedup();
+        paths
     };
     PrivateKeys {
-        unencrypted: paths(&|bytes| {
-            is_ca_key(bytes) || pem_blocks(bytes).any(|block| is_ca_key(block.contents()))
-        }),
-        encrypted: paths(&|bytes| pem_blocks(bytes).any(|block| is_encrypted(&block))),
+        unencrypted: paths(false),
+        encrypted: paths(true),
     }
 }
 
-/// Iterates over the valid PEM blocks in a file, skipping any that are malformed.
-fn pem_blocks(bytes: &[u8]) -> impl Iterator<Item = pem::Pem> {
-    let text = str::from_utf8(bytes).unwrap_or_default();
-    text.match_indices("-----BEGIN ")
-        .filter_map(|(start, _)| pem::parse(&text[start..]).ok())
-}
-
-/// Returns `true` if `der` starts like an unencrypted private key: a sequence whose first element
-/// is a one-byte version number. Certificates and public keys don't.
-fn is_private_key(der: &[u8]) -> bool {
-    matches!(
-        der,
-        [0x30, 0x82, _, _, 0x02, 0x01, 0 | 1, ..]
-            | [0x30, 0x81, _, 0x02, 0x01, 0 | 1, ..]
-            | [0x30, ..=0x7f, 0x02, 0x01, 0 | 1, ..]
-    )
-}
-
-fn is_encrypted(block: &pem::Pem) -> bool {
-    block.tag().starts_with("ENCRYPTED") || block.headers().get("DEK-Info").is_some()
+/// Returns `true` if `machine` definitely has the private key of `ca`, encrypted or not.
+pub(crate) fn has_identified_key(machine: &Machine, ca: &CertificateInfo) -> bool {
+    let keys = machine.files.private_keys();
+    keys.iter()
+        .any(|key| key.fingerprint.as_ref() == Some(&ca.key))
 }

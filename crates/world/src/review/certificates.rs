@@ -149,6 +149,11 @@ fn key_of(world: &World, cluster: &Cluster, certificate: &CertificateInfo) -> Fi
     // A scenario's built-in CA has no private key, so any encrypted key is for something else.
     if !on_instance.encrypted.is_empty() && cluster.custom_trust_anchor().is_some() {
         let files = list_names(&on_instance.encrypted);
+        if trust::has_identified_key(&world.instance, certificate) {
+            return Finding::warning("Your CA's private key is still on the client instance")
+                .risk(format!("There's an encrypted copy in {files}. {RISK}"))
+                .fix(fix);
+        }
         return Finding::warning("Your CA's private key may still be on the client instance")
             .risk(format!(
                 "There's an encrypted private key in {files}. The review can't open it to see \

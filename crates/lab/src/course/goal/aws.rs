@@ -1,10 +1,10 @@
 //! Evaluates conditions on the AWS account.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, net::Ipv4Addr, ops::Range};
 
-use dojo_cluster::service::{
-    Account, Backup, ClusterRecord,
-    network::{Rule, cidr_contains},
+use dojo_cluster::{
+    client::{CMU_PORT, SDK_PORT},
+    service::{Account, Backup, ClusterRecord, network::Rule},
 };
 use dojo_lesson::{AwsFact, BackupState, KeyStoreState, Traffic};
 
@@ -54,7 +54,11 @@ pub(super) fn is_true(fact: &AwsFact, account: &Account, default_id: &str) -> bo
             })
         }),
         AwsFact::NoIngress(traffic) => find_group(traffic.group.as_deref())
-            .is_some_and(|group| !group.rules.iter().any(|rule| admits_any(rule, traffic))),
+            .is_some_and(|group| !admits_any(&group.rules, traffic)),
+        AwsFact::MembersOnly => find_group(None).is_some_and(|group| {
+            let mut outside = group.rules.iter().filter(|rule| rule.source != group.id);
+            !outside.any(|rule| (SDK_PORT..=CMU_PORT).any(|port| rule.covers(port)))
+        }),
         AwsFact::GroupAttached(id) => find_group(id.as_deref())
             .is_some_and(|group| account.instance_groups.contains(&group.id)),
         AwsFact::Retention { cluster, days } => find_cluster(cluster.as_deref())
@@ -87,20 +91,40 @@ pub(super) fn is_true(fact: &AwsFact, account: &Account, default_id: &str) -> bo
     }
 }
 
-fn admits_any(rule: &Rule, traffic: &Traffic) -> bool {
+/// Returns `true` if any of the ports is open to the whole source.
+fn admits_any(rules: &[Rule], traffic: &Traffic) -> bool {
     let (first, last) = traffic.ports;
-    includes(&rule.source, &traffic.source) && (first..=last).any(|port| rule.covers(port))
+    // Access can only widen at a port where a rule starts.
+    let starts = rules
+        .iter()
+        .filter_map(|rule| u16::try_from(rule.ports.0).ok());
+    starts
+        .chain([first])
+        .filter(|port| (first..=last).contains(port))
+        .any(|port| admits(rules, &traffic.source, port))
 }
 
-/// Returns `true` if the sources are the same, or `outer` is a CIDR block that contains `inner`.
-fn includes(outer: &str, inner: &str) -> bool {
-    match (outer.split_once('/'), inner.split_once('/')) {
-        (Some((_, outer_bits)), Some((address, inner_bits))) => {
-            outer_bits.parse::<u8>().ok() <= inner_bits.parse().ok()
-                && cidr_contains(outer, address) == Some(true)
-        }
-        _ => outer == inner,
+/// Returns `true` if `rules`, taken together, open `port` to all of `source`.
+fn admits(rules: &[Rule], source: &str, port: u16) -> bool {
+    let open = || rules.iter().filter(|rule| rule.covers(port));
+    let Some(mut remaining) = addresses(source) else {
+        return open().any(|rule| rule.source == source);
+    };
+    while let Some(block) = open()
+        .filter_map(|rule| addresses(&rule.source))
+        .find(|block| block.contains(&remaining.start))
+    {
+        remaining.start = block.end;
     }
+    remaining.is_empty()
+}
+
+/// Returns the addresses in an IPv4 CIDR block, or `None` for any other source.
+fn addresses(cidr: &str) -> Option<Range<u64>> {
+    let (address, prefix) = cidr.split_once('/')?;
+    let size = 1_u64 << Ipv4Addr::BITS.checked_sub(prefix.parse().ok()?)?;
+    let start = u64::from(address.parse::<Ipv4Addr>().ok()?.to_bits()) / size * size;
+    Some(start..start + size)
 }
 
 fn has_state(backup: &Backup, state: BackupState) -> bool {

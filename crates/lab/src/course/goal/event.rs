@@ -9,6 +9,7 @@ use crate::course::expand_placeholders;
 
 /// A tool event or audit log event, reduced to the name and string fields that an [`EventPattern`]
 /// can test.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MatchableEvent {
     stream: Stream,
     name: &'static str,
@@ -52,9 +53,14 @@ impl MatchableEvent {
     /// Returns `true` if this event matches `pattern`'s stream, name, and all of its fields.
     pub fn matches(&self, pattern: &EventPattern, scene: &Scene) -> bool {
         let has_field = |(field, expected): &(String, String)| {
-            let expected = if ["{restored address}", "{original address}", "{backup}"]
-                .iter()
-                .any(|it| expected.contains(it))
+            let expected = if [
+                "{restored address}",
+                "{original address}",
+                "{backup}",
+                "{backup-time}",
+            ]
+            .iter()
+            .any(|it| expected.contains(it))
             {
                 expand_placeholders(expected, scene)
             } else {
@@ -75,6 +81,7 @@ impl MatchableEvent {
 /// The comparison depends on the field:
 ///
 /// - `user` and `by`: case-insensitive, like usernames on an HSM
+/// - `common-name`: the name contains all of the expected words
 /// - `line`: at least one line of output contains all of the expected words
 /// - `lines`: every line of output contains all of the expected words
 /// - `result`: the last word of the output equals the expected value
@@ -83,6 +90,7 @@ fn field_matches(field: &str, actual: &str, expected: &str) -> bool {
     let has_all_words = |line: &str| expected.split(' ').all(|word| contains_word(line, word));
     match field {
         "user" | "by" => actual.eq_ignore_ascii_case(expected),
+        "common-name" => has_all_words(actual),
         "line" => actual.lines().any(has_all_words),
         "lines" => actual.lines().all(has_all_words),
         "result" => actual.split_whitespace().next_back() == Some(expected),

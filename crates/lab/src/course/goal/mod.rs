@@ -149,6 +149,12 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::FileDigest { name, digest } => {
                 has_file_with_digest(world, name.as_deref(), digest)
             }
+            Fact::PrivateKey(key) => {
+                account::has_private_key(&world.instance, cluster, key.as_deref())
+            }
+            Fact::Certificate { name, fingerprint } => world
+                .home_file(name)
+                .is_some_and(|file| account::has_certificate(file, fingerprint)),
             Fact::Region(region) => world
                 .effective_account()
                 .record_of(cluster)

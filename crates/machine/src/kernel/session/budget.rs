@@ -12,6 +12,7 @@ use crate::kernel::{process::Process, streams::Sink};
 const PRINTED_BYTES_MAX: usize = 8 << 10;
 
 /// How many more steps of each kind the session can take.
+#[derive(Clone, Debug, PartialEq)]
 pub struct Budget {
     events: usize,
     /// Batches of work by a busy program. There are few, because each one can print a lot.

@@ -121,6 +121,35 @@ impl Session {
         self.open_shell(parent, world.machine(machine));
     }
 
+    /// Reports the exit status of process `id` if it's a script, or a tool that scripts are running.
+    fn report_script_status(
+        &self,
+        id: ProcessId,
+        status: i32,
+        world: &dyn World,
+        console: &mut Console,
+    ) {
+        let Some(Process { program, .. }) = self.processes.get(id) else {
+            return;
+        };
+        if let Some(script) = program.as_shell().and_then(Shell::own_script) {
+            let script = script.to_owned();
+            console.report(ToolEvent::ScriptExited { script, status });
+        } else if program.is_from(world.extension()) {
+            let shells = self
+                .processes
+                .lineage(id)
+                .filter_map(|process| process.program.as_shell());
+            for script in shells.flat_map(Shell::running_scripts) {
+                console.report(ToolEvent::ScriptRanTool {
+                    script: script.to_owned(),
+                    program: program.name(),
+                    status,
+                });
+            }
+        }
+    }
+
     /// Removes a process that has exited and notifies its parent. If the process was the session's
     /// initial shell, starts a new shell in its place.
     pub(super) fn exit(
@@ -131,6 +160,7 @@ impl Session {
         console: &mut Console,
     ) {
         self.report_skipped_traps(id, console);
+        self.report_script_status(id, status, world, console);
         self.discard_pending_output(id, world, console);
         let Some(process) = self.processes.remove(id) else {
             return;

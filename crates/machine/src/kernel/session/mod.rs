@@ -4,7 +4,7 @@
 //! processes, moves bytes through pipes, serves file requests, and propagates exit statuses. This
 //! file handles input, [`scheduler`] runs the processes in the order that [`priority`] picks,
 //! [`lifecycle`] starts and removes them, [`pipelines`] handles full and closed pipes, [`signals`]
-//! delivers Ctrl-C, and [`status`] has the read-only queries.
+//! delivers Ctrl-C, [`pauses`] stops between commands, and [`status`] has the read-only queries.
 //!
 //! After each input, the session runs until every program is idle or its [`budget`] is spent. If
 //! there's work left, it asks to be woken immediately, which gives the front end a chance to render
@@ -13,6 +13,7 @@
 mod budget;
 mod context;
 mod lifecycle;
+mod pauses;
 mod pipelines;
 mod priority;
 mod scheduler;
@@ -68,6 +69,9 @@ pub struct Session {
     /// The [data derived from environment variables](World::variable_set) for a program that runs
     /// without a shell. The front end supplies it, so it isn't saved.
     derived: Value,
+    /// Whether to pause between commands.
+    pauses: bool,
+    pause: Option<pauses::Pause>,
 }
 
 /// The serialized form of a [`Session`]. Use [`SavedSession::open`] to restore the session.
@@ -134,6 +138,8 @@ impl SavedSession {
             has_reported_race: self.has_reported_race,
             has_listed_environment: self.has_listed_environment,
             derived: Value::Null,
+            pauses: false,
+            pause: None,
         })
     }
 }
@@ -158,6 +164,8 @@ impl Session {
             has_reported_race: false,
             has_listed_environment: false,
             derived,
+            pauses: false,
+            pause: None,
         }
     }
 

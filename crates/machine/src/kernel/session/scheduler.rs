@@ -6,7 +6,11 @@ use dojo_base::{
     program::{Event, Outcome, Waiting},
 };
 
-use super::{Session, budget::Budget};
+use super::{
+    Session,
+    budget::Budget,
+    pauses::{Pause, is_between_commands},
+};
 use crate::{
     World,
     kernel::{
@@ -22,7 +26,7 @@ use crate::{
 const CANNOT_FORK: i32 = 254;
 
 /// The scheduler's next step for a process.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Action {
     /// Deliver the process's [`PendingEvent`].
     DeliverPending,
@@ -82,16 +86,28 @@ impl Session {
         for process in &mut self.processes.0 {
             process.program.load(world.extension());
         }
+        self.run_within(Budget::FULL, world, console);
+    }
 
-        let mut budget = Budget::FULL;
+    pub(super) fn run_within(
+        &mut self,
+        mut budget: Budget,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
         while !budget.is_spent()
             && let Some((process, action)) = self.next_action(world)
         {
             budget.charge(action, process, self, console);
-            let id = process.id;
-            if let Some(event) = self.prepare_event(id, action, world, console) {
-                self.step(id, event, world, console);
+            if self.pauses && is_between_commands(process, action, world) {
+                self.pause = Some(Pause {
+                    process: process.id,
+                    action,
+                    budget,
+                });
+                return;
             }
+            self.perform(process.id, action, world, console);
         }
 
         if self.processes.leaves().count() > 1 {
@@ -103,6 +119,18 @@ impl Session {
 
         if let Some(Program::Shell(shell)) = self.foreground_mut() {
             shell.print_pending_newline(console);
+        }
+    }
+
+    pub(super) fn perform(
+        &mut self,
+        id: ProcessId,
+        action: Action,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
+        if let Some(event) = self.prepare_event(id, action, world, console) {
+            self.step(id, event, world, console);
         }
     }
 

@@ -123,6 +123,10 @@ impl Session {
     }
 
     fn foreground_program(&self) -> Option<&Program> {
+        // A paused tool is the one that just ran a command, even in the middle of a pipeline.
+        if let Some(pause) = &self.pause {
+            return Some(&self.processes.get(pause.process)?.program);
+        }
         self.processes.foreground().map(|process| &process.program)
     }
 

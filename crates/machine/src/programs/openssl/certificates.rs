@@ -6,9 +6,12 @@ use std::mem::discriminant;
 use dojo_base::{
     SIMULATOR,
     bytes::Bytes,
-    crypto::x509::{
-        CERTIFICATES_MAX, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task,
-        TaskOutput, Template,
+    crypto::{
+        Fingerprint,
+        x509::{
+            CERTIFICATES_MAX, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task,
+            TaskOutput, Template,
+        },
     },
     event::ToolEvent,
 };
@@ -156,6 +159,7 @@ impl Call<'_, '_> {
             Kind::Request
         };
         self.write(preamble.as_bytes());
+        self.report_shown(certificate, options);
         if options.has("pubkey") {
             let event = ToolEvent::PublicKeyShown {
                 of: self.name.to_owned(),
@@ -170,6 +174,26 @@ impl Call<'_, '_> {
             self.write(pem(kind.label(), &certificate.der.0).as_bytes());
         } else {
             self.write(&certificate.der.0);
+        }
+    }
+
+    /// Reports which parts of `certificate` the display options print.
+    pub fn report_shown(&mut self, certificate: &Certificate, options: &Options) {
+        let has_any = |names: &[&str]| names.iter().any(|name| options.has(name));
+        let has_expiration =
+            certificate.issuance.is_some() && has_any(&["text", "dates", "enddate"]);
+        for (part, is_shown) in [
+            ("subject", has_any(&["text", "subject"])),
+            ("expiration", has_expiration),
+        ] {
+            if is_shown {
+                self.context.console.report(ToolEvent::CertificateShown {
+                    of: self.name.to_owned(),
+                    part,
+                    common_name: certificate.subject.common_name().to_owned(),
+                    fingerprint: Fingerprint::of(&certificate.der.0),
+                });
+            }
         }
     }
 

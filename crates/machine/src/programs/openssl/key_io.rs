@@ -10,7 +10,7 @@ use super::{
     messages::{self, error_lines},
     version_3,
 };
-use crate::files::FileError;
+use crate::files::{FileError, record_encrypted_key};
 
 const IV_LENGTH: usize = 16;
 
@@ -162,8 +162,12 @@ impl Call<'_, '_> {
 
     /// Converts a DER key to the contents of a key file in the given format.
     pub fn encode_key(&mut self, key: Bytes, form: KeyFormat) -> Result<Vec<u8>, Stop> {
+        let original = key.clone();
         match self.job(Job::Write { key, format: form })? {
-            JobOutput::Data(Bytes(bytes)) => Ok(bytes),
+            JobOutput::Data(Bytes(bytes)) => {
+                record_encrypted_key(self.context.world, &bytes, &original.0);
+                Ok(bytes)
+            }
             _ => Err(self.fail("unable to write key")),
         }
     }

@@ -2,7 +2,8 @@
 
 use dojo_base::{
     bytes::{Bytes, to_hex},
-    crypto::{Job, JobError, JobOutput, KeyFormat, KeyKind},
+    crypto::{Fingerprint, Job, JobError, JobOutput, KeyFormat, KeyKind},
+    event::ToolEvent,
 };
 use md5::Md5;
 use sha2::{Digest, Sha224, Sha256, Sha384, Sha512};
@@ -168,7 +169,11 @@ fn print_digests(call: &mut Call, options: &Options, name: &str) -> Result<(), S
     for file in options.input_files() {
         match read_data(call, file)? {
             Some(bytes) => {
-                call.write(&format.render(&digest(name, &bytes).unwrap_or_default(), file));
+                let digest = digest(name, &bytes).unwrap_or_default();
+                call.write(&format.render(&digest, file));
+                call.context.console.report(ToolEvent::ChecksumComputed {
+                    digest: to_hex(&digest),
+                });
             }
             None => all_readable = false,
         }
@@ -254,10 +259,28 @@ fn verify_signature(
         };
         public_key
     };
-    Ok(matches!(
-        call.job(job(public_key))?,
-        JobOutput::Verified { is_valid: true, .. }
-    ))
+    let key = Fingerprint::of_public_key(&public_key.0);
+    let job = job(public_key);
+    let digest = match &job {
+        Job::Verify { digest, .. } | Job::VerifyBytes { bytes: digest, .. } => {
+            Some(to_hex(&digest.0))
+        }
+        _ => None,
+    };
+    let is_valid = matches!(call.job(job)?, JobOutput::Verified { is_valid: true, .. });
+    let program = "openssl";
+    let place = call.context.machine.name();
+    call.context.console.report(if is_valid {
+        ToolEvent::SignatureVerified {
+            program,
+            place,
+            key,
+            digest,
+        }
+    } else {
+        ToolEvent::SignatureRejected { program }
+    });
+    Ok(is_valid)
 }
 
 struct OutputFormat {

@@ -65,6 +65,7 @@ pub(super) fn x509(call: &mut Call) -> Result<(), Stop> {
         return Ok(());
     };
 
+    call.report_shown(&certificate, &options);
     let deadline = call
         .start_time()
         .saturating_add(seconds.parse().unwrap_or(0));

@@ -95,6 +95,31 @@ impl Shell {
         self.bash.frames.iter().any(|frame| !frame.loops.is_empty())
     }
 
+    /// Returns `false` if the shell is certain to have nothing to run after its current command.
+    pub(crate) fn might_run_more(&self) -> bool {
+        !self.cmd.tasks.is_empty()
+            || self.has_cleanup_trap()
+            || self.bash.frames.iter().any(|frame| {
+                let mut rest = frame.script.iter().skip(frame.next);
+                rest.any(|step| !matches!(step, Step::Boundary | Step::Exit))
+            })
+    }
+
+    /// Returns the file name of the script that this shell was started for. A subshell has none.
+    pub(crate) fn own_script(&self) -> Option<&str> {
+        match &self.bash.mode {
+            Mode::Script(path) if !self.bash.runs_command_string => path.rsplit('/').next(),
+            _ => None,
+        }
+    }
+
+    /// Returns the file names of the shell's own script and any that it's sourcing.
+    pub(crate) fn running_scripts(&self) -> impl Iterator<Item = &str> {
+        let frames = self.bash.frames.iter();
+        let sourced = frames.filter_map(|frame| frame.source.as_ref()?.rsplit('/').next());
+        sourced.chain(self.own_script())
+    }
+
     pub(crate) fn take_saved_interrupt(&mut self) -> bool {
         std::mem::take(&mut self.bash.process.was_interrupted)
     }

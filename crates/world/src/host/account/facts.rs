@@ -15,6 +15,7 @@ use dojo_cluster::{
 use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
 
+use super::ca_files::{certificates, is_ca_copied, is_certificate_copied, is_key_kept};
 use crate::host::{ClientPaths, Flavour, MachineId, World, client::install::PKCS11_LIBRARY};
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
@@ -70,10 +71,11 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         Milestone::CaCopied => is_ca_copied(world, cluster),
         Milestone::TestBackup => world.test_backups().next().is_some(),
         Milestone::SeveralTestBackups => world.test_backups().count() > 1,
-        Milestone::CaCertificateCopied => world.laptop.files.has_text(".crt", "CERTIFICATE"),
-        Milestone::CaKeyKept => ["BEGIN ENCRYPTED PRIVATE KEY", "Proc-Type: 4,ENCRYPTED"]
-            .iter()
-            .any(|header| world.laptop.files.has_text("", header)),
+        Milestone::CaCertificateCopied => match cluster.custom_trust_anchor() {
+            Some(_) => is_certificate_copied(world, cluster),
+            None => world.laptop.files.has_text(".crt", "CERTIFICATE"),
+        },
+        Milestone::CaKeyKept => is_key_kept(world, cluster),
         Milestone::OriginalBackupDeleted => is_original_backup_deleted(world),
         Milestone::CaCopyInPlace => is_ca_copy_in_place(world),
         Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.csr)),
@@ -85,7 +87,7 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
                 && is_saved(identity.aws_hardware)
                 && is_saved(identity.manufacturer_hardware)
         }),
-        Milestone::KeySaved => is_saved("PRIVATE KEY-----"),
+        Milestone::KeySaved => has_key_at_home(world),
         Milestone::RootSaved => home_files(world)
             .filter_map(certificate_der)
             .any(|der| is_customer_ca(&der)),
@@ -251,19 +253,13 @@ fn lists_every_hsm(world: &World, cluster: &Cluster) -> bool {
         .all(|node| hosts.contains(&node.eni_ip))
 }
 
-/// An encrypted key can't be identified, so the copy is compared with the original if that exists.
-fn is_ca_copied(world: &World, cluster: &Cluster) -> bool {
-    let original = home_file(world, "customerCA.key").map(|file| file.contents.bytes());
-    let is_key = |bytes: &[u8]| match original {
-        Some(original) => bytes == original && contains_bytes(bytes, b"PRIVATE KEY"),
-        None => contains_bytes(bytes, b"ENCRYPTED PRIVATE KEY"),
-    };
-    let anchor = first_certificate(cluster.trust_anchor());
-    let is_anchor = |bytes: &[u8]| first_certificate(&String::from_utf8_lossy(bytes)) == anchor;
-
-    let files = &world.machine(MachineId::Laptop).files;
-    !files.paths_with_contents(is_key).is_empty()
-        && !files.paths_with_contents(is_anchor).is_empty()
+fn has_key_at_home(world: &World) -> bool {
+    let files = &world.instance.files;
+    let at_home = files.descendants(&world.instance.home);
+    files
+        .private_keys()
+        .iter()
+        .any(|key| at_home.contains(&key.path))
 }
 
 /// Returns `true` unless the Client SDK 5 configuration file at `path` disables the key availability
@@ -306,12 +302,7 @@ fn contains_text(file: &Entry, text: &str) -> bool {
 
 /// Returns `true` if `file` starts with all of the certificates in the PEM text `chain`.
 fn starts_with_chain(file: &Entry, chain: &str) -> bool {
-    let decode = |text: &str| -> Vec<_> {
-        text.split_inclusive("-----END CERTIFICATE-----")
-            .filter_map(first_certificate)
-            .collect()
-    };
-    decode(&String::from_utf8_lossy(file.contents.bytes())).starts_with(&decode(chain))
+    certificates(file.contents.bytes()).starts_with(&certificates(chain.as_bytes()))
 }
 
 fn certificate_der(file: &Entry) -> Option<Vec<u8>> {

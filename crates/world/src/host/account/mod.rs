@@ -2,6 +2,7 @@
 //! completes setup stages before a lesson starts, and finishes pending AWS operations as time
 //! passes.
 
+mod ca_files;
 mod facts;
 mod placeholders;
 mod staging;
@@ -18,6 +19,7 @@ use dojo_lesson::ClusterOrigin;
 
 pub use self::facts::is_signed;
 pub use self::{
+    ca_files::{has_certificate, has_private_key},
     facts::{certifies_hsm_key, has_reached, is_customer_ca},
     placeholders::{placeholder_value, placeholder_value_of},
     staging::complete_stage,

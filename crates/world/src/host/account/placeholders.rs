@@ -13,6 +13,7 @@ use crate::host::{World, keys};
 /// - `store`: the ID of the newest custom key store
 /// - `address`: the IP address of the first HSM
 /// - `backup`: the ID of the newest backup that's ready
+/// - `backup-time`: when that backup was created, to the second
 /// - `test-backup`: the ID of the newest backup that isn't the original cluster's
 /// - `spare:CONDITIONS`: the check value of an unwanted duplicate key
 ///
@@ -38,6 +39,11 @@ pub fn placeholder_value(world: &World, cluster: &Cluster, name: &str) -> Option
             .ready_backups()
             .next_back()
             .map_or("<backup ID>", |backup| &backup.id),
+        "backup-time" => {
+            let newest = world.ready_backups().next_back();
+            let time = newest.map(|backup| backup.created().format("%FT%T"));
+            return Some(time.unwrap_or_else(|| "<time>".to_owned()));
+        }
         _ => return cluster_value(world, Some(cluster), name),
     };
     Some(value.to_owned())

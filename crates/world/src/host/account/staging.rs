@@ -6,6 +6,7 @@ use dojo_cluster::service::{
     network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
 };
 use dojo_lesson::Stage;
+use dojo_machine::files::record_encrypted_key;
 use serde_json::json;
 
 use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
@@ -75,11 +76,12 @@ pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             let request = json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group] });
             call(world, Service::Ec2, "ModifyInstanceAttribute", &request)
         }
-        Stage::CaKeyEncrypted => write_file(
-            world,
-            "customerCA.key",
-            identity::pem("encrypted customer key"),
-        ),
+        Stage::CaKeyEncrypted => {
+            let file = identity::pem("encrypted customer key");
+            let original = identity::pem("customer key");
+            record_encrypted_key(world, file.as_bytes(), original.as_bytes());
+            write_file(world, "customerCA.key", file)
+        }
         Stage::CaKeyRemoved => world
             .put_file(MachineId::Instance, "customerCA.key", None)
             .ok(),

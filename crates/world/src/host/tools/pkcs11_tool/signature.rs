@@ -1,5 +1,6 @@
 //! `--sign` and `--verify`.
 
+use dojo_base::event::ToolEvent;
 use dojo_machine::linux_error;
 use dojo_pkcs11::{
     Code, Library, ObjectHandle, Output, SessionHandle,
@@ -145,6 +146,19 @@ pub(super) fn verify(request: &Request, session: SessionHandle, tool: &mut Invoc
         })?;
         tool.call("C_VerifyFinal", |library| check(library, &[]))?
     };
+    tool.once(|context| {
+        let program = "pkcs11-tool";
+        context.console.report(if is_valid {
+            ToolEvent::SignatureVerified {
+                program,
+                place: context.machine.name(),
+                key: None,
+                digest: None,
+            }
+        } else {
+            ToolEvent::SignatureRejected { program }
+        });
+    });
     tool.print(if is_valid {
         "Signature is valid"
     } else {

@@ -1,0 +1,110 @@
+//! Identifies keys and certificates, whatever file format they're in.
+//!
+//! Goals use this after every command, so it only walks the DER structure. It doesn't validate
+//! anything or run a [`Job`](super::Job).
+
+use std::iter;
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+use crate::bytes::to_hex;
+
+const INTEGER: u8 = 0x02;
+const BIT_STRING: u8 = 0x03;
+const OCTET_STRING: u8 = 0x04;
+const SEQUENCE: u8 = 0x30;
+/// The tag of the `publicKey` field in a SEC 1 private key.
+const EC_PUBLIC_KEY: u8 = 0xa1;
+
+/// A SHA-256 digest that identifies something. For a key, it covers the RSA modulus or the EC
+/// point, so both halves of a key pair have the same fingerprint.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Fingerprint(String);
+
+impl Fingerprint {
+    /// Identifies exactly these bytes, such as a certificate in DER format.
+    pub fn of(bytes: &[u8]) -> Self {
+        Self(to_hex(&Sha256::digest(bytes)))
+    }
+
+    /// Identifies an unencrypted private key in PKCS #1, PKCS #8, or SEC 1 format.
+    pub fn of_private_key(der: &[u8]) -> Option<Self> {
+        let traditional = match sequence(der)[..] {
+            [(INTEGER, _), (SEQUENCE, _), (OCTET_STRING, key), ..] => key,
+            _ => der,
+        };
+        match sequence(traditional)[..] {
+            [(INTEGER, [0 | 1]), (INTEGER, modulus), _, _, ..] => Some(Self::of_number(modulus)),
+            [(INTEGER, [1]), (OCTET_STRING, _), .., (EC_PUBLIC_KEY, key)] => {
+                Self::of_key_bits(elements(key))
+            }
+            _ => None,
+        }
+    }
+
+    /// Identifies a public key in `SubjectPublicKeyInfo` format.
+    pub fn of_public_key(der: &[u8]) -> Option<Self> {
+        Self::of_key_bits(sequence(der))
+    }
+
+    /// Identifies the public key in an X.509 certificate.
+    pub fn of_certified_key(der: &[u8]) -> Option<Self> {
+        let (_, body) = *sequence(der).first()?;
+        // The key follows the signature algorithm, issuer, validity, and subject.
+        let (_, key) = elements(body)
+            .into_iter()
+            .filter(|(tag, _)| *tag == SEQUENCE)
+            .nth(4)?;
+        Self::of_key_bits(elements(key))
+    }
+
+    /// Returns the digest in lowercase hex.
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+
+    fn of_key_bits(mut fields: Vec<Element>) -> Option<Self> {
+        let (BIT_STRING, [0, key @ ..]) = fields.pop()? else {
+            return None;
+        };
+        Some(match sequence(key)[..] {
+            [(INTEGER, modulus), _] => Self::of_number(modulus),
+            _ => Self::of(key),
+        })
+    }
+
+    fn of_number(integer: &[u8]) -> Self {
+        Self::of(integer.strip_prefix(&[0]).unwrap_or(integer))
+    }
+}
+
+/// A DER element's tag and contents.
+type Element<'a> = (u8, &'a [u8]);
+
+/// Returns the elements of the sequence that `der` starts with, or none if there's no sequence.
+fn sequence(der: &[u8]) -> Vec<Element<'_>> {
+    match split_element(der) {
+        Some(((SEQUENCE, contents), _)) => elements(contents),
+        _ => Vec::new(),
+    }
+}
+
+/// Returns consecutive elements, up to the first malformed one.
+fn elements(der: &[u8]) -> Vec<Element<'_>> {
+    iter::successors(split_element(der), |(_, rest)| split_element(rest))
+        .map(|(element, _)| element)
+        .collect()
+}
+
+fn split_element(der: &[u8]) -> Option<(Element<'_>, &[u8])> {
+    let (tag, length, rest) = match der {
+        [tag, 0x82, high, low, rest @ ..] => (*tag, u16::from_be_bytes([*high, *low]), rest),
+        [tag, 0x81, length, rest @ ..] | [tag, length @ ..=0x7f, rest @ ..] => {
+            (*tag, u16::from(*length), rest)
+        }
+        _ => return None,
+    };
+    let (contents, rest) = rest.split_at_checked(length.into())?;
+    Some(((tag, contents), rest))
+}

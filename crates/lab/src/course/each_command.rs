@@ -1,0 +1,133 @@
+//! Checks goals and checkpoints after each command of an input that runs several.
+//!
+//! Everything that a learner can see waits for [`Progress::observe`] at the end of the input: coach
+//! notes, scripted changes, and the news that a step is complete.
+
+use dojo_base::{console::Console, event::ToolEvent};
+
+use super::{Goal, Lesson, MatchableEvent, Progress, Scene, Step};
+
+/// What the current input's earlier commands did. It's empty between inputs.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct EarlierCommands {
+    /// The progress before the input, or `None` if no command has been checked yet.
+    pub start: Option<Box<Progress>>,
+    /// The events that goals have already been matched against.
+    pub events: Vec<MatchableEvent>,
+    /// The IDs of the steps that the commands completed.
+    pub completed: Vec<String>,
+    /// How many of the console's events are in `events`.
+    reported: usize,
+    /// How many bytes of the console's output are in `events`.
+    printed: usize,
+    /// How many of the console's events [`Self::has_evidence`] has looked at.
+    scanned: usize,
+    /// The names of the events in the lesson's goals and checkpoints.
+    watched: Vec<String>,
+}
+
+impl EarlierCommands {
+    /// Takes all of an input's `events`, and returns what the earlier commands don't account for.
+    pub fn unseen(&self, events: &[ToolEvent]) -> Vec<MatchableEvent> {
+        let convert = |event: &ToolEvent| match event {
+            ToolEvent::Printed { text } => printed(text.get(self.printed..)?),
+            event => Some(event.into()),
+        };
+        let events = events.iter().skip(self.reported);
+        events.filter_map(convert).collect()
+    }
+
+    fn watches(&self, name: &str) -> bool {
+        self.watched.iter().any(|watched| watched == name)
+    }
+
+    /// Returns `true` if a tool has run or a watched event has occurred since the previous call.
+    fn has_evidence(&mut self, events: &[ToolEvent]) -> bool {
+        let start = std::mem::replace(&mut self.scanned, events.len());
+        events.iter().skip(start).any(|event| {
+            self.watches(event.name())
+                || matches!(
+                    event,
+                    ToolEvent::Changed(..)
+                        | ToolEvent::ProgramEnded { .. }
+                        | ToolEvent::ServiceResponded { .. }
+                )
+        })
+    }
+
+    /// Returns the events and the complete lines of output since the previous call.
+    fn read(&mut self, console: &Console) -> Vec<MatchableEvent> {
+        let mut events = self.unseen(console.events());
+        self.reported = console.events().len();
+        if self.watches("printed") {
+            let text = console.printed_since(self.printed);
+            if let Some(end) = text.rfind('\n') {
+                events.extend(printed(&text[..=end]));
+                self.printed += end + 1;
+            }
+        }
+        events
+    }
+}
+
+fn printed(text: &str) -> Option<MatchableEvent> {
+    let text = text.to_owned();
+    (!text.is_empty()).then(|| (&ToolEvent::Printed { text }).into())
+}
+
+impl Progress {
+    /// Checks the lesson's goals in the middle of an input. `console` has everything that the input
+    /// has produced so far.
+    pub(crate) fn observe_command(&mut self, lesson: &Lesson, scene: &Scene, console: &Console) {
+        if self.earlier.start.is_none() {
+            self.discard_outdated_matches(lesson);
+            self.earlier.start = Some(Box::new(self.clone()));
+            let goals = lesson.steps.iter().flat_map(Step::conditions);
+            let patterns = goals.flat_map(Goal::event_patterns);
+            self.earlier.watched = patterns.map(|pattern| pattern.name.clone()).collect();
+        }
+        // Checking goals takes longer than running `echo` or `touch`, which adds up in a loop.
+        let is_routine = scene
+            .session
+            .is_some_and(|session| session.is_at_shell() && session.is_in_loop());
+        if !self.earlier.has_evidence(console.events()) && is_routine {
+            return;
+        }
+
+        let mut events = self.earlier.read(console);
+        events.extend(self.new_audit_events(scene));
+        if self.earlier.watches("review-finding") || self.earlier.watches("review-warning") {
+            events.extend(self.new_findings(lesson, scene));
+        }
+        let step_matches: Vec<_> = lesson
+            .steps
+            .iter()
+            .filter(|step| !self.done().contains(&step.id))
+            .map(|step| (step, self.new_matches(&step.goal, &events, scene)))
+            .collect();
+        self.update_checkpoints(lesson, &events, scene);
+        for (step, indexes) in step_matches {
+            let can_complete = !self.waits_for_end_of_input(lesson, step);
+            if self.update_step(step, indexes, scene, can_complete) {
+                self.earlier.completed.push(step.id.clone());
+            }
+        }
+        self.earlier.events.append(&mut events);
+    }
+
+    /// Returns `true` if completing `step` would change the world under a running script, or would
+    /// finish the lesson before the rest of the line could count against it.
+    fn waits_for_end_of_input(&self, lesson: &Lesson, step: &Step) -> bool {
+        let triggers_change = lesson
+            .changes
+            .iter()
+            .any(|change| [change.after.as_ref(), change.until.as_ref()].contains(&Some(&step.id)));
+        let is_last_required = lesson.steps.iter().rev().all(|other| {
+            other.id == step.id
+                || other.optional
+                || self.predates(other.since)
+                || self.done().contains(&other.id)
+        });
+        triggers_change || is_last_required || lesson.ends_on_confirmation(step)
+    }
+}
