@@ -203,6 +203,36 @@ impl Claim {
         })
     }
 
+    /// Like [`Self::contradiction`], for a claim that another build recorded. That build may have
+    /// had other review checks and coach notes, so only those that both evidently know are compared.
+    ///
+    /// Leaving one out gains nothing, because a verified claim is replaced with the replayed one.
+    pub(super) fn contradiction_across_builds(
+        &self,
+        replayed: &Self,
+        lesson: &Lesson,
+    ) -> Option<String> {
+        let mut claimed = self.clone();
+        let mut replayed = replayed.clone();
+
+        // A check that was skipped made no claim, and this build may be able to run it.
+        claimed
+            .review
+            .retain(|_, status| *status != ReviewStatus::NotApplicable);
+        replayed
+            .review
+            .retain(|id, _| claimed.review.contains_key(id));
+
+        if let (Some(claimed_ids), Some(replayed_ids)) = (&mut claimed.ids, &mut replayed.ids) {
+            let known = &mut claimed_ids.mistakes;
+            known.retain(|id, _| lesson.coach.iter().any(|note| note.id == *id));
+            replayed_ids.mistakes.retain(|id, _| known.contains_key(id));
+            claimed.mistakes.clear();
+            replayed.mistakes.clear();
+        }
+        claimed.contradiction(&replayed)
+    }
+
     /// Returns the name and value of each field that doesn't depend on the lesson's wording.
     fn comparable(&self) -> Vec<(&'static str, Value)> {
         let mut fields = vec![
@@ -219,9 +249,7 @@ impl Claim {
         ];
         fields.extend(self.ids.as_ref().map(|ids| ("ids", json!(ids))));
         fields.extend(self.achievement.map(|it| ("achievement", json!(it))));
-        if !self.review.is_empty() {
-            fields.push(("review", json!(self.review)));
-        }
+        fields.push(("review", json!(self.review)));
         if !self.goals.is_empty() {
             let goals = self
                 .goals

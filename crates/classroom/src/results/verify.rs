@@ -298,7 +298,12 @@ async fn replay(
     }
 
     let replayed = Claim::new(lesson, &lab.outcome());
-    match entry.claim.contradiction(&replayed) {
+    let contradiction = if entry.version == VERSION {
+        entry.claim.contradiction(&replayed)
+    } else {
+        entry.claim.contradiction_across_builds(&replayed, lesson)
+    };
+    match contradiction {
         Some(mismatch) => Err(ReplayError::Mismatch(mismatch)),
         None => Ok((lab, replayed)),
     }
