@@ -58,6 +58,16 @@ pub enum ReviewCheck {
     MutualTls,
     /// A newly started client can use a key while any one HSM or Availability Zone is down.
     SurvivesFailure,
+    /// Every client that's configured for the cluster can connect to it.
+    ClientsConnect,
+    /// No user is locked out.
+    LockedUsers,
+    /// The cluster has a backup that isn't pending deletion.
+    Backups,
+    /// No password follows a predictable pattern.
+    PasswordStrength,
+    /// No mutual TLS private key is readable by every account on the client instance.
+    ClientKeys,
 }
 
 /// The result of a [`ReviewCheck`]. The variants are ordered from most to least urgent.
@@ -90,10 +100,28 @@ pub enum ReviewStatus {
 }
 
 impl ReviewCheck {
+    /// Returns `true` if the result is never [`ReviewStatus::MustFix`], so the check can be skipped
+    /// when deciding whether a cluster passes.
+    pub const fn only_warns(self) -> bool {
+        matches!(
+            self,
+            Self::KeysInSync
+                | Self::BackupRetention
+                | Self::DistinctPasswords
+                | Self::AdminQuorum
+                | Self::MutualTls
+                | Self::SurvivesFailure
+                | Self::LockedUsers
+                | Self::Backups
+                | Self::PasswordStrength
+                | Self::ClientKeys
+        )
+    }
+
     /// Returns the ID of the built-in lesson that teaches how to fix a problem with this check.
     pub const fn lesson(self) -> Option<&'static str> {
         match self {
-            Self::MutualTls => Some("mutual-tls"),
+            Self::MutualTls | Self::ClientKeys => Some("mutual-tls"),
             Self::SurvivesFailure => Some("hsm-failure"),
             Self::AdminQuorum => Some("quorum-cloudhsm-cli"),
             _ => None,

@@ -1,7 +1,11 @@
 //! Tests the verdicts and warnings in "Build a production cluster," and labs saved in it.
 
 use hsm_dojo::{
-    course::StepState, lab::FIRST_TERMINAL, results::Verdict, review::ReviewStatus, view,
+    course::StepState,
+    lab::FIRST_TERMINAL,
+    results::{Claim, Verdict},
+    review::ReviewStatus,
+    view,
 };
 
 use super::common::is_completed;
@@ -144,7 +148,7 @@ fn final_result_has_the_review_from_the_moment_of_completion() {
     let mut result = learner.result("Learner");
     assert_eq!(
         result.attempts[0].claim.review_summary().unwrap(),
-        "14 passed, 2 skipped, 2 warnings (Admin quorum, Mutual TLS)"
+        "18 passed, 3 skipped, 2 warnings (Admin quorum, Mutual TLS)"
     );
     assert!(matches!(verdict(&result.write()), Verdict::Verified(_)));
 
@@ -153,6 +157,48 @@ fn final_result_has_the_review_from_the_moment_of_completion() {
         .review
         .insert("mutual-tls".into(), ReviewStatus::Passed);
     assert!(matches!(verdict(&result.write()), Verdict::Failed(_)));
+}
+
+#[test]
+fn only_a_result_from_another_build_can_lack_a_check_or_a_note() {
+    let mut learner = Learner::start(FINAL, 1, None);
+    learner.play(&[
+        "^before road",
+        "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS \
+         --subnet-ids subnet-fd54af9b > out; sleep 900",
+        "aws cloudhsmv2 delete-cluster --cluster-id {cluster} > out; sleep 86400",
+        "^road",
+    ]);
+    let original = learner.result("Learner");
+    let omissions: [fn(&mut Claim); 4] = [
+        |claim| claim.review.retain(|id, _| id != "backups"),
+        |claim| claim.review.clear(),
+        |claim| {
+            _ = claim
+                .review
+                .insert("survives-failure".into(), ReviewStatus::NotApplicable)
+        },
+        |claim| {
+            claim.mistakes.clear();
+            claim.ids.as_mut().unwrap().mistakes.clear();
+        },
+    ];
+    for omit in omissions {
+        let mut result = original.clone();
+        omit(&mut result.attempts[0].claim);
+        assert!(matches!(verdict(&result.write()), Verdict::Failed(_)));
+        result.attempts[0].version = "0.1.0+older".into();
+        assert!(matches!(verdict(&result.write()), Verdict::Verified(_)));
+    }
+
+    let mut result = original;
+    let attempt = &mut result.attempts[0];
+    attempt.version = "0.1.0+older".into();
+    attempt
+        .claim
+        .review
+        .insert("mutual-tls".into(), ReviewStatus::Passed);
+    assert!(matches!(verdict(&result.write()), Verdict::OtherVersion(_)));
 }
 
 #[test]

@@ -80,6 +80,11 @@ fn reports_only_the_false_facts() {
             result.stderr
         );
         assert_status(&result, 1);
+        let is_unknown_name = result.stdout.contains(" named ") || result.stdout.contains(" ID ");
+        assert!(
+            is_unknown_name || result.stderr.contains("Found "),
+            "{false_fact}"
+        );
         true_facts.push(true_fact);
     }
 
@@ -276,4 +281,97 @@ fn quoting_supports_any_password_and_username() {
     assert_fact(&native, r#"password bob is "in-quotes""#, true);
     assert_fact(&native, "password bob is in-quotes", false);
     assert_fact(&native, "password admin is 'co12345'", false);
+}
+
+#[test]
+fn failure_says_what_was_found() {
+    let native = NativeEnv::installed("--preset keys");
+    for (condition, found) in [
+        ("state INITIALIZED", "the state ACTIVE"),
+        ("hsms 3", "2 active HSMs (us-west-2a, us-west-2b)"),
+        (
+            "user alice type admin",
+            "alice with the type CU on every HSM",
+        ),
+        ("not user alice on 10.0.2.10", "CU on 10.0.2.10."),
+        ("password alice is wrong", "a different password"),
+        (
+            "key label=webhook,quorum=5",
+            "1 key with label=webhook but not quorum=5",
+        ),
+        ("retention 7", "90 days"),
+        ("ingress 10.0.0.0/16", "tcp 2223-2225 from sg-"),
+        ("production-ready", "second-admin"),
+    ] {
+        let result = run_dojo(&native, &["check", "w.json", condition]);
+        assert!(
+            result.stderr.contains(found),
+            "{condition}: {}",
+            result.stderr
+        );
+    }
+}
+
+#[test]
+fn name_that_never_existed_fails_with_or_without_not() {
+    let native = NativeEnv::installed("--preset keys");
+    for (condition, name) in [
+        ("hsms 0 zone ", "us-wset-2a"),
+        ("hsms 0 zone ", "us-west-2z"),
+        ("backups 0 region ", "us-esat-1"),
+        ("backups 0 id ", "backup-aaaaaaaaaaa"),
+        ("cluster-deleted ", "cluster-aaaaaaaaaaa"),
+        ("ingress 0.0.0.0/0 group ", "sg-deadbeef"),
+        ("no-ingress ", "sg-deadbeef"),
+        ("group-attached ", "sg-deadbeef"),
+        ("key unshared=", "bbo"),
+        ("key label=webhook,owner=", "alcie"),
+    ] {
+        for prefix in ["", "not "] {
+            let result = run_dojo(
+                &native,
+                &["check", "w.json", &format!("{prefix}{condition}{name}")],
+            );
+            assert_status(&result, 1);
+            assert!(
+                result.stdout.ends_with(&format!(" {name})\n")),
+                "{}",
+                result.stdout
+            );
+        }
+    }
+
+    let empty = NativeEnv::installed("--preset empty-account");
+    assert_status(
+        &run_dojo(&empty, &["check", "w.json", "servers-agree users"]),
+        1,
+    );
+}
+
+#[test]
+fn deleted_and_empty_things_can_still_be_named() {
+    NativeEnv::installed("--preset keys").bash_ok(
+        r#"set -e
+        export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345
+        aws() { hsm-dojo aws --state w.json "$@" --output text; }
+        cloudhsm-cli user create --username intern --role crypto-user --password Kiyomizu8
+        cloudhsm-cli user delete --username intern --role crypto-user
+        if hsm-dojo check w.json 'key unshared=intren'; then exit 1; fi
+
+        vpc=$(aws ec2 create-vpc --cidr-block 10.5.0.0/16 --query Vpc.VpcId)
+        group=$(aws ec2 describe-security-groups --filters Name=vpc-id,Values=$vpc \
+            --query 'SecurityGroups[0].GroupId')
+        aws ec2 delete-vpc --vpc-id $vpc
+        cluster=$(aws cloudhsmv2 describe-clusters --query 'Clusters[0].ClusterId')
+        aws cloudhsmv2 create-hsm --cluster-id $cluster --availability-zone us-west-2a
+        echo 'sleep 900' | hsm-dojo --state w.json
+        backup=$(aws cloudhsmv2 describe-backups --query 'Backups[0].BackupId')
+        aws cloudhsmv2 delete-backup --backup-id $backup
+        echo 'for day in {1..8}; do sleep 86400; done' | hsm-dojo --state w.json
+        aws cloudhsmv2 describe-backups
+
+        hsm-dojo check w.json 'key unshared=intern' "no-ingress $group" "not group-attached $group" \
+            "backups 0 id $backup state deleted" 'backups 0 region eu-west-1' \
+            'hsms 0 zone us-west-2d' 'hsms 0 zone us-east-1f'"#,
+    );
 }

@@ -5,6 +5,7 @@ use crate::support::{
     clusters::ClusterPlan,
     native::{NativeEnv, run},
 };
+use crate::tools::mutual_tls::CREATE_CERTIFICATES;
 
 fn build(plan: &ClusterPlan) -> NativeEnv {
     let native = NativeEnv::new();
@@ -20,7 +21,7 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let text = run_dojo(&native, &["review", "state.json"]);
     assert_status(&text, 1);
     for expected in [
-        "but it isn't ready for production (8 to fix, 3 warnings,\n3 passed).\n",
+        "but it isn't ready for production (8 to fix, 4 warnings,\n5 passed).\n",
         "(hsm2m.medium, FIPS mode)\n",
         "Must fix  An HSM is in a public subnet\n          Risk: `public-a`",
         "Fix (requires a new cluster): Create a new cluster",
@@ -37,13 +38,13 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let json = run_dojo(&native, &["review", "state.json", "--json"]);
     assert_status(&json, 1);
     let rows = parse_json_lines(&json.stdout);
-    assert_eq!(rows.len(), 18);
+    assert_eq!(rows.len(), 23);
     assert_eq!(rows[0]["check"], "private-subnets");
     assert_eq!(rows[0]["status"], "must-fix");
     assert_eq!(rows[0]["needs_new_cluster"], false);
     assert_eq!(rows[3]["needs_new_cluster"], true);
-    assert_eq!(rows[16]["status"], "not-applicable");
-    assert!(rows[16]["fix"].is_null());
+    assert_eq!(rows[22]["status"], "not-applicable");
+    assert!(rows[22]["fix"].is_null());
 
     assert_status(
         &run_dojo(&native, &["check", "state.json", "production-ready"]),
@@ -60,6 +61,12 @@ fn safe_cluster_passes() {
         0,
     );
     assert_status(&run_dojo(&native, &["review", "state.json", "extra"]), 2);
+    for (level, status) in [("must-fix", 0), ("warning", 1), ("passed", 2)] {
+        assert_status(
+            &run_dojo(&native, &["review", "state.json", "--fail-on", level]),
+            status,
+        );
+    }
 }
 
 #[test]
@@ -183,5 +190,36 @@ fn a_warning_names_the_lesson_that_teaches_its_fix() {
     assert!(ids.contains(&"mutual-tls"), "{output}");
     for id in ids {
         assert!(hsm_dojo::course::Exercise::find(id).is_some(), "{id}");
+    }
+}
+
+#[test]
+fn review_uses_the_real_files_that_a_client_is_configured_with() {
+    let native = NativeEnv::installed("--preset active-cluster");
+    run(
+        native.dojo(&["--preset", "active-cluster", "--state", "world"]),
+        CREATE_CERTIFICATES.join("\n") + "\n",
+    );
+    for name in ["ca.crt", "me.crt", "me.key", "other.key"] {
+        native.write_file(name, native.world().home_file(name).unwrap());
+    }
+    native.bash_ok(
+        "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345
+        cloudhsm-cli cluster mtls register-trust-anchor --path ca.crt
+        configure-cli --client-cert-hsm-tls-file $PWD/me.crt --client-key-hsm-tls-file $PWD/me.key
+        cloudhsm-cli cluster mtls set-enforcement --level cluster",
+    );
+
+    for (line, check, status) in [
+        ("true", "clients-connect", "passed"),
+        ("chmod 600 me.key", "client-keys", "passed"),
+        ("cp other.key me.key", "clients-connect", "must-fix"),
+        // The review might be running on another computer than the client.
+        ("rm me.key", "clients-connect", "not-applicable"),
+    ] {
+        native.bash_ok(line);
+        let rows = parse_json_lines(&run_dojo(&native, &["review", "w.json", "--json"]).stdout);
+        let row = rows.iter().find(|row| row["check"] == check).unwrap();
+        assert_eq!(row["status"], status, "{line}: {row}");
     }
 }

@@ -7,6 +7,7 @@ use dojo_cluster::{
     service::ClusterIndex,
 };
 use dojo_lab::course::{self, Exercise, drill::Level};
+use dojo_lesson::ReviewStatus;
 use dojo_world::host::{Flavour, Preset, World};
 
 use crate::failure::Failure;
@@ -53,6 +54,18 @@ pub(crate) fn kmu_wording(id: &str) -> Result<Wording, Failure> {
 
 pub(crate) fn kmu_wording_ids() -> Vec<&'static str> {
     Wording::ALL.map(Wording::id).to_vec()
+}
+
+/// Parses a `--fail-on` value.
+pub(crate) fn failing_status(name: &str) -> Result<ReviewStatus, Failure> {
+    name.parse()
+        .ok()
+        .filter(|_| failing_statuses().contains(&name))
+        .ok_or_else(|| unknown_error("--fail-on value", name, failing_statuses()))
+}
+
+pub(crate) fn failing_statuses() -> Vec<&'static str> {
+    vec!["must-fix", "warning"]
 }
 
 pub(crate) fn preset_ids() -> Vec<&'static str> {

@@ -11,6 +11,7 @@ use std::{ffi::OsString, net::IpAddr, path::PathBuf};
 use clap_complete::Shell;
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 use dojo_lab::course::{Exercise, drill::Level};
+use dojo_lesson::ReviewStatus;
 use dojo_store::settings::WorldOptions;
 use dojo_world::host::Tool;
 
@@ -212,7 +213,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 31] = [
+pub(crate) const FLAGS: [Flag; 32] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -387,6 +388,13 @@ pub(crate) const FLAGS: [Flag; 31] = [
         "Print one JSON object per line",
     ),
     flag(
+        "fail-on",
+        Value::Choice("STATUS", lookup::failing_statuses),
+        Scope::Only(&[Some(Subcommand::Review)]),
+        "Exit with status 1 if a finding is at least this serious: 'must-fix' (the default) or \
+         'warning'",
+    ),
+    flag(
         "csv",
         Value::None,
         Scope::Only(&[Some(Subcommand::Verify)]),
@@ -430,6 +438,8 @@ pub(crate) struct CommandArgs {
     pub operands: Vec<OsString>,
     pub json: bool,
     pub csv: bool,
+    /// The least serious finding that makes `review` fail.
+    pub fail_on: Option<ReviewStatus>,
     pub cluster_id: Option<String>,
     /// Whether `install` also creates a link named `aws`.
     pub aws: bool,
@@ -563,7 +573,7 @@ impl Subcommand {
             Self::Status => "hsm-dojo status FILE [--json]",
             Self::Check => "hsm-dojo check FILE CONDITION...",
             Self::Rehearse => "hsm-dojo rehearse FILE [--set NAME=VALUE]... [OPTIONS]",
-            Self::Review => "hsm-dojo review FILE [--json]",
+            Self::Review => "hsm-dojo review FILE [--json] [--fail-on STATUS]",
             Self::Certificate => "hsm-dojo certificate FILE",
             Self::Verify => "hsm-dojo verify FILE... [--json | --csv]",
             Self::Lesson => {

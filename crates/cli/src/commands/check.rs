@@ -3,6 +3,9 @@
 //!
 //! Each condition is parsed into the same [`Fact`] type that lesson goals use.
 
+mod found;
+mod found_in_account;
+mod names;
 mod words;
 
 use dojo_base::text::escape_control;
@@ -18,7 +21,7 @@ use crate::{
         lookup,
         options::{CommandArgs, Subcommand},
     },
-    commands::target::Target,
+    commands::{client_files::with_real_files, target::Target},
     failure::Failure,
     terminal::screen::{self, CODE_INDENT, Screen},
 };
@@ -178,31 +181,38 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         return Err(Subcommand::Check.usage_error("missing a condition to check"));
     }
 
-    let world = target.world()?;
+    let (world, directory) = target.world_and_directory()?;
     let cluster = target.cluster(&world)?;
     screen::print_notice(&describe_unsupported(&world.unsupported));
 
-    let mut report = String::new();
+    let mut failures = Vec::new();
     for text in &target.operands {
         let condition = Condition::parse(text, cluster)
             .map_err(|reason| Failure::Usage(format!("{text:?}: {reason}")))?;
-        if let Some(name) = condition.unknown_user(cluster) {
-            report += &format!(
-                "check failed: {} (no HSM has a user named {name})\n",
-                escape_control(text)
-            );
-        } else if !condition.is_met(&world, cluster) {
-            report += &format!(
-                "check failed: {}{}\n",
-                escape_control(text),
-                condition.describe_failing_hsms(&world, cluster)
-            );
+        let world = match condition.facts.as_slice() {
+            [Fact::ProductionReady] => &with_real_files(&world, directory.as_ref()),
+            _ => &world,
+        };
+        if let Some(problem) = names::find_unknown(&condition, world, cluster) {
+            failures.push((format!("{text} ({problem})"), None));
+        } else if !condition.is_met(world, cluster) {
+            let hsms = condition.describe_failing_hsms(world, cluster);
+            failures.push((
+                format!("{text}{hsms}"),
+                found::describe(&condition, world, cluster),
+            ));
         }
     }
 
     target.ensure_intact()?;
-    Screen::new().print(&report)?;
-    Ok(if report.is_empty() { 0 } else { EXIT_FAILED })
+    for (failure, found) in &failures {
+        Screen::new().print(&format!("check failed: {}\n", escape_control(failure)))?;
+        // Scripts read standard output, so it has only one line for each failure.
+        if let Some(found) = found {
+            screen::print_notice(&format!("Found {}.", escape_control(found)));
+        }
+    }
+    Ok(if failures.is_empty() { 0 } else { EXIT_FAILED })
 }
 
 /// Lists the recorded calls to features that aren't simulated. Returns an empty string if there
@@ -339,24 +349,6 @@ impl Condition {
         self.facts.iter().any(is_true) != self.is_negated
     }
 
-    /// Returns the username if the condition refers to a user who should exist (as in `locked bob`)
-    /// but isn't on any HSM. The name is probably a typo, so the check fails even when negated.
-    fn unknown_user(&self, cluster: &Cluster) -> Option<&str> {
-        let (Fact::PasswordIs { name, .. }
-        | Fact::LockedOut { name, .. }
-        | Fact::Failures { name, .. }
-        | Fact::KeyRegistered { name, .. }
-        | Fact::HsmsInSync {
-            name: Some(name), ..
-        }) = self.facts.first()?
-        else {
-            return None;
-        };
-
-        let mut users = cluster.nodes().iter().flat_map(|node| node.hsm().users());
-        (!users.any(|user| user.name().eq_ignore_ascii_case(name))).then_some(name)
-    }
-
     /// Lists the HSMs where the condition isn't met, formatted as a suffix for the failure message.
     /// Returns an empty string if the condition fails on every HSM or targets one specific HSM.
     fn describe_failing_hsms(&self, world: &World, cluster: &Cluster) -> String {
@@ -372,7 +364,7 @@ impl Condition {
         let on = self.facts.first().and_then(Fact::on);
         let is_cluster_wide = matches!(on, Some(Quantifier::Everywhere | Quantifier::Somewhere));
         if is_cluster_wide && !failing.is_empty() && failing.len() < nodes.len() {
-            format!(" (fails on {})", escape_control(&failing.join(", ")))
+            format!(" (fails on {})", failing.join(", "))
         } else {
             String::new()
         }

@@ -8,6 +8,7 @@ pub(crate) mod api_fault;
 pub(crate) mod audit;
 pub(crate) mod certificate;
 pub(crate) mod check;
+pub(crate) mod client_files;
 pub(crate) mod fault;
 pub(crate) mod init;
 pub(crate) mod input_file;

@@ -4,7 +4,7 @@ use dojo_base::{saved, text::escape_control};
 use dojo_world::review::{Finding, Review, ReviewCheck, ReviewStatus, status_label};
 use serde::Serialize;
 
-use super::check::describe_unsupported;
+use super::{check::describe_unsupported, client_files::with_real_files};
 use crate::{
     args::options::{CommandArgs, Subcommand},
     commands::target::Target,
@@ -15,8 +15,8 @@ use crate::{
     },
 };
 
-/// Exit status if anything must be fixed.
-const EXIT_MUST_FIX: i32 = 1;
+/// Exit status if a finding is at least as serious as `--fail-on`.
+const EXIT_FAILED: i32 = 1;
 
 /// The width of the column that holds each finding's status.
 const STATUS_WIDTH: usize = 10;
@@ -38,11 +38,13 @@ pub(super) struct Row<'a> {
 
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let json = command_args.json;
+    let fail_on = command_args.fail_on.unwrap_or(ReviewStatus::MustFix);
     let target = Target::new(Subcommand::Review, command_args)?;
     if let Some(extra) = target.operands.first() {
         return Err(Subcommand::Review.usage_error(&format!("unexpected argument {extra:?}")));
     }
-    let world = target.world()?;
+    let (world, directory) = target.world_and_directory()?;
+    let world = with_real_files(&world, directory.as_ref());
     let cluster = target.cluster(&world)?;
     print_notice(&describe_unsupported(&world.unsupported));
     let review = Review::of_cluster(&world, cluster);
@@ -59,7 +61,11 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         text_lines(&review, screen.columns().min(WIDTH_MAX))
     };
     screen.print(&(lines.join("\n") + "\n"))?;
-    Ok(if review.is_ready() { 0 } else { EXIT_MUST_FIX })
+    let has_failed = review
+        .findings
+        .iter()
+        .any(|(_, finding)| finding.status <= fail_on);
+    Ok(if has_failed { EXIT_FAILED } else { 0 })
 }
 
 pub(super) fn row((check, finding): &(ReviewCheck, Finding)) -> Row<'_> {

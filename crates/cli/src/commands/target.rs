@@ -104,9 +104,14 @@ impl Target {
     ///
     /// Callers that inspect keys must call [`Target::ensure_intact`] before printing anything.
     pub fn world(&self) -> Result<World, Failure> {
+        Ok(self.world_and_directory()?.0)
+    }
+
+    /// Like [`Target::world`], but also returns the configuration directory that it's synced with.
+    pub fn world_and_directory(&self) -> Result<(World, Option<ClientDirectory>), Failure> {
         let Some(state) = self.file.read()? else {
             if self.settings.creates_world {
-                return Ok(self.settings.origin(Flavour::default()).world());
+                return Ok((self.settings.origin(Flavour::default()).world(), None));
             }
             return Err(self.file.error(StateError::Missing).into());
         };
@@ -115,9 +120,11 @@ impl Target {
         let mut world = state.world().clone();
         // A shared environment can use the user's real files, but a lesson can't.
         world.real_time = matches!(state, State::World(_)).then(unix_now);
+        let mut linked = None;
         if let Some(directory) = ClientDirectory::find(self.file.path(), Some(&state), None) {
             if directory.is_linked_from(self.file.path(), Some(&state)) {
                 directory.import(&mut world);
+                linked = Some(directory);
             } else {
                 directory.import_changes(&mut world);
             }
@@ -129,6 +136,6 @@ impl Target {
         if self.command != Subcommand::Audit {
             world.drop_lost_clients(|client| self.file.is_client_alive(&state, client));
         }
-        Ok(world)
+        Ok((world, linked))
     }
 }

@@ -9,6 +9,7 @@ use dojo_lab::{
     course::{Document, Hint, HintLadder, Hints, Inline, Lesson, Step, StepState},
     lab::{Lab, PromptKind, TerminalId},
 };
+use dojo_store::{handle::WorldHandle, lab_clock::unix_now};
 use dojo_view::view;
 use dojo_world::review::Review;
 
@@ -297,11 +298,16 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     lines
 }
 
-/// Formats the production readiness review, or explains why it isn't available.
-pub(crate) fn review(lab: &Lab, real_time: Option<u64>, width: usize) -> Vec<String> {
+/// Formats the production readiness review, or explains why it isn't available. An environment
+/// that's `shared` with other processes can use the user's real files.
+pub(crate) fn review(lab: &Lab, shared: Option<&WorldHandle>, width: usize) -> Vec<String> {
     if lab.offers_review() {
         let mut world = lab.world().clone();
-        world.real_time = real_time;
+        world.real_time = shared.map(|_| unix_now());
+        let world = commands::client_files::with_real_files(
+            &world,
+            shared.and_then(WorldHandle::directory),
+        );
         commands::review::text_lines(&Review::of(&world), width)
     } else {
         vec!["The readiness review isn't available in this exercise.".to_owned()]

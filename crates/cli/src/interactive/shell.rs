@@ -477,8 +477,12 @@ impl<'a> Shell<'a> {
                 Ok(self.print_and_resume(coach::missing(&self.lab(), self.terminal, width, true)))
             }
             ":review" => {
-                let real_time = matches!(self.storage, Storage::World(_)).then(unix_now);
-                Ok(self.print_and_resume(coach::review(&self.lab(), real_time, width)))
+                let shared = match &self.storage {
+                    Storage::World(handle) => Some(&**handle),
+                    Storage::Lab { .. } => None,
+                };
+                let lines = coach::review(&self.lab(), shared, width);
+                Ok(self.print_and_resume(lines))
             }
             ":sheet" => Ok(self.print_and_resume(coach::sheet(&self.lab(), self.terminal, width))),
             ":hint" => {

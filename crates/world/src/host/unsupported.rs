@@ -4,6 +4,7 @@
 //! `hsm-dojo check`. A notice can quote what the user typed, so only a [summary](summarize) is
 //! saved.
 
+use dojo_cluster::aws_cli::NetworkChange;
 use serde::{Deserialize, Serialize};
 
 use super::World;
@@ -31,6 +32,10 @@ pub struct UnsupportedCalls {
     listed: Vec<UnsupportedCall>,
     /// How many calls were left out because `listed` was full.
     unlisted: u32,
+    /// What the calls would have changed on AWS. It's `None` if the log is empty or was saved by a
+    /// release that didn't classify calls.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    changes: Option<Vec<NetworkChange>>,
 }
 
 /// An entry in the log of unsupported calls. Calls with the same summary share an entry.
@@ -67,7 +72,50 @@ impl UnsupportedCalls {
             + u64::from(self.unlisted)
     }
 
+    /// Returns `true` if one of the calls might have made this kind of change on AWS.
+    pub(crate) fn includes(&self, change: NetworkChange) -> bool {
+        self.changes().contains(&change)
+    }
+
+    /// Records what a call would have changed. Its notice is logged separately.
+    pub(crate) fn add_change(&mut self, change: NetworkChange) {
+        let mut changes = self.changes();
+        if !changes.contains(&change) {
+            changes.push(change);
+        }
+        self.changes = Some(changes);
+    }
+
+    fn changes(&self) -> Vec<NetworkChange> {
+        self.changes
+            .clone()
+            .unwrap_or_else(|| self.changes_in_old_log())
+    }
+
+    /// Classifies an earlier release's log by its summaries, whose wording can no longer change.
+    fn changes_in_old_log(&self) -> Vec<NetworkChange> {
+        let is_mentioned = |word: &&str| {
+            let mut summaries = self.listed.iter().map(|call| &call.summary);
+            summaries.any(|summary| summary.contains(word) && !summary.contains("describe-"))
+        };
+        [
+            (
+                NetworkChange::Routing,
+                ["route", "internet-gateway", "subnet"],
+            ),
+            (
+                NetworkChange::Firewall,
+                ["--ip-permissions", "security-group", "network-interface"],
+            ),
+        ]
+        .into_iter()
+        .filter(|(_, words)| self.unlisted > 0 || words.iter().any(is_mentioned))
+        .map(|(change, _)| change)
+        .collect()
+    }
+
     fn add(&mut self, summary: String) {
+        self.changes = Some(self.changes());
         if let Some(call) = self.listed.iter_mut().find(|call| call.summary == summary) {
             call.count = call.count.saturating_add(1);
         } else if self.listed.len() < SUMMARIES_MAX {

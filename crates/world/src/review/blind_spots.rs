@@ -1,15 +1,9 @@
 //! Says why a check that found nothing wrong still can't be reported as passed.
 
-use dojo_cluster::cloud::Cluster;
+use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
 
-use super::{ReviewCheck, network::live_record, resilience};
+use super::{ReviewCheck, clients, network::live_record, resilience};
 use crate::host::World;
-
-/// Words in the notice for an unsimulated call that could have made a subnet public.
-const ROUTING_CALLS: [&str; 3] = ["route", "internet-gateway", "subnet"];
-
-/// Words in the notice for an unsimulated call that could have opened a port.
-const FIREWALL_CALLS: [&str; 3] = ["--ip-permissions", "security-group", "network-interface"];
 
 /// Returns what `check` couldn't see, as the title for a skipped finding.
 pub(super) fn find(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<&'static str> {
@@ -29,16 +23,19 @@ pub(super) fn find(check: ReviewCheck, world: &World, cluster: &Cluster) -> Opti
             "The subnets are known only by ID, so their Availability Zones are guesses"
         }
         ReviewCheck::SurvivesFailure => resilience::assumption(world, cluster)?,
+        ReviewCheck::ClientsConnect | ReviewCheck::ClientKeys => {
+            clients::blind_spot(world, cluster)?
+        }
         ReviewCheck::PrivateSubnets if has_imported_subnet(world, cluster) => {
             "No subnet assigns public IP addresses, but their route tables weren't imported"
         }
-        ReviewCheck::PrivateSubnets if missed_change(world, &ROUTING_CALLS) => {
+        ReviewCheck::PrivateSubnets if world.unsupported.includes(NetworkChange::Routing) => {
             "A call that wasn't simulated might have made a subnet public"
         }
         ReviewCheck::SecurityGroups if is_guessed() || is_external() => {
             "The cluster's clients and their security groups are outside the simulator"
         }
-        ReviewCheck::SecurityGroups if missed_change(world, &FIREWALL_CALLS) => {
+        ReviewCheck::SecurityGroups if world.unsupported.includes(NetworkChange::Firewall) => {
             "A call that wasn't simulated might have changed a security group"
         }
         ReviewCheck::CaKey
@@ -58,13 +55,4 @@ fn has_imported_subnet(world: &World, cluster: &Cluster) -> bool {
             .subnets_of(record)
             .any(|subnet| subnet.is_imported)
     })
-}
-
-fn missed_change(world: &World, words: &[&str]) -> bool {
-    let calls = &world.unsupported;
-    calls.unlisted() > 0
-        || calls.listed().iter().any(|call| {
-            !call.summary.contains("describe-")
-                && words.iter().any(|word| call.summary.contains(word))
-        })
 }

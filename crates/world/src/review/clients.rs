@@ -1,12 +1,108 @@
 //! Checks the clients on the client instance, and says how to fix one that doesn't work.
 
-use dojo_cluster::{client::ConnectError, cloud::Cluster};
+use std::collections::BTreeSet;
 
-use super::Finding;
+use dojo_cluster::{
+    client::{CMU_PORT, ConnectError, SDK_PORT},
+    cloud::Cluster,
+};
+
+use super::{Finding, list_names, users::active_nodes};
 use crate::{
     host::{ClientConfig, ClientPaths, Flavour, World, client::read_as},
-    probe::{Client, Component, Problem},
+    probe::{self, Client, Component, Problem},
 };
+
+pub(super) fn connect(world: &World, cluster: &Cluster) -> Finding {
+    if active_nodes(cluster).is_empty() {
+        return Finding::not_applicable("There are no active HSMs to connect to");
+    }
+    let clients = probe::clients(world, cluster, Component::ALL);
+    if clients.is_empty() && malformed_config(world, Component::ALL).is_none() {
+        return Finding::not_applicable("No client is configured for this cluster yet");
+    }
+
+    let failures: Vec<_> = clients
+        .iter()
+        .filter(|client| is_testable(client))
+        .filter_map(|client| Some((client, client.start(&[]).err()?)))
+        .filter(|(_, problem)| problem.prevents_connecting())
+        .collect();
+    let Some((client, problem)) = failures.first() else {
+        return Finding::passed("Every configured client can connect");
+    };
+    let title = match failures.len() {
+        1 => "A client can't connect to the cluster".to_owned(),
+        count => format!("{count} clients can't connect to the cluster"),
+    };
+    let results: Vec<_> = failures
+        .iter()
+        .map(|(Client { component, .. }, problem)| {
+            format!("{} {}", component.name(), problem.describe(*component))
+        })
+        .collect();
+    let finding = Finding::must_fix(title).risk(format!(
+        "In a test on a copy of the cluster, {}.",
+        results.join("; ")
+    ));
+
+    let port = match client.component {
+        Component::Cmu => CMU_PORT,
+        _ => SDK_PORT,
+    };
+    match (problem, network_fix(cluster, port)) {
+        (Problem::Connect(ConnectError::Unreachable), Some(fix)) => finding.fix(fix),
+        _ => fix_client(finding, client, problem),
+    }
+}
+
+pub(super) fn private_keys(world: &World, cluster: &Cluster) -> Finding {
+    let machine = &world.instance;
+    let clients = probe::clients(world, cluster, Component::SDK_5);
+    let keys: BTreeSet<_> = clients
+        .iter()
+        .map(Client::entry)
+        .filter_map(|entry| {
+            let [_, path] = entry.client_files()?;
+            read_as(machine, path, "root").map(|_| (path, entry.is_client_key_exposed(machine)))
+        })
+        .collect();
+    if keys.is_empty() {
+        return Finding::not_applicable("There are no mutual TLS private keys to check");
+    }
+    if machine.flavour == Flavour::Windows {
+        return Finding::not_applicable("Windows permissions on key files aren't simulated");
+    }
+
+    let exposed: Vec<_> = keys
+        .into_iter()
+        .filter_map(|(path, is_exposed)| is_exposed.then_some(path))
+        .collect();
+    if exposed.is_empty() {
+        return Finding::passed("No mutual TLS private key is world-readable");
+    }
+    Finding::warning("A mutual TLS private key is world-readable")
+        .risk(format!(
+            "Any account on the client instance can copy the key and connect to the HSMs as a \
+             trusted client. This affects {}.",
+            list_names(exposed)
+        ))
+        .fix("Make the account that runs the client the file's owner, and then run `chmod 600` on it.")
+}
+
+/// Returns why some client couldn't be examined, as the title for a skipped finding.
+pub(super) fn blind_spot(world: &World, cluster: &Cluster) -> Option<&'static str> {
+    if malformed_config(world, Component::ALL).is_some() {
+        Some("A client wasn't tested, because its configuration file is invalid")
+    } else if !probe::clients(world, cluster, Component::ALL)
+        .iter()
+        .all(is_testable)
+    {
+        Some("A client wasn't tested, because its files are outside the simulator")
+    } else {
+        None
+    }
+}
 
 /// Returns the path of a configuration file that one of `components` can't parse.
 pub(super) fn malformed_config(world: &World, components: &[Component]) -> Option<&'static str> {

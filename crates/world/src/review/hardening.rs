@@ -1,5 +1,5 @@
 //! Checks the protections that AWS recommends but that a cluster can run without. These checks only
-//! warn, so they never change the review's exit status.
+//! warn, so they never keep a cluster from passing the review.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,17 +5,13 @@ use std::rc::Rc;
 use dojo_cluster::{
     cloud::{Cluster, group_by_handle},
     hsm::Key,
-    service::Account,
 };
 
-use super::{Finding, clients::malformed_config, list_names, network::live_record};
+use super::{Finding, clients::malformed_config, list_names};
 use crate::{
     host::{ClientConfig, World},
     probe::Component,
 };
-
-/// A shorter backup retention period, in days, gets a warning.
-const RETENTION_DAYS_MIN: u16 = 30;
 
 pub(super) fn in_sync(cluster: &Cluster) -> Finding {
     let nodes = cluster.nodes();
@@ -101,26 +97,4 @@ pub(super) fn availability(world: &World, cluster: &Cluster) -> Finding {
         None if !settings.is_empty() => Finding::passed("The key availability check is on"),
         None => Finding::not_applicable("There are no Client SDK 5 settings for this cluster yet"),
     }
-}
-
-pub(super) fn backup_retention(account: &Account, cluster: &Cluster) -> Finding {
-    let Some(record) = live_record(account, cluster) else {
-        return Finding::not_applicable("There's no backup retention policy to check yet");
-    };
-    let days = record.retention_days();
-    if days >= RETENTION_DAYS_MIN {
-        return Finding::passed(format!("Backups are kept for {days} days"));
-    }
-    Finding::warning(format!("Backups are kept for only {days} days"))
-        .risk(
-            "Restoring a backup is the only way to recover a deleted key or user. If no one \
-             notices the mistake in time, the last good backup will be gone.",
-        )
-        .fix("Keep backups for at least 30 days. The default is 90.")
-        .command(format!(
-            "aws cloudhsmv2 modify-cluster --cluster-id {} --backup-retention-policy \
-             Type=DAYS,Value=90{}",
-            record.cluster.id(),
-            super::network::region_option(record)
-        ))
 }

@@ -3,12 +3,14 @@
 //! `docs/reference/best-practices.md` has the source and threshold for each check. The review reads
 //! only the [`World`], so it gives the same answer however the cluster got into its state.
 
+mod backups;
 mod blind_spots;
 mod certificates;
 mod clients;
 mod hardening;
 mod keys;
 mod network;
+mod password_strength;
 mod resilience;
 mod users;
 
@@ -220,6 +222,11 @@ pub const fn check_label(check: ReviewCheck) -> &'static str {
         ReviewCheck::AdminQuorum => "Admin quorum",
         ReviewCheck::MutualTls => "Mutual TLS",
         ReviewCheck::SurvivesFailure => "Surviving a failure",
+        ReviewCheck::ClientsConnect => "Client connections",
+        ReviewCheck::LockedUsers => "Locked-out users",
+        ReviewCheck::Backups => "Backups",
+        ReviewCheck::PasswordStrength => "Password strength",
+        ReviewCheck::ClientKeys => "Mutual TLS key files",
     }
 }
 
@@ -231,6 +238,7 @@ pub fn run(check: ReviewCheck, world: &World) -> Finding {
 /// Runs one check on `cluster`, which must be one of the clusters in `world`.
 pub fn run_on(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
     let finding = examine(check, world, cluster);
+    debug_assert!(!check.only_warns() || finding.status != ReviewStatus::MustFix);
     if finding.status == ReviewStatus::Passed
         && let Some(reason) = blind_spots::find(check, world, cluster)
     {
@@ -258,11 +266,16 @@ fn examine(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
         ReviewCheck::UsersInSync => users::in_sync(cluster),
         ReviewCheck::KeysInSync => keys::in_sync(cluster),
         ReviewCheck::KeyAvailability => keys::availability(world, cluster),
-        ReviewCheck::BackupRetention => keys::backup_retention(&world.effective_account(), cluster),
+        ReviewCheck::BackupRetention => backups::retention(&world.effective_account(), cluster),
         ReviewCheck::DistinctPasswords => hardening::distinct_passwords(cluster),
         ReviewCheck::AdminQuorum => hardening::admin_quorum(cluster),
         ReviewCheck::SurvivesFailure => resilience::survives_failure(world, cluster),
         ReviewCheck::MutualTls => hardening::mutual_tls(&world.effective_account(), cluster),
+        ReviewCheck::ClientsConnect => clients::connect(world, cluster),
+        ReviewCheck::LockedUsers => users::locked(cluster),
+        ReviewCheck::Backups => backups::exist(&world.effective_account(), cluster),
+        ReviewCheck::PasswordStrength => password_strength::check(&world.salt, cluster),
+        ReviewCheck::ClientKeys => clients::private_keys(world, cluster),
     }
 }
 

@@ -6,7 +6,7 @@ use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     service::{
         Account, ClusterRecord,
-        network::{HSM_PORTS, RDP_PORT, REGION, Rule, SSH_PORT},
+        network::{HSM_PORTS, RDP_PORT, REGION, Rule, SSH_PORT, cidr_contains},
     },
 };
 
@@ -14,6 +14,9 @@ use super::{Finding, list_names};
 
 /// The CIDR block that matches every IPv4 address.
 const ANYWHERE: &str = "0.0.0.0/0";
+
+/// The address ranges that are reserved for private networks (RFC 1918).
+const PRIVATE_BLOCKS: [&str; 3] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"];
 
 const ZEROIZE_RISK: &str = "Anyone who can reach an HSM can lock out its users by guessing \
     passwords, and can erase it without logging in.";
@@ -192,12 +195,11 @@ pub(super) fn security_groups(account: &Account, cluster: &Cluster) -> Finding {
         .collect();
 
     let vpc = account.network.vpc(&record.placement.vpc);
-    // The client instance can reach a standby cluster from a peered VPC.
-    let client = format!("{}/32", account.instance_address);
-    let is_outside = |rule: &Rule| {
-        prefix_length(&rule.source).is_some()
-            && rule.source != client
-            && !vpc.is_some_and(|vpc| vpc.contains(&rule.source))
+    let is_outside = |rule: &Rule| match prefix_length(&rule.source) {
+        None => false,
+        // A single private address is a client in a peered VPC or on premises.
+        Some(32) if is_private(&rule.source) => false,
+        Some(_) => !vpc.is_some_and(|vpc| vpc.contains(&rule.source)),
     };
     if let Some((group, rule)) = hsm_rules.iter().find(|(_, rule)| is_outside(rule)) {
         let title = if rule.source == ANYWHERE {
@@ -208,16 +210,8 @@ pub(super) fn security_groups(account: &Account, cluster: &Cluster) -> Finding {
         return too_open(Finding::must_fix(title), record, group, rule);
     }
 
-    let remote_access = rules(account, &account.instance_groups).find(|(_, rule)| {
-        is_very_wide(&rule.source) && (rule.covers(SSH_PORT) || rule.covers(RDP_PORT))
-    });
-    if let Some((group, rule)) = remote_access {
-        return Finding::must_fix("The client instance accepts logins from the internet")
-            .risk(format!(
-                "Whoever gets into the client instance can reach the HSMs. {ZEROIZE_RISK}"
-            ))
-            .fix("Remove the rule, and allow SSH or Remote Desktop only from your own network.")
-            .command(revoke_command(group, rule));
+    if let Some(finding) = remote_access(account) {
+        return finding;
     }
 
     // An instance that's launched without a security group joins the default one.
@@ -239,6 +233,27 @@ pub(super) fn security_groups(account: &Account, cluster: &Cluster) -> Finding {
     }
 }
 
+/// Rates the widest range of public addresses that can log in to the client instance.
+fn remote_access(account: &Account) -> Option<Finding> {
+    let (bits, group, rule) = rules(account, &account.instance_groups)
+        .filter(|(_, rule)| rule.covers(SSH_PORT) || rule.covers(RDP_PORT))
+        .filter(|(_, rule)| !is_private(&rule.source))
+        .filter_map(|(group, rule)| Some((prefix_length(&rule.source)?, group, rule)))
+        .min_by_key(|(bits, ..)| *bits)?;
+    let finding = match bits {
+        0..8 => Finding::must_fix("The client instance accepts logins from the internet"),
+        8..16 => Finding::warning("The client instance accepts logins from a large public network"),
+        _ => return None,
+    };
+    let finding = finding
+        .risk(format!(
+            "Whoever gets into the client instance can reach the HSMs. {ZEROIZE_RISK}"
+        ))
+        .fix("Remove the rule, and allow SSH or Remote Desktop only from your own network.")
+        .command(revoke_command(group, rule));
+    Some(finding)
+}
+
 /// Iterates over the rules in the groups `ids`, pairing each rule with its group's ID.
 fn rules<'a>(account: &'a Account, ids: &'a [String]) -> impl Iterator<Item = (&'a str, &'a Rule)> {
     account
@@ -253,9 +268,12 @@ fn prefix_length(source: &str) -> Option<u32> {
     source.split_once('/')?.1.parse().ok()
 }
 
-/// Returns `true` for a CIDR block that's larger than any private network.
-fn is_very_wide(source: &str) -> bool {
-    prefix_length(source).is_some_and(|bits| bits < 8)
+/// Returns `true` for a CIDR block that has only private addresses.
+fn is_private(source: &str) -> bool {
+    let (address, _) = source.split_once('/').unwrap_or_default();
+    PRIVATE_BLOCKS.iter().any(|block| {
+        prefix_length(block) <= prefix_length(source) && cidr_contains(block, address) == Some(true)
+    })
 }
 
 fn too_open(finding: Finding, record: &ClusterRecord, group: &str, rule: &Rule) -> Finding {

@@ -108,6 +108,34 @@ pub(super) fn second_admin(cluster: &Cluster) -> Finding {
     }
 }
 
+pub(super) fn locked(cluster: &Cluster) -> Finding {
+    let nodes = active_nodes(cluster);
+    if nodes.is_empty() {
+        return Finding::not_applicable("There are no users to check for lockouts yet");
+    }
+    let names: BTreeSet<_> = nodes
+        .iter()
+        .map(Node::hsm)
+        .flat_map(|hsm| hsm.users().iter().filter(|user| hsm.is_locked(user)))
+        .map(|user| user.name())
+        .collect();
+    let title = match names.len() {
+        0 => return Finding::passed("No user is locked out"),
+        1 => "A user is locked out".to_owned(),
+        count => format!("{count} users are locked out"),
+    };
+    Finding::warning(title)
+        .risk(format!(
+            "A lockout on even one HSM can keep a person or an application from logging in. This \
+             affects {}.",
+            list_names(names)
+        ))
+        .fix(
+            "Stop whatever is sending the wrong password. Then have an admin reset it with `user \
+             change-password` (`changePswd` in CMU).",
+        )
+}
+
 fn is_admin(user: &User) -> bool {
     user.user_type().is_officer()
 }

@@ -1,13 +1,17 @@
 //! Tests for the production readiness review and the chain of trust.
 
-use dojo_cluster::cloud::Fault;
+use dojo_base::saved;
+use dojo_cluster::{cloud::Fault, hsm::UserType};
 use dojo_view::view::{self, LinkState};
 use dojo_world::{
     host::Preset,
     review::{self, Finding, Review, ReviewCheck, ReviewStatus},
 };
 
-use crate::support::{Terminal, clusters::ClusterPlan};
+use crate::{
+    probe::with_mutual_tls,
+    support::{Terminal, assert_contains, clusters::ClusterPlan},
+};
 
 fn finding(terminal: &Terminal, check: ReviewCheck) -> Finding {
     review::run(check, terminal.lab.world())
@@ -53,7 +57,7 @@ fn well_built_cluster_is_warned_only_about_optional_protections() {
     );
     assert_eq!(
         checks_with(&terminal, ReviewStatus::NotApplicable),
-        ["approvers", "keys-in-sync"]
+        ["approvers", "keys-in-sync", "client-keys"]
     );
 }
 
@@ -238,6 +242,30 @@ fn security_group_rules_are_rated_by_who_they_let_in() {
         (
             "{group} --protocol tcp --port 2223 --cidr 198.51.100.7/32",
             MustFix,
+        ),
+        (
+            "{group} --protocol tcp --port 2223 --cidr 10.1.0.10/32",
+            Passed,
+        ),
+        (
+            "{group} --protocol tcp --port 2223 --cidr 10.1.0.0/24",
+            MustFix,
+        ),
+        (
+            "{group} --protocol tcp --port 2223 --cidr 172.32.0.1/32",
+            MustFix,
+        ),
+        (
+            "sg-1a7d3e58 --protocol tcp --port 22 --cidr 52.0.0.0/8",
+            Warning,
+        ),
+        (
+            "sg-1a7d3e58 --protocol tcp --port 22 --cidr 10.0.0.0/8",
+            Passed,
+        ),
+        (
+            "sg-1a7d3e58 --protocol tcp --port 22 --cidr 203.0.113.0/24",
+            Passed,
         ),
         ("{group} --protocol all --cidr 0.0.0.0/0", MustFix),
         (
@@ -553,6 +581,10 @@ fn check_is_skipped_after_a_change_that_it_could_not_see() {
             "aws ec2 modify-subnet-attribute --subnet-id subnet-49a1bc00 --map-public-ip-on-launch",
             ReviewCheck::PrivateSubnets,
         ),
+        (
+            "aws --debug ec2 authorize-security-group-ingress",
+            ReviewCheck::SecurityGroups,
+        ),
         ("aws ec2 create-route", ReviewCheck::PrivateSubnets),
         (
             "aws ec2 authorize-security-group-ingress --group-id {group} --ip-permissions \
@@ -565,7 +597,7 @@ fn check_is_skipped_after_a_change_that_it_could_not_see() {
         ),
     ] {
         let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
-        terminal.play(&["aws ec2 describe-route-tables"]);
+        terminal.play(&["aws ec2 describe-route-tables; aws route53 list-hosted-zones"]);
         assert_eq!(status(&terminal, check), ReviewStatus::Passed, "{line}");
         terminal.play(&[line]);
         assert_eq!(
@@ -638,4 +670,165 @@ fn cluster_that_will_reject_operations_does_not_pass_the_failure_test() {
         .set_fault(&address, Fault::parse("fails 99 user-exists").unwrap());
     let finding = review::run(ReviewCheck::SurvivesFailure, &world);
     assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
+}
+
+#[test]
+fn missed_change_in_an_older_saved_world_still_counts() {
+    for (log, expected) in [
+        (r#"{"listed":[],"unlisted":1}"#, ReviewStatus::NotApplicable),
+        (
+            r#"{"listed":[{"summary":"aws ec2 create-route.","count":1}],"unlisted":0}"#,
+            ReviewStatus::NotApplicable,
+        ),
+        (
+            r#"{"listed":[{"summary":"aws s3.","count":1}],"unlisted":0}"#,
+            ReviewStatus::Passed,
+        ),
+    ] {
+        let mut world = Terminal::sandbox(Preset::ActiveCluster).lab.world().clone();
+        world.unsupported = saved::read(log).unwrap();
+        for _ in 0..2 {
+            assert_eq!(
+                review::run(ReviewCheck::PrivateSubnets, &world).status,
+                expected,
+                "{log}"
+            );
+            world.record_unsupported("A new notice about a subnet.");
+            world = saved::read(&saved::write(&world)).unwrap();
+        }
+    }
+}
+
+#[test]
+fn client_that_cannot_connect_must_be_fixed() {
+    let healthy = with_mutual_tls("cluster");
+    for check in [ReviewCheck::ClientsConnect, ReviewCheck::SurvivesFailure] {
+        assert_eq!(status(&healthy, check), ReviewStatus::Passed, "{check}");
+    }
+    for (line, fix) in [
+        ("rm me.key", "me.key"),
+        ("cp other.key me.key", "match the key"),
+        ("sudo rm /opt/cloudhsm/etc/customerCA.crt", "CA certificate"),
+        (
+            "sudo /opt/cloudhsm/bin/configure-pkcs11 -a 10.9.9.9",
+            "configure-pkcs11",
+        ),
+        (
+            "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d --groups sg-1a7d3e58",
+            "security group",
+        ),
+    ] {
+        let mut terminal = healthy.clone();
+        terminal.attempt(&[line]);
+        assert_eq!(
+            checks_with(&terminal, ReviewStatus::MustFix),
+            ["clients-connect"],
+            "{line}"
+        );
+        for check in [ReviewCheck::ClientsConnect, ReviewCheck::SurvivesFailure] {
+            assert_contains(&finding(&terminal, check).fix, fix);
+        }
+    }
+}
+
+#[test]
+fn suggested_commands_reconnect_every_client() {
+    let mut terminal = Terminal::sandbox(Preset::Single);
+    terminal.play(&[
+        "^connect",
+        "sudo sed -i s/10.0.2.9/10.0.2.99/ /opt/cloudhsm/etc/*.cfg",
+    ]);
+    assert_eq!(
+        status(&terminal, ReviewCheck::ClientsConnect),
+        ReviewStatus::MustFix
+    );
+    for _ in 0..3 {
+        if finding(&terminal, ReviewCheck::ClientsConnect).is_problem() {
+            run_fix(&mut terminal, ReviewCheck::ClientsConnect);
+        }
+    }
+    assert_eq!(
+        status(&terminal, ReviewCheck::ClientsConnect),
+        ReviewStatus::Passed
+    );
+}
+
+#[test]
+fn missing_or_invalid_configuration_is_neither_an_outage_nor_a_pass() {
+    for command in ["sudo rm", "echo { | sudo tee"] {
+        let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+        terminal.play(&[format!("{command} /opt/cloudhsm/etc/cloudhsm-cli.cfg")]);
+        assert_eq!(
+            status(&terminal, ReviewCheck::ClientsConnect),
+            ReviewStatus::NotApplicable
+        );
+    }
+}
+
+#[test]
+fn world_readable_client_key_is_a_warning() {
+    let mut terminal = with_mutual_tls("cluster");
+    terminal.attempt(&["cp me.key /tmp; sudo /opt/cloudhsm/bin/configure-pkcs11 \
+        --client-cert-hsm-tls-file ~/me.crt --client-key-hsm-tls-file /tmp/me.key"]);
+    for (mode, expected) in [(644, ReviewStatus::Warning), (640, ReviewStatus::Passed)] {
+        terminal.attempt(&[format!("chmod {mode} /tmp/me.key")]);
+        assert_eq!(status(&terminal, ReviewCheck::ClientKeys), expected);
+    }
+}
+
+#[test]
+fn user_who_is_locked_out_of_one_hsm_is_a_warning() {
+    let mut world = Terminal::sandbox(Preset::Keys).lab.world().clone();
+    for (failures, expected) in [(1, ReviewStatus::Passed), (9, ReviewStatus::Warning)] {
+        world.cluster.current_mut().update_hsm("10.0.2.10", |hsm| {
+            hsm.set_login_failures(UserType::Cu, "alice", failures)
+        });
+        assert_eq!(
+            review::run(ReviewCheck::LockedUsers, &world).status,
+            expected
+        );
+    }
+}
+
+#[test]
+fn deleting_every_backup_is_a_warning() {
+    let mut terminal = build(&ClusterPlan::SAFE.commands());
+    terminal.play(&[
+        "for id in $(aws cloudhsmv2 describe-backups --query 'Backups[].BackupId' \
+        --output text); do aws cloudhsmv2 delete-backup --backup-id $id > out; done",
+    ]);
+    assert_eq!(
+        status(&terminal, ReviewCheck::Backups),
+        ReviewStatus::Warning
+    );
+    run_fix(&mut terminal, ReviewCheck::Backups);
+    assert_eq!(
+        status(&terminal, ReviewCheck::Backups),
+        ReviewStatus::Passed
+    );
+}
+
+#[test]
+fn predictable_password_is_a_warning() {
+    let mut terminal = Terminal::cmu(Preset::Single);
+    terminal.play(&["^as-admin", "createUser CU billing Kiyomizu7", "y"]);
+    for (passwords, expected) in [
+        (
+            "aaaaaaaa ZZZZZZZZZZZ P@ssw0rd W3lcome123! 87654321 Qwertyui abababab Billing123 testtest",
+            ReviewStatus::Warning,
+        ),
+        (
+            "Kiyomizu7 correct-horse-battery x7Rq2mVd",
+            ReviewStatus::Passed,
+        ),
+    ] {
+        for password in passwords.split(' ') {
+            terminal.play(&[&format!("changePswd CU billing {password}"), "y"]);
+            assert_eq!(
+                status(&terminal, ReviewCheck::PasswordStrength),
+                expected,
+                "{password}"
+            );
+        }
+    }
 }

@@ -119,6 +119,12 @@ pub(super) fn description(command: Subcommand) -> Page {
                  on every HSM, unless you specify an IP address. For example, 'not user bob' \
                  passes only if no HSM has a user named bob.",
             ),
+            Block::text(
+                "For each false condition, standard error says what was found instead. A condition \
+                 also fails, even with 'not', if it refers to a user, Availability Zone, Region, \
+                 security group, cluster, or backup that never existed. The exceptions are 'user' \
+                 and 'no-other-users', which accept any username.",
+            ),
             Block::Heading("Conditions"),
             Block::table(check::FORMS.iter().copied()),
         ],
@@ -126,7 +132,7 @@ pub(super) fn description(command: Subcommand) -> Page {
             "Check the cluster in the state file FILE against the AWS CloudHSM best practices for \
              production, such as using private subnets and keeping a second admin. Each finding \
              explains the risk and the fix. The exit status is 1 if anything must be fixed. \
-             Warnings don't affect the exit status.",
+             Warnings don't affect the exit status unless you specify --fail-on warning.",
         )],
         Subcommand::Audit => vec![Block::text(
             "Print the audit records of every HSM in the state file FILE, in chronological order. \

@@ -70,6 +70,7 @@ pub(super) fn options() -> Page {
         ("Options for install", Subcommand::Install),
         ("Options for serve", Subcommand::Serve),
         ("Options for rehearse", Subcommand::Rehearse),
+        ("Options for review", Subcommand::Review),
         ("Options for verify", Subcommand::Verify),
     ] {
         page.extend([
@@ -144,8 +145,9 @@ pub(super) fn exit_status() -> Page {
                 "1",
                 "One of the following occurred: HSM Dojo couldn't use the state file or the \
                  terminal, the input exceeded a size limit, 'check' found a false condition, \
-                 'review' found something that must be fixed, a result file failed verification, \
-                 a rehearsed command failed, or a lesson file has errors",
+                 'review' found something that must be fixed (or a warning, with --fail-on \
+                 warning), a result file failed verification, a rehearsed command failed, or a \
+                 lesson file has errors",
             ),
             (
                 "2",

@@ -154,7 +154,7 @@ fn build_runbook_ends_with_a_cluster_that_survives_a_failure() {
     for (check, finding) in Review::of(lab.world()).findings {
         let expected = match check {
             ReviewCheck::AdminQuorum | ReviewCheck::MutualTls => ReviewStatus::Warning,
-            ReviewCheck::Approvers => ReviewStatus::NotApplicable,
+            ReviewCheck::Approvers | ReviewCheck::ClientKeys => ReviewStatus::NotApplicable,
             _ => ReviewStatus::Passed,
         };
         assert_eq!(finding.status, expected, "{check}: {finding:?}");

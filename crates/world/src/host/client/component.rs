@@ -57,9 +57,9 @@ impl Component {
 
     pub(crate) fn is_installed(self, world: &World) -> bool {
         let program = match self {
+            // Real scripts and applications use HSM Dojo's own copies, which aren't on the instance.
+            Self::Cli | Self::Pkcs11 if world.real_time.is_some() => return true,
             Self::Cli => cloudhsm_cli::PROGRAM,
-            // A real application loads HSM Dojo's own library, which isn't on the instance.
-            Self::Pkcs11 if world.real_time.is_some() => return true,
             Self::Pkcs11 => PKCS11_LIBRARY,
             Self::Cmu => cmu::PROGRAM,
             Self::Daemon => "cloudhsm_client",

@@ -96,6 +96,10 @@ impl Run for Aws {
         };
         let exit = self.cli.handle(event, &mut tool_context);
 
+        if let Some(change) = self.cli.missed_change() {
+            world.unsupported.add_change(change);
+        }
+
         let request_succeeded = console
             .events()
             .iter()

@@ -1,0 +1,69 @@
+//! Checks that the cluster could be restored.
+
+use dojo_cluster::{
+    cloud::{Cluster, ClusterState},
+    service::{Account, Backup},
+};
+
+use super::{
+    Finding,
+    network::{live_record, region_option},
+};
+
+/// A shorter backup retention period, in days, gets a warning.
+const RETENTION_DAYS_MIN: u16 = 30;
+
+pub(super) fn exist(account: &Account, cluster: &Cluster) -> Finding {
+    let Some(record) = live_record(account, cluster)
+        .filter(|record| record.is_backed_up && cluster.state() == ClusterState::Active)
+    else {
+        return Finding::not_applicable("AWS takes the first backup after activation");
+    };
+    let is_relevant = |backup: &&Backup| {
+        backup.cluster_id() == cluster.id() || record.source_backup() == Some(&backup.id)
+    };
+    let backups = || account.backups.iter().filter(is_relevant);
+    if backups().any(Backup::is_ready) {
+        return Finding::passed("The cluster has a backup to restore from");
+    }
+    if backups().any(|backup| backup.deletion_time.is_none()) {
+        return Finding::not_applicable("The cluster's backup isn't ready yet");
+    }
+
+    let finding = Finding::warning("The cluster has no backup to restore from").risk(
+        "Until AWS takes another backup, there's no way to recover a deleted key or user, or to \
+         rebuild the cluster.",
+    );
+    match backups().rfind(|backup| backup.region == record.placement.region) {
+        Some(backup) => finding
+            .fix("Recover a deleted backup. You have seven days from its deletion to do so.")
+            .command(format!(
+                "aws cloudhsmv2 restore-backup --backup-id {}{}",
+                backup.id,
+                region_option(record)
+            )),
+        None => finding.fix("Add an HSM, which makes AWS take a backup."),
+    }
+}
+
+pub(super) fn retention(account: &Account, cluster: &Cluster) -> Finding {
+    let Some(record) = live_record(account, cluster) else {
+        return Finding::not_applicable("There's no backup retention policy to check yet");
+    };
+    let days = record.retention_days();
+    if days >= RETENTION_DAYS_MIN {
+        return Finding::passed(format!("Backups are kept for {days} days"));
+    }
+    Finding::warning(format!("Backups are kept for only {days} days"))
+        .risk(
+            "Restoring a backup is the only way to recover a deleted key or user. If no one \
+             notices the mistake in time, the last good backup will be gone.",
+        )
+        .fix("Keep backups for at least 30 days. The default is 90.")
+        .command(format!(
+            "aws cloudhsmv2 modify-cluster --cluster-id {} --backup-retention-policy \
+             Type=DAYS,Value=90{}",
+            record.cluster.id(),
+            region_option(record)
+        ))
+}
