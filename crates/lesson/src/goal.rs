@@ -30,13 +30,21 @@ impl Goal {
     /// Returns the goal's event patterns in source order. [`Self::is_met`] identifies each pattern
     /// by its index in this list.
     pub fn event_patterns(&self) -> Vec<&EventPattern> {
+        let mut patterns = Vec::new();
+        self.collect_patterns(&mut patterns);
+        patterns
+    }
+
+    fn collect_patterns<'a>(&'a self, patterns: &mut Vec<&'a EventPattern>) {
         match self {
             Self::AllOf(goals) | Self::AnyOf(goals) | Self::NoneOf(goals) => {
-                goals.iter().flat_map(Self::event_patterns).collect()
+                for goal in goals {
+                    goal.collect_patterns(patterns);
+                }
             }
-            Self::Fact(_) => Vec::new(),
-            Self::Event(pattern) => vec![pattern],
-            Self::WithMessage(goal, _) => goal.event_patterns(),
+            Self::Fact(_) => {}
+            Self::Event(pattern) => patterns.push(pattern),
+            Self::WithMessage(goal, _) => goal.collect_patterns(patterns),
         }
     }
 

@@ -48,7 +48,7 @@ fn a_fact_counts_even_if_a_later_command_undoes_it() {
         "(touch a); rm a",
         "f() { touch a; }; f; rm a",
         "echo 'touch a; rm a' > s.sh; bash s.sh",
-        "for i in 1; do touch a; aws sts get-caller-identity > out; rm a; done",
+        "for i in 1; do touch a; /opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg <<< quit; rm a; done",
     ] {
         assert!(meets(HAS_FILE, line), "{line}");
     }

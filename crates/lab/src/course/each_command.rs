@@ -3,6 +3,8 @@
 //! Everything that a learner can see waits for [`Progress::observe`] at the end of the input: coach
 //! notes, scripted changes, and the news that a step is complete.
 
+use std::collections::BTreeSet;
+
 use dojo_base::{console::Console, event::ToolEvent};
 
 use super::{Goal, Lesson, MatchableEvent, Progress, Scene, Step};
@@ -22,8 +24,8 @@ pub(super) struct EarlierCommands {
     printed: usize,
     /// How many of the console's events [`Self::has_evidence`] has looked at.
     scanned: usize,
-    /// The names of the events in the lesson's goals and checkpoints.
-    watched: Vec<String>,
+    /// The names of the events and AWS operations in the lesson's goals and checkpoints.
+    watched: BTreeSet<String>,
 }
 
 impl EarlierCommands {
@@ -38,20 +40,22 @@ impl EarlierCommands {
     }
 
     fn watches(&self, name: &str) -> bool {
-        self.watched.iter().any(|watched| watched == name)
+        self.watched.contains(name)
     }
 
-    /// Returns `true` if a tool has run or a watched event has occurred since the previous call.
+    /// Returns `true` if an event since the previous call is in a goal or may have changed a cluster.
     fn has_evidence(&mut self, events: &[ToolEvent]) -> bool {
         let start = std::mem::replace(&mut self.scanned, events.len());
-        events.iter().skip(start).any(|event| {
-            self.watches(event.name())
-                || matches!(
-                    event,
-                    ToolEvent::Changed(..)
-                        | ToolEvent::ProgramEnded { .. }
-                        | ToolEvent::ServiceResponded { .. }
-                )
+        events.iter().skip(start).any(|event| match event {
+            ToolEvent::Changed(..) | ToolEvent::ProgramEnded { .. } => true,
+            ToolEvent::ServiceResponded { operation } => {
+                self.watches(operation)
+                    || self.watches(event.name())
+                    || !["describe-", "get-", "list-"]
+                        .iter()
+                        .any(|verb| operation.starts_with(verb))
+            }
+            event => self.watches(event.name()),
         })
     }
 
@@ -83,8 +87,11 @@ impl Progress {
             self.discard_outdated_matches(lesson);
             self.earlier.start = Some(Box::new(self.clone()));
             let goals = lesson.steps.iter().flat_map(Step::conditions);
-            let patterns = goals.flat_map(Goal::event_patterns);
-            self.earlier.watched = patterns.map(|pattern| pattern.name.clone()).collect();
+            for pattern in goals.flat_map(Goal::event_patterns) {
+                let operation = pattern.fields.iter().find(|(name, _)| name == "operation");
+                let name = operation.map_or(&pattern.name, |(_, operation)| operation);
+                self.earlier.watched.insert(name.clone());
+            }
         }
         // Checking goals takes longer than running `echo` or `touch`, which adds up in a loop.
         let is_routine = scene
@@ -106,10 +113,15 @@ impl Progress {
             .map(|step| (step, self.new_matches(&step.goal, &events, scene)))
             .collect();
         self.update_checkpoints(lesson, &events, scene);
+        // Later steps wait for the end of the input, unless this command matched one of their events.
+        let mut is_reached = true;
         for (step, indexes) in step_matches {
-            let can_complete = !self.waits_for_end_of_input(lesson, step);
+            let can_complete =
+                (is_reached || !indexes.is_empty()) && !self.waits_for_end_of_input(lesson, step);
             if self.update_step(step, indexes, scene, can_complete) {
                 self.earlier.completed.push(step.id.clone());
+            } else if !step.optional && !self.predates(step.since) {
+                is_reached = false;
             }
         }
         self.earlier.events.append(&mut events);

@@ -3,12 +3,12 @@
 //! An encrypted key can't be identified without its passphrase, so OpenSSL records which key it
 //! encrypted. The record is looked up by ciphertext, which makes it apply to every copy.
 
-use std::rc::Rc;
+use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::{bytes::from_hex, crypto::Fingerprint};
 
-use super::{Files, Path};
+use super::{Files, Path, QUOTA};
 use crate::{MachineId, World};
 
 /// How many encrypted keys a machine remembers. Older ones become unidentified.
@@ -47,7 +47,7 @@ impl Files {
     pub fn private_keys(&self) -> Vec<StoredKey> {
         let mut keys = Vec::new();
         for (path, entry) in self.entries.iter() {
-            for found in find_keys(entry.contents.bytes(), LAYERS_MAX) {
+            for found in find_keys_cached(entry.contents.bytes()) {
                 keys.push(StoredKey {
                     path: self.path_from_key(path),
                     is_encrypted: matches!(found, Found::Ciphertext(_)),
@@ -87,9 +87,37 @@ pub fn record_encrypted_key(world: &mut dyn World, file: &[u8], original: &[u8])
     }
 }
 
+#[derive(Clone)]
 enum Found {
     Key(Fingerprint),
     Ciphertext(Fingerprint),
+}
+
+/// Goals search every file after every command, and few files change in between.
+fn find_keys_cached(bytes: &[u8]) -> Vec<Found> {
+    /// The cache is emptied once it holds this many bytes, which is two full machines.
+    const CACHE_MAX: usize = 2 * QUOTA;
+    type ByContents = BTreeMap<Vec<u8>, Vec<Found>>;
+    thread_local! {
+            static CACHE: RefCell<(ByContents, usize)> = const { RefCell::new((BTreeMap::new(), 0)) };
+    }
+
+    if bytes.len() < LINE_MIN {
+        return Vec::new();
+    }
+    CACHE.with_borrow_mut(|(cache, size)| {
+        if let Some(found) = cache.get(bytes) {
+            return found.clone();
+        }
+        if *size > CACHE_MAX {
+            cache.clear();
+            *size = 0;
+        }
+        let found = find_keys(bytes, LAYERS_MAX);
+        *size += bytes.len();
+        cache.insert(bytes.to_vec(), found.clone());
+        found
+    })
 }
 
 fn find_keys(bytes: &[u8], layers: usize) -> Vec<Found> {

@@ -8,6 +8,9 @@ use crate::host::{Machine, World};
 
 /// Returns each certificate in a PEM file, in DER format.
 pub(super) fn certificates(file: &[u8]) -> Vec<Vec<u8>> {
+    if file.is_empty() {
+        return Vec::new();
+    }
     String::from_utf8_lossy(file)
         .split_inclusive("-----END CERTIFICATE-----")
         .filter_map(first_certificate)
