@@ -2,10 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hsm_dojo::course::{self, Goal, Step};
+use hsm_dojo::{
+    authoring,
+    course::{self, Goal, Step},
+    view,
+};
 
 use super::common::{is_completed, load_lesson, selected_lessons};
-use crate::support::Terminal;
+use crate::support::{self, Terminal};
 
 /// The guided steps that ask the learner to look something up. Only these can read the screen, and
 /// any work that they also ask for needs a fact or a typed event.
@@ -99,4 +103,37 @@ fn echo_completes_no_step_that_involves_work() {
         }
     }
     assert!(fooled.is_empty(), "{fooled:#?}");
+}
+
+/// Returns a goal's requirements, which are the parts that have their own message.
+fn requirements(goal: &Goal) -> Vec<String> {
+    match goal {
+        Goal::AllOf(goals) => goals.iter().flat_map(requirements).collect(),
+        goal => Vec::from_iter(goal.first_message().map(view::plain_sentence)),
+    }
+}
+
+/// Other tests play each shortcut and check that it gets its `feedback`.
+#[test]
+fn every_ticket_requirement_has_a_shortcut_that_fails_it() {
+    let mut untested = BTreeSet::new();
+    for entry in course::catalog().iter().filter_map(|entry| entry.unaided) {
+        let checked = authoring::check(entry.id, &support::course_file(entry.guided_id()).unwrap());
+        let mut versions = checked.all_versions().map(|version| &version.authored);
+        let authored = versions.find(|it| it.lesson.id == entry.id).unwrap();
+        let ticket = &authored.lesson.steps[0];
+        let Goal::AllOf(conditions) = &ticket.goal else {
+            panic!("{} has only one condition", entry.id);
+        };
+        // The safeguards come last. Many of them guard against harm that the ticket doesn't mention.
+        let goals = &conditions[..conditions.len() - authored.step_assumptions.len()];
+        let checkpoints = ticket.checkpoints.iter().map(|it| &it.goal);
+        for message in goals.iter().chain(checkpoints).flat_map(requirements) {
+            let mut tests = authored.routes.iter().filter_map(|it| it.feedback.as_ref());
+            if !tests.any(|feedback| message.contains(feedback)) {
+                untested.insert(format!("{}: {message}", entry.id));
+            }
+        }
+    }
+    assert!(untested.is_empty(), "{untested:#?}");
 }
