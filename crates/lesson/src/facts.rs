@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use crate::{
-    AwsFact, BackupState, ClusterOrigin, CmuMode, Comparison, Count, KeyPurpose, Milestone, Place,
-    PromptName, Resource, ReviewCheck, ReviewStatus, Traffic, UserKind,
+    AwsFact, BackupState, ClientKind, ClusterOrigin, CmuMode, Comparison, Count, KeyPurpose,
+    Milestone, Place, PromptName, Resource, ReviewCheck, ReviewStatus, Traffic, UserKind,
     events::{suggestion, unknown_field},
     parse_value,
 };
@@ -341,6 +341,8 @@ pub enum Fact {
         /// The certificate's SHA-256 fingerprint, in lowercase hex.
         fingerprint: String,
     },
+    /// If this client were started now, it could connect, log in, and use a key.
+    ClientWorks(ClientKind),
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.
@@ -575,6 +577,9 @@ pub static FACTS: &[FactKind] = &[
     }),
     kind("configured", &[], |_| Ok(Fact::Configured)),
     kind("cli-configured", &[], |_| Ok(Fact::CliConfigured)),
+    kind("client-works", &["is"], |fields| {
+        Ok(Fact::ClientWorks(fields.one_of("is")?))
+    }),
     kind("certificate-right", &[], |_| Ok(Fact::CertificateInstalled)),
     kind("trust-anchor", &["at"], |fields| {
         Ok(Fact::TrustAnchor(fields.text("at")?))
@@ -709,7 +714,10 @@ impl Fact {
     pub(crate) fn uses_review(&self) -> bool {
         match self {
             Self::InCluster(_, fact) | Self::OfCluster(_, fact) => fact.uses_review(),
-            _ => matches!(self, Self::ProductionReady | Self::Review { .. }),
+            _ => matches!(
+                self,
+                Self::ProductionReady | Self::Review { .. } | Self::ClientWorks(_)
+            ),
         }
     }
 

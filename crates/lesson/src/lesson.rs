@@ -5,7 +5,10 @@ use std::{collections::BTreeSet, iter};
 use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 
-use crate::{CertificateProblem, Document, FactSource, Goal, Inline, Question, ReviewCheck, Stage};
+use crate::{
+    CertificateProblem, DamageRules, Document, FactSource, Goal, Inline, Question, ReviewCheck,
+    Stage,
+};
 
 /// The lessons in `static/runbooks/index.toml`. The runbooks are compiled in a crate that depends on
 /// this one, so a test there keeps this list current.
@@ -98,6 +101,10 @@ pub struct Lesson {
     pub situations: Vec<Situation>,
     /// The coach's notes, which appear in response to what the learner does.
     pub coach: Vec<Note>,
+    /// The exceptions to the damage check. Without them, a built-in lesson is checked with no
+    /// exceptions, and a custom lesson or task isn't checked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub damage: Option<DamageRules>,
 }
 
 /// A change to the lesson's environment, along with when and where to apply it.

@@ -11,6 +11,7 @@
 //! them.
 
 mod aws_facts;
+mod damage;
 #[doc(hidden)]
 mod deprecated;
 mod document;
@@ -27,6 +28,7 @@ mod spelling;
 mod values;
 
 pub use aws_facts::{AwsFact, BackupState, Count, KeyStoreState, Traffic};
+pub use damage::{DamageKind, DamagePattern, DamageRules};
 pub use document::{Block, Document, Inline, plain_sentence};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
 pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};
@@ -40,7 +42,9 @@ pub use resource::{Resource, ResourceKind};
 pub use review::{ReviewCheck, ReviewStatus};
 pub use setup::{CertificateProblem, ClusterOrigin, Milestone, Stage};
 pub use spelling::did_you_mean;
-pub use values::{CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind, parse_value};
+pub use values::{
+    ClientKind, CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind, parse_value,
+};
 
 #[doc(hidden)]
 pub use crate::deprecated::root::*;

@@ -26,6 +26,36 @@ pub enum UserKind {
     Au,
 }
 
+/// A CloudHSM client on the client instance.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ClientKind {
+    /// CloudHSM CLI.
+    Cli,
+    /// The PKCS #11 library.
+    Pkcs11,
+    /// CloudHSM Management Utility.
+    Cmu,
+    /// The Client SDK 3 daemon.
+    Daemon,
+}
+
+impl ClientKind {
+    /// Returns the client's name as it appears at the start of a sentence.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Cli => "CloudHSM CLI",
+            Self::Pkcs11 => "The PKCS #11 library",
+            Self::Cmu => "CMU",
+            Self::Daemon => "The client daemon",
+        }
+    }
+}
+
 /// The user data that must match across HSMs for them to count as in sync.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,

@@ -5,6 +5,8 @@
 //! for production.
 
 #[doc(hidden)]
+pub mod damage;
+#[doc(hidden)]
 mod deprecated;
 pub mod host;
 #[doc(hidden)]

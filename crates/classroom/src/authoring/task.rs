@@ -285,6 +285,7 @@ impl Draft {
             goals_digest: String::new(),
             situations: Vec::new(),
             coach: Vec::new(),
+            damage: None,
         })
     }
 }

@@ -71,6 +71,11 @@ impl<'de> Deserialize<'de> for ClusterImage {
 }
 
 impl Backup {
+    /// Returns the cluster as it was when the backup was made.
+    pub fn contents(&self) -> Cluster {
+        self.cluster.restore()
+    }
+
     /// Returns the backup's cluster image so that it can be detached and saved separately.
     pub fn image_mut(&mut self) -> &mut ClusterImage {
         &mut self.cluster

@@ -4,7 +4,7 @@
 use dojo_base::clock::LabTime;
 
 use super::{
-    Account,
+    Account, Backup,
     progress::{BACKUP_RECOVERY_PERIOD, DAY},
 };
 
@@ -14,6 +14,20 @@ fn next_midnight(time: LabTime) -> LabTime {
 }
 
 impl Account {
+    /// Returns `true` if `backup` is older than its cluster's retention policy allows.
+    pub fn has_expired(&self, backup: &Backup, now: LabTime) -> bool {
+        let mut records = self.clusters.iter().chain(&self.deleted_clusters);
+        !backup.never_expires
+            && backup.copied.is_none()
+            && records.any(|record| {
+                record.cluster.id() == backup.cluster.id()
+                    && backup
+                        .created
+                        .plus_micros(u64::from(record.retention_days) * DAY)
+                        <= now
+            })
+    }
+
     /// Runs any daily purges that have come due since the last call. Expired backups become
     /// `PENDING_DELETION`, as if they had been deleted by hand at the time of the purge.
     ///

@@ -16,8 +16,8 @@ use super::{
     source::{STAND_IN, Source},
 };
 use crate::{
-    Change, Checkpoint, ConditionalText, DrillScoring, Goal, Lesson, Note, Situation, Step,
-    did_you_mean,
+    Change, Checkpoint, ConditionalText, DamagePattern, DamageRules, DrillScoring, Goal, Lesson,
+    Note, Situation, Step, did_you_mean,
 };
 
 /// The valid values of a step's `conceals` field.
@@ -214,6 +214,7 @@ impl Source<'_> {
             })
             .collect();
         Lesson {
+            damage: self.damage_rules(raw),
             scoring: DrillScoring::default(),
             goals_digest: digest(&format!("{events:?}")),
             id: self.required_text(&raw.id, "id"),
@@ -252,6 +253,30 @@ impl Source<'_> {
                 .map(|entry| entry.source.note(entry.raw, step_ids))
                 .collect(),
         }
+    }
+
+    fn damage_rules(&self, raw: &RawLesson) -> Option<DamageRules> {
+        let is_checked = raw.intends.is_some() || !raw.intends_temporarily.is_empty();
+        is_checked.then(|| DamageRules {
+            intended: self.damage_patterns(raw.intends.as_deref().unwrap_or_default(), "intends"),
+            temporary: self.damage_patterns(&raw.intends_temporarily, "intends_temporarily"),
+            forbidden: Vec::new(),
+        })
+    }
+
+    pub(super) fn damage_patterns(
+        &self,
+        list: &[Spanned<String>],
+        field: &str,
+    ) -> Vec<DamagePattern> {
+        let mut patterns = Vec::new();
+        for text in list {
+            match text.get_ref().parse() {
+                Ok(pattern) => patterns.push(pattern),
+                Err(reason) => self.error(text.span(), &format!("{field}: {reason}")),
+            }
+        }
+        patterns
     }
 
     /// Lists the valid facts and events in the lesson's own steps, coach notes, and situations.

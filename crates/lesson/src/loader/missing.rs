@@ -97,6 +97,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::PasswordIsPlaceholder { name } => {
             format!("The password for `{name}` isn't enclosed in angle brackets.")
         }
+        Fact::ClientWorks(client) => format!("{} can't use the cluster.", client.title()),
         Fact::Region(region) => format!("The cluster isn't in `{region}`."),
         Fact::CliVersion(version) => format!("CloudHSM CLI {version} isn't installed."),
         Fact::PasswordIsWellKnown { name } => format!("`{name}` has no well-known password."),

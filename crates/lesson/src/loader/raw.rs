@@ -95,6 +95,12 @@ pub(super) struct RawLesson {
     /// The IDs of built-in coach notes and situations to include.
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
+    /// Turns on the damage check, and lists the damage that the lesson intends, such as
+    /// `user old_app`. The list can be empty.
+    pub intends: Option<Vec<Spanned<String>>>,
+    /// Damage that the lesson causes and later repairs. It counts only if it remains at the end.
+    #[serde(default)]
+    pub intends_temporarily: Vec<Spanned<String>>,
     /// The lesson's steps, in order.
     pub steps: Vec<RawStep>,
     /// States that a learner can end up in where a step's solution won't work, each with

@@ -40,7 +40,13 @@ pub(super) struct RawUnaided {
     /// Anything else that must be met at the end.
     goal: Option<Spanned<RawGoal>>,
     /// Conditions that are met at the start and must still be met at the end.
+    #[serde(default)]
     safeguards: Vec<Spanned<RawGoal>>,
+    /// The damage that the ticket intends, if it differs from the guided lesson's.
+    intends: Option<Vec<Spanned<String>>>,
+    /// Damage that fails the ticket even if it's repaired, such as `application pkcs11`.
+    #[serde(default)]
+    forbids: Vec<Spanned<String>>,
     /// Conditions that must each be met at some point.
     #[serde(default)]
     checkpoints: Vec<RawCheckpoint>,
@@ -99,6 +105,8 @@ impl Source<'_> {
             .changes
             .retain(|change| change.get_ref().after.is_none() && change.get_ref().until.is_none());
         guided.changes.append(&mut unaided.changes);
+        guided.intends = unaided.intends.take().or(guided.intends);
+        let forbidden = self.damage_patterns(&unaided.forbids, "unaided.forbids");
 
         let lesson = RawLesson {
             id: guided
@@ -120,6 +128,9 @@ impl Source<'_> {
         };
         let mut loaded = self.compile(&lesson, shared);
         loaded.lesson.unaided = true;
+        if !forbidden.is_empty() {
+            loaded.lesson.damage.get_or_insert_default().forbidden = forbidden;
+        }
         loaded.step_assumptions = safeguards;
         Some(loaded)
     }

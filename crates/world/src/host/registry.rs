@@ -11,14 +11,40 @@ use dojo_machine::ProgramCode;
 
 pub use self::lookup::{if_loaded, loaded_groups, register, register_review, register_staging};
 use super::World;
-use crate::review::{ReviewCheck, ReviewStatus};
+use crate::{
+    damage::{self, ClusterPair, Damage},
+    probe::Report,
+    review::{ReviewCheck, ReviewStatus},
+};
 
-type ReviewCode = fn(ReviewCheck, &World, &Cluster) -> ReviewStatus;
+/// The checks that start clients or parse certificates, which load together.
+#[derive(Clone, Copy)]
+struct ReviewCode {
+    status: fn(ReviewCheck, &World, &Cluster) -> ReviewStatus,
+    probe: fn(&World, &Cluster) -> Vec<Report>,
+    ca_key_damage: fn(&ClusterPair) -> Vec<Damage>,
+}
+
+const REVIEW_CODE: ReviewCode = ReviewCode {
+    status: run_review,
+    probe: crate::probe::run,
+    ca_key_damage: damage::ca_key_damage,
+};
 
 /// Runs one check from the readiness review for a goal. Returns `None` if the review's code hasn't
 /// loaded, which [`if_loaded`] treats like a missing program.
 pub fn review_status(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<ReviewStatus> {
-    lookup::review().map(|run| run(check, world, cluster))
+    lookup::review().map(|code| (code.status)(check, world, cluster))
+}
+
+/// Tests each configured client. Like [`review_status`], this needs the review's code.
+#[doc(hidden)]
+pub fn probe(world: &World, cluster: &Cluster) -> Vec<Report> {
+    lookup::review().map_or_else(Vec::new, |code| (code.probe)(world, cluster))
+}
+
+pub(crate) fn ca_key_damage(pair: &ClusterPair) -> Vec<Damage> {
+    lookup::review().map_or_else(Vec::new, |code| (code.ca_key_damage)(pair))
 }
 
 type StagingCode = fn(&mut World, Stage) -> Option<()>;
@@ -58,8 +84,8 @@ mod lookup {
     /// Does nothing, because this build includes every group of programs.
     pub fn register(_group: &'static [ProgramCode]) {}
 
-    pub fn review() -> Option<super::ReviewCode> {
-        Some(super::run_review)
+    pub(super) fn review() -> Option<super::ReviewCode> {
+        Some(super::REVIEW_CODE)
     }
 
     /// Does nothing, because this build includes the readiness review.
@@ -114,13 +140,13 @@ mod lookup {
         GROUPS.with_borrow_mut(|groups| groups.insert(0, group));
     }
 
-    pub fn review() -> Option<super::ReviewCode> {
+    pub(super) fn review() -> Option<super::ReviewCode> {
         count_miss(REVIEW.get())
     }
 
     /// Makes the newly downloaded readiness review available to goals.
     pub fn register_review() {
-        REVIEW.set(Some(super::run_review));
+        REVIEW.set(Some(super::REVIEW_CODE));
     }
 
     pub fn staging() -> Option<super::StagingCode> {

@@ -73,7 +73,7 @@ pub fn shares(cluster: &Cluster) -> impl Iterator<Item = (&Key, &str)> {
         .flat_map(|key| key.shared_with.iter().map(|user| (&**key, user.as_str())))
 }
 
-fn clusters(world: &World) -> impl Iterator<Item = &Cluster> {
+pub(crate) fn clusters(world: &World) -> impl Iterator<Item = &Cluster> {
     world.cluster.all().filter(|cluster| {
         !matches!(
             cluster.state(),

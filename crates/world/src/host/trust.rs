@@ -56,6 +56,10 @@ impl CertificateInfo {
         self.expires.saturating_sub(now).div_ceil(SECONDS_PER_DAY)
     }
 
+    pub(crate) fn has_same_key(&self, other: &Self) -> bool {
+        self.key == other.key
+    }
+
     /// Says when the certificate expires, as in `expires in 30 days`.
     pub fn expiration(&self, now: LabTime) -> String {
         match self.days_left(now) {

@@ -293,14 +293,24 @@ fn security_group_rules_are_rated_by_who_they_let_in() {
 }
 
 #[test]
-fn encrypted_key_on_the_client_is_a_warning() {
+fn encrypted_ca_key_on_the_client_is_a_warning() {
+    let mut terminal = build(&ClusterPlan::DANGEROUS.commands());
+    terminal.play(&[
+        "openssl pkey -in customerCA.key -aes256 -passout pass:abcd1234 -out notes.pem",
+        "rm customerCA.key",
+    ]);
+    assert_eq!(status(&terminal, ReviewCheck::CaKey), ReviewStatus::Warning);
+}
+
+#[test]
+fn unrelated_key_on_the_client_passes_even_if_encrypted() {
     let mut terminal = build(&ClusterPlan::SAFE.commands());
     terminal.play(&[
         "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out unrelated.key",
     ]);
     assert_eq!(status(&terminal, ReviewCheck::CaKey), ReviewStatus::Passed);
     terminal.play(&["openssl pkey -in unrelated.key -aes256 -passout pass:abcd1234 -out ca.key"]);
-    assert_eq!(status(&terminal, ReviewCheck::CaKey), ReviewStatus::Warning);
+    assert_eq!(status(&terminal, ReviewCheck::CaKey), ReviewStatus::Passed);
 }
 
 #[test]

@@ -117,6 +117,9 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::Configured | Fact::AllHealthy if !cluster.state().is_claimed() => false,
             Fact::Configured => world.is_cmu_configured_for(cluster),
             Fact::CliConfigured => world.is_cli_configured_for(cluster),
+            Fact::ClientWorks(client) => registry::probe(world, cluster)
+                .iter()
+                .any(|report| report.works() && *client == report.component().into()),
             Fact::CertificateInstalled => world.has_correct_certificate_for(cluster),
             Fact::TrustAnchor(path) => world.has_trust_anchor_for(cluster, path),
             Fact::Copied { path, directory } => files.has_copy(path, directory),
@@ -199,8 +202,8 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 self.check_hsms(&Quantifier::Everywhere, &has_enough_approvers)
             }
             Fact::ProductionReady => ReviewCheck::VARIANTS.iter().all(|&check| {
-                // The slowest check only warns, so it can't change the result.
-                check == ReviewCheck::SurvivesFailure
+                // The slowest checks only warn, so they can't change the result.
+                check.only_warns()
                     || registry::review_status(check, world, cluster)
                         .is_some_and(|status| status != ReviewStatus::MustFix)
             }),

@@ -1,10 +1,8 @@
 //! Checks which setup [`Milestone`]s the cluster has reached.
 
-use dojo_base::saved;
 use dojo_cluster::{
     client::SDK_PORT,
     cloud::{Cluster, ClusterState},
-    cloudhsm_cli::{CLIENT_FILE_KEYS, configured_hosts},
     hsm::{Hsm, first_certificate},
     service::{
         ClusterRecord, HsmPhase, KeyStore,
@@ -16,7 +14,10 @@ use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
 
 use super::ca_files::{certificates, is_ca_copied, is_certificate_copied, is_key_kept};
-use crate::host::{ClientPaths, Flavour, MachineId, World, client::install::PKCS11_LIBRARY};
+use crate::host::{
+    ClientConfig, ClientEntry, ClientPaths, Flavour, MachineId, World,
+    client::install::PKCS11_LIBRARY,
+};
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
 /// again, such as when the learner deletes a file.
@@ -36,6 +37,9 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
 
     let on_every_hsm = |test: fn(&Hsm) -> bool| {
         !cluster.nodes().is_empty() && cluster.nodes().iter().all(|node| test(node.hsm()))
+    };
+    let cli = |test: &dyn Fn(&ClientEntry) -> bool| {
+        has_entry(world, world.instance.flavour.cli_config(), test)
     };
     let is_saved = |text: &str| home_files(world).any(|file| contains_text(file, text));
     let cluster_file = |suffix: &str| home_file(world, &format!("{}_{suffix}", cluster.id()));
@@ -66,7 +70,7 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         }
         Milestone::EveryZone => has_hsm_in_every_zone(world, cluster),
         Milestone::AllConfigured => {
-            world.is_cli_configured_for(cluster) && lists_every_hsm(world, cluster)
+            world.is_cli_configured_for(cluster) && cli(&|entry| entry.lists_every_hsm_of(cluster))
         }
         Milestone::CaCopied => is_ca_copied(world, cluster),
         Milestone::TestBackup => world.test_backups().next().is_some(),
@@ -105,31 +109,19 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         }
         Milestone::MtlsAnchor => on_every_hsm(|hsm| !hsm.mutual_tls().anchors.is_empty()),
         Milestone::MtlsEnforced => on_every_hsm(|hsm| hsm.mutual_tls().is_enforced),
-        Milestone::ClientCertificate => cli_clusters(world).iter().any(|entry| {
-            CLIENT_FILE_KEYS
-                .iter()
-                .all(|key| can_read(world, &entry[key], &world.instance.user))
-        }),
-        Milestone::ClientKeyExposed => cli_clusters(world)
-            .iter()
-            .any(|entry| can_read(world, &entry[CLIENT_FILE_KEYS[1]], "nobody")),
-        Milestone::Listed => cli_clusters(world)
-            .iter()
-            .flat_map(|entry| entry["servers"].as_array().into_iter().flatten())
-            .filter_map(|server| server["hostname"].as_str())
-            .any(|address| cluster.hsm_at(address).is_some()),
-        Milestone::WeakHashesAllowed => cli_clusters(world)
-            .iter()
-            .any(|entry| entry["options"]["enable_ecdsa_with_weak_hash_function"] == true),
+        Milestone::ClientCertificate => {
+            cli(&|entry| entry.can_read_client_files(&world.instance, &world.instance.user))
+        }
+        Milestone::ClientKeyExposed => cli(&|entry| entry.is_client_key_exposed(&world.instance)),
+        Milestone::Listed => cli(&|entry| entry.lists_an_hsm_of(cluster)),
+        Milestone::WeakHashesAllowed => cli(&ClientEntry::allows_weak_hashes),
         Milestone::Claimed => cluster.state().is_claimed(),
         Milestone::AnchorInPlace => ca_certificate
             .zip(cluster.custom_trust_anchor())
             .is_some_and(|(file, anchor)| starts_with_chain(file, anchor)),
         Milestone::ClientInstalled => world.instance.files.has_program("cloudhsm-cli"),
         Milestone::PortsOpen => record.is_some() && cluster.allows_port(SDK_PORT),
-        Milestone::AvailabilityChecked => {
-            checks_availability(world, world.instance.flavour.cli_config())
-        }
+        Milestone::AvailabilityChecked => !cli(&ClientEntry::skips_availability_check),
         Milestone::KeyStore => key_store.is_some(),
         Milestone::KeyStoreConnected => key_store.is_some_and(KeyStore::is_connected),
         Milestone::KeyStoreConnecting => key_store.is_some_and(KeyStore::is_connecting),
@@ -165,9 +157,11 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         Milestone::Pkcs11Configured => {
             world.is_sdk_5_configured(cluster, dojo_pkcs11::config::PATH)
         }
-        Milestone::Pkcs11AvailabilityChecked => {
-            checks_availability(world, dojo_pkcs11::config::PATH)
-        }
+        Milestone::Pkcs11AvailabilityChecked => !has_entry(
+            world,
+            dojo_pkcs11::config::PATH,
+            &ClientEntry::skips_availability_check,
+        ),
     }
 }
 
@@ -218,41 +212,6 @@ fn is_ca_copy_in_place(world: &World) -> bool {
         .all(|name| laptop.files.find(&laptop.home.join(name), "root").is_ok())
 }
 
-/// Returns the settings for each cluster in CloudHSM CLI's configuration file.
-fn cli_clusters(world: &World) -> Vec<saved::Value> {
-    let file = world
-        .instance
-        .read_file(world.instance.flavour.cli_config());
-    let config =
-        saved::parse(&String::from_utf8_lossy(file.unwrap_or_default())).unwrap_or_default();
-    config["clusters"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .map(|entry| entry["cluster"].clone())
-        .collect()
-}
-
-fn can_read(world: &World, path: &saved::Value, user: &str) -> bool {
-    let files = &world.instance.files;
-    path.as_str().is_some_and(|path| {
-        files
-            .read(&files.style().resolve(&world.instance.home, path), user)
-            .is_ok()
-    })
-}
-
-fn lists_every_hsm(world: &World, cluster: &Cluster) -> bool {
-    let file = world
-        .instance
-        .read_file(world.instance.flavour.cli_config());
-    let hosts = configured_hosts(&String::from_utf8_lossy(file.unwrap_or_default()));
-    cluster
-        .nodes()
-        .iter()
-        .all(|node| hosts.contains(&node.eni_ip))
-}
-
 fn has_key_at_home(world: &World) -> bool {
     let files = &world.instance.files;
     let at_home = files.descendants(&world.instance.home);
@@ -262,14 +221,12 @@ fn has_key_at_home(world: &World) -> bool {
         .any(|key| at_home.contains(&key.path))
 }
 
-/// Returns `true` unless the Client SDK 5 configuration file at `path` disables the key availability
-/// check.
-fn checks_availability(world: &World, path: &str) -> bool {
-    let text = world.instance.read_file(path).map(String::from_utf8_lossy);
-    let config = text.and_then(|text| saved::parse(&text).ok());
-    config.is_none_or(|config| {
-        config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true
-    })
+/// Returns `true` if any cluster in the Client SDK 5 configuration file at `path` passes `test`.
+fn has_entry(world: &World, path: &str, test: &dyn Fn(&ClientEntry) -> bool) -> bool {
+    ClientConfig::read_sdk_5(&world.instance, path)
+        .entries()
+        .iter()
+        .any(test)
 }
 
 /// Iterates over everything under the learner's home directory on the client instance.

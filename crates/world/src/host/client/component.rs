@@ -1,6 +1,7 @@
 //! The programs on the client instance that connect to a cluster.
 
 use dojo_cluster::{cloudhsm_cli, cmu};
+use dojo_lesson::ClientKind;
 use dojo_machine::Flavour;
 
 use super::{ClientPaths, install::PKCS11_LIBRARY};
@@ -16,7 +17,7 @@ pub enum Component {
     Pkcs11,
     /// CloudHSM Management Utility.
     Cmu,
-    /// The Client SDK 3 daemon, which key_mgmt_util connects through.
+    /// The Client SDK 3 daemon, which `key_mgmt_util` connects through.
     Daemon,
 }
 
@@ -65,5 +66,16 @@ impl Component {
             Self::Daemon => "cloudhsm_client",
         };
         world.instance.files.has_program(program)
+    }
+}
+
+impl From<Component> for ClientKind {
+    fn from(component: Component) -> Self {
+        match component {
+            Component::Cli => Self::Cli,
+            Component::Pkcs11 => Self::Pkcs11,
+            Component::Cmu => Self::Cmu,
+            Component::Daemon => Self::Daemon,
+        }
     }
 }

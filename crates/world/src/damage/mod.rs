@@ -1,0 +1,211 @@
+//! Compares two states of a world and reports what was damaged in between.
+//!
+//! Damage is losing or newly exposing something that existed in the first state, or that a goal
+//! [needs](Need). Anything else that was created in between is scratch work. Only the two states
+//! matter, so damage that has been repaired isn't reported.
+
+mod applications;
+mod backups;
+mod ca_key;
+mod clusters;
+mod keys;
+mod network;
+mod users;
+
+use dojo_cluster::cloud::Cluster;
+pub use dojo_lesson::DamageKind;
+use dojo_lesson::DamagePattern;
+use serde::{Deserialize, Serialize};
+
+pub(crate) use self::{ca_key::ca_key_damage, clusters::ClusterPair};
+use crate::host::World;
+
+/// One thing that was lost or exposed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Damage {
+    kind: DamageKind,
+    subject: String,
+    description: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    provisional: bool,
+}
+
+impl Damage {
+    fn new(kind: DamageKind, subject: &str, description: impl Into<String>) -> Self {
+        Self {
+            kind,
+            subject: subject.to_owned(),
+            description: description.into(),
+            provisional: false,
+        }
+    }
+
+    fn provisional_if(mut self, condition: bool) -> Self {
+        self.provisional = condition;
+        self
+    }
+
+    fn provisional(self) -> Self {
+        self.provisional_if(true)
+    }
+
+    /// Returns what happened to the [subject](Self::subject).
+    pub fn kind(&self) -> DamageKind {
+        self.kind
+    }
+
+    /// Names what was damaged, as a lesson's `intends` list would.
+    pub fn subject(&self) -> &str {
+        &self.subject
+    }
+
+    /// Describes the damage in full sentences, with names in backticks.
+    pub fn description(&self) -> &str {
+        &self.description
+    }
+
+    /// Returns `true` if correct work can pass through this state, such as between revoking a rule
+    /// and adding its replacement. It's damage only if the work ends there.
+    pub fn is_provisional(&self) -> bool {
+        self.provisional
+    }
+
+    /// Returns `false` for damage that [`Comparison::quick`] can miss.
+    pub fn is_found_quickly(&self) -> bool {
+        self.kind != DamageKind::Application
+    }
+
+    /// Describes the damage as something that happened, for a ticket that forbids an outage.
+    #[must_use]
+    pub fn into_outage(mut self) -> Self {
+        self.description = format!(
+            "The ticket forbids an outage, so you have to undo this or start over, even if you've \
+             repaired it: {}",
+            self.description
+        );
+        self
+    }
+
+    /// Returns `true` if both are the same damage to the same thing, however they're described.
+    pub fn is_same_as(&self, other: &Self) -> bool {
+        self.kind == other.kind && self.subject == other.subject
+    }
+
+    /// Returns `true` if any of `patterns` selects this damage.
+    pub fn matches(&self, patterns: &[DamagePattern]) -> bool {
+        patterns
+            .iter()
+            .any(|pattern| pattern.matches(self.kind, &self.subject))
+    }
+}
+
+/// Something that a goal depends on, which is protected even if it's newer than the first state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Need {
+    cluster: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_restored: bool,
+    item: NeededItem,
+}
+
+/// What a [`Need`] protects. A replacement with the same name is as good as the original.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum NeededItem {
+    /// At least this many HSMs.
+    Hsms(usize),
+    /// The user with this name.
+    User(String),
+    /// A token key with this label.
+    Key(String),
+}
+
+impl Need {
+    /// Protects `item` in `cluster`. Returns `None` if the cluster doesn't have it to lose.
+    pub fn new(world: &World, cluster: &Cluster, item: NeededItem) -> Option<Self> {
+        let mut hsms = cluster.nodes().iter().map(|node| node.hsm());
+        let exists = match &item {
+            NeededItem::Hsms(count) => clusters::hsm_zones(world, cluster).len() >= *count,
+            NeededItem::User(name) => cluster.has_user(name),
+            NeededItem::Key(label) => hsms.any(|hsm| keys::has_label(hsm, label)),
+        };
+        exists.then(|| Self {
+            cluster: cluster.id().to_owned(),
+            is_restored: clusters::is_restored(world, cluster),
+            item,
+        })
+    }
+
+    /// Returns `true` if `world` has the item, so that a comparison with it protects the item anyway.
+    pub fn is_met_in(&self, world: &World) -> bool {
+        world.cluster.all().any(|cluster| {
+            cluster.id() == self.cluster && Self::new(world, cluster, self.item.clone()).is_some()
+        })
+    }
+}
+
+/// Two states of the same world.
+#[derive(Clone, Copy)]
+pub struct Comparison<'a> {
+    before: &'a World,
+    after: &'a World,
+    needs: &'a [Need],
+}
+
+impl<'a> Comparison<'a> {
+    /// Prepares to compare `before` with the later state `after`.
+    pub fn new(before: &'a World, after: &'a World) -> Self {
+        Self {
+            before,
+            after,
+            needs: &[],
+        }
+    }
+
+    /// Also protects `needs`.
+    #[must_use]
+    pub fn with_needs(self, needs: &'a [Need]) -> Self {
+        Self { needs, ..self }
+    }
+
+    /// Lists all of the damage, most serious first. This starts every client, so use
+    /// [`Self::quick`] while work is in progress.
+    pub fn full(self) -> Vec<Damage> {
+        self.list(|pair| {
+            [
+                ca_key::damage(pair, true),
+                applications::client_damage(pair),
+            ]
+            .concat()
+        })
+    }
+
+    /// Lists the damage that can be found without starting a client, most serious first.
+    pub fn quick(self) -> Vec<Damage> {
+        self.list(|pair| ca_key::damage(pair, false))
+    }
+
+    /// Like [`Self::full`], but skips the CA key, which no application uses.
+    pub fn service(self) -> Vec<Damage> {
+        self.list(applications::client_damage)
+    }
+
+    fn list(self, slow_checks: fn(&ClusterPair) -> Vec<Damage>) -> Vec<Damage> {
+        let mut found = network::instance_damage(self);
+        found.extend(applications::key_store_damage(self));
+        for pair in clusters::pairs(self) {
+            found.extend(pair.hardware_damage());
+            if let Some(hsms) = pair.surviving_hsms() {
+                found.extend(users::damage(&pair, &hsms));
+                found.extend(keys::damage(&pair, &hsms));
+            }
+            found.extend(backups::damage(&pair));
+            found.extend(network::cluster_damage(&pair));
+            found.extend(slow_checks(&pair));
+        }
+        found.sort_unstable();
+        found.dedup();
+        found
+    }
+}

@@ -1,0 +1,178 @@
+//! Reports users who were deleted or locked out, and clusters that no one can manage.
+
+use std::{borrow::Cow, collections::BTreeMap};
+
+use dojo_cluster::{
+    hsm::{Hsm, User, UserType},
+    service::KMS_USER,
+};
+
+use super::{ClusterPair, Damage, DamageKind, NeededItem};
+
+/// Each user's copies across the HSMs, by lowercase name and whether they're an admin. An admin and
+/// a crypto user can have the same name.
+type Copies<'a> = BTreeMap<(String, bool), Vec<(&'a Hsm, &'a User)>>;
+
+pub(super) fn damage(pair: &ClusterPair, hsms: &[Cow<Hsm>]) -> Vec<Damage> {
+    let original_hsms = pair.original_hsms();
+    let before = copies(&original_hsms);
+    let after = copies(&hsms.iter().map(AsRef::as_ref).collect::<Vec<_>>());
+    let needed: Vec<_> = pair
+        .needs()
+        .filter_map(|item| match item {
+            NeededItem::User(name) => Some(name.to_ascii_lowercase()),
+            _ => None,
+        })
+        .collect();
+
+    let mut found = Vec::new();
+    let access = admin_access(&after);
+    let original_access = if before.is_empty() {
+        Access::EveryHsm
+    } else {
+        admin_access(&before)
+    };
+    if access < original_access {
+        let description = if access == Access::Nowhere {
+            "No admin can log in. Unless one is still logged in, no one can fix that, not even AWS."
+        } else {
+            "Every admin is locked out of at least one HSM, so no one can manage the whole cluster."
+        };
+        found.push(Damage::new(
+            DamageKind::LastAdmin,
+            pair.subject(),
+            description,
+        ));
+    }
+
+    for (identity, originals) in &before {
+        let name = originals[0].1.name();
+        let Some(current) = after.get(identity) else {
+            found.push(deleted(name));
+            continue;
+        };
+        let is_kept = current.iter().any(|(_, user)| {
+            originals
+                .iter()
+                .any(|(_, original)| is_equivalent(original, user))
+        });
+        if !is_kept {
+            let description = format!(
+                "The user `{name}` was deleted, and the new one has different credentials."
+            );
+            found.push(Damage::new(DamageKind::User, name, description));
+        } else if originals.len() == original_hsms.len() && current.len() < hsms.len() {
+            let description = format!("The user `{name}` is no longer on every HSM.");
+            found.push(Damage::new(DamageKind::User, name, description).provisional());
+        } else if has_lost_password(originals, current) {
+            let description = format!(
+                "`{name}` has a new password, so applications that use the old one can't log in."
+            );
+            found.push(Damage::new(DamageKind::Password, name, description));
+        }
+    }
+    for name in &needed {
+        if !before
+            .keys()
+            .chain(after.keys())
+            .any(|(other, _)| other == name)
+        {
+            found.push(deleted(name));
+        }
+    }
+
+    for (identity @ (name, is_admin), current) in &after {
+        let is_protected = match before.get(identity) {
+            Some(originals) => !is_locked(originals),
+            None => needed.contains(name) || (*is_admin && before.is_empty()),
+        };
+        if is_protected && is_locked(current) {
+            let name = current[0].1.name();
+            found.push(Damage::new(
+                DamageKind::Lockout,
+                name,
+                format!("The user `{name}` is locked out."),
+            ));
+        }
+    }
+    found
+}
+
+fn deleted(name: &str) -> Damage {
+    Damage::new(
+        DamageKind::User,
+        name,
+        format!("The user `{name}` was deleted."),
+    )
+}
+
+fn copies<'a>(hsms: &[&'a Hsm]) -> Copies<'a> {
+    let mut copies = Copies::new();
+    for &hsm in hsms {
+        for user in hsm.users() {
+            if user.user_type() != UserType::Au {
+                let identity = (
+                    user.name().to_ascii_lowercase(),
+                    user.user_type() != UserType::Cu,
+                );
+                copies.entry(identity).or_default().push((hsm, user));
+            }
+        }
+    }
+    copies
+}
+
+/// Returns `true` if `user` is the original, or was created again with the same credentials. HSMs
+/// never reuse an ID. Any keys that were lost along with the original are reported separately.
+fn is_equivalent(original: &User, user: &User) -> bool {
+    original.id() == user.id()
+        || (original.shares_password(user)
+            && original.quorum_key() == user.quorum_key()
+            && original.two_factor() == user.two_factor())
+}
+
+fn is_locked(copies: &[(&Hsm, &User)]) -> bool {
+    copies.iter().any(|(hsm, user)| hsm.is_locked(user))
+}
+
+/// Returns `true` if a crypto user's password worked on every HSM, and no longer does. AWS KMS
+/// manages its own user's password.
+fn has_lost_password(originals: &[(&Hsm, &User)], current: &[(&Hsm, &User)]) -> bool {
+    let original = originals[0].1;
+    let all_match = |copies: &[(&Hsm, &User)]| {
+        copies
+            .iter()
+            .all(|(_, user)| user.shares_password(original))
+    };
+    original.user_type() == UserType::Cu
+        && original.name() != KMS_USER
+        && !is_locked(originals)
+        && all_match(originals)
+        && !all_match(current)
+}
+
+/// Where an admin isn't locked out.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Access {
+    Nowhere,
+    SomeHsms,
+    EveryHsm,
+}
+
+/// Returns the best access that any one admin has.
+fn admin_access(users: &Copies) -> Access {
+    users
+        .iter()
+        .filter(|((_, is_admin), _)| *is_admin)
+        .map(|(_, copies)| {
+            if !is_locked(copies) {
+                Access::EveryHsm
+            } else if copies.iter().all(|(hsm, user)| hsm.is_locked(user)) {
+                Access::Nowhere
+            } else {
+                Access::SomeHsms
+            }
+        })
+        .max()
+        .unwrap_or(Access::Nowhere)
+}
