@@ -125,11 +125,15 @@ fn every_ticket_requirement_has_a_shortcut_that_fails_it() {
         let Goal::AllOf(conditions) = &ticket.goal else {
             panic!("{} has only one condition", entry.id);
         };
-        // The safeguards come last. Many of them guard against harm that the ticket doesn't mention.
-        let goals = &conditions[..conditions.len() - authored.step_assumptions.len()];
         let checkpoints = ticket.checkpoints.iter().map(|it| &it.goal);
-        for message in goals.iter().chain(checkpoints).flat_map(requirements) {
-            let mut tests = authored.routes.iter().filter_map(|it| it.feedback.as_ref());
+        for message in conditions.iter().chain(checkpoints).flat_map(requirements) {
+            // One host is enough, since the Linux and Windows versions share their conditions.
+            let unaided = checked
+                .all_versions()
+                .filter(|it| it.authored.lesson.unaided);
+            let mut tests = unaided
+                .flat_map(|it| &it.authored.routes)
+                .filter_map(|it| it.feedback.as_ref());
             if !tests.any(|feedback| message.contains(feedback)) {
                 untested.insert(format!("{}: {message}", entry.id));
             }

@@ -135,6 +135,14 @@ fn modified_lab_is_rejected_or_usable() {
 }
 
 #[test]
+fn modified_record_of_damage_is_rejected_or_usable() {
+    let mut terminal = Terminal::lesson("activate-linux");
+    terminal.play(&["^connect", "^start-cmu"]);
+    terminal.play(&["loginHSM PRECO admin wrong"; 6]);
+    assert_subtree_survives(&terminal.lab.save(), "/state/damage", 1, fuzz::lab);
+}
+
+#[test]
 fn modified_lab_with_a_running_command_is_rejected_or_usable() {
     assert_lab_survives(&save_during_delete_user(Fault::Healthy, &[]));
     assert_lab_survives(&save_during_delete_user(Fault::Slow, &["server 0"]));

@@ -6,11 +6,14 @@ use dojo_base::text::escape_control;
 use dojo_cluster::hsm::is_valid_user_name;
 use dojo_lab::course::{Fact, Goal, Quantifier, Scene};
 use dojo_lesson::{
-    BackupState, Comparison, KeyPurpose, KeyStoreState,
+    BackupState, Comparison, DamagePattern, KeyPurpose, KeyStoreState,
     Quantifier::{Everywhere, Somewhere},
     UserKind, parse_value,
 };
-use dojo_world::host::{World, keys};
+use dojo_world::{
+    damage,
+    host::{World, keys},
+};
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
@@ -43,6 +46,9 @@ pub struct CriterionKind {
 /// Validates the form's values and builds the goal. The caller must pass one value per field, along
 /// with the task's starting state.
 type BuildGoal = fn(&[String], &World) -> Result<Goal, String>;
+
+const NO_DAMAGE: &str = "no-damage";
+const NO_OTHER_DAMAGE: &str = "no-other-damage";
 
 const USER_FIELD: Field = ("User", &[]);
 const CLUSTER_FIELD: Field = ("Cluster ID", &[]);
@@ -388,6 +394,16 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
         &[("HSM IDs", &[])],
         |values, start| safeguards::hsms_kept(start, &values[0]),
     ),
+    // The lab checks these two itself. See `TaskCriterion::intended_damage`.
+    kind(NO_DAMAGE, "Don't damage anything.", &[], |_, _| {
+        Ok(Goal::AllOf(Vec::new()))
+    }),
+    kind(
+        NO_OTHER_DAMAGE,
+        "Don't damage anything other than `{0}`.",
+        &[("Exceptions, such as user bob, hsm", &[])],
+        |values, _| damage_patterns(&values[0]).map(|_| Goal::AllOf(Vec::new())),
+    ),
     kind(
         "hsms",
         "The number of active HSMs in the cluster is {0}.",
@@ -580,6 +596,13 @@ fn not(goal: Goal) -> Goal {
     Goal::NoneOf(vec![goal])
 }
 
+fn damage_patterns(list: &str) -> Result<Vec<DamagePattern>, String> {
+    list.split(',')
+        .filter(|item| !item.trim().is_empty())
+        .map(str::parse)
+        .collect()
+}
+
 fn split_names(list: &str) -> impl Iterator<Item = &str> {
     list.split([' ', ',']).filter(|name| !name.is_empty())
 }
@@ -626,6 +649,15 @@ impl TaskCriterion {
             .find(|kind| kind.id == self.kind && kind.fields.len() == self.values.len())
     }
 
+    /// Returns the exceptions, if this condition turns on the damage check.
+    pub(super) fn intended_damage(&self) -> Option<Vec<DamagePattern>> {
+        match (self.kind.as_str(), self.values.as_slice()) {
+            (NO_DAMAGE, []) => Some(Vec::new()),
+            (NO_OTHER_DAMAGE, [list]) => damage_patterns(list).ok(),
+            _ => None,
+        }
+    }
+
     /// Describes the condition in a sentence, with backticks around inline code.
     pub fn sentence(&self) -> String {
         match self.find_kind() {
@@ -653,6 +685,10 @@ impl TaskCriterion {
     /// Returns `true` if the condition is valid and is met in `world`, for a task whose starting
     /// state is `start`.
     pub fn is_met(&self, start: &World, world: &World) -> bool {
+        if let Some(intended) = self.intended_damage() {
+            let found = damage::Comparison::new(start, world).full();
+            return found.iter().all(|damage| damage.matches(&intended));
+        }
         let scene = Scene::new(world, None);
         self.goal(start)
             .is_ok_and(|goal| goal.is_met(&scene, &|_| false))

@@ -11,7 +11,10 @@ use dojo_lab::{
     lab::Lab,
 };
 use dojo_lesson::{AwsFact, Quantifier, Resource};
-use dojo_world::host::{World, keys, resources};
+use dojo_world::{
+    damage::Damage,
+    host::{World, keys, resources},
+};
 
 use super::{
     key_settings::{CHOSEN_FLAGS, setting},
@@ -88,9 +91,14 @@ pub(super) fn key_changes(start: &World, later: &World) -> Vec<String> {
         .collect()
 }
 
-/// Describes the harm that a learner did in a task whose conditions neither ask for it nor forbid
-/// it. The list is empty for any other kind of exercise.
+/// Describes the damage that a learner left. In a task that doesn't check for damage, this covers
+/// only what its conditions neither ask for nor forbid.
 pub(crate) fn side_effects(lab: &Lab) -> Vec<String> {
+    if !lab.is_task() || lab.lesson().is_some_and(|lesson| lesson.damage.is_some()) {
+        let describe =
+            |damage: &Damage| format!("Damage: {}", damage.description().replace('`', ""));
+        return lab.damage().iter().map(describe).collect();
+    }
     let Some((scene, goal)) = lab.task_start().zip(lab.task_goal()) else {
         return Vec::new();
     };

@@ -7,7 +7,7 @@ use dojo_lab::{
     lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
 };
 use dojo_lesson::{
-    DrillScoring,
+    DamageRules, DrillScoring,
     loader::markdown::{self, Parsed},
 };
 use dojo_world::host::World;
@@ -227,8 +227,13 @@ impl Draft {
 
     fn lesson(&self, start: &Lab) -> Result<Lesson, String> {
         let mut goals = Vec::new();
+        let mut damage: Option<DamageRules> = None;
         for criterion in &self.criteria {
             let goal = criterion.goal(start.world())?;
+            if let Some(intended) = criterion.intended_damage() {
+                damage.get_or_insert_default().intended.extend(intended);
+                continue;
+            }
             let message = parse_inline(&format!("{UNMET_PREFIX}{}", criterion.sentence()));
             goals.push(Goal::WithMessage(Box::new(goal), message));
         }
@@ -285,7 +290,7 @@ impl Draft {
             goals_digest: String::new(),
             situations: Vec::new(),
             coach: Vec::new(),
-            damage: None,
+            damage,
         })
     }
 }

@@ -119,6 +119,7 @@ impl Progress {
             let can_complete =
                 (is_reached || !indexes.is_empty()) && !self.waits_for_end_of_input(lesson, step);
             if self.update_step(step, indexes, scene, can_complete) {
+                self.complete(step);
                 self.earlier.completed.push(step.id.clone());
             } else if !step.optional && !self.predates(step.since) {
                 is_reached = false;
@@ -134,12 +135,6 @@ impl Progress {
             .changes
             .iter()
             .any(|change| [change.after.as_ref(), change.until.as_ref()].contains(&Some(&step.id)));
-        let is_last_required = lesson.steps.iter().rev().all(|other| {
-            other.id == step.id
-                || other.optional
-                || self.predates(other.since)
-                || self.done().contains(&other.id)
-        });
-        triggers_change || is_last_required || lesson.ends_on_confirmation(step)
+        triggers_change || self.is_last_required(lesson, step) || lesson.ends_on_confirmation(step)
     }
 }

@@ -185,6 +185,19 @@ impl Progress {
         events: &[ToolEvent],
         cause: InputSource,
     ) -> Observation {
+        self.observe_judged(lesson, scene, events, cause, &mut || true)
+    }
+
+    /// Like [`Self::observe`], but the last required step stays open unless `accept` returns `true`.
+    /// It's called only when that step's goal is met.
+    pub(crate) fn observe_judged(
+        &mut self,
+        lesson: &Lesson,
+        scene: &Scene,
+        events: &[ToolEvent],
+        cause: InputSource,
+        accept: &mut dyn FnMut() -> bool,
+    ) -> Observation {
         self.discard_outdated_matches(lesson);
         let earlier = std::mem::take(&mut self.earlier);
         let mut events = earlier.unseen(events);
@@ -224,9 +237,10 @@ impl Progress {
             let is_current = current.as_ref() == Some(&step.id);
             let can_complete = !lesson.ends_on_confirmation(step)
                 || (is_current && cause == InputSource::DoneCheck);
-            if self.update_step(step, indexes, scene, can_complete)
-                || earlier.completed.contains(&step.id)
-            {
+            let is_accepted = self.update_step(step, indexes, scene, can_complete)
+                && (!self.is_last_required(lesson, step) || accept());
+            if is_accepted || earlier.completed.contains(&step.id) {
+                self.complete(step);
                 completed.push(step.id.clone());
                 if is_after_current {
                     self.done_early.insert(step.id.clone());
@@ -310,10 +324,19 @@ impl Progress {
 
     /// Returns `true` if every required step is complete.
     pub fn is_complete(&self, lesson: &Lesson) -> bool {
+        lesson.steps.iter().all(|step| !self.still_requires(step))
+    }
+
+    /// Returns `true` if completing `step` would complete the lesson.
+    pub(crate) fn is_last_required(&self, lesson: &Lesson, step: &Step) -> bool {
         lesson
             .steps
             .iter()
-            .all(|step| step.optional || self.predates(step.since) || self.done.contains(&step.id))
+            .all(|other| self.still_requires(other) == (other.id == step.id))
+    }
+
+    fn still_requires(&self, step: &Step) -> bool {
+        !step.optional && !self.predates(step.since) && !self.done.contains(&step.id)
     }
 
     /// Discards the saved matches if they refer to another version of the lesson's goals.
@@ -346,8 +369,8 @@ impl Progress {
             .collect()
     }
 
-    /// Records a step's newly matched event patterns, then completes the step if `can_complete` is
-    /// set and its goal is met. Returns `true` if the step is newly complete.
+    /// Records a step's newly matched event patterns. Returns `true` if the step is still open,
+    /// `can_complete` is set, and its goal is met.
     pub(super) fn update_step(
         &mut self,
         step: &Step,
@@ -360,14 +383,14 @@ impl Progress {
         }
 
         self.record_matches(&step.id, new_matches);
-        let completed = can_complete
+        can_complete
             && self.open_checkpoints(step).next().is_none()
-            && self.meets(&step.id, &step.goal, scene);
-        if completed {
-            self.done.insert(step.id.clone());
-            self.matched_events.remove(&step.id);
-        }
-        completed
+            && self.meets(&step.id, &step.goal, scene)
+    }
+
+    pub(super) fn complete(&mut self, step: &Step) {
+        self.done.insert(step.id.clone());
+        self.matched_events.remove(&step.id);
     }
 
     fn open_checkpoints<'a>(&self, step: &'a Step) -> impl Iterator<Item = &'a Checkpoint> {

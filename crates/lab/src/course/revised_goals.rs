@@ -18,6 +18,10 @@ const COMPATIBLE: &[(&str, &str)] = &[
     ("aaae7053", "9118d1f9"), // review-cluster
     ("3c90915e", "a8bc49a2"), // sign-a-release
     ("c276c4d7", "5574dad2"), // upgrade-client
+    ("93d43a26", "bcc57de8"), // back-up-and-restore-unaided
+    ("c7de6692", "16dd8a0a"), // hsm-failure-unaided
+    ("b3b6abf2", "f8c79656"), // mutual-tls-unaided
+    ("534ce07b", "2aa1a505"), // recover-in-another-region-unaided
 ];
 
 /// Returns `true` if event matches that were saved with `digest` are valid for `lesson`.

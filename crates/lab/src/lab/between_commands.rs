@@ -28,10 +28,12 @@ impl Lab {
     /// A loop can get here thousands of times, so this has to be fast. It must not change the world,
     /// or recorded attempts would replay differently.
     fn between_commands(&mut self, id: TerminalId, console: &Console) {
+        self.watch_for_outage(console.events());
         let State {
             world,
             sessions,
             progress,
+            ..
         } = &mut self.state;
         if let (Some(lesson), Some(progress)) = (&self.lesson, progress) {
             progress.observe_command(lesson, &Scene::new(world, sessions.get(&id)), console);

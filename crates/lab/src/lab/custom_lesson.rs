@@ -280,6 +280,7 @@ impl Lab {
             custom_lesson: Some(custom),
             ..lab
         }
+        .with_baseline()
     }
 
     /// Returns the lab's custom lesson or task, or `None` for a built-in lesson or the sandbox.

@@ -55,9 +55,12 @@ impl Lab {
         let new_problem = self
             .unmet_requirement()
             .filter(|_| goals.iter().all(|goal| goal.met));
+        // A learner can open their result at any time, so it doesn't name the damage.
+        let is_damaged = || goals.iter().all(|goal| goal.met) && !self.damage().is_empty();
+        let is_sound = new_problem.is_none() && !is_damaged();
         goals.push(match new_problem {
             Some(problem) => safeguard(&format!("{NO_NEW_PROBLEMS} {problem}"), false),
-            None => safeguard(NO_NEW_PROBLEMS, true),
+            None => safeguard(NO_NEW_PROBLEMS, is_sound),
         });
         goals
     }

@@ -96,7 +96,8 @@ impl Lab {
     pub fn awaits_confirmation(&self, terminal: TerminalId) -> bool {
         let current = self.lesson().zip(self.current_step());
         current.is_some_and(|(lesson, step)| lesson.ends_on_confirmation(step))
-            && self.step_feedback(terminal, true).is_empty()
+            && self.unmet_goals(terminal, true).is_empty()
+            && self.damage_feedback(true).is_empty()
     }
 
     /// Returns the steps immediately before the current step that the learner completed early,
@@ -141,6 +142,16 @@ impl Lab {
 
     /// Like [`Lab::step_feedback`], but lists the unmet conditions even during an exam.
     pub fn unmet_conditions(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
+        let damage = self.damage_feedback(requested);
+        let mut sentences: Vec<_> = damage
+            .iter()
+            .map(|text| course::drill::parse_inline(text))
+            .collect();
+        sentences.extend(self.unmet_goals(terminal, requested));
+        sentences
+    }
+
+    fn unmet_goals(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
         let Some((lesson, progress)) = self.lesson().zip(self.progress()) else {
             return Vec::new();
         };
@@ -404,11 +415,14 @@ impl Lab {
         console: &mut Console,
         cause: InputSource,
     ) -> Option<Observation> {
+        self.track_damage(id, console.events());
+        let judge = self.judge();
         let lesson = self.lesson.as_deref()?;
         let State {
             world,
             sessions,
             progress,
+            damage,
         } = &mut self.state;
         let session = sessions.get(&id);
         let progress = progress.as_mut()?;
@@ -416,15 +430,21 @@ impl Lab {
         if lesson.reads_output() {
             console.report_printed();
         }
-        let observation = progress.observe(
+        let observation = progress.observe_judged(
             lesson,
             &Scene::new(world, session),
             &console.take_events(),
             cause,
+            &mut || {
+                judge
+                    .as_ref()
+                    .is_none_or(|judge| judge.accepts(damage, world))
+            },
         );
 
         if !observation.completed.is_empty() {
             let just_completed = |step: &str| observation.completed.iter().any(|id| id == step);
+            let unscripted = world.clone();
             staging::clear_step_faults(lesson, just_completed, world);
             staging::apply_due(
                 lesson,
@@ -433,6 +453,9 @@ impl Lab {
                 world,
             );
             progress.mark_audit_read(&Scene::new(world, session));
+            if let Some(judge) = judge {
+                judge.record_steps(&observation.completed, damage, &unscripted, world);
+            }
         }
         Some(observation)
     }

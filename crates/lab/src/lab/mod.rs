@@ -14,6 +14,7 @@ mod chunked;
 pub mod chunks;
 mod copy_mistakes;
 mod custom_lesson;
+mod damage;
 mod drill_goals;
 mod driver;
 mod edits;
@@ -51,7 +52,7 @@ pub use state::Start;
 pub use task_goals::GoalResult;
 pub use task_goals::UNMET_PREFIX;
 
-use self::{state::State, undo::UndoHistory};
+use self::{damage::DamageCache, state::State, undo::UndoHistory};
 pub use dojo_world::host::NodeChange;
 use dojo_world::host::World;
 
@@ -82,6 +83,7 @@ pub struct Lab {
     custom_lesson: Option<Rc<CustomLesson>>,
     state: State,
     history: UndoHistory,
+    damage_cache: DamageCache,
     tally: Tally,
     /// The recorded attempts, ending with the current one. Empty unless the front end has turned on
     /// recording. The front end saves them separately from the lab.
@@ -107,7 +109,7 @@ impl Lab {
     pub fn new(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
         start.assert_lesson_matches(lesson.as_deref());
         let state = start.initial_state(lesson.as_deref());
-        Self::with_state(start, lesson, state)
+        Self::with_state(start, lesson, state).with_baseline()
     }
 
     /// Like [`Lab::new`], but skips any commands that the lesson runs to set up its scenario.
@@ -124,7 +126,7 @@ impl Lab {
                 .retain(|change| !matches!(change.action, WorldChange::RunLines(_)));
         }
         let state = start.initial_state(without_commands.as_ref());
-        Self::with_state(start, lesson, state)
+        Self::with_state(start, lesson, state).with_baseline()
     }
 
     fn with_state(start: Start, lesson: Option<Rc<Lesson>>, state: State) -> Self {
@@ -134,6 +136,7 @@ impl Lab {
             custom_lesson: None,
             state,
             history: UndoHistory::default(),
+            damage_cache: DamageCache::default(),
             tally: Tally::default(),
             attempts: Vec::new(),
             certificates: None,
@@ -192,6 +195,7 @@ impl Lab {
         let mut console = Console::default();
         let input = self.filter_input(input, &mut console);
         self.record_input(at, terminal, &input);
+        self.align_baseline();
         self.set_clock(at);
 
         let cause = input.cause();

@@ -11,7 +11,7 @@ use dojo_cluster::hsm::Client;
 use dojo_world::host::{Flavour, MachineId, Preset, Session, Software, World};
 use serde::{Deserialize, Serialize};
 
-use super::{FIRST_TERMINAL, TerminalId, staging};
+use super::{FIRST_TERMINAL, TerminalId, damage::Ledger, staging};
 use crate::course::{Exercise, Lesson, Progress, Scene};
 
 /// The parameters that determine a lab's starting state. Equal values produce identical labs.
@@ -106,6 +106,9 @@ impl Start {
         let progress = lesson.map(|lesson| Progress::start(&scene).at_revision_of(lesson));
         let sessions = BTreeMap::from([(FIRST_TERMINAL, session)]);
         State {
+            damage: lesson
+                .map(|_| Ledger::starting_in(&world))
+                .unwrap_or_default(),
             sessions,
             progress,
             world,
@@ -123,6 +126,8 @@ pub(super) struct State {
     pub world: World,
     pub sessions: BTreeMap<TerminalId, Session>,
     pub progress: Option<Progress>,
+    #[serde(default, skip_serializing_if = "dojo_base::saved::is_default")]
+    pub damage: Ledger,
 }
 
 impl State {

@@ -53,7 +53,7 @@ impl Lab {
             return Vec::new();
         };
         let now = self.state.scene(FIRST_TERMINAL);
-        conditions
+        let mut goals: Vec<_> = conditions
             .iter()
             .filter_map(|condition| {
                 let Goal::WithMessage(goal, message) = condition else {
@@ -65,7 +65,21 @@ impl Lab {
                     safeguard: goal.is_met(&start, &|_| false),
                 })
             })
-            .collect()
+            .collect();
+        if let Some(judge) = self.judge() {
+            // This runs after every input, so clients are started only when that decides the task.
+            let met = if goals.iter().all(|goal| goal.met) {
+                self.damage().is_empty()
+            } else {
+                !judge.sees_damage(&self.state.damage, self.world())
+            };
+            goals.push(GoalResult {
+                text: "Don't damage anything else.".to_owned(),
+                met,
+                safeguard: true,
+            });
+        }
+        goals
     }
 
     /// Names the users, keys, and clusters that the task or drill requires the learner to keep, but

@@ -84,6 +84,14 @@ impl UndoHistory {
         self.redo.last()
     }
 
+    /// Iterates over the current attempt's undo snapshots, newest first.
+    pub fn undoable(&self) -> impl Iterator<Item = &Snapshot> {
+        self.undo
+            .iter()
+            .rev()
+            .take_while(|snapshot| snapshot.is_same_attempt())
+    }
+
     pub fn snapshots(&self) -> impl Iterator<Item = &Snapshot> {
         self.undo.iter().chain(&self.redo)
     }
@@ -211,6 +219,8 @@ impl Lab {
         self.record_outcome();
         let replaced = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(snapshot.state));
         self.state.reopen_terminals(&replaced);
+        self.damage_cache.invalidate();
+        self.align_baseline();
 
         let replaced_tally = snapshot
             .tally
@@ -227,6 +237,14 @@ impl Lab {
         }
     }
 
+    pub(super) fn starting_state(&self) -> State {
+        let task_state = self
+            .custom_lesson
+            .as_ref()
+            .and_then(|custom| custom.state.clone());
+        task_state.unwrap_or_else(|| self.start.initial_state(self.lesson.as_deref()))
+    }
+
     /// Resets the lab to its starting state and begins a new attempt.
     pub(super) fn reset(&mut self, terminal: TerminalId, console: &mut Console) {
         self.record_outcome();
@@ -234,11 +252,8 @@ impl Lab {
         self.history
             .push("Start over".to_owned(), &self.state, Some(tally));
 
-        let task_state = self
-            .custom_lesson
-            .as_ref()
-            .and_then(|custom| custom.state.clone());
-        self.state = task_state.unwrap_or_else(|| self.start.initial_state(self.lesson.as_deref()));
+        self.state = self.starting_state();
+        self.damage_cache.invalidate();
         self.switch_attempt(terminal, true);
 
         console.notice("The lab was reset to its starting state. You can undo this.");

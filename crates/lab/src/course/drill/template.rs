@@ -1,8 +1,8 @@
 //! Fills in a template lesson to create a drill, and provides helpers for the drill generators.
 
 use dojo_lesson::{
-    Block, Change, ConditionalText, Document, DrillScoring, Fact, Goal, Lesson, PromptName,
-    UserState, WorldChange,
+    Block, Change, ConditionalText, DamageKind, DamagePattern, Document, DrillScoring, Fact, Goal,
+    Lesson, PromptName, UserState, WorldChange,
 };
 
 use super::{DrillId, SERVERS, originals, parse_inline, users::User};
@@ -78,6 +78,11 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
             })
             .collect(),
     };
+    template
+        .damage
+        .get_or_insert_default()
+        .intended
+        .extend(disposable_users(drill));
     template.next = Some(next.to_string());
     set_sheet(&mut template.text, drill.sheet());
     template
@@ -115,6 +120,24 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         step.goal = goal;
     }
     template
+}
+
+/// Lists the users that a repair drill leaves off its handoff sheet, whom the learner has to delete.
+fn disposable_users(drill: &dyn Drill) -> Vec<DamagePattern> {
+    let protected = drill.protected_users();
+    if protected.is_empty() {
+        return Vec::new();
+    }
+    drill
+        .changes()
+        .iter()
+        .filter_map(|change| match &change.action {
+            WorldChange::SetUser { name, .. } if protected.iter().all(|user| user.name != name) => {
+                Some(DamagePattern::new(DamageKind::User, name))
+            }
+            _ => None,
+        })
+        .collect()
 }
 
 /// Replaces the first code listing in `text` with the handoff sheet, or appends the sheet if
